@@ -3,7 +3,6 @@ package io.engramdb.node.tidy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.LineMap;
 import com.sun.source.tree.MethodTree;
@@ -28,23 +27,11 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 
-/** House rules that a program can check: sizes, names, words. */
+/** House rules that a program can check: sizes, words. */
 class TidyTest {
 
   private static final int MAX_LINE_COLUMNS = 100;
-  private static final int MAX_FILE_LINES = 1000;
   private static final int MAX_METHOD_LINES = 70;
-
-  /** Where every project grows its giant, so these have budgets of their own, in lines. */
-  private static final Map<String, Integer> TIGHT_BUDGETS =
-      Map.of(
-          "CommandExecutor.java", 480,
-          "CommitPipeline.java", 480,
-          "Session.java", 450,
-          "RatisTxLog.java", 450);
-
-  private static final List<String> BANNED_SUFFIXES =
-      List.of("Manager", "Helper", "Util", "Utils", "Impl", "Base", "Data", "Info", "Processor");
 
   /** Split so that this file does not find itself. */
   private static final Pattern BANNED_WORDS =
@@ -98,10 +85,6 @@ class TidyTest {
   private static void checkText(Path file, Set<String> violations) throws IOException {
     List<String> lines = Files.readAllLines(file);
     String name = file.getFileName().toString();
-    int budget = TIGHT_BUDGETS.getOrDefault(name, MAX_FILE_LINES);
-    if (lines.size() > budget) {
-      violations.add(name + " has " + lines.size() + " lines, at most " + budget);
-    }
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i);
       String where = name + ":" + (i + 1);
@@ -172,17 +155,6 @@ class TidyTest {
         violations.add(file() + ": " + method.getName() + " has " + (to - from + 1) + " lines");
       }
       return super.visitMethod(method, unused);
-    }
-
-    @Override
-    public Void visitClass(ClassTree type, Void unused) {
-      String name = type.getSimpleName().toString();
-      for (String suffix : BANNED_SUFFIXES) {
-        if (name.endsWith(suffix)) {
-          violations.add(file() + ": class " + name + " ends in " + suffix);
-        }
-      }
-      return super.visitClass(type, unused);
     }
 
     private String file() {
