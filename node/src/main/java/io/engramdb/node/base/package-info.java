@@ -1,4 +1,4 @@
-/** The two types that every package needs; nothing else may move in. */
+/** Types that every package may use: byte strings, invariants, the memory budget. */
 @NullMarked
 package io.engramdb.node.base;
 

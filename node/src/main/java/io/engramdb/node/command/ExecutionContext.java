@@ -1,5 +1,6 @@
 package io.engramdb.node.command;
 
+import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
 import java.util.random.RandomGenerator;
@@ -21,6 +22,9 @@ public interface ExecutionContext {
   ClientState client();
 
   EffectRecorder effects();
+
+  /** Grants the memory for large results and temporaries. */
+  CommandMemory memory();
 
   /**
    * Changes something that is replicated but is no key: the command has recorded the effect, and

@@ -1,6 +1,7 @@
 package io.engramdb.node.durability;
 
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ShardControl;
@@ -49,7 +50,8 @@ public final class DurableShard {
       NodeMetrics metrics,
       DurabilitySettings settings,
       @Nullable SnapshotSettings snapshots,
-      Consumer<Throwable> onFatal) {}
+      Consumer<Throwable> onFatal,
+      MemoryBudget budget) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(DurableShard.class);
   private static final String NO_SNAPSHOTS = "this node keeps no snapshots";
@@ -111,7 +113,8 @@ public final class DurableShard {
                 parts.random(),
                 parts.executionListener(),
                 parts.metrics(),
-                parts.settings().leaseDurationMs()));
+                parts.settings().leaseDurationMs(),
+                parts.budget()));
     feed = new CommitFeed(scheduler, events, this::fail);
     gate =
         new LeadershipGate(

@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.cluster.SlotCheck;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.AdmissionCheck;
@@ -110,6 +111,7 @@ final class NodeWiring {
   private final ExecutorService snapshotWriter = thread("snapshot");
   private final ExecutorService snapshotReader = thread("snapshot-read");
   private final Runnable restart;
+  private final MemoryBudget budget = MemoryBudget.ofHeap();
   private final ScriptHost scripts = new ScriptHost(System::nanoTime, LocalProcess.valueBytes());
 
   /** What the server starts and stops. */
@@ -248,7 +250,8 @@ final class NodeWiring {
                 metrics.node(),
                 durabilitySettings(),
                 snapshots,
-                failure -> ProcessEnd.logFailed(ProcessEnd.INVARIANT, failure))));
+                failure -> ProcessEnd.logFailed(ProcessEnd.INVARIANT, failure),
+                budget)));
     holdLog();
     sessions.set(
         new SessionRegistry(durable.get().shard(), scheduler, new RespWriters(), users::greet));

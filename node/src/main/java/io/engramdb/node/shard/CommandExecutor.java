@@ -1,6 +1,7 @@
 package io.engramdb.node.shard;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.Args;
@@ -48,6 +49,7 @@ public final class CommandExecutor implements TransactionPort {
   private final RandomGenerator random;
   private final ExecutionListener listener;
   private final RequestPreview preview;
+  private final CommandMemory memory;
   private final Context context = new Context();
   private final ScriptCalls scriptCalls;
   private final Outcome outcome = new Outcome();
@@ -70,6 +72,7 @@ public final class CommandExecutor implements TransactionPort {
       CommitPipeline pipeline,
       WatchedKeys watched,
       ShardLimits limits,
+      CommandMemory memory,
       RandomGenerator random,
       ExecutionListener listener) {
     this.table = table.forClients();
@@ -80,6 +83,7 @@ public final class CommandExecutor implements TransactionPort {
     this.watched = watched;
     this.stateCheck = new StateCheck(keyspaces, limits);
     this.random = random;
+    this.memory = memory;
     this.listener = listener;
     this.scriptCalls =
         new ScriptCalls(
@@ -411,6 +415,11 @@ public final class CommandExecutor implements TransactionPort {
         throw new IllegalStateException("no client");
       }
       return present;
+    }
+
+    @Override
+    public CommandMemory memory() {
+      return memory;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
@@ -31,6 +32,7 @@ public final class ReplayExecutor implements ExecutionContext {
 
   private final CommandTable table;
   private final Keyspaces keyspaces;
+  private final CommandMemory memory;
   private final DiscardingReplyWriter reply = new DiscardingReplyWriter();
   private final ClientState client = new ClientState(0, "", "", 0);
   private final Args args = new Args();
@@ -44,6 +46,11 @@ public final class ReplayExecutor implements ExecutionContext {
   private long openRunEpoch;
 
   public ReplayExecutor(CommandTable table, Keyspaces keyspaces) {
+    this(table, keyspaces, CommandMemory.detached());
+  }
+
+  ReplayExecutor(CommandTable table, Keyspaces keyspaces, CommandMemory memory) {
+    this.memory = memory;
     this.table = table;
     this.keyspaces = keyspaces;
     client.authenticated = true;
@@ -236,6 +243,11 @@ public final class ReplayExecutor implements ExecutionContext {
   @Override
   public ClientState client() {
     return client;
+  }
+
+  @Override
+  public CommandMemory memory() {
+    return memory;
   }
 
   @Override

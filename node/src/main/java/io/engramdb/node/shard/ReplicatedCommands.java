@@ -1,5 +1,6 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
@@ -41,6 +42,7 @@ public final class ReplicatedCommands implements ExecutionContext {
 
   private final CommandTable table;
   private final Keyspaces keyspaces;
+  private final CommandMemory memory;
   private final RandomGenerator random;
   private final ExecutionListener listener;
   private final CommitPipeline pipeline;
@@ -50,7 +52,12 @@ public final class ReplicatedCommands implements ExecutionContext {
   private @Nullable KeyChangeListener changes;
   private long nowMs;
 
-  ReplicatedCommands(Shard.Parts parts, CommitPipeline pipeline, TransactionPort transactions) {
+  ReplicatedCommands(
+      Shard.Parts parts,
+      CommitPipeline pipeline,
+      TransactionPort transactions,
+      CommandMemory memory) {
+    this.memory = memory;
     table = parts.table();
     keyspaces = parts.keyspaces();
     random = parts.random();
@@ -178,6 +185,11 @@ public final class ReplicatedCommands implements ExecutionContext {
   @Override
   public ClientState client() {
     return source;
+  }
+
+  @Override
+  public CommandMemory memory() {
+    return memory;
   }
 
   @Override

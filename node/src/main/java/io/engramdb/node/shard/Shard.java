@@ -1,6 +1,8 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
@@ -56,7 +58,8 @@ public final class Shard {
       RandomGenerator random,
       ExecutionListener executionListener,
       NodeMetrics metrics,
-      long leaseDurationMs) {}
+      long leaseDurationMs,
+      MemoryBudget budget) {}
 
   /** Told of what the shard can't decide by itself. */
   public interface Listener {
@@ -81,6 +84,7 @@ public final class Shard {
   private final ShardLimits limits = new ShardLimits();
   private final EvictionCycle eviction;
   private final Lease lease;
+  private final CommandMemory memory;
   private final ReplayExecutor replay;
   private final ReplicatedCommands replicated;
   private final Set<ShardClient> clients = new LinkedHashSet<>();
@@ -121,6 +125,10 @@ public final class Shard {
     metrics = parts.metrics();
     clock = new ShardClock(scheduler);
     keyspaces = parts.keyspaces();
+    memory = new CommandMemory(parts.budget());
+    parts
+        .budget()
+        .track(MemoryBudget.Use.DATA, () -> keyspaces.usedBytes() + keyspaces.spareBytes());
     lease = new Lease(parts.leaseDurationMs());
     DirtyKeys dirty = new DirtyKeys(keyspaces.count());
     blocked = new BlockedClients(keyspaces, scheduler, new WaitHost());
@@ -128,19 +136,21 @@ public final class Shard {
     tracker = new AccessTracker(keyspaces, dirty, watched, blocked);
     keyspaces.observe(tracker);
     pipeline = new CommitPipeline(parts.log(), scheduler, clock, new PipelineEvents());
-    replay = new ReplayExecutor(parts.table(), keyspaces);
+    replay = new ReplayExecutor(parts.table(), keyspaces, memory);
     deferrals = new Deferrals(scheduler, new DeferralHost());
-    executor = executor(parts, parts.checks(), tracker);
+    executor = executor(parts, parts.checks(), tracker, memory);
     heldKeys = new HeldKeys(keyspaces);
-    replicated = new ReplicatedCommands(parts, pipeline, executor);
+    replicated = new ReplicatedCommands(parts, pipeline, executor, memory);
     AccessTracker unused = new AccessTracker(keyspaces, dirty, watched, blocked);
-    busyDesk = new BusyDesk(parts.checks(), checks -> executor(parts, checks, unused));
+    busyDesk =
+        new BusyDesk(
+            parts.checks(), checks -> executor(parts, checks, unused, CommandMemory.detached()));
     nowMs = clock.readMs();
     scheduler.schedule(this::tick, TICK_MS);
   }
 
   private CommandExecutor executor(
-      Parts parts, List<AdmissionCheck> checks, AccessTracker itsTracker) {
+      Parts parts, List<AdmissionCheck> checks, AccessTracker itsTracker, CommandMemory itsMemory) {
     return new CommandExecutor(
         parts.table(),
         checks,
@@ -149,6 +159,7 @@ public final class Shard {
         pipeline,
         watched,
         limits,
+        itsMemory,
         parts.random(),
         parts.executionListener());
   }
@@ -204,6 +215,11 @@ public final class Shard {
   /** Runs what another server has replicated. */
   public ReplicatedCommands replicated() {
     return replicated;
+  }
+
+  /** Grants memory to the running command, and leads to the budget of the process. */
+  public CommandMemory memory() {
+    return memory;
   }
 
   public Lease lease() {

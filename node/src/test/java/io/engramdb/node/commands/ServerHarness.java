@@ -1,5 +1,6 @@
 package io.engramdb.node.commands;
 
+import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ClusterView;
@@ -173,6 +174,11 @@ final class ServerHarness {
     @Override
     public ClientState client() {
       return client;
+    }
+
+    @Override
+    public CommandMemory memory() {
+      return CommandMemory.detached();
     }
 
     @Override

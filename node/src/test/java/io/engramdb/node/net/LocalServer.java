@@ -1,5 +1,6 @@
 package io.engramdb.node.net;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ShardMember;
@@ -101,7 +102,8 @@ final class LocalServer implements AutoCloseable {
                 new Random(1),
                 ExecutionListener.NONE,
                 metrics,
-                250));
+                250,
+                MemoryBudget.ofHeap()));
     log.serve(shard);
     shard.lead(1, null);
     hub = new MessageHub(shard, id -> sessions.find(id), MessageRelay.NONE, metrics);

@@ -1,6 +1,7 @@
 package io.engramdb.node.scripts;
 
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -89,7 +90,8 @@ final class TestShard {
                 new SplittableRandom(seed),
                 ExecutionListener.NONE,
                 metrics,
-                1000));
+                1000,
+                MemoryBudget.ofHeap()));
     shard.lead(EPOCH, null);
   }
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.sim;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandTable;
@@ -53,7 +54,8 @@ final class ReplayRun {
                 new SplittableRandom(seed),
                 ExecutionListener.NONE,
                 new NodeMetrics(),
-                250));
+                250,
+                MemoryBudget.ofHeap()));
     shard.lead(EPOCH, null);
   }
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.sim;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.commands.AclCommands;
@@ -138,7 +139,8 @@ final class SimNode {
                 new NodeMetrics(),
                 settings,
                 snapshots == null ? null : snapshots.settings(this, mine, random),
-                cause -> world.fatal(this, cause)));
+                cause -> world.fatal(this, cause),
+                MemoryBudget.ofHeap()));
     Resp2ReplyWriter writer = new Resp2ReplyWriter();
     sessions =
         new SessionRegistry(

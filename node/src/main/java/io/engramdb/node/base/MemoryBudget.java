@@ -1,0 +1,205 @@
+package io.engramdb.node.base;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+
+/**
+ * The memory ledger of a process, and the source of every limit that depends on the heap size.
+ *
+ * <p>A fixed reserve of the heap belongs to the JVM, the collector and the replicated log. The rest
+ * is the <em>capacity</em>, which all {@linkplain Use uses} share. A component reports memory that
+ * outlives a command with {@link #charge} or {@link #track}, at its {@link HeapCost}. A running
+ * command asks {@link CommandMemory} before it allocates.
+ *
+ * <p>The limits are constants for any thread. Everything else belongs to the shard thread.
+ */
+public final class MemoryBudget {
+
+  /** What memory is used for. */
+  public enum Use {
+    /** Keys, values, their tables, stored scripts, and arena space that awaits cleaning. */
+    DATA(true),
+    /** Received requests that have not been executed. */
+    REQUESTS(true),
+    /** Per-client state: queued transactions, watched keys, subscriptions, tracked keys. */
+    CLIENTS(true),
+    /** Temporary results of the running command. */
+    TEMPORARY(true),
+    /** Effects that wait for their commit, or for the rest of their atomic batch. */
+    EFFECTS(true),
+    /** Replies and messages that have not been passed to a socket. */
+    REPLIES(true),
+    /** Buffers of the running snapshot, and the old values that only it keeps alive. */
+    SNAPSHOT(true),
+    /** Direct buffers in sockets, bounded by {@link #socketLimitBytes}. */
+    SOCKETS(false),
+    /** Native memory of the Lua interpreter, bounded by {@link #luaLimitBytes}. */
+    LUA(false);
+
+    private final boolean onHeap;
+
+    Use(boolean onHeap) {
+      this.onHeap = onHeap;
+    }
+  }
+
+  /** A command does not fit. Handlers let it pass; the executor answers {@code -OOM}. */
+  public static final class Exceeded extends RuntimeException {
+    private final long neededBytes;
+
+    Exceeded(long neededBytes) {
+      super("not enough memory for " + neededBytes + " bytes", null, false, false);
+      this.neededBytes = neededBytes;
+    }
+
+    /** The least that the command needs, including what it had already been granted. */
+    public long neededBytes() {
+      return neededBytes;
+    }
+  }
+
+  private static final class Account {
+    private final List<LongSupplier> gauges = new ArrayList<>();
+    private long chargedBytes;
+  }
+
+  private static final List<Use> USES = List.of(Use.values());
+
+  /** Classes, the log's entry cache and queues, and a minimal young generation. */
+  private static final long FIXED_RESERVE_BYTES = 56L << 20;
+
+  private final long heapBytes;
+  private final long capacityBytes;
+  private final Map<Use, Account> accounts = new EnumMap<>(Use.class);
+  private final List<LongConsumer> reclaimers = new ArrayList<>();
+
+  public MemoryBudget(long heapBytes) {
+    this.heapBytes = heapBytes;
+    capacityBytes = heapBytes - Math.min(FIXED_RESERVE_BYTES + heapBytes / 16, heapBytes / 8 * 3);
+    USES.forEach(use -> accounts.put(use, new Account()));
+  }
+
+  /** An empty budget for the heap of this JVM. */
+  public static MemoryBudget ofHeap() {
+    return new MemoryBudget(Runtime.getRuntime().maxMemory());
+  }
+
+  // --- limits
+
+  public long heapBytes() {
+    return heapBytes;
+  }
+
+  /** What all uses on the heap may take together. */
+  public long capacityBytes() {
+    return capacityBytes;
+  }
+
+  /** How far work that cannot be refused may exceed the capacity before memory is reclaimed. */
+  public long overdraftBytes() {
+    return heapBytes / 32;
+  }
+
+  /** The largest value or request. A write holds it as request, value and effect at once. */
+  public long valueLimitBytes() {
+    return heapBytes / 6;
+  }
+
+  /**
+   * The largest effective {@code maxmemory}. It leaves room to read the largest value, and for the
+   * fifth of the arena that may await cleaning.
+   */
+  public long dataLimitBytes() {
+    return Math.max(heapBytes / 2, (capacityBytes - valueLimitBytes()) / 6 * 5);
+  }
+
+  /** What the Lua interpreter may allocate outside the heap. */
+  public long luaLimitBytes() {
+    return heapBytes / 2;
+  }
+
+  /** What all client sockets may hold outside the heap. */
+  public long socketLimitBytes() {
+    return heapBytes / 3;
+  }
+
+  /** The bound of an internal queue: its usual size, or less on a small heap. */
+  public int queueLimitBytes(int usualBytes) {
+    return (int) Math.min(usualBytes, heapBytes / 32);
+  }
+
+  // --- ledger
+
+  /** Records that a use has grown, or shrunk if the number is negative. Never refuses. */
+  public void charge(Use use, long bytes) {
+    account(use).chargedBytes += bytes;
+  }
+
+  /** Adds a gauge to a use, for a component that counts its own memory. It must be cheap. */
+  public void track(Use use, LongSupplier gauge) {
+    account(use).gauges.add(gauge);
+  }
+
+  public long usedBytes(Use use) {
+    Account account = account(use);
+    long bytes = account.chargedBytes;
+    for (int i = 0; i < account.gauges.size(); i++) {
+      bytes += account.gauges.get(i).getAsLong();
+    }
+    return bytes;
+  }
+
+  private Account account(Use use) {
+    return Objects.requireNonNull(accounts.get(use));
+  }
+
+  /** Unused capacity; negative when overdrawn. Reads all gauges, so not for every request. */
+  public long availableBytes() {
+    long available = capacityBytes;
+    for (int i = 0; i < USES.size(); i++) {
+      Use use = USES.get(i);
+      available -= use.onHeap ? usedBytes(use) : 0;
+    }
+    return available;
+  }
+
+  /** The capacity that data leave to all other uses: the most that waiting can make available. */
+  public long workingBytes() {
+    return capacityBytes - usedBytes(Use.DATA);
+  }
+
+  /**
+   * What all requests may take together with the present data. The other half of the working memory
+   * remains for executing them.
+   */
+  public long requestLimitBytes() {
+    return workingBytes() / 2;
+  }
+
+  /** Whether {@link Use#REQUESTS} may grow by that much now. */
+  public boolean admitsRequestBytes(long bytes) {
+    return usedBytes(Use.REQUESTS) + bytes <= requestLimitBytes() && bytes <= availableBytes();
+  }
+
+  // --- reclaiming
+
+  /**
+   * Registers a component that can give memory back. It receives the number of bytes that should be
+   * {@linkplain #availableBytes available} afterwards. Later registrations are asked first.
+   */
+  public void addReclaimer(LongConsumer reclaimer) {
+    reclaimers.addFirst(reclaimer);
+  }
+
+  /** Takes memory from other users until that much is available, as far as possible. */
+  public void reclaim(long bytes) {
+    for (int i = 0; i < reclaimers.size() && availableBytes() < bytes; i++) {
+      reclaimers.get(i).accept(bytes);
+    }
+  }
+}
