@@ -106,6 +106,15 @@ function coroutine.wrap(body)
   end)
 end
 
+local unbounded_unpack = unpack
+local function unpack(list, first, last)
+  local from, to = tonumber(first or 1), tonumber(last or type(list) == 'table' and #list or 0)
+  if from and to and not (to - from < 8000 and math.abs(from) <= 2^31 - 1 and math.abs(to) <= 2^31 - 1) then
+    error('too many results to unpack', 2)
+  end
+  return unbounded_unpack(list, first, last)
+end
+
 local real = {
   _VERSION = _VERSION,
   assert = assert,

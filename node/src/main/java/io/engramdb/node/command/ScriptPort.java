@@ -51,6 +51,12 @@ public interface ScriptPort {
   /** The script's own reply is this error. */
   void failed(CommandError error);
 
+  /** Discards the writes of the script and of its transaction; the client receives this error. */
+  void abort(CommandError reason);
+
+  /** Whether the script's batch was aborted, so that it must call no further command. */
+  boolean isAborted();
+
   /** Effects recorded so far by what runs; grows when something is changed. */
   long effectCount();
 

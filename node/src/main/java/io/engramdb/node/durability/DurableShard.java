@@ -399,7 +399,22 @@ public final class DurableShard {
 
   // --- rebuild
 
+  /** Starts the rebuild of a rollback once the log has delivered every earlier record. */
+  private void rollBackIfDrained() {
+    if (shard.state() == ShardState.ROLLING_BACK
+        && !rebuilder.isRunning()
+        && shard.isDrained()
+        && appliedIndex == heardIndex) {
+      // No record of this epoch is undecided, so the rebuilder need not wait for a later term.
+      rebuilder.start(Math.max(0, firstIndex), heardIndex, heardTerm, -1);
+    }
+  }
+
   private void rebuild() {
+    if (rebuilder.isRunning()) {
+      // Demoted during a rollback, whose rebuild follows the log from here on.
+      return;
+    }
     // What was settled ahead is heard once more, in order.
     appliedIndex = heardIndex;
     aheadIndex = -1;
@@ -407,6 +422,10 @@ public final class DurableShard {
   }
 
   private void rebuilt() {
+    if (shard.state() == ShardState.ROLLING_BACK) {
+      shard.endRollback();
+      return;
+    }
     shard.enter(ShardState.FOLLOWING);
     gate.advance();
   }
@@ -610,6 +629,7 @@ public final class DurableShard {
     @Override
     public void tick(long nowMs) {
       gate.tick();
+      rollBackIfDrained();
       if (snapshotter != null) {
         snapshotter.tick(nowMs);
       }

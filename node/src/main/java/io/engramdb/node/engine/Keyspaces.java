@@ -315,6 +315,15 @@ public final class Keyspaces {
    * change with commits alone.
    */
   public void reset() {
+    resetKeys();
+    scripts.reset();
+    source.load(List.of());
+    slots.load(List.of());
+    streamsOfRedis88 = false;
+  }
+
+  /** Drops all keys without notifying the observer, and abandons a running snapshot. */
+  public void resetKeys() {
     SnapshotWalk running = walk;
     if (running != null) {
       running.forget();
@@ -323,10 +332,6 @@ public final class Keyspaces {
     for (Keyspace database : databases) {
       database.reset();
     }
-    scripts.reset();
-    source.load(List.of());
-    slots.load(List.of());
-    streamsOfRedis88 = false;
   }
 
   /** Takes over all data of another one, which must not be used any more. */

@@ -120,6 +120,24 @@ final class Outbox implements MessageOutlet, ShardClient {
     depart();
   }
 
+  @Override
+  public long mark() {
+    return ((long) receivers.size() << Integer.SIZE) | relayed.size();
+  }
+
+  @Override
+  public void discardSince(long mark) {
+    int local = (int) (mark >>> Integer.SIZE);
+    boolean dropsLocal = receivers.size() > local;
+    receivers.subList(local, receivers.size()).clear();
+    messages.subList(local, messages.size()).clear();
+    relayed.subList((int) mark, relayed.size()).clear();
+    if (dropsLocal) {
+      // The tracking table has already forgotten the readers of any dropped invalidation.
+      loss.run();
+    }
+  }
+
   private void depart() {
     long committed = shard.state().leads() ? shard.pipeline().committedSequence() : Long.MAX_VALUE;
     while (!departing.isEmpty() && departing.getFirst().neededSequence <= committed) {

@@ -248,6 +248,9 @@ public final class LuaRuntime implements AutoCloseable {
         }
       } else {
         CommandError error = error(stack, run.name);
+        if (run.verdict != null && run.changedData) {
+          run.port.abort(error);
+        }
         run.port.failed(error);
         reply.error(error);
       }

@@ -157,7 +157,9 @@ final class RedisApi extends LuaLibrary {
       return raises ? Lua.RAISE : 1;
     }
     replies.begin(stack, present.protocol);
+    long effectsBefore = present.port.effectCount();
     present.port.call(spec, args, replies);
+    present.changedData |= !spec.onlyReads() && present.port.effectCount() != effectsBefore;
     arguments.release();
     return replies.failed() && raises ? Lua.RAISE : 1;
   }
@@ -168,6 +170,9 @@ final class RedisApi extends LuaLibrary {
   }
 
   private @Nullable CommandError refuse(@Nullable CommandSpec spec, Args args, ScriptRun present) {
+    if (present.port.isAborted()) {
+      return CommandError.OOM;
+    }
     if (spec == null || spec.lacksSubcommand(args)) {
       return UNKNOWN;
     }
@@ -214,6 +219,7 @@ final class RedisApi extends LuaLibrary {
     }
     // The effects of a script are one run, which stands in memory as a whole.
     if (present.port.effectBytes() > lua.maxBytes()) {
+      present.port.abort(CommandError.OOM);
       return CommandError.OOM;
     }
     // What was full when the script began stays full for it; once it has written, it may end.

@@ -111,6 +111,7 @@ public final class ScriptHost implements LongScript, AutoCloseable {
   /** In the middle of a run: gives the words with which it must end, or null. */
   @Nullable String look(ScriptRun run, long ranMs) {
     if (ranMs > MAX_RUN_MS) {
+      run.verdict = TOO_LONG;
       return TOO_LONG;
     }
     if (ranMs >= busyAfterMs) {

@@ -43,6 +43,9 @@ final class ScriptRun {
   /** With what it is to end at the next look; null if it may go on. */
   @Nullable String verdict;
 
+  /** A write command has recorded effects; removals of expired keys by reads do not count. */
+  boolean changedData;
+
   /** Slot of the keys so far, in cluster mode. */
   int slot = NO_SLOT;
 

@@ -44,6 +44,7 @@ public final class CommandExecutor implements TransactionPort {
   private final Keyspaces keyspaces;
   private final AccessTracker tracker;
   private final CommitPipeline pipeline;
+  private final AtomicBatch batch;
   private final WatchedKeys watched;
   private final StateCheck stateCheck;
   private final RandomGenerator random;
@@ -70,6 +71,7 @@ public final class CommandExecutor implements TransactionPort {
       Keyspaces keyspaces,
       AccessTracker tracker,
       CommitPipeline pipeline,
+      AtomicBatch batch,
       WatchedKeys watched,
       ShardLimits limits,
       CommandMemory memory,
@@ -80,6 +82,7 @@ public final class CommandExecutor implements TransactionPort {
     this.keyspaces = keyspaces;
     this.tracker = tracker;
     this.pipeline = pipeline;
+    this.batch = batch;
     this.watched = watched;
     this.stateCheck = new StateCheck(keyspaces, limits);
     this.random = random;
@@ -87,7 +90,14 @@ public final class CommandExecutor implements TransactionPort {
     this.listener = listener;
     this.scriptCalls =
         new ScriptCalls(
-            this.table, checks, stateCheck, pipeline, listener, context::client, context::nested);
+            this.table,
+            checks,
+            stateCheck,
+            pipeline,
+            batch,
+            listener,
+            context::client,
+            context::nested);
     this.preview = new RequestPreview(this.table, keyspaces, tracker);
   }
 
@@ -171,6 +181,9 @@ public final class CommandExecutor implements TransactionPort {
     tracker.beginCommand();
     // Rights may have changed while it waited.
     CommandError refusal = refuseByChecks(spec, args, client);
+    if (refusal == null && stateCheck.state() == ShardState.ROLLING_BACK) {
+      refusal = CommandError.LOADING;
+    }
     if (refusal != null) {
       listener.rejected(spec, refusal);
       outcome.error = refusal;
@@ -252,9 +265,20 @@ public final class CommandExecutor implements TransactionPort {
     context.client = client;
     context.depth = 0;
     int effectsBefore = pipeline.recorder().effectCount();
+    int database = client.database;
+    int mark = reply.mark();
+    batch.begin();
     run(spec, args, client, reply);
     clockedRequests--;
-    if (pipeline.recorder().endRun(effectsBefore, !spec.onlyReads())) {
+    CommandError abortReason = batch.end();
+    if (abortReason != null) {
+      CommandError error = spec.isExec() ? abortReason.asExecAbort() : abortReason;
+      client.database = database;
+      outcome.clear();
+      outcome.error = error;
+      reply.rewind(mark);
+      reply.error(error);
+    } else if (pipeline.recorder().endRun(effectsBefore, !spec.onlyReads())) {
       // The reply waits for its own record, which commits after every record it may have read from.
       outcome.neededSequence = pipeline.openSequence();
       client.lastWriteSequence = pipeline.openSequence();
@@ -341,6 +365,9 @@ public final class CommandExecutor implements TransactionPort {
     context.depth++;
     for (var queued : queue) {
       runQueued(queued.spec(), queued.args(), client, reply);
+      if (batch.isAborted()) {
+        break;
+      }
     }
     context.depth--;
   }

@@ -307,6 +307,18 @@ public final class CommitPipeline {
     changes.addLast(new Change(openSequence, change));
   }
 
+  /** Number of pending {@link #whenCommitted} actions. */
+  int commitActionCount() {
+    return changes.size();
+  }
+
+  /** Drops the newest {@link #whenCommitted} actions until that many remain. */
+  void truncateCommitActions(int count) {
+    while (changes.size() > count) {
+      changes.removeLast();
+    }
+  }
+
   /** As {@link #await}, but this waiter is told before those that are registered already. */
   public void awaitAhead(long sequence, ShardClient waiter) {
     waitersOf(sequence).addFirst(waiter);

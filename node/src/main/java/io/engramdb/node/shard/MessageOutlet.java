@@ -19,6 +19,14 @@ public interface MessageOutlet {
    */
   void release(long neededSequence);
 
+  /** The position after the messages collected so far, valid until the next {@link #release}. */
+  default long mark() {
+    return 0;
+  }
+
+  /** Drops the messages that an aborted batch has added since the mark. */
+  default void discardSince(long mark) {}
+
   /** Nobody ever says anything. */
   MessageOutlet NONE =
       new MessageOutlet() {

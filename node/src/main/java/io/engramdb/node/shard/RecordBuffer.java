@@ -63,6 +63,16 @@ final class RecordBuffer implements EffectRecorder {
     wordsMissing = 0;
   }
 
+  /** Returns to an earlier {@link #sizeBytes} and {@link #effectCount} of the same record. */
+  void truncate(int sizeBytes, int effects) {
+    end = sizeBytes;
+    effectCount = effects;
+    wordsMissing = 0;
+    if (array.length > KEPT_BYTES) {
+      array = Arrays.copyOf(array, Math.max(end, INITIAL_BYTES));
+    }
+  }
+
   @Override
   public void begin(int database, byte[] name, int argumentCount) {
     Invariant.check(wordsMissing == 0, "an effect lacks %d words", wordsMissing);

@@ -25,6 +25,7 @@ final class ScriptCalls implements ScriptPort {
   private final List<AdmissionCheck> checks;
   private final StateCheck stateCheck;
   private final CommitPipeline pipeline;
+  private final AtomicBatch batch;
   private final ExecutionListener listener;
   private final Supplier<ClientState> client;
   private final Nested nested;
@@ -35,6 +36,7 @@ final class ScriptCalls implements ScriptPort {
       List<AdmissionCheck> checks,
       StateCheck stateCheck,
       CommitPipeline pipeline,
+      AtomicBatch batch,
       ExecutionListener listener,
       Supplier<ClientState> client,
       Nested nested) {
@@ -42,6 +44,7 @@ final class ScriptCalls implements ScriptPort {
     this.checks = checks;
     this.stateCheck = stateCheck;
     this.pipeline = pipeline;
+    this.batch = batch;
     this.listener = listener;
     this.client = client;
     this.nested = nested;
@@ -108,6 +111,16 @@ final class ScriptCalls implements ScriptPort {
   @Override
   public void failed(CommandError error) {
     failure = error;
+  }
+
+  @Override
+  public void abort(CommandError reason) {
+    batch.abort(reason);
+  }
+
+  @Override
+  public boolean isAborted() {
+    return batch.isAborted();
   }
 
   @Override

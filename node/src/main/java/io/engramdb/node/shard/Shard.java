@@ -157,6 +157,7 @@ public final class Shard {
         keyspaces,
         itsTracker,
         pipeline,
+        new AtomicBatch(pipeline, keyspaces, new BatchHost()),
         watched,
         limits,
         itsMemory,
@@ -292,6 +293,7 @@ public final class Shard {
     }
     if (state == ShardState.CATCHING_UP
         || state == ShardState.WAITING_OUT
+        || state == ShardState.ROLLING_BACK
         || state == ShardState.HANDING_OVER) {
       return false;
     }
@@ -683,7 +685,7 @@ public final class Shard {
    * @return the state that it is in now: FOLLOWING, RESOLVING or TAINTED
    */
   public ShardState demote() {
-    boolean unsent = pipeline.hasUnsent();
+    boolean unsent = pipeline.hasUnsent() || state == ShardState.ROLLING_BACK;
     whenSent = null;
     metrics.demotions++;
     tracker.follow();
@@ -857,12 +859,36 @@ public final class Shard {
    * @return true if it proves that a record of ours is lost
    */
   public boolean contradictedBy(long term, long index) {
-    return pipeline.contradictedBy(term, index);
+    return pipeline.contradictedBy(term, index)
+        || (state == ShardState.ROLLING_BACK && term > pipeline.epoch());
   }
 
   /** Whether a record of ours stood at or behind an index that was cut off the log. */
   public boolean lostByTruncation(long firstRemovedIndex) {
     return pipeline.inFlightFrom(firstRemovedIndex);
+  }
+
+  /** Memory is rebuilt after an aborted batch: the shard serves again, in the same epoch. */
+  public void endRollback() {
+    takeBack();
+    for (int i = 0; i < keyspaces.count(); i++) {
+      blocked.signalAll(i);
+    }
+    serveBlocked();
+  }
+
+  private final class BatchHost implements AtomicBatch.Host {
+    @Override
+    public MessageOutlet outlet() {
+      return outlet;
+    }
+
+    @Override
+    public void rollBack() {
+      Invariant.check(state == ShardState.LEADING, "data changed in state " + state);
+      enter(ShardState.ROLLING_BACK);
+      keyspaces.resetKeys();
+    }
   }
 
   private final class EvictionTurn implements EvictionCycle.Turn {

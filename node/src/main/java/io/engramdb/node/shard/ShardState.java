@@ -24,6 +24,11 @@ public enum ShardState {
   LEADING,
   /** Still the primary, but takes no new commands: a planned hand-over runs. */
   HANDING_OVER,
+  /**
+   * Still the primary, but commands on data wait: an {@link AtomicBatch} was aborted, and memory is
+   * rebuilt from the log. Entered from LEADING; ends in LEADING, or in TAINTED at a demotion.
+   */
+  ROLLING_BACK,
   /** Deposed with records in flight whose fate is open: memory is speculative and hidden. */
   RESOLVING,
   /** Memory holds something that the log does not; it is thrown away and rebuilt. */
@@ -41,6 +46,6 @@ public enum ShardState {
 
   /** Whether this node executes for its epoch. */
   public boolean leads() {
-    return this == LEADING || this == HANDING_OVER;
+    return this == LEADING || this == HANDING_OVER || this == ROLLING_BACK;
   }
 }

@@ -115,8 +115,7 @@ class RunawayScriptTest {
     String reply =
         eval("for i = 1, 100 do redis.call('set', i, string.rep('x', 100000)) end return 'all'");
     assertTrue(reply.startsWith("-OOM command not allowed"), reply);
-    assertEquals(3, shard.commit().size());
-    assertEquals(":1", eval("return 1"));
+    assertEquals(List.of(), shard.commit());
   }
 
   @Test
@@ -129,14 +128,21 @@ class RunawayScriptTest {
             answered.incrementAndGet();
           }
         };
-    eval("redis.call('mset', 'a', 1, 'b', 2) redis.call('incr', 'a') while true do end");
+    eval("redis.call('mset', 'a', 1, 'b', 2) redis.call('incr', 'a') for i = 1, 1e6 do end");
     assertTrue(answered.get() > 0, "nobody was answered");
     assertEquals(List.of(List.of("MSET a 1 b 2", "INCR a")), shard.commitRuns());
   }
 
   @Test
-  void whatItHasWrittenStays() {
-    expectEnded("redis.call('set', 'k', 'v') while true do end");
-    assertEquals(List.of("SET k v"), shard.commit());
+  void theTimeLimitDiscardsWrites() {
+    String reply = eval("redis.call('set', 'k', 'v') while true do end");
+    assertTrue(reply.contains("ran for too long"), reply);
+    assertEquals(List.of(), shard.commit());
+  }
+
+  @Test
+  void unpackIsBounded() {
+    String reply = eval("return {unpack({1,2,3},0,2147483647)}");
+    assertTrue(reply.contains("too many results to unpack"), reply);
   }
 }

@@ -107,7 +107,7 @@ final class SimNode {
             () -> {
               throw new UnsupportedOperationException("nobody is refused anything");
             }));
-    families.addAll(AllCommands.scriptFamilies(new ScriptHost()));
+    families.addAll(AllCommands.scriptFamilies(new ScriptHost(System::nanoTime, 1 << 20)));
     families.forEach(family -> family.register(builder));
     CommandTable table = builder.build();
     users.speakOf(table);
