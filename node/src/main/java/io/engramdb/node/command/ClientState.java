@@ -48,6 +48,9 @@ public final class ClientState {
   /** READONLY was sent: reads on a replica are served. */
   public boolean readOnlyAllowed;
 
+  /** CLIENT CAPA REDIRECT was sent; RESET does not undo it. */
+  public boolean followsRedirects;
+
   /** ASKING was sent: holds for one command. */
   public boolean asking;
 

@@ -58,6 +58,9 @@ public interface ConnectedClient {
   /** Whether the client waits for a deferred reply (a blocking command). */
   boolean blocked();
 
+  /** Whether its next command waits for the end of a pause. */
+  boolean paused();
+
   /**
    * Sends something that the client has not asked for, behind everything that it is owed already.
    *

@@ -28,6 +28,14 @@ public interface DeferredReply {
   }
 
   /**
+   * Whether the wait goes on when the client closes its side. True for commands that Redis executes
+   * without blocking the client, such as SAVE.
+   */
+  default boolean outlivesInput() {
+    return false;
+  }
+
+  /**
    * The request that is executed again once {@link #isReady}, because its end changes data; null if
    * {@link #tryComplete} writes the reply.
    */

@@ -79,6 +79,11 @@ public interface ShardStatus {
   /** Clients whose last command answers later, or whose next one may not run yet. */
   int waitingClients();
 
+  BlockingStatus blocking();
+
+  /** All client connections. */
+  List<ConnectedClient> clients();
+
   /** Replies that wait for a commit. */
   int parkedReplies();
 

@@ -36,6 +36,8 @@ public final class ClientCommands implements CommandFamily {
       List.of(
           "CACHING (YES|NO)",
           "    Whether the keys of the next command are tracked.",
+          "CAPA <capability> [...]",
+          "    Declare what the client supports. REDIRECT: replicas redirect it to the primary.",
           "GETNAME",
           "    The name that this connection has been given.",
           "GETREDIR",
@@ -96,6 +98,7 @@ public final class ClientCommands implements CommandFamily {
   public void register(CommandTable.Builder table) {
     table.group(CommandGroup.CONNECTION);
     table.within(table.container("client", "2.4.0", -2).add());
+    row(table, "capa", "8.0.0", -3, ClientCommands::capa, CommandFlag.ALLOW_BUSY);
     plain(table, "getname", "2.6.9", 2, ClientCommands::getName);
     plain(table, "id", "5.0.0", 2, ClientCommands::id);
     plain(table, "info", "6.2.0", 2, this::info);
@@ -135,6 +138,14 @@ public final class ClientCommands implements CommandFamily {
       CommandHandler handler,
       CommandFlag... more) {
     table.other(name, since, arity, handler).flags(NOSCRIPT, LOADING, STALE).flags(more).add();
+  }
+
+  /** {@code CLIENT CAPA capability ...}; reply: OK, also for unknown ones; no effects; O(1). */
+  private static void capa(ExecutionContext context, Args args, ReplyWriter out) {
+    for (int word = 2; word < args.count(); word++) {
+      context.client().followsRedirects |= args.is(word, "REDIRECT");
+    }
+    out.ok();
   }
 
   /** {@code CLIENT GETNAME}; reply: bulk string or null; no effects; O(1). */

@@ -28,6 +28,10 @@ final class ClientLine {
     field(out, "age", Math.max(0, nowMs - state.createdMs) / 1000);
     field(out, "idle", Math.max(0, nowMs - state.lastCommandMs) / 1000);
     field(out, "flags", flags(client));
+    if (state.followsRedirects) {
+      // Valkey's field. Other clients keep the exact line of Redis 7.2.
+      field(out, "capa", "r");
+    }
     field(out, "db", state.database);
     field(out, "sub", state.subscriptions.of(Kind.CHANNEL).size());
     field(out, "psub", state.subscriptions.of(Kind.PATTERN).size());
@@ -76,7 +80,7 @@ final class ClientLine {
     if (state.transaction.open) {
       flags.append('x');
     }
-    if (client.blocked()) {
+    if (client.blocked() || client.paused()) {
       flags.append('b');
     }
     if (state.tracking != null) {

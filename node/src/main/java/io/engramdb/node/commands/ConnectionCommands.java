@@ -281,7 +281,9 @@ public final class ConnectionCommands implements CommandFamily {
 
   /** {@code READONLY} and {@code READWRITE}; reply: OK; no effects; O(1). */
   private void readOnly(ExecutionContext context, ReplyWriter reply, boolean allowed) {
-    requireCluster();
+    if (!context.client().followsRedirects) {
+      requireCluster();
+    }
     context.client().readOnlyAllowed = allowed;
     reply.ok();
   }

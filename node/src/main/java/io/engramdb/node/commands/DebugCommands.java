@@ -586,6 +586,11 @@ final class DebugCommands implements CommandFamily {
     }
 
     @Override
+    public boolean outlivesInput() {
+      return true;
+    }
+
+    @Override
     public boolean tryComplete(ReplyWriter reply, boolean expired) {
       CommandError error = advance(expired);
       if (error != null) {

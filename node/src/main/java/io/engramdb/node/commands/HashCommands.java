@@ -328,6 +328,7 @@ final class HashCommands implements CommandFamily {
         added++;
       }
     }
+    cx.keyspaces().writes().add((args.count() - 2) / 2);
     return added;
   }
 
@@ -373,6 +374,7 @@ final class HashCommands implements CommandFamily {
         cx.db().remove(entry);
       }
     }
+    cx.keyspaces().writes().add(removed);
     reply.integer(removed);
   }
 

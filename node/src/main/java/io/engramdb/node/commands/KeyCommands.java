@@ -218,6 +218,7 @@ final class KeyCommands implements CommandFamily {
         removed++;
       }
     }
+    cx.keyspaces().writes().add(removed);
     reply.integer(removed);
   }
 
@@ -441,7 +442,7 @@ final class KeyCommands implements CommandFamily {
     if (args.count() == 2 && args.is(1, "ASYNC")) {
       cx.keyspaces().stats().lazilyFreed += database.countKeys();
     }
-    database.clear();
+    cx.keyspaces().writes().add(database.clear());
   }
 
   /** {@code SWAPDB first second} / OK / effects: verbatim if they differ / O(1). */

@@ -281,6 +281,7 @@ final class ListCommands implements CommandFamily {
     for (int i = 2; i < args.count(); i++) {
       push(list, Typed.range(args, i), head);
     }
+    cx.keyspaces().writes().add(args.count() - 2);
     reply.integer(list.size());
   }
 
@@ -386,6 +387,7 @@ final class ListCommands implements CommandFamily {
       int count,
       boolean head,
       ReplyWriter reply) {
+    cx.keyspaces().writes().add(count);
     if (head) {
       list.visitRange(0, count, new ElementReply(reply));
     } else {
@@ -419,7 +421,9 @@ final class ListCommands implements CommandFamily {
     }
     cx.db().edit(entry);
     long limit = count == 0 ? Integer.MAX_VALUE : Math.min(Math.abs(count), Integer.MAX_VALUE);
-    reply.integer(list.remove(element, (int) limit, count < 0));
+    int removed = list.remove(element, (int) limit, count < 0);
+    cx.keyspaces().writes().add(removed);
+    reply.integer(removed);
     if (list.size() == 0) {
       cx.db().remove(entry);
     } else {
@@ -440,6 +444,7 @@ final class ListCommands implements CommandFamily {
     int size = list.size();
     int from = firstIndex(start, size);
     int to = lastIndex(stop, size);
+    cx.keyspaces().writes().add(from > to ? size : size - (to - from + 1));
     if (from > to) {
       cx.db().remove(entry);
     } else if (from > 0 || to < size - 1) {

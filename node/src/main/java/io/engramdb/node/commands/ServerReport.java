@@ -2,8 +2,10 @@ package io.engramdb.node.commands;
 
 import io.engramdb.node.command.ArchiveStatus;
 import io.engramdb.node.command.AttachedReplica;
+import io.engramdb.node.command.BlockingStatus;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CompatibleVersion;
+import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.PeerPosition;
 import io.engramdb.node.command.ProcessStatus;
@@ -170,10 +172,27 @@ final class ServerReport {
     line("connected_clients", metrics.connectedClients);
     line("cluster_connections", 0);
     line("maxclients", services.configuration().number("maxclients"));
+    line("client_recent_max_input_buffer", metrics.clientInput.value());
+    line("client_recent_max_output_buffer", metrics.clientOutput.value());
     line("blocked_clients", status.waitingClients());
     line("tracking_clients", services.metrics().node().trackingClients);
     line("pubsub_clients", services.metrics().node().pubsubClients);
-    line("clients_in_timeout_table", 0);
+    line(
+        "watching_clients",
+        status.clients().stream()
+            .filter(each -> !each.state().transaction.watched().isEmpty())
+            .count());
+    BlockingStatus blocking = status.blocking();
+    line("clients_in_timeout_table", blocking.clientsWithTimeout());
+    line("total_blocking_keys", blocking.keys());
+    line("total_blocking_keys_on_nokey", blocking.keysOnNoKey());
+  }
+
+  private long clientBytes(boolean replicas) {
+    return status.clients().stream()
+        .filter(client -> client.state().isReplica() == replicas)
+        .mapToLong(ConnectedClient::memoryBytes)
+        .sum();
   }
 
   private void memory() {
@@ -202,6 +221,9 @@ final class ServerReport {
     line("mem_allocator", "jvm");
     // The data are weighed alone, so there is nothing to take off.
     line("mem_not_counted_for_evict", 0);
+    line("mem_clients_slaves", clientBytes(true));
+    line("mem_clients_normal", clientBytes(false));
+    line("mem_aof_buffer", status.bytesInFlight());
     line("active_defrag_running", 0);
     // The collector frees memory, without a queue.
     line("lazyfree_pending_objects", 0);
@@ -262,7 +284,7 @@ final class ServerReport {
     boolean saving = snapshots.running();
     line("current_save_keys_processed", snapshots.shownKeys());
     line("current_save_keys_total", snapshots.totalKeys());
-    line("rdb_changes_since_last_save", keyspaces.changeCount() - snapshots.savedChanges());
+    line("rdb_changes_since_last_save", keyspaces.writes().total() - snapshots.savedChanges());
     line("rdb_bgsave_in_progress", saving ? 1 : 0);
     line("rdb_last_save_time", snapshots.lastSavedMs() / 1000);
     line("rdb_last_bgsave_status", snapshots.lastFailed() ? "err" : "ok");
@@ -335,6 +357,8 @@ final class ServerReport {
     line("acl_access_denied_channel", metrics.deniedChannels);
     line("unexpected_error_replies", 0);
     line("total_error_replies", services.metrics().errors().total());
+    line("total_reads_processed", metrics.socketReads);
+    line("total_writes_processed", metrics.socketWrites);
     line("client_query_buffer_limit_disconnections", metrics.queryLimitDisconnections);
     line("client_output_buffer_limit_disconnections", metrics.outputLimitDisconnections);
     line("eventloop_cycles", metrics.turns);

@@ -241,6 +241,7 @@ final class SetCommands implements CommandFamily {
         added++;
       }
     }
+    cx.keyspaces().writes().add(added);
     reply.integer(added);
   }
 
@@ -262,6 +263,7 @@ final class SetCommands implements CommandFamily {
         cx.db().remove(entry);
       }
     }
+    cx.keyspaces().writes().add(removed);
     reply.integer(removed);
   }
 
@@ -323,6 +325,7 @@ final class SetCommands implements CommandFamily {
     if (several) {
       reply.set((int) Math.min(count, set.size()));
     }
+    cx.keyspaces().writes().add(Math.min(count, set.size()));
     if (several && count >= set.size()) {
       set.forEach(new ElementReply(reply));
       EffectWords.delete(cx, args, 1);

@@ -107,6 +107,11 @@ final class SnapshotCommands implements CommandFamily {
 
   private final class Save implements DeferredReply {
     @Override
+    public boolean outlivesInput() {
+      return true;
+    }
+
+    @Override
     public boolean tryComplete(ReplyWriter reply, boolean expired) {
       SnapshotStatus now = status.snapshots();
       if (now.running()) {

@@ -391,6 +391,7 @@ final class SortedSetCommands implements CommandFamily {
     if (edited != null) {
       cx.effects().request(cx.db().index(), args);
     }
+    cx.keyspaces().writes().add(added + changed);
     reply.integer(options.ch ? added + changed : added);
   }
 
@@ -465,12 +466,14 @@ final class SortedSetCommands implements CommandFamily {
         cx.db().remove(entry);
       }
     }
+    cx.keyspaces().writes().add(removed);
     reply.integer(removed);
   }
 
   /** Removes the members of ranks that exist, with the last one the key. */
   static void removeRange(
       ExecutionContext cx, Entry entry, SortedSetValue set, int from, int count) {
+    cx.keyspaces().writes().add(count);
     if (count == set.size()) {
       cx.db().remove(entry);
     } else if (count > 0) {

@@ -305,6 +305,7 @@ final class StreamCommands implements CommandFamily {
       }
       deleted += stream.delete(id) ? 1 : 0;
     }
+    cx.keyspaces().writes().add(deleted);
     reply.integer(deleted);
   }
 
@@ -326,7 +327,9 @@ final class StreamCommands implements CommandFamily {
       reply.integer(deleteUnneeded(cx, args, stream, trim));
       return;
     }
-    reply.integer(trim(cx, args, entry, stream, trim));
+    long removed = trim(cx, args, entry, stream, trim);
+    cx.keyspaces().writes().add(removed);
+    reply.integer(removed);
     StreamEffects.trim(cx, args, stream.length());
   }
 

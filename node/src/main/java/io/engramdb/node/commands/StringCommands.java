@@ -7,6 +7,7 @@ import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.INSERT;
 import static io.engramdb.node.command.KeyFlag.OW;
+import static io.engramdb.node.command.KeyFlag.RM;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
@@ -128,6 +129,10 @@ final class StringCommands implements CommandFamily {
     table
         .write(
             "delex", "8.4.0", -2, key(RW, DELETE, VARIABLE_FLAGS), EFFECTS, StringCommands::delEx)
+        .flags(FAST)
+        .add();
+    table
+        .write("delifeq", "9.0.0", 3, key(RM, DELETE), EFFECTS, StringCommands::delIfEq)
         .flags(FAST)
         .add();
     table
@@ -397,6 +402,7 @@ final class StringCommands implements CommandFamily {
     for (int i = 2; i < behindPairs; i += 2) {
       storeWith(cx, options, Typed.find(cx, args, i), args, i, i + 1);
     }
+    cx.keyspaces().writes().add(count);
     reply.integer(1);
   }
 
@@ -407,6 +413,7 @@ final class StringCommands implements CommandFamily {
   }
 
   private static void storePairs(ExecutionContext cx, Args args) {
+    cx.keyspaces().writes().add(args.count() / 2);
     for (int i = 1; i < args.count(); i += 2) {
       cx.db().clearExpiry(store(cx, Typed.find(cx, args, i), args, i, i + 1));
     }
@@ -442,6 +449,18 @@ final class StringCommands implements CommandFamily {
     }
     Entry entry = conditional ? Typed.read(cx, args, 1) : Typed.find(cx, args, 1);
     if (entry == null || (conditional && !isAsDemanded(entry, args))) {
+      reply.integer(0);
+      return;
+    }
+    EffectWords.delete(cx, args, 1);
+    cx.db().remove(entry);
+    reply.integer(1);
+  }
+
+  /** {@code DELIFEQ key value} / 1 or 0 / effects: DEL if the string is equal / O(bytes). */
+  private static void delIfEq(ExecutionContext cx, Args args, ReplyWriter reply) {
+    Entry entry = Typed.find(cx, args, 1);
+    if (entry == null || !ValueCondition.IFEQ.accepts(Typed.string(entry), args, 2)) {
       reply.integer(0);
       return;
     }

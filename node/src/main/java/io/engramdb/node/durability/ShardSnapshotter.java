@@ -193,7 +193,7 @@ final class ShardSnapshotter {
     savedIndex = copy.index();
     savedSizeBytes = copy.sizeBytes();
     lastSavedMs = scheduler.wallMs();
-    savedChanges = shard.keyspaces().changeCount();
+    savedChanges = shard.keyspaces().writes().total();
   }
 
   /**
@@ -205,7 +205,7 @@ final class ShardSnapshotter {
     marks.begin(head.index());
     savedIndex = head.index();
     savedSizeBytes = newestSizeBytes;
-    savedChanges = shard.keyspaces().changeCount();
+    savedChanges = shard.keyspaces().writes().total();
     lastSavedMs = head.timeMs();
   }
 

@@ -106,7 +106,7 @@ final class SnapshotRun {
     this.startedMs = startedMs;
     this.startedNanos = startedNanos;
     totalKeys = keyspaces.keyCount();
-    changeCount = keyspaces.changeCount();
+    changeCount = keyspaces.writes().total();
     stream = new SnapshotStream(directory, background);
     // Neither compressed nor summed: that would be the shard's time. The newer version only where
     // it

@@ -62,6 +62,8 @@ public final class Keyspaces {
   /** Counts changes of the data; a command that leaves it as it was has changed nothing. */
   long changeCount;
 
+  private final WriteCounter writes = new WriteCounter();
+
   /**
    * @param databaseCount 16 as a rule, 1 in cluster mode
    * @param slotOf slot of a key (array, length), or null if slots are not counted
@@ -211,6 +213,11 @@ public final class Keyspaces {
   /** To be called when a stream that is here gets such a thing. */
   public void meetStreamOfRedis88() {
     streamsOfRedis88 = true;
+  }
+
+  /** Changes so far as INFO reports them. */
+  public WriteCounter writes() {
+    return writes;
   }
 
   /** Changes so far; see {@code Replication.VERBATIM}. */

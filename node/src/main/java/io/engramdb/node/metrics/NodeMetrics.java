@@ -19,6 +19,13 @@ public final class NodeMetrics {
 
   public long netInputBytes;
   public long netOutputBytes;
+  public long socketReads;
+  public long socketWrites;
+
+  /** The largest input and output of one client, bytes. */
+  public final RecentPeak clientInput = new RecentPeak();
+
+  public final RecentPeak clientOutput = new RecentPeak();
 
   /** Connections closed because a request was too large. */
   public long queryLimitDisconnections;
@@ -175,6 +182,8 @@ public final class NodeMetrics {
     connectionsRejected = 0;
     netInputBytes = 0;
     netOutputBytes = 0;
+    socketReads = 0;
+    socketWrites = 0;
     queryLimitDisconnections = 0;
     outputLimitDisconnections = 0;
     evictedClients = 0;

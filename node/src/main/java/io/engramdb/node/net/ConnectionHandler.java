@@ -332,12 +332,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
     return current == null ? -1 : SocketAddresses.descriptor(current.channel());
   }
 
-  @Override
-  public void setReading(boolean on) {
-    readingWanted = on;
-    updateReading();
-  }
-
   private void updateReading() {
     ChannelHandlerContext current = context;
     boolean wanted = readingWanted && (!held || heldBriefly());

@@ -105,7 +105,7 @@ final class EventRules {
     rule(Shape.STORE, STRING, "set", "bitop");
     rule(Shape.EXPIRY, GENERIC, "expire", "getex", "persist");
     rule(Shape.EXPIRY, GENERIC, "expire", "expire", "pexpire", "expireat", "pexpireat");
-    rule(Shape.REMOVE, GENERIC, "del", "del", "unlink", "getdel", "delex");
+    rule(Shape.REMOVE, GENERIC, "del", "del", "unlink", "getdel", "delex", "delifeq");
     rule(Shape.RENAME, GENERIC, "rename_from", "rename", "renamenx");
     rule(Shape.COPY, GENERIC, "copy_to", "copy");
     rule(Shape.MOVE, GENERIC, "move_from", "move");

@@ -47,6 +47,15 @@ final class MeasuredExecution implements ExecutionListener {
     if (error != null && !error.isCounted()) {
       metrics.errors().count(error.code());
     }
+  }
+
+  @Override
+  public void timedOut(CommandSpec spec) {
+    metrics.commands().executed(spec, 0, true);
+  }
+
+  @Override
+  public void dispatched(CommandSpec spec, Args args, ClientState client) {
     if (hub.get().isMonitored() && !isHidden(spec)) {
       hub.get().ran(args, client, scripts.isRunning());
     }

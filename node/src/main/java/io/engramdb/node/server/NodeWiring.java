@@ -351,6 +351,8 @@ final class NodeWiring {
     checks.add(new AclCheck(users));
     if (clusterEnabled) {
       checks.add(new SlotCheck(picture::view));
+    } else {
+      checks.add(new RedirectCheck(picture, () -> durable.get().shard().keyspaces().source()));
     }
     if (isSnapshotter()) {
       checks.add(new SnapshotterRefusal());

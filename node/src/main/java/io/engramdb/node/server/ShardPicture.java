@@ -6,6 +6,7 @@ import io.engramdb.node.cluster.ClusterView;
 import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.command.ArchiveStatus;
 import io.engramdb.node.command.AttachedReplica;
+import io.engramdb.node.command.BlockingStatus;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.PeerPosition;
 import io.engramdb.node.command.ReplicaState;
@@ -263,6 +264,20 @@ final class ShardPicture implements ShardStatus {
   @Override
   public int waitingClients() {
     return shard().deferrals().size() + shard().blocked().size() + shard().stalledCount();
+  }
+
+  @Override
+  public BlockingStatus blocking() {
+    var blocked = shard().blocked();
+    return new BlockingStatus(
+        blocked.keyCount(),
+        blocked.keyCountOnNoKey(),
+        blocked.countWithTimeout() + shard().deferrals().countWithTimeout());
+  }
+
+  @Override
+  public List<ConnectedClient> clients() {
+    return sessions.get().clients();
   }
 
   @Override

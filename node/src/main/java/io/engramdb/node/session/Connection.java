@@ -21,6 +21,11 @@ public interface Connection {
   /** Bytes that were written but have not left this process. */
   long unsentBytes();
 
+  /** Reply bytes that may wait in addition to the session's usual limit. */
+  default long outputAllowanceBytes() {
+    return 0;
+  }
+
   /** Bytes that were received and not taken by the session yet. */
   default long inputBytes() {
     return 0;
@@ -35,9 +40,6 @@ public interface Connection {
   default int socketDescriptor() {
     return -1;
   }
-
-  /** Stops or starts reading from the socket. */
-  void setReading(boolean on);
 
   /**
    * Goes on with requests that were read but not taken, because the session could not take more and

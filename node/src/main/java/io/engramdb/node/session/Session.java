@@ -3,6 +3,7 @@ package io.engramdb.node.session;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.PushMessage;
@@ -11,6 +12,7 @@ import io.engramdb.node.shard.CommandExecutor;
 import io.engramdb.node.shard.Outcome;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardClient;
+import io.engramdb.node.shard.ShardState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,9 @@ public final class Session extends ObservedSession implements ShardClient {
   private boolean deferring; // a command waits (WAIT, BLPOP): later ones are not taken
   private boolean heldForOutput; // a request waits until the client reads its replies
   private boolean held; // a request waits until the shard can take it
+  private boolean paused; // the held request waits for a pause to end; Redis calls that blocked
+  private boolean waitNeedsPeer; // the current wait is abandoned when the client closes its side
+  private boolean peerClosed;
   private boolean inputClosed;
   private boolean closeAfterRedirect;
   private int countedBytes; // of replies, in the shard's budget
@@ -60,6 +65,21 @@ public final class Session extends ObservedSession implements ShardClient {
   @Override
   public boolean blocked() {
     return deferring;
+  }
+
+  @Override
+  public boolean paused() {
+    return paused;
+  }
+
+  /** Whether a command such as BLPOP waits for a key. */
+  public boolean blockedOnKeys() {
+    return deferring && shard.blocked().contains(this);
+  }
+
+  /** Whether {@code timeout} spares this client: it only listens, or it waits for the server. */
+  public boolean exemptFromTimeout() {
+    return deferring || held || isParked() || client.monitoring || kind() != Kind.NORMAL;
   }
 
   /** Bytes of a request have arrived that is not complete yet. */
@@ -100,7 +120,7 @@ public final class Session extends ObservedSession implements ShardClient {
       held = true;
       return false;
     }
-    if (outputBytes() > OUTPUT_HIGH_WATER_BYTES) {
+    if (outputBytes() > OUTPUT_HIGH_WATER_BYTES + connection.outputAllowanceBytes()) {
       heldForOutput = true;
       return false;
     }
@@ -110,8 +130,12 @@ public final class Session extends ObservedSession implements ShardClient {
       release();
       return !held;
     }
-    boolean waits = !shard.admits(spec, client) || registry.isPaused(spec, args, client);
+    paused = registry.isPaused(spec, args, client);
+    boolean waits = !shard.admits(spec, client) || paused;
     if (waits) {
+      // A worker that gives up during a failover must not take a job when the shard serves again.
+      paused |=
+          shard.state() != ShardState.LEADING && spec != null && spec.has(CommandFlag.BLOCKING);
       shard.stall(this);
     } else if (shard.heldKeys().holdBack(spec, args, client)) {
       waits = true;
@@ -122,7 +146,35 @@ public final class Session extends ObservedSession implements ShardClient {
       beginActivity();
       run(spec, args);
     }
+    if (peerClosed) {
+      peerClosed();
+    }
     return !held;
+  }
+
+  /**
+   * Whether it is the turn of an error that replaces the next request. If not, {@link
+   * Connection#resume} follows.
+   */
+  public boolean readyForError() {
+    boolean busy = shard.busyDesk().isOpen();
+    if (busy) {
+      shard.resumeSoon(this);
+    }
+    held = deferring || busy;
+    return !held;
+  }
+
+  /** Answers a request that the connection has skipped; only if {@link #readyForError}. */
+  public void skipped(CommandError error) {
+    if (closed || doomed || client.closeAfterReply) {
+      return;
+    }
+    beginActivity();
+    executor.skipped(client, error);
+    if (!client.silencesReply()) {
+      answer(error, writers);
+    }
   }
 
   /** These requests will be submitted next, one by one. */
@@ -156,6 +208,7 @@ public final class Session extends ObservedSession implements ShardClient {
     }
     if (outcome.blocked != null) {
       deferring = true;
+      waitNeedsPeer = true;
       shard.block(this, client, outcome.blocked);
       return;
     }
@@ -211,7 +264,7 @@ public final class Session extends ObservedSession implements ShardClient {
     ReplyWriter writer = writers.writer(client.protocol, replies.buffer());
     int mark = writer.mark();
     if (spec == null || request == null) {
-      executor.waitedInVain();
+      executor.waitedInVain(client);
       writer.nilArray();
     } else {
       executor.executeAgain(spec, request, client, writer);
@@ -256,6 +309,7 @@ public final class Session extends ObservedSession implements ShardClient {
 
   private void defer(DeferredReply deferred) {
     deferring = true;
+    waitNeedsPeer = !deferred.outlivesInput();
     shard.deferrals().add(this, client, deferred, expired -> attempt(deferred, expired));
   }
 
@@ -265,8 +319,12 @@ public final class Session extends ObservedSession implements ShardClient {
       return false;
     }
     ReplyWriter writer = writers.writer(client.protocol, replies.buffer());
+    int mark = writer.mark();
     if (!deferred.tryComplete(writer, expired)) {
       return false;
+    }
+    if (client.silencesReply()) {
+      writer.rewind(mark);
     }
     deferring = false;
     beginActivity();
@@ -277,24 +335,45 @@ public final class Session extends ObservedSession implements ShardClient {
   /** The request can't be understood or taken: answers with the error and closes. */
   public void refused(CommandError error) {
     beginActivity();
-    answer(error, writers);
-    client.closeAfterReply = true;
+    if (!client.closeAfterReply) {
+      answer(error, writers);
+    }
+    abandonRequests();
   }
 
-  /** The client has closed its side; replies that wait still leave. */
-  public void inputClosed() {
-    inputClosed = true;
-    if (deferring) {
-      // Nobody is there to hear an answer that may never come.
-      connection.close();
-    } else {
+  /**
+   * The client has closed its side, possibly with requests that are not submitted yet. They run up
+   * to the first that blocks: a close looks like a half-close, and a closed client must take no
+   * job.
+   */
+  public void peerClosed() {
+    peerClosed = true;
+    if (paused || (deferring && waitNeedsPeer)) {
+      abandonRequests();
       closeIfDone();
     }
   }
 
+  /** Ends the current wait and ignores further requests; earlier replies still leave. */
+  private void abandonRequests() {
+    shard.blocked().forget(this);
+    shard.deferrals().forget(this);
+    deferring = false;
+    paused = false;
+    client.closeAfterReply = true;
+  }
+
+  /** The client has closed its side and its last request is submitted; replies still leave. */
+  public void inputClosed() {
+    inputClosed = true;
+    peerClosed();
+    closeIfDone();
+  }
+
   /** What was sent has left; a client that was too slow may go on. */
   public void writable() {
-    if (heldForOutput && outputBytes() <= OUTPUT_HIGH_WATER_BYTES / 2) {
+    if (heldForOutput
+        && outputBytes() <= OUTPUT_HIGH_WATER_BYTES / 2 + connection.outputAllowanceBytes()) {
       heldForOutput = false;
       connection.resume();
     }
@@ -410,6 +489,7 @@ public final class Session extends ObservedSession implements ShardClient {
   @Override
   public void resume() {
     if (held && !closed) {
+      paused = false;
       held = false;
       connection.resume();
       closeIfDone();
@@ -444,7 +524,9 @@ public final class Session extends ObservedSession implements ShardClient {
     deferring = false;
     beginActivity();
     executor.waitFailed(client, error);
-    answer(error, writers);
+    if (!client.silencesReply()) {
+      answer(error, writers);
+    }
     resume();
   }
 }

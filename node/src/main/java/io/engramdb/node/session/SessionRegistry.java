@@ -199,13 +199,12 @@ public final class SessionRegistry implements ClientDirectory {
     shard.limits().dataStill = false;
   }
 
-  /** Whether CLIENT PAUSE holds this request back. CLIENT itself is never held back. */
+  /** Whether CLIENT PAUSE holds this request back. CLIENT UNPAUSE and replicas are exempt. */
   boolean isPaused(@Nullable CommandSpec spec, Args args, ClientState client) {
     if (pausedUntilMs == 0 || spec == null || shard.nowMs() >= pausedUntilMs) {
       return false;
     }
-    CommandSpec outer = spec.container() == null ? spec : spec.container();
-    if (outer.name().equals("client")) {
+    if (spec.fullName().equals("client|unpause") || client.isReplica()) {
       return false;
     }
     if (!spec.acceptsWords(args.count())) {

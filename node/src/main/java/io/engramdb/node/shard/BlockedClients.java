@@ -114,6 +114,21 @@ public final class BlockedClients {
     return byClient.size();
   }
 
+  /** Number of keys that clients wait for. */
+  public int keyCount() {
+    return lines.size();
+  }
+
+  /** Number of keys whose deletion unblocks a client. */
+  public int keyCountOnNoKey() {
+    return (int) lines.values().stream().filter(line -> line.whenGone > 0).count();
+  }
+
+  /** Number of waiting clients that have a deadline. */
+  public long countWithTimeout() {
+    return byTime.stream().filter(waiter -> waiter.wait.deadlineMs() != Long.MAX_VALUE).count();
+  }
+
   public boolean contains(ShardClient client) {
     return byClient.containsKey(client);
   }
@@ -150,7 +165,7 @@ public final class BlockedClients {
   }
 
   /** The client waits no more, whatever the reason. */
-  void forget(ShardClient client) {
+  public void forget(ShardClient client) {
     Waiter waiter = byClient.remove(client);
     if (waiter == null) {
       return;

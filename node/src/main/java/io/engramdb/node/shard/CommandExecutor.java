@@ -65,6 +65,9 @@ public final class CommandExecutor implements TransactionPort {
 
   private long nowMs;
 
+  /** The running command has waited and runs again. */
+  private boolean resuming;
+
   CommandExecutor(
       CommandTable table,
       List<AdmissionCheck> checks,
@@ -189,12 +192,24 @@ public final class CommandExecutor implements TransactionPort {
       outcome.error = refusal;
       reply.error(refusal);
     } else {
+      resuming = true;
       runTopLevel(spec, args, client, reply);
+      resuming = false;
     }
   }
 
+  /** Accounts for a request that was refused before it was decoded. */
+  public void skipped(ClientState client, CommandError error) {
+    listener.rejected(null, error);
+    client.transaction.failed = client.transaction.open;
+    client.asking = false;
+  }
+
   /** A client is told that what it waited for has not come: its answer shows the present. */
-  public void waitedInVain() {
+  public void waitedInVain(ClientState client) {
+    if (client.lastCommand != null) {
+      listener.timedOut(client.lastCommand);
+    }
     outcome.clear();
     tracker.beginCommand();
     tracker.touchEverything();
@@ -220,7 +235,7 @@ public final class CommandExecutor implements TransactionPort {
     }
     end(client);
     return switch (refusal.code()) {
-      case "MOVED", "ASK", "TRYAGAIN", "CROSSSLOT", "CLUSTERDOWN" -> refusal;
+      case "MOVED", "ASK", "REDIRECT", "TRYAGAIN", "CROSSSLOT", "CLUSTERDOWN" -> refusal;
       default -> refusal.asExecAbort();
     };
   }
@@ -330,6 +345,9 @@ public final class CommandExecutor implements TransactionPort {
         && keyspaces.changeCount() != changesBefore) {
       pipeline.recorder().request(client.database, args);
     }
+    if (!spec.runsScript() && !spec.isExec()) {
+      keyspaces.writes().commandEnded(keyspaces.changeCount() != changesBefore);
+    }
     keyspaces.endCommand();
     if (changes != null) {
       changes.ran(spec, args, client);
@@ -337,6 +355,9 @@ public final class CommandExecutor implements TransactionPort {
     clockNanos = System.nanoTime();
     if (!outcome.isUnfinished()) {
       listener.executed(spec, args, client, clockNanos - startNanos, failure);
+    }
+    if (!resuming) {
+      listener.dispatched(spec, args, client);
     }
   }
 

@@ -51,6 +51,13 @@ public final class Deferrals {
     return waiting.size();
   }
 
+  /** Number of waiting clients that have a deadline. */
+  public long countWithTimeout() {
+    return waiting.values().stream()
+        .filter(each -> each.reply().deadlineMs() != Long.MAX_VALUE)
+        .count();
+  }
+
   /**
    * The client waits.
    *
@@ -76,7 +83,8 @@ public final class Deferrals {
     return done;
   }
 
-  void forget(ShardClient client) {
+  /** Ends a client's wait without a reply. */
+  public void forget(ShardClient client) {
     Deferral deferral = waiting.remove(client);
     if (deferral != null) {
       deferral.reply().ended();

@@ -21,6 +21,12 @@ public interface ExecutionListener {
       long elapsedNanos,
       @Nullable CommandError error);
 
+  /** A command has run for the first time, to its end or until it had to wait. */
+  default void dispatched(CommandSpec spec, Args args, ClientState client) {}
+
+  /** A blocked command reached its timeout. */
+  default void timedOut(CommandSpec spec) {}
+
   /** A command that had waited ended with an error. */
   void waitFailed(CommandSpec spec, CommandError error);
 

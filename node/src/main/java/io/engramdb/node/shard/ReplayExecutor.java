@@ -207,6 +207,7 @@ public final class ReplayExecutor implements ExecutionContext {
       changes.begin(spec, client);
     }
     spec.handler().execute(this, args, reply);
+    keyspaces.writes().commandEnded(true);
     if (changes != null) {
       changes.ran(spec, args, client);
     }

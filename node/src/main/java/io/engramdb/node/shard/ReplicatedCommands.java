@@ -148,6 +148,7 @@ public final class ReplicatedCommands implements ExecutionContext {
       failure = CommandError.err("internal error, see the server's log");
     }
     boolean changed = keyspaces.changeCount() != changesBefore;
+    keyspaces.writes().commandEnded(changed);
     Invariant.check(failure == null || !changed, "an error after a change by " + spec);
     if (changed && spec.replication() == Replication.VERBATIM) {
       pipeline.recorder().request(source.database, args);

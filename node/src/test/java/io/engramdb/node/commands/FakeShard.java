@@ -1,5 +1,7 @@
 package io.engramdb.node.commands;
 
+import io.engramdb.node.command.BlockingStatus;
+import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.PeerPosition;
 import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.command.ShardMember;
@@ -131,6 +133,16 @@ final class FakeShard implements ShardStatus, ShardControl {
   @Override
   public int waitingClients() {
     return 3;
+  }
+
+  @Override
+  public BlockingStatus blocking() {
+    return new BlockingStatus(0, 0, 0);
+  }
+
+  @Override
+  public List<ConnectedClient> clients() {
+    return List.of();
   }
 
   @Override

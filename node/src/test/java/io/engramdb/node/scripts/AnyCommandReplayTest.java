@@ -47,6 +47,7 @@ class AnyCommandReplayTest {
     "GETDEL K",
     "DELEX K IFNE E",
     "DELEX K",
+    "DELIFEQ K E",
     "MSETEX 2 K E K E PX T",
     "MSETEX 2 K E K E NX",
     "MSETEX 1 K E XX KEEPTTL",

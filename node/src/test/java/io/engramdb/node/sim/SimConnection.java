@@ -174,9 +174,6 @@ final class SimConnection implements Connection {
   }
 
   @Override
-  public void setReading(boolean on) {}
-
-  @Override
   public void resume() {
     pump();
   }
