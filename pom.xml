@@ -28,6 +28,9 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- Failsafe ignores -DskipTests by itself. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
 
     <!-- Every version stands here and nowhere else. -->
     <!-- 4.2.19 and 4.2.20 lack their native jars in the registry; 4.2.18 is the newest complete one. -->
@@ -71,6 +74,9 @@
     <jazzer.version>0.30.0</jazzer.version>
     <!-- 2.0.0 is published without its all-deps jar. -->
     <google-java-format.version>1.37.0</google-java-format.version>
+    <!-- Linters; see .mvn/lint. -->
+    <errorprone.version>2.53.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
 
     <toolchains.plugin.version>3.3.0</toolchains.plugin.version>
     <compiler.plugin.version>3.16.0</compiler.plugin.version>
@@ -251,10 +257,41 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <inherited>false</inherited>
         <executions>
+          <!-- The linters run after "package", so the launcher's build does not wait for them. -->
+          <execution>
+            <id>lint-scripts</id>
+            <inherited>false</inherited>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${maven.multiModuleProjectDirectory}/.mvn/lint/check.py</executable>
+              <arguments>
+                <argument>scripts</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>lint-java</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${maven.multiModuleProjectDirectory}/.mvn/lint/check.py</executable>
+              <classpathScope>test</classpathScope>
+              <arguments>
+                <argument>java</argument>
+                <argument>${project.basedir}</argument>
+                <classpath/>
+              </arguments>
+            </configuration>
+          </execution>
           <execution>
             <id>check-format</id>
+            <inherited>false</inherited>
             <phase>verify</phase>
             <goals>
               <goal>exec</goal>

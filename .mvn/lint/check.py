@@ -1,0 +1,144 @@
+#!/usr/bin/env python3
+"""Lints the files that exempt.txt does not cover. Maven runs both forms.
+
+usage: check.py scripts                    ShellCheck, ruff and mypy
+       check.py java MODULE [CLASS_PATH]   Error Prone and NullAway, on a compiled module
+"""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from sources import EXEMPTIONS, ROOT, language, select
+
+JAVAC_PACKAGES = {
+    "exports": ["api", "file", "main", "model", "parser", "processing", "tree", "util"],
+    "opens": ["code", "comp"],
+}
+JAVAC_FLAGS = [
+    "-J-XX:TieredStopAtLevel=1",
+    "-J-XX:+UseSerialGC",
+    "-XDcompilePolicy=simple",
+    "--should-stop=ifError=FLOW",
+    "-proc:none",
+    "-implicit:none",
+    "-Xlint:-classfile",
+    "-Werror",
+] + [
+    f"-J--add-{access}=jdk.compiler/com.sun.tools.javac.{package}=ALL-UNNAMED"
+    for access, packages in JAVAC_PACKAGES.items()
+    for package in packages
+]
+ERROR_PRONE = "-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true"
+MAIN_CHECKS = f"{ERROR_PRONE} -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR"
+TEST_CHECKS = f"{ERROR_PRONE} -Xep:NullAway:OFF -Xep:RequireExplicitNullMarking:OFF"
+
+RUFF = ["ruff", "check", "--quiet", "--no-cache", "--config=.mvn/lint/ruff.toml"]
+MYPY = [
+    "mypy",
+    "--strict",
+    "--scripts-are-modules",
+    "--no-error-summary",
+    "--cache-dir=target/tools/mypy",
+    # Exempt modules and client libraries have no type annotations.
+    "--follow-imports=silent",
+    "--ignore-missing-imports",
+    "--allow-untyped-calls",
+]
+
+
+def run(command: list[str], files: list[Path]) -> list[str]:
+    """Runs a linter, which prints its own findings, and returns the errors to report."""
+    name = Path(command[0]).name
+    if not files:
+        return []
+    if not shutil.which(command[0]):
+        # Plain `mvn verify` must work without the tools that `./engram test` installs.
+        print(f"[WARNING] lint: skipping {name}, which is not on PATH; ./engram test runs it")
+        return []
+    failed = subprocess.call([*command, *files]) != 0
+    return [f"{name} reported the problems above"] if failed else []
+
+
+def check_scripts() -> list[str]:
+    files, stale = select()
+    languages = {path: language(path) for path in files}
+    errors = [f"{path} no longer exists: remove its line from {EXEMPTIONS}" for path in stale]
+    for path in files:
+        if languages[path] == "javascript":
+            errors.append(f"{path}: no linter is configured for JavaScript or TypeScript")
+        elif languages[path] == "java" and not Path(path.parts[0], "pom.xml").exists():
+            errors.append(f"{path}: no linter is configured for Java outside a Maven module")
+    shell = [path for path in files if languages[path] == "shell"]
+    python = [path for path in files if languages[path] == "python"]
+    errors += run(["shellcheck", "--external-sources"], shell) + run(RUFF, python)
+    # One run of mypy accepts each module name only once.
+    for directory in sorted({path.parent for path in python}):
+        errors += run(MYPY, [path for path in python if path.parent == directory])
+    return errors
+
+
+def linter_class_path() -> str:
+    cache = ROOT / "target/tools/lint.classpath"
+    pom = ROOT / ".mvn/lint/pom.xml"
+    changed = max(path.stat().st_mtime for path in (pom, ROOT / "pom.xml"))
+    if (
+        not cache.exists()
+        or cache.stat().st_mtime < changed
+        or not all(map(os.path.exists, cache.read_text().split(os.pathsep)))
+    ):
+        options = ["-DincludeScope=runtime", f"-Dmdep.outputFile={cache}"]
+        subprocess.check_call(["mvn", "-q", "-f", pom, "dependency:build-classpath", *options])
+        cache.touch()
+    return cache.read_text()
+
+
+def check_java(module: Path, class_path: str) -> list[str]:
+    """Recompiles only the files to lint, so that exempt files cost no time."""
+    files = [path for path in select()[0] if path.suffix == ".java" and module == top_level(path)]
+    if not files:
+        return []
+    main = [path for path in files if path.is_relative_to(module / "src/main")]
+    tests = [path for path in files if path not in main]
+    errors = [
+        f"{path}: @NullUnmarked would disable NullAway"
+        for path in main
+        if b"NullUnmarked" in path.read_bytes()
+    ]
+    java = subprocess.check_output([".mvn/java25"], text=True).strip()
+    compiler = Path(java).resolve().with_name("javac")
+    if not compiler.exists():
+        return [f"{java} is not part of a JDK; set ENGRAM_JAVA"]
+    linters = linter_class_path()
+    with tempfile.TemporaryDirectory() as output:
+        javac = [str(compiler), *JAVAC_FLAGS, "-d", output, "-processorpath", linters]
+        javac += ["-classpath", os.pathsep.join([class_path, linters])]
+        javac += ["-sourcepath", f"{module}/src/bench/java{os.pathsep}{module}/src/fuzz/java"]
+        return errors + run([*javac, MAIN_CHECKS], main) + run([*javac, TEST_CHECKS], tests)
+
+
+def top_level(path: Path) -> Path:
+    return Path(path.parts[0])
+
+
+def main(arguments: list[str]) -> int:
+    os.chdir(ROOT)
+    if arguments == ["scripts"]:
+        errors = check_scripts()
+    elif len(arguments) in (2, 3) and arguments[0] == "java":
+        errors = check_java(Path(arguments[1]).resolve().relative_to(ROOT), "".join(arguments[2:]))
+    else:
+        print(__doc__, file=sys.stderr)
+        return 64
+    for error in errors:
+        print(f"[ERROR] lint: {error}")
+    return 1 if errors else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
