@@ -42,6 +42,7 @@ public final class EngramMain implements Runnable {
           RdbCommand.class,
           SnapshotCommand.class,
           ImportCommand.class,
+          TestCommand.class,
           RehearseCommand.class,
           CommandLine.HelpCommand.class);
 
