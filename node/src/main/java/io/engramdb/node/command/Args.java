@@ -70,8 +70,20 @@ public final class Args {
   /** Exchanges the array when the same bytes have moved by {@code shift} places. */
   public void rebase(byte[] newArray, int shift) {
     array = newArray;
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; shift != 0 && i < count; i++) {
       ranges[2 * i] += shift;
+    }
+  }
+
+  /** Number of arguments that fit without growing. */
+  public int capacity() {
+    return ranges.length / 2;
+  }
+
+  /** Makes room for exactly that many arguments, unless there is more already. */
+  public void ensureCapacity(int arguments) {
+    if (arguments > capacity()) {
+      ranges = Arrays.copyOf(ranges, 2 * arguments);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.engramdb.node.net;
 
 import io.engramdb.node.command.CommandError;
-import io.engramdb.node.resp.RespRequestDecoder;
 import io.engramdb.node.session.Connection;
 import io.engramdb.node.session.Session;
 import io.netty.buffer.ByteBuf;
@@ -26,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * One connection: bytes of the channel to requests of its session, replies of the session to the
  * channel. Event loop only.
  *
- * <p>Back-pressure: when the session does not take a request, the request and what follows it stay
- * here, and nothing more is read from the socket until the session calls {@link #resume}.
+ * <p>The {@link RequestPump} submits requests, and the {@link ReadThrottle} decides whether the
+ * socket is read while one of them waits.
  */
 final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Connection {
 
@@ -36,30 +35,37 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   /** How long a refused client's input is still read and thrown away, milliseconds. */
   private static final long LINGER_MS = 1000;
 
+  /** A refused client that takes none of its remaining replies for this long is closed. */
+  private static final long REFUSED_SECONDS = 5;
+
+  /** Input that may still arrive after reading was turned off, from reads that were under way. */
+  private static final int LATE_BYTES = 2 * RequestInput.MAX_READ_BYTES;
+
+  private static final CommandError BACKLOG_FULL =
+      new CommandError(
+          "OOM",
+          "pending requests exceed the available memory or client-query-buffer-limit;"
+              + " this and all later commands were not executed");
+
   private enum Stage {
     /** Not connected, or TLS is still being negotiated. */
     OPENING,
     SERVING,
-    /** Broke the protocol: its input is thrown away so that it can read why. */
+    /** Broke the protocol or a limit: its input is thrown away so that it can read why. */
     REFUSED,
     CLOSED
   }
 
   private final RespServer server;
-  private final RespRequestDecoder decoder = new RespRequestDecoder();
-  private final RequestInput input;
+  private final InputBacklog backlog;
+  private final RequestPump pump;
+  private final ReadThrottle throttle;
 
   private @Nullable ChannelHandlerContext context;
   private @Nullable ReplyOutput output;
   private @Nullable Session session;
   private Stage stage = Stage.OPENING;
 
-  /** A decoded request was not taken by the session. */
-  private boolean held;
-
-  private boolean processing;
-  private boolean resumeAgain;
-  private boolean readingWanted = true;
   private boolean reading = true;
   private boolean inputEnded;
 
@@ -67,11 +73,27 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   private boolean closeWhenSent;
 
   private boolean closing;
-  private long lastReadNs;
+  private boolean lingering;
+  private boolean tickScheduled;
+  private long lateBytes;
+  private long receivedBytes;
+  private long flushedBytes;
+
+  /** Totals at the last sweep that found no request waiting. */
+  private long receivedMark;
+
+  private long flushedMark;
+
+  /** Traffic in both directions as of the last sweep, and the sweeps since it last changed. */
+  private long sweptBytes = -1;
+
+  private long idleSeconds;
 
   ConnectionHandler(RespServer server) {
     this.server = server;
-    this.input = new RequestInput(decoder, server.scratch(), server.inputBudget());
+    backlog = new InputBacklog(server.inputBudget());
+    pump = new RequestPump(server, this, backlog);
+    throttle = new ReadThrottle(server, backlog);
   }
 
   // --- channel events
@@ -80,7 +102,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   public void handlerAdded(ChannelHandlerContext added) {
     context = added;
     output = new ReplyOutput(added);
-    lastReadNs = System.nanoTime();
     server.joined(this);
   }
 
@@ -103,7 +124,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   public void channelRead(ChannelHandlerContext reading, Object message) {
     ByteBuf bytes = (ByteBuf) message;
     try {
-      lastReadNs = System.nanoTime();
+      server.metrics().socketReads++;
       server.metrics().netInputBytes += bytes.readableBytes();
       Session current = session;
       if (stage == Stage.SERVING && current != null) {
@@ -115,87 +136,74 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   }
 
   private void received(Session current, ByteBuf bytes) {
-    if (!input.add(bytes, server.limits().inputBytes())) {
-      LOG.warn(
-          "client {} refused: incomplete requests of all clients may take {} bytes of this heap",
-          current.state().address,
-          server.limits().inputBytes());
-      refuse(current, CommandError.OOM);
-      return;
+    receivedBytes += bytes.readableBytes();
+    lateBytes = reading ? 0 : lateBytes + bytes.readableBytes();
+    server.metrics().clientInput.sample(inputBytes() + bytes.readableBytes());
+    pump.received(current, bytes);
+    // After a client has closed, native transports deliver its whole socket buffer unasked.
+    if (stage == Stage.SERVING && lateBytes > LATE_BYTES && server.inputBudget().isOverdrawn()) {
+      overflow(current);
     }
-    if (held || processing) {
-      // Was under way when reading stopped, or comes while its script runs; its turn will come.
-      input.settle();
-    } else {
-      process(current);
-    }
-    if (stage == Stage.SERVING
-        && input.pendingBytes() > server.limits().requests().maxRequestBytes()) {
-      server.metrics().queryLimitDisconnections++;
-      LOG.warn("client {} closed: its query buffer exceeds the limit", current.state().address);
-      close();
-    } else if (input.pendingBytes() > 0) {
+    inputChanged(current);
+    if (inputBytes() > 0) {
       current.inputGrew();
     }
   }
 
-  /** Hands requests to the session, in order, until there are none or it takes no more. */
-  private void process(Session current) {
-    processing = true;
-    try {
-      do {
-        resumeAgain = false;
-        while (stage == Stage.SERVING && (held ? submit(current) : decodeNext(current))) {
-          // Each round is one request.
-        }
-      } while (resumeAgain && held);
-    } finally {
-      processing = false;
-      if (stage == Stage.CLOSED) {
-        input.clear();
-      } else {
-        input.settle();
-      }
+  /** Applies the throttle, and reports the end of the input once all of it is submitted. */
+  private void inputChanged(Session current) {
+    if (stage != Stage.SERVING) {
+      return;
     }
-    updateReading();
-    if (inputEnded && !held && stage == Stage.SERVING) {
+    if (backlog.isEmpty()) {
+      throttle.reset();
+    } else if (throttle.hasOverflowed(current)) {
+      overflow(current);
+      return;
+    }
+    setReading(throttle.wantsInput(current));
+    if (!tickScheduled && (!reading || backlog.sizeBytes() > LATE_BYTES)) {
+      tickScheduled = true;
+      server.schedule(() -> tick(current), ReadThrottle.TICK_MS);
+    }
+    if (inputEnded && pump.isDrained()) {
       current.inputClosed();
     }
   }
 
-  private boolean submit(Session current) {
-    held = !current.submit(decoder.args());
-    return !held;
-  }
-
-  /** True if there may be more. */
-  private boolean decodeNext(Session current) {
-    var outcome = decoder.next(current.state().authenticated, server.limits().requests());
-    switch (outcome) {
-      case REQUEST -> {
-        int ahead = decoder.batchSize();
-        if (ahead > 1) {
-          current.preview(decoder.batch(), ahead);
-        }
-        return submit(current);
-      }
-      case ERROR -> refuse(current, CommandError.err(decoder.error()));
-      case FOREIGN_PROTOCOL -> {
-        LOG.warn(
-            "client {} closed: it sent the words POST or Host:, as a browser does that is misused"
-                + " to send commands",
-            current.state().address);
-        close();
-      }
-      case INCOMPLETE -> {}
+  private void tick(Session current) {
+    tickScheduled = false;
+    if (!backlog.isEmpty()) {
+      throttle.tick(flushedBytes - unsentBytes(), unsentBytes() > 0);
+      // The output allowance may have grown.
+      current.writable();
     }
-    return false;
+    inputChanged(current);
   }
 
-  private void refuse(Session current, CommandError error) {
+  private void overflow(Session current) {
+    server.metrics().queryLimitDisconnections++;
+    LOG.warn(
+        "client {} refused: {} bytes of its requests are pending and no more fit",
+        current.state().address,
+        backlog.sizeBytes());
+    discardInput();
+    // In a task, because a script may be in the middle of its reply.
+    server.schedule(
+        () -> {
+          if (stage == Stage.REFUSED) {
+            current.refused(BACKLOG_FULL);
+          }
+        },
+        0);
+  }
+
+  /** Reads and drops all further input, so that the client gets to read its error. */
+  void discardInput() {
     stage = Stage.REFUSED;
-    input.clear();
-    current.refused(error);
+    idleSeconds = 0;
+    pump.stop();
+    setReading(true);
   }
 
   @Override
@@ -239,10 +247,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
     }
     inputEnded = true;
     Session current = session;
-    if (stage != Stage.SERVING || current == null) {
+    if (current == null || lingering) {
       close();
-    } else if (!held) {
-      current.inputClosed();
+    } else if (stage == Stage.SERVING) {
+      current.peerClosed();
+      inputChanged(current);
     }
   }
 
@@ -274,9 +283,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
 
   private void closed() {
     stage = Stage.CLOSED;
-    if (!processing) {
-      input.clear();
-    }
+    pump.stop();
     if (output != null) {
       output.clear();
     }
@@ -306,7 +313,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   @Override
   public void flush() {
     if (stage != Stage.CLOSED && output != null) {
-      server.metrics().netOutputBytes += output.takeAcceptedBytes();
+      long accepted = output.takeAcceptedBytes();
+      flushedBytes += accepted;
+      server.metrics().netOutputBytes += accepted;
+      server.metrics().socketWrites++;
       output.flush();
     }
   }
@@ -318,12 +328,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
 
   @Override
   public long inputBytes() {
-    return input.unparsedBytes();
+    return pump.unparsedBytes();
   }
 
   @Override
   public long inputFreeBytes() {
-    return input.freeBytes();
+    return pump.freeBytes();
   }
 
   @Override
@@ -332,31 +342,29 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
     return current == null ? -1 : SocketAddresses.descriptor(current.channel());
   }
 
-  private void updateReading() {
+  /** Where replies are much smaller than requests, executing a backlog saves memory. */
+  @Override
+  public long outputAllowanceBytes() {
+    long executedBytes = receivedBytes - receivedMark - backlog.sizeBytes();
+    return backlog.isEmpty() || executedBytes < 2 * (flushedBytes - flushedMark)
+        ? 0
+        : Math.min(backlog.sizeBytes() / 2, server.inputBudget().maxOutputAllowanceBytes());
+  }
+
+  private void setReading(boolean wanted) {
     ChannelHandlerContext current = context;
-    boolean wanted = readingWanted && (!held || heldBriefly());
     if (current != null && stage != Stage.CLOSED && wanted != reading) {
       reading = wanted;
       current.channel().config().setAutoRead(wanted);
     }
   }
 
-  /** Reading is neither stopped nor started for something that is over in a moment. */
-  private boolean heldBriefly() {
-    Session current = session;
-    return current != null && current.state().scriptPostponed;
-  }
-
   @Override
   public void resume() {
     Session current = session;
-    if (stage != Stage.SERVING || current == null || !held) {
-      return;
-    }
-    if (processing) {
-      resumeAgain = true;
-    } else {
-      process(current);
+    if (stage == Stage.SERVING && current != null) {
+      pump.resume(current);
+      inputChanged(current);
     }
   }
 
@@ -397,9 +405,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
    * and the client might lose the error that it is being told.
    */
   private void linger(ChannelHandlerContext current, DuplexChannel duplex) {
-    readingWanted = true;
-    held = false;
-    updateReading();
+    lingering = true;
     duplex.shutdownOutput();
     current.executor().schedule(this::close, LINGER_MS, TimeUnit.MILLISECONDS);
   }
@@ -409,15 +415,42 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
     ChannelHandlerContext current = context;
     if (current != null && stage != Stage.CLOSED) {
       stage = Stage.CLOSED;
+      pump.stop();
       current.close();
     }
   }
 
-  /** Closes the connection if its client has been silent for too long. */
-  void closeIfIdle(long nowNs, long timeoutNs) {
+  /** Called while any request waits for memory. */
+  void skipOverdueRequest(long elapsedMs) {
+    pump.skipIfOverdue(elapsedMs);
+  }
+
+  /**
+   * Samples the buffers and closes the connection if it is idle; called once a second. As in Redis,
+   * taking replies counts as activity.
+   *
+   * @param timeoutSeconds 0 for none
+   */
+  void sweep(long timeoutSeconds) {
     Session current = session;
-    boolean mayBeSilent = current != null && (current.blocked() || current.state().isReplica());
-    if (nowNs - lastReadNs > timeoutNs && !mayBeSilent) {
+    if (current != null) {
+      server.metrics().clientInput.sample(inputBytes() + inputFreeBytes());
+      server.metrics().clientOutput.sample(current.outputBytes());
+    }
+    if (pump.isDrained()) {
+      receivedMark = receivedBytes;
+      flushedMark = flushedBytes;
+    }
+    boolean refused = stage == Stage.REFUSED;
+    boolean exempt =
+        refused
+            ? unsentBytes() == 0
+            : pump.waitsForServer() || (current != null && current.exemptFromTimeout());
+    long traffic = (refused ? 0 : receivedBytes) + flushedBytes - unsentBytes();
+    idleSeconds = exempt || traffic != sweptBytes ? 0 : idleSeconds + 1;
+    sweptBytes = traffic;
+    long limit = refused ? REFUSED_SECONDS : timeoutSeconds;
+    if (limit > 0 && idleSeconds >= limit) {
       LOG.debug("closing idle client");
       close();
     }

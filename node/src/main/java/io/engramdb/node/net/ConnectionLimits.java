@@ -11,7 +11,7 @@ import io.engramdb.node.resp.RespLimits;
  *     timeout})
  * @param keepAliveSeconds TCP keep-alive interval of new connections; 0: off ({@code
  *     tcp-keepalive})
- * @param inputBytes what incomplete requests of all connections may take together
+ * @param inputBytes the largest request that the heap allows
  * @param requests limits of a request
  */
 public record ConnectionLimits(

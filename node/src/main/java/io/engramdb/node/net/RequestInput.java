@@ -1,6 +1,6 @@
 package io.engramdb.node.net;
 
-import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.resp.RespRequestDecoder;
 import io.netty.buffer.ByteBuf;
 
@@ -9,8 +9,9 @@ import io.netty.buffer.ByteBuf;
  *
  * <p>A read is copied once into an array that all connections of the loop share, and its requests
  * are executed from there. Only what is left over, a part of a request or requests that could not
- * be taken yet, moves into an array of the connection's own. That array grows as bytes arrive, at
- * most to twice of what is there, never to what a client announces. Event loop only.
+ * be taken yet, moves into an array of the connection's own. Once a request has outgrown a read,
+ * that array needs a grant from the {@link InputBudget} and is sized for the whole announced
+ * argument. A request that gets none is skipped. Event loop only.
  */
 final class RequestInput {
 
@@ -33,6 +34,20 @@ final class RequestInput {
   /** Largest array, bytes; the query buffer's limit lies far below it. */
   private static final int MAX_ARRAY_BYTES = Integer.MAX_VALUE - 16;
 
+  /** With more arguments to come, a buffer doubles instead of growing for each of them. */
+  private static final int FEW_ARGUMENTS = 8;
+
+  /**
+   * While others wait for memory, a sender keeps its buffer only if it sends this much per
+   * STALL_MS.
+   */
+  private static final int PROGRESS_BYTES = 64 * 1024;
+
+  private static final long STALL_MS = 2000;
+
+  /** A request that has waited this long for memory is skipped. */
+  private static final long MAX_WAIT_MS = 20_000;
+
   private static final byte[] NONE = new byte[0];
 
   private final RespRequestDecoder decoder;
@@ -45,10 +60,24 @@ final class RequestInput {
   private int ownEnd;
   private boolean inScratch;
 
-  RequestInput(RespRequestDecoder decoder, Scratch scratch, InputBudget budget) {
+  private final InputBudget.Ticket ticket;
+
+  /** Memory in use beyond what the ticket covers. */
+  private long smallBytes;
+
+  private long wantedBytes;
+  private long waitedMs;
+  private long stalledMs;
+  private long recentBytes;
+
+  /**
+   * @param retry called when {@link #fill} may succeed after it has returned false
+   */
+  RequestInput(RespRequestDecoder decoder, Scratch scratch, InputBudget budget, Runnable retry) {
     this.decoder = decoder;
     this.scratch = scratch;
     this.budget = budget;
+    this.ticket = new InputBudget.Ticket(retry);
   }
 
   /** Bytes that belong to no executed request. */
@@ -66,83 +95,143 @@ final class RequestInput {
     return own.length - ownEnd;
   }
 
+  /** Whether the request in progress waits for memory. */
+  boolean isWaiting() {
+    return ticket.isWaiting();
+  }
+
   /**
-   * Adds what was read and lets the decoder see it; {@link #settle} must follow.
+   * Shows the decoder as many bytes of the source as fit, or makes it skip a request that cannot
+   * fit. Only when the decoder needs more bytes; {@link #settle} must follow.
    *
-   * @param limitBytes budget of all connections
-   * @return false if the budget does not bear the request; nothing was added then
+   * @param limitBytes the largest request
+   * @return false if the request waits for memory
    */
-  boolean add(ByteBuf read, long limitBytes) {
-    int bytes = read.readableBytes();
+  boolean fill(ByteBuf source, long limitBytes) {
     int pending = decoder.pendingBytes();
-    boolean fits = pending <= MOVED_BYTES && pending + bytes <= SCRATCH_BYTES;
-    if (fits && !scratch.inUse) {
+    if (pending <= Math.min(MOVED_BYTES, smallLimit())
+        && ticket.grantedBytes() == 0
+        && !scratch.inUse) {
+      budget.dequeue(ticket);
       scratch.inUse = true;
       inScratch = true;
-      byte[] array = scratch.array;
-      System.arraycopy(own, decoder.keepFrom(), array, 0, pending);
-      read.readBytes(array, pending, bytes);
-      decoder.window(array, 0, pending + bytes);
-      keep(NONE);
+      int bytes = Math.min(source.readableBytes(), SCRATCH_BYTES - pending);
+      System.arraycopy(own, decoder.keepFrom(), scratch.array, 0, pending);
+      source.readBytes(scratch.array, pending, bytes);
+      decoder.window(scratch.array, 0, pending + bytes);
+      own = NONE;
       ownEnd = 0;
       return true;
     }
-    if (!reserve(pending, bytes, limitBytes)) {
-      return false;
+    if (freeBytes() == 0 && !grow(limitBytes)) {
+      return !isWaiting();
     }
-    read.readBytes(own, ownEnd, bytes);
+    int bytes = Math.min(source.readableBytes(), freeBytes());
+    source.readBytes(own, ownEnd, bytes);
     ownEnd += bytes;
+    recentBytes += bytes;
     decoder.window(own, decoder.keepFrom(), ownEnd);
     return true;
   }
 
-  private void keep(byte[] array) {
-    budget.changed(array.length - own.length);
-    own = array;
+  /** The largest buffer that needs no grant. */
+  private int smallLimit() {
+    return budget.isScarce() ? InputBudget.SCARCE_BYTES : SCRATCH_BYTES;
   }
 
-  /** Makes room for that many bytes behind what is pending. */
-  private boolean reserve(int pending, int bytes, long limitBytes) {
-    if (own.length - ownEnd >= bytes) {
-      return true;
-    }
-    int keepFrom = decoder.keepFrom();
-    long needed = (long) pending + bytes;
-    if (needed <= own.length && keepFrom > own.length / 2) {
-      System.arraycopy(own, keepFrom, own, 0, pending);
+  /** Replaces the full buffer with a larger one; false if the request waits or is skipped. */
+  private boolean grow(long limitBytes) {
+    int pending = decoder.pendingBytes();
+    long needed = pending + Math.max(1, decoder.missingBytes());
+    long largest = Math.min(limitBytes, MAX_ARRAY_BYTES - LEAST_OWN_BYTES);
+    long least = needed + LEAST_OWN_BYTES;
+    long arguments = decoder.missingArguments();
+    boolean doubles = arguments == 0 || arguments > FEW_ARGUMENTS;
+    long size = doubles ? Math.max(least, Math.min(2L * pending, largest)) : least;
+    if (least <= smallLimit() && ticket.grantedBytes() == 0) {
+      size = Math.min(size, smallLimit());
+      budget.dequeue(ticket);
+    } else if (needed > largest || !budget.couldFit(cost(least))) {
+      skip();
+      return false;
     } else {
-      // A word in progress bounds the growth: its end is the most that will be needed soon.
-      long announced = needed + Math.max(0, decoder.missingBytes() - bytes);
-      if (!budget.allows(own.length, announced, limitBytes)) {
+      while (size > least && budget.mustShrink(ticket, cost(size))) {
+        size = (size + least) / 2;
+      }
+      wantedBytes = cost(size);
+      if (!budget.acquire(ticket, wantedBytes)) {
         return false;
       }
-      long size = Math.max(needed, Math.min(2 * needed, announced + LEAST_OWN_BYTES));
-      Invariant.check(needed <= MAX_ARRAY_BYTES, "%d pending bytes", needed);
-      byte[] larger = new byte[(int) Math.min(MAX_ARRAY_BYTES, size)];
-      System.arraycopy(own, keepFrom, larger, 0, pending);
-      keep(larger);
+      decoder.reserveArguments(decoder.argumentsWithin(size));
     }
+    byte[] larger = new byte[(int) size];
+    System.arraycopy(own, decoder.keepFrom(), larger, 0, pending);
+    own = larger;
     ownEnd = pending;
     decoder.window(own, 0, ownEnd);
     return true;
+  }
+
+  private long cost(long size) {
+    return HeapCost.ofArray(size) + RespRequestDecoder.indexBytes(decoder.argumentsWithin(size));
+  }
+
+  private void skip() {
+    decoder.skipRequest();
+    requestEnded();
+  }
+
+  /** The request in progress is complete or skipped. */
+  void requestEnded() {
+    budget.dequeue(ticket);
+    waitedMs = 0;
+    stalledMs = 0;
+  }
+
+  /**
+   * Accounts for time in which some request waited for memory, and skips the incomplete request of
+   * this connection if it has waited too long, or holds memory without making progress.
+   *
+   * @return whether the request was skipped
+   */
+  boolean skipIfOverdue(long elapsedMs) {
+    if (isWaiting()) {
+      waitedMs += elapsedMs;
+      stalledMs = budget.obstructsOldest(ticket) ? stalledMs + elapsedMs : 0;
+      if (waitedMs > STALL_MS) {
+        budget.reclaimFor(ticket, wantedBytes);
+      }
+    } else if (recentBytes >= PROGRESS_BYTES) {
+      recentBytes = 0;
+      stalledMs = 0;
+    } else if (own.length > smallLimit() || ticket.grantedBytes() > 0) {
+      stalledMs += elapsedMs;
+    }
+    boolean overdue = waitedMs > MAX_WAIT_MS || stalledMs > STALL_MS;
+    if (overdue) {
+      skip();
+    }
+    return overdue;
   }
 
   /** Brings what is left over into the connection's own array; the loop's one is free again. */
   void settle() {
     int pending = decoder.pendingBytes();
-    if (inScratch) {
-      inScratch = false;
-      scratch.inUse = false;
-      keep(pending == 0 ? NONE : copyOfPending(scratch.array, pending));
-    } else if (pending == 0) {
-      keep(NONE);
-    } else if (pending < own.length / 4) {
-      keep(copyOfPending(own, pending));
-    } else {
-      return;
+    boolean oversized = ticket.grantedBytes() > 0 || pending < own.length / 4;
+    if (inScratch || (decoder.keepFrom() > 0 && oversized && pending <= SCRATCH_BYTES)) {
+      own = pending == 0 ? NONE : copyOfPending(inScratch ? scratch.array : own, pending);
+      ownEnd = pending;
+      decoder.window(own, 0, ownEnd);
+      leaveScratch();
+      budget.release(ticket);
     }
-    ownEnd = pending;
-    decoder.window(own, 0, ownEnd);
+    charge(decoder.trim() + (own.length == 0 ? 0 : HeapCost.ofArray(own.length)));
+  }
+
+  private void charge(long usedBytes) {
+    long uncovered = Math.max(0, usedBytes - ticket.grantedBytes());
+    budget.chargeSmall(uncovered - smallBytes);
+    smallBytes = uncovered;
   }
 
   private byte[] copyOfPending(byte[] array, int pending) {
@@ -151,13 +240,21 @@ final class RequestInput {
     return copy;
   }
 
-  /** Gives everything up. */
-  void clear() {
+  private void leaveScratch() {
     if (inScratch) {
       inScratch = false;
       scratch.inUse = false;
     }
-    keep(NONE);
+  }
+
+  /** Gives everything up. */
+  void clear() {
+    leaveScratch();
+    decoder.close();
+    own = NONE;
     ownEnd = 0;
+    budget.dequeue(ticket);
+    budget.release(ticket);
+    charge(0);
   }
 }

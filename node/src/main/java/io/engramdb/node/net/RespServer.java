@@ -1,11 +1,11 @@
 package io.engramdb.node.net;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.metrics.NodeMetrics;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOption;
@@ -42,10 +42,8 @@ public final class RespServer {
 
   private static final long IDLE_SWEEP_SECONDS = 1;
 
-  /** First and least size of a read, bytes; it adapts up to {@link RequestInput#MAX_READ_BYTES}. */
-  private static final int LEAST_READ_BYTES = 512;
-
-  private static final int FIRST_READ_BYTES = 4096;
+  /** How often requests that wait for memory look for what other uses have released. */
+  private static final long MEMORY_POLL_MS = 50;
 
   /**
    * What a server is made of.
@@ -61,12 +59,13 @@ public final class RespServer {
       SessionFactory sessions,
       NodeMetrics metrics,
       BooleanSupplier localOnly,
-      Consumer<Error> fatal) {}
+      Consumer<Error> fatal,
+      MemoryBudget budget) {}
 
   private final Parts parts;
   private final EventLoop loop;
   private final RequestInput.Scratch scratch = new RequestInput.Scratch();
-  private final InputBudget inputBudget = new InputBudget();
+  private final InputBudget inputBudget;
   private final Set<ConnectionHandler> connections = new LinkedHashSet<>();
   private volatile ConnectionLimits limits;
 
@@ -74,8 +73,10 @@ public final class RespServer {
     this.parts = parts;
     this.limits = limits;
     this.loop = parts.loop().next();
-    loop.scheduleAtFixedRate(
+    inputBudget = new InputBudget(parts.budget(), task -> schedule(task, 0));
+    loop.scheduleWithFixedDelay(
         this::sweepIdle, IDLE_SWEEP_SECONDS, IDLE_SWEEP_SECONDS, TimeUnit.SECONDS);
+    schedule(this::pollMemory, MEMORY_POLL_MS);
   }
 
   /**
@@ -114,10 +115,7 @@ public final class RespServer {
         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
         .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, ReplyOutput.CHANNEL_BYTES)
-        .childOption(
-            ChannelOption.RECVBUF_ALLOCATOR,
-            new AdaptiveRecvByteBufAllocator(
-                LEAST_READ_BYTES, FIRST_READ_BYTES, RequestInput.MAX_READ_BYTES))
+        .childOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadSizer(inputBudget))
         .childHandler(new ConnectionInitializer(this, tls));
   }
 
@@ -211,15 +209,37 @@ public final class RespServer {
     return inputBudget;
   }
 
-  private void sweepIdle() {
-    long timeoutSeconds = limits.idleTimeoutSeconds();
-    if (timeoutSeconds == 0) {
-      return;
+  /** Runs a task on the loop. Even without a delay, the sockets are served first. */
+  void schedule(Runnable task, long delayMs) {
+    loop.schedule(
+        () -> {
+          try {
+            task.run();
+          } catch (Error error) {
+            failed(error);
+          } catch (RuntimeException bug) {
+            failed(new AssertionError("a connection task failed", bug));
+          }
+        },
+        delayMs,
+        TimeUnit.MILLISECONDS);
+  }
+
+  private void pollMemory() {
+    schedule(this::pollMemory, MEMORY_POLL_MS);
+    if (inputBudget.hasWaiters()) {
+      for (ConnectionHandler connection : List.copyOf(connections)) {
+        connection.skipOverdueRequest(MEMORY_POLL_MS);
+      }
+      inputBudget.retrySoon();
     }
-    long nowNs = System.nanoTime();
-    long timeoutNs = TimeUnit.SECONDS.toNanos(timeoutSeconds);
+  }
+
+  private void sweepIdle() {
+    parts.metrics().clientInput.nextSecond();
+    parts.metrics().clientOutput.nextSecond();
     for (ConnectionHandler connection : List.copyOf(connections)) {
-      connection.closeIfIdle(nowNs, timeoutNs);
+      connection.sweep(limits.idleTimeoutSeconds());
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.engramdb.node.resp;
 
+import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.Numbers;
@@ -22,6 +23,8 @@ public final class RespRequestDecoder {
     INCOMPLETE,
     /** A request is in {@link #args}. */
     REQUEST,
+    /** Stands for a request that {@link #skipRequest} discards; later requests follow as usual. */
+    SKIPPED,
     /** The client doesn't keep to the protocol: {@link #error} says how. Nothing can follow. */
     ERROR,
     /** The first line of an HTTP request: a browser is being misused to send commands. */
@@ -40,8 +43,14 @@ public final class RespRequestDecoder {
   /** Requests of a pipeline that are decoded before the first of them is handed out. */
   static final int LOOK_AHEAD = 16;
 
-  /** An argument list that has grown beyond that many words is given up after its request. */
-  private static final int KEPT_WORDS = 1024;
+  /** {@link #trim} drops argument lists that have grown beyond that many words. */
+  private static final int KEPT_WORDS = 32;
+
+  /** Size of the shortest argument on the wire, {@code $0\r\n\r\n}. */
+  private static final int MIN_ARGUMENT_BYTES = 6;
+
+  /** No valid line with a length in it is longer. */
+  private static final int MAX_LENGTH_LINE_BYTES = 32;
 
   /** From this size on a word in progress is what its client's input is said to be, bytes. */
   private static final int LARGE_WORD_BYTES = 32 * 1024;
@@ -93,6 +102,11 @@ public final class RespRequestDecoder {
   /** Length of the word that is being received. */
   private int wordBytes;
 
+  /** The request in progress is parsed only to find its end. */
+  private boolean skipping;
+
+  private boolean skipUnreported;
+
   /** The request; valid after {@link Outcome#REQUEST} until the next call of {@link #next}. */
   public Args args() {
     return batch[current];
@@ -139,7 +153,88 @@ public final class RespRequestDecoder {
    * Bytes that the word in progress still lacks, its line end included; 0 if none is in progress.
    */
   public long missingBytes() {
-    return state == State.WORD ? Math.max(0, wordBytes + 2L - (end - position)) : 0;
+    return state == State.WORD && !skipping ? Math.max(0, wordBytes + 2L - (end - position)) : 0;
+  }
+
+  /** Arguments that the request in progress has announced and not completed. */
+  public long missingArguments() {
+    return state == State.WORD || state == State.WORD_LENGTH ? wordsLeft : 0;
+  }
+
+  /** The most arguments that the request in progress can have in a window of that size. */
+  public int argumentsWithin(long windowBytes) {
+    long fitting = (windowBytes - (position - requestStart)) / MIN_ARGUMENT_BYTES + 1;
+    return (int) (args.count() + Math.min(missingArguments(), fitting));
+  }
+
+  /** Sizes the index of the request in progress, so that it does not grow by doubling. */
+  public void reserveArguments(int arguments) {
+    args.ensureCapacity(arguments);
+  }
+
+  /** Heap that an index of that many arguments takes. */
+  public static long indexBytes(int arguments) {
+    return HeapCost.ofArray(2L * Integer.BYTES * arguments);
+  }
+
+  /**
+   * Drops the references of executed requests to their windows, and their large indexes.
+   *
+   * @return heap that the large indexes of pending requests take
+   */
+  public long trim() {
+    args = state == State.START ? emptied(args) : args;
+    long bytes = largeIndexBytes(args);
+    for (int i = 0; i < batch.length; i++) {
+      if (i >= current && i < complete) {
+        bytes += largeIndexBytes(batch[i]);
+      } else if (batch[i].array().length > 0) {
+        batch[i] = emptied(batch[i]);
+      }
+    }
+    return bytes;
+  }
+
+  private static long largeIndexBytes(Args request) {
+    return request.capacity() > KEPT_WORDS ? indexBytes(request.capacity()) : 0;
+  }
+
+  private static Args emptied(Args request) {
+    request.reset(NOTHING);
+    return request.capacity() > KEPT_WORDS ? new Args() : request;
+  }
+
+  /**
+   * Discards the request in progress, including the bytes still to come. Only after {@link
+   * Outcome#INCOMPLETE} with bytes pending; the next outcome is {@link Outcome#SKIPPED}.
+   */
+  public void skipRequest() {
+    skipUnreported |= !skipping;
+    skipping = true;
+    args = new Args();
+    dropSkipped();
+  }
+
+  private void dropSkipped() {
+    if (state == State.WORD) {
+      int dropped = Math.min(wordBytes, end - position);
+      wordBytes -= dropped;
+      position += dropped;
+    } else if (state == State.INLINE) {
+      position = searched;
+    }
+    requestStart = position;
+  }
+
+  /** Drops the window and all requests; nothing can be decoded afterwards. */
+  public void close() {
+    state = State.BROKEN;
+    batch = new Args[] {new Args()};
+    args = new Args();
+    buffer = NOTHING;
+    current = 0;
+    complete = 0;
+    requestStart = end;
   }
 
   /**
@@ -178,6 +273,10 @@ public final class RespRequestDecoder {
     if (behind == Outcome.FOREIGN_PROTOCOL) {
       return behind;
     }
+    if (skipUnreported) {
+      skipUnreported = false;
+      return Outcome.SKIPPED;
+    }
     int limit = authenticated ? LOOK_AHEAD : 1;
     do {
       behind = decode(authenticated, limits);
@@ -185,6 +284,9 @@ public final class RespRequestDecoder {
         completed();
       }
     } while (behind == Outcome.REQUEST && complete < limit && position < end);
+    if (skipping) {
+      dropSkipped();
+    }
     return complete > 0 ? Outcome.REQUEST : behind;
   }
 
@@ -208,6 +310,7 @@ public final class RespRequestDecoder {
     while (true) {
       switch (state) {
         case START -> {
+          skipping = false;
           requestStart = position;
           if (position == end) {
             return Outcome.INCOMPLETE;
@@ -248,9 +351,6 @@ public final class RespRequestDecoder {
   }
 
   private void begin() {
-    if (args.count() > KEPT_WORDS) {
-      args = new Args();
-    }
     args.reset(buffer);
     searched = position;
     state = buffer[position] == '*' ? State.WORD_COUNT : State.INLINE;
@@ -323,7 +423,7 @@ public final class RespRequestDecoder {
   }
 
   private boolean isTooLong() {
-    return end - position > RespLimits.MAX_LINE_BYTES;
+    return end - position > (skipping ? MAX_LENGTH_LINE_BYTES : RespLimits.MAX_LINE_BYTES);
   }
 
   private void skipLine(int lineEnd) {
@@ -353,12 +453,14 @@ public final class RespRequestDecoder {
 
   /** Takes the word that is complete; true if it was the request's last one. */
   private boolean takeWord() {
-    args.add(position, wordBytes);
+    if (!skipping) {
+      args.add(position, wordBytes);
+    }
     position += wordBytes + 2;
     searched = position;
     wordsLeft--;
     state = wordsLeft == 0 ? State.START : State.WORD_LENGTH;
-    return wordsLeft == 0;
+    return wordsLeft == 0 && !skipping;
   }
 
   /** Reads one line of plain words; false if it is incomplete or wrong. */
@@ -376,7 +478,7 @@ public final class RespRequestDecoder {
       return false;
     }
     int lineEnd = at > position && bytes[at - 1] == '\r' ? at - 1 : at;
-    if (!InlineWords.split(bytes, position, lineEnd, args)) {
+    if (!skipping && !InlineWords.split(bytes, position, lineEnd, args)) {
       return refuse("unbalanced quotes in request");
     }
     position = at + 1;

@@ -277,7 +277,8 @@ final class NodeWiring {
                 sessions.get()::open,
                 metrics.node(),
                 protectedMode(),
-                error -> ProcessEnd.fatal("the shard's thread failed", error)),
+                error -> ProcessEnd.fatal("the shard's thread failed", error),
+                budget),
             ClientPorts.limits(configuration));
     scheduler.schedule(this::sample, SAMPLE_MS);
     return new Parts(

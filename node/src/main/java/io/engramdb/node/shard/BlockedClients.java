@@ -1,8 +1,11 @@
 package io.engramdb.node.shard;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.KeyWait;
@@ -33,6 +36,12 @@ public final class BlockedClients {
   /** A timer sleeps that long at most and looks again. */
   private static final long MAX_TIMER_MS = 3_600_000;
 
+  /** Heap of one key's registration beside the key itself: place, line, and their map entries. */
+  private static final int REGISTRATION_BYTES = 208;
+
+  /** A wait up to this cost is never refused. */
+  private static final int SMALL_WAIT_BYTES = 4096;
+
   /** A key of a database. */
   private record Place(int database, Bytes key) {}
 
@@ -44,6 +53,7 @@ public final class BlockedClients {
     private final Place[] places;
     private final long number;
     private long againMs;
+    private long costBytes;
 
     Waiter(ShardClient client, CommandSpec spec, KeyWait wait, int database, long number) {
       this.client = client;
@@ -75,6 +85,7 @@ public final class BlockedClients {
   private final Keyspaces keyspaces;
   private final ShardScheduler scheduler;
   private final Host host;
+  private final MemoryBudget budget;
   private final Map<Place, Line> lines = new HashMap<>();
   private final Map<ShardClient, Waiter> byClient = new LinkedHashMap<>();
 
@@ -103,7 +114,8 @@ public final class BlockedClients {
     void serveSoon();
   }
 
-  BlockedClients(Keyspaces keyspaces, ShardScheduler scheduler, Host host) {
+  BlockedClients(Keyspaces keyspaces, ShardScheduler scheduler, Host host, MemoryBudget budget) {
+    this.budget = budget;
     this.keyspaces = keyspaces;
     this.scheduler = scheduler;
     this.host = host;
@@ -135,9 +147,16 @@ public final class BlockedClients {
 
   // --- coming and going
 
-  /** The client waits from now on. */
+  /** The client waits from now on, or gets {@code -OOM} if its wait does not fit. */
   public void add(ShardClient client, CommandSpec spec, KeyWait wait, int database, long nowMs) {
+    long costBytes = cost(wait);
+    if (costBytes > SMALL_WAIT_BYTES && !budget.admitsRequestBytes(costBytes)) {
+      client.cancelDeferred(CommandError.OOM);
+      return;
+    }
     Waiter waiter = new Waiter(client, spec, wait, database, nextNumber++);
+    waiter.costBytes = costBytes;
+    budget.charge(MemoryBudget.Use.REQUESTS, costBytes);
     Invariant.check(byClient.put(client, waiter) == null, "a client that waits twice");
     for (Place place : waiter.places) {
       Line line = lines.computeIfAbsent(place, unused -> new Line());
@@ -146,6 +165,18 @@ public final class BlockedClients {
       }
     }
     heedTime(waiter, nowMs);
+  }
+
+  /** Heap of the request's copy and of its key registrations. */
+  private static long cost(KeyWait wait) {
+    Args request = wait.request();
+    long bytes =
+        HeapCost.ofArray(request.sizeBytes())
+            + HeapCost.ofArray(2L * Integer.BYTES * request.count());
+    for (int i = 0; i < wait.keyCount(); i++) {
+      bytes += REGISTRATION_BYTES + HeapCost.ofArray(request.length(wait.firstKey() + i));
+    }
+    return bytes;
   }
 
   private void heedTime(Waiter waiter, long nowMs) {
@@ -170,6 +201,7 @@ public final class BlockedClients {
     if (waiter == null) {
       return;
     }
+    budget.charge(MemoryBudget.Use.REQUESTS, -waiter.costBytes);
     for (Place place : waiter.places) {
       Line line = lines.get(place);
       if (line != null && line.waiters.remove(waiter.number) != null) {

@@ -131,7 +131,7 @@ public final class Shard {
         .track(MemoryBudget.Use.DATA, () -> keyspaces.usedBytes() + keyspaces.spareBytes());
     lease = new Lease(parts.leaseDurationMs());
     DirtyKeys dirty = new DirtyKeys(keyspaces.count());
-    blocked = new BlockedClients(keyspaces, scheduler, new WaitHost());
+    blocked = new BlockedClients(keyspaces, scheduler, new WaitHost(), parts.budget());
     eviction = new EvictionCycle(keyspaces, limits, scheduler, new EvictionTurn());
     tracker = new AccessTracker(keyspaces, dirty, watched, blocked);
     keyspaces.observe(tracker);

@@ -435,9 +435,12 @@ class ConnectionCommandsTest {
                             .collect(Collectors.joining()))
             .toList();
     List<String> all = new ArrayList<>(expected);
-    all.addAll(rowsAboutMessages());
-    all.addAll(rowsAboutUsers());
+    List.of(rowsAboutMessages(), rowsAboutUsers(), rowsFromValkey()).forEach(all::addAll);
     assertEquals(sorted(all), sorted(rows));
+  }
+
+  private static List<String> rowsFromValkey() {
+    return List.of("client|capa -3 noscript loading stale allow_busy @slow @connection");
   }
 
   private static List<String> rowsAboutUsers() {

@@ -41,6 +41,7 @@ final class LocalServer implements AutoCloseable {
   final NodeMetrics metrics = new NodeMetrics();
   final RespServer server;
   final int port;
+  final MemoryBudget budget;
   final ImmediateLog log;
   final AtomicReference<@Nullable Error> fatal = new AtomicReference<>();
   final AtomicBoolean localOnly = new AtomicBoolean();
@@ -62,6 +63,17 @@ final class LocalServer implements AutoCloseable {
       ConnectionLimits limits,
       @Nullable TlsContexts tls)
       throws Exception {
+    this(transport, users, limits, tls, MemoryBudget.ofHeap());
+  }
+
+  LocalServer(
+      TransportChoice transport,
+      UserRegistry users,
+      ConnectionLimits limits,
+      @Nullable TlsContexts tls,
+      MemoryBudget budget)
+      throws Exception {
+    this.budget = budget;
     this.users = users;
     group = transport.newLoop("test-shard");
     loop = group.next();
@@ -75,7 +87,13 @@ final class LocalServer implements AutoCloseable {
     server =
         new RespServer(
             new RespServer.Parts(
-                transport, group, registry.get()::open, metrics, localOnly::get, fatal::set),
+                transport,
+                group,
+                registry.get()::open,
+                metrics,
+                localOnly::get,
+                fatal::set,
+                budget),
             limits);
     port = server.bind("127.0.0.1", 0, 511, tls).port();
   }
@@ -103,7 +121,7 @@ final class LocalServer implements AutoCloseable {
                 ExecutionListener.NONE,
                 metrics,
                 250,
-                MemoryBudget.ofHeap()));
+                budget));
     log.serve(shard);
     shard.lead(1, null);
     hub = new MessageHub(shard, id -> sessions.find(id), MessageRelay.NONE, metrics);

@@ -101,27 +101,11 @@ class RespServerTest {
     ConnectionLimits oneMegabyte = new ConnectionLimits(10, 0, 300, 1 << 20, RespLimits.DEFAULT);
     try (LocalServer local =
         new LocalServer(TransportChoice.best(), UserRegistry.open(), oneMegabyte, null)) {
-      String oom = "-OOM command not allowed when used memory > 'maxmemory'.\r\n";
       try (RespSocket client = local.connect()) {
         client.send("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$2000000\r\n" + "v".repeat(100_000));
-        assertEquals(oom, client.rest());
-      }
-      String half = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$600000\r\n" + "v".repeat(500_000);
-      try (RespSocket first = local.connect();
-          RespSocket second = local.connect()) {
-        long before = local.onLoop(() -> local.metrics.netInputBytes);
-        first.send(half);
-        while (local.onLoop(() -> local.metrics.netInputBytes) < before + half.length()) {
-          Thread.onSpinWait();
-        }
-        second.send(half);
-        assertEquals(oom, second.rest());
-        first.send("v".repeat(100_000) + "\r\n");
-        assertEquals("+OK|", first.reply());
-      }
-      try (RespSocket next = local.connect()) {
-        next.send(half + "v".repeat(100_000) + "\r\n");
-        assertEquals("+OK|", next.reply());
+        assertEquals("-OOM command not allowed when used memory > 'maxmemory'.|", client.reply());
+        client.send("v".repeat(1_900_000) + "\r\n");
+        assertEquals(":0|", client.ask("exists k"));
       }
     }
   }

@@ -73,8 +73,13 @@ public final class RespSocket implements AutoCloseable {
   }
 
   /** Everything up to the end of the stream. */
-  String rest() throws IOException {
+  public String rest() throws IOException {
     return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+  }
+
+  /** Closes the sending side only. */
+  public void halfClose() throws IOException {
+    socket.shutdownOutput();
   }
 
   InputStream in() {

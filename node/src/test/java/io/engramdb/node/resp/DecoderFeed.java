@@ -13,7 +13,7 @@ final class DecoderFeed {
   private final boolean authenticated;
   private byte[] pending = new byte[0];
 
-  /** Requests as lists of words, ISO 8859-1. */
+  /** Requests as lists of words, ISO 8859-1; a skipped one is empty. */
   final List<List<String>> requests = new ArrayList<>();
 
   String error = "";
@@ -51,13 +51,28 @@ final class DecoderFeed {
         requests.add(words(decoder.args()));
         continue;
       }
+      if (outcome == RespRequestDecoder.Outcome.SKIPPED) {
+        requests.add(List.of());
+        continue;
+      }
       if (outcome == RespRequestDecoder.Outcome.ERROR) {
         error = decoder.error();
       }
       foreign |= outcome == RespRequestDecoder.Outcome.FOREIGN_PROTOCOL;
       break;
     }
+    decoder.trim();
     pending = java.util.Arrays.copyOfRange(next, decoder.keepFrom(), end);
+  }
+
+  /** Skips the request in progress, if there is one. */
+  void skip() {
+    if (pending.length > 0) {
+      decoder.skipRequest();
+      pending =
+          java.util.Arrays.copyOfRange(
+              pending, pending.length - decoder.pendingBytes(), pending.length);
+    }
   }
 
   RespRequestDecoder decoder() {

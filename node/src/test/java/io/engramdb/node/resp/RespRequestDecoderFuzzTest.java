@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 
 class RespRequestDecoderFuzzTest {
 
-  private static final int ROUNDS = 20_000;
+  private static final int ROUNDS = Integer.getInteger("engram.test.fuzzInputs", 20_000);
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Long.getLong("engram.test.seed", 1);
   private final Random random = new Random(seed);
 
   @Test
@@ -40,7 +40,7 @@ class RespRequestDecoderFuzzTest {
 
   @Test
   void damagedInputInRandomPiecesGivesWhatTheNaiveParserGives() {
-    System.out.println("RespRequestDecoderFuzzTest -Dseed=" + seed);
+    System.out.println("RespRequestDecoderFuzzTest -Dengram.test.seed=" + seed);
     for (int round = 0; round < ROUNDS; round++) {
       byte[] bytes = DecoderFeed.bytes(randomInput());
       for (int damage = random.nextInt(3); damage > 0 && bytes.length > 0; damage--) {
@@ -56,6 +56,35 @@ class RespRequestDecoderFuzzTest {
         at = next;
       }
       compare(input, expected, feed);
+    }
+  }
+
+  @Test
+  void skippingARequestAtAnyByteLeavesTheOthersIntact() {
+    for (int round = 0; round < ROUNDS / 10; round++) {
+      StringBuilder input = new StringBuilder();
+      for (int i = 0; i < 4; i++) {
+        StringBuilder request = new StringBuilder();
+        multibulk(request);
+        input.append(request.charAt(1) == '0' ? "echo 'a b'\r\n" : request);
+      }
+      byte[] bytes = DecoderFeed.bytes(input.toString());
+      DecoderFeed feed = new DecoderFeed();
+      for (int at = 0; at < bytes.length; ) {
+        int next = Math.min(bytes.length, at + 1 + random.nextInt(30));
+        feed.add(Arrays.copyOfRange(bytes, at, next), random.nextInt(4));
+        at = next;
+        if (random.nextInt(10) == 0) {
+          feed.skip();
+        }
+      }
+      NaiveParser expected = new NaiveParser(input.toString()).parse();
+      for (int i = 0; i < feed.requests.size(); i++) {
+        if (feed.requests.get(i).isEmpty()) {
+          expected.requests.set(i, List.of());
+        }
+      }
+      compare(input.toString(), expected, feed);
     }
   }
 

@@ -1,0 +1,47 @@
+package io.engramdb.node.net;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.util.UncheckedBooleanSupplier;
+
+/**
+ * Netty's adaptive read size, reduced while request memory is scarce: a connection that has to wait
+ * keeps whatever its last read returned.
+ */
+final class ReadSizer extends AdaptiveRecvByteBufAllocator {
+
+  private static final int LEAST_READ_BYTES = 512;
+  private static final int FIRST_READ_BYTES = 4096;
+
+  private final InputBudget budget;
+
+  ReadSizer(InputBudget budget) {
+    super(LEAST_READ_BYTES, FIRST_READ_BYTES, RequestInput.MAX_READ_BYTES);
+    this.budget = budget;
+  }
+
+  @Override
+  public ExtendedHandle newHandle() {
+    return new CappedHandle((ExtendedHandle) super.newHandle());
+  }
+
+  private final class CappedHandle extends DelegatingHandle implements ExtendedHandle {
+    private final ExtendedHandle adaptive;
+
+    CappedHandle(ExtendedHandle adaptive) {
+      super(adaptive);
+      this.adaptive = adaptive;
+    }
+
+    @Override
+    public ByteBuf allocate(ByteBufAllocator allocator) {
+      return allocator.ioBuffer(budget.isScarce() ? InputBudget.SCARCE_BYTES : guess());
+    }
+
+    @Override
+    public boolean continueReading(UncheckedBooleanSupplier maybeMoreData) {
+      return adaptive.continueReading(maybeMoreData);
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package io.engramdb.node.server;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+
+/** A real Redis or Valkey on the loopback interface. */
+@NullMarked
+final class ReferenceServer implements AutoCloseable {
+  final int port;
+  private final Process process;
+
+  /** The program that ENGRAM_ORACLE names, otherwise the machine's. */
+  static ReferenceServer redis(Path directory) throws Exception {
+    return new ReferenceServer(
+        Objects.requireNonNullElse(System.getenv("ENGRAM_ORACLE"), "redis-server"), directory);
+  }
+
+  static ReferenceServer valkey(Path directory) throws Exception {
+    String program = System.getenv("VALKEY_SERVER");
+    assumeTrue(program != null, "VALKEY_SERVER must name a valkey-server 9; ./engram test sets it");
+    return new ReferenceServer(program, directory);
+  }
+
+  private ReferenceServer(String program, Path directory) throws Exception {
+    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = probe.getLocalPort();
+    }
+    process =
+        new ProcessBuilder(program, "--bind", "127.0.0.1", "--port", "" + port, "--save", "")
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .start();
+    // The rest of its short log fits into the pipe.
+    assertTrue(
+        process
+            .inputReader(StandardCharsets.UTF_8)
+            .lines()
+            .anyMatch(line -> line.contains("Ready to accept connections")),
+        program + " did not start");
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly().onExit().join();
+  }
+}
