@@ -13,9 +13,14 @@ public interface ShardControl {
 
   /**
    * How many other voters are known to have this record on disk; 0 if the record was lost with its
-   * epoch. For WAIT.
+   * epoch. For WAITAOF.
    */
   int copiesElsewhere(long epoch, long sequence);
+
+  /** As {@link #copiesElsewhere}, but a data replica counts only once its reads see the record. */
+  default int appliedElsewhere(long epoch, long sequence) {
+    return copiesElsewhere(epoch, sequence);
+  }
 
   /** How long this turn of the shard's thread has been going on. */
   default long turnNanos() {

@@ -48,7 +48,7 @@ final class WaitCommands {
    * {@code WAIT copies timeout}
    *
    * <p>Reply: integer, the other voters that have the client's last write on disk, and the servers
-   * outside of the shard that have acknowledged it.
+   * outside of the shard that have acknowledged it. A data replica must also have applied it.
    */
   void waitCopies(ExecutionContext context, Args args, ReplyWriter reply) {
     if (!status.isPrimary() || context.keyspaces().source().exists()) {
@@ -134,9 +134,15 @@ final class WaitCommands {
       int voters =
           sequence == 0
               ? (int) status.peers().stream().filter(WaitCommands::counts).count()
-              : control.copiesElsewhere(epoch, sequence);
+              : votersWithWrite();
       // On its disk or not: nobody says. So for WAITAOF they don't count.
       return tellsOwn ? voters : voters + control.foreignCopies(epoch, sequence);
+    }
+
+    private int votersWithWrite() {
+      return tellsOwn
+          ? control.copiesElsewhere(epoch, sequence)
+          : control.appliedElsewhere(epoch, sequence);
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.engramdb.node.config.MemberSetting;
 import io.engramdb.node.durability.ArchiveHold;
 import io.engramdb.node.durability.DurabilitySettings;
 import io.engramdb.node.durability.DurableShard;
+import io.engramdb.node.durability.ReplicaProgress;
 import io.engramdb.node.durability.ShardRestorer;
 import io.engramdb.node.durability.SnapshotPeers;
 import io.engramdb.node.durability.SnapshotSettings;
@@ -97,6 +98,7 @@ final class NodeWiring {
   private final ShardScheduler scheduler;
   private final ExecutorService background;
   private final SilentMembers silent;
+  private final ReplicaProgress progress;
   private final ClusterNews news;
   private final LogSampler sampler;
   private final ShardPicture picture;
@@ -157,6 +159,7 @@ final class NodeWiring {
             System::nanoTime);
     news = new ClusterNews(log.cluster(), configuration.words("cluster-peers"), System::nanoTime);
     sampler = new LogSampler(log, this::look);
+    progress = replicaProgress();
     outOfMemoryScore = new OutOfMemoryScore(OutOfMemoryScore.FILE, configuration);
     users = UserRegistry.open();
     picture =
@@ -175,7 +178,7 @@ final class NodeWiring {
         new ShardServices(
             configuration,
             picture,
-            new ShardOperations(durable, sampler, stopper, replicaFeeds, log, slots),
+            new ShardOperations(durable, sampler, progress, stopper, replicaFeeds, log, slots),
             new LocalProcess(configuration),
             metrics,
             scripts,
@@ -208,6 +211,14 @@ final class NodeWiring {
       Runnable restart)
       throws ConfigException, IOException {
     return new NodeWiring(configuration, settings, stopper, restart).build();
+  }
+
+  private ReplicaProgress replicaProgress() {
+    return new ReplicaProgress(
+        log.messages(),
+        scheduler,
+        members::otherDataMembers,
+        () -> durable.get().shard().state().showsData() ? durable.get().appliedIndex() : -1);
   }
 
   private static ExecutorService thread(String name) {
@@ -368,6 +379,14 @@ final class NodeWiring {
       done.run();
       return;
     }
+    if (ReplicaProgress.takes(message)) {
+      scheduler.execute(
+          () -> {
+            progress.received(from, message);
+            done.run();
+          });
+      return;
+    }
     if (!DurableShard.takes(message)) {
       relay.received(from, message, done);
       return;
@@ -514,6 +533,7 @@ final class NodeWiring {
     scheduler.schedule(this::sample, SAMPLE_MS);
     sessions.get().closeOverdue();
     restoreSockets.closeIdle();
+    progress.refresh(sampler.newest());
     follower.get().look();
     if (clusterEnabled && !isSnapshotter()) {
       picture.settleSlots();

@@ -6,6 +6,7 @@ import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.command.ShardMember;
 import io.engramdb.node.command.SlotMoves;
 import io.engramdb.node.durability.DurableShard;
+import io.engramdb.node.durability.ReplicaProgress;
 import io.engramdb.node.resharding.SlotMover;
 import io.engramdb.node.shard.CommitPipeline;
 import io.engramdb.node.shard.Shard;
@@ -23,6 +24,7 @@ final class ShardOperations implements ShardControl {
 
   private final Supplier<DurableShard> durable;
   private final LogSampler sampler;
+  private final ReplicaProgress progress;
   private final Stopper stopper;
   private final Supplier<ReplicaFeeds> replicas;
   private final RatisTxLog log;
@@ -48,12 +50,14 @@ final class ShardOperations implements ShardControl {
   ShardOperations(
       Supplier<DurableShard> durable,
       LogSampler sampler,
+      ReplicaProgress progress,
       Stopper stopper,
       Supplier<ReplicaFeeds> replicas,
       RatisTxLog log,
       Supplier<SlotMover> slots) {
     this.durable = durable;
     this.sampler = sampler;
+    this.progress = progress;
     this.stopper = stopper;
     this.replicas = replicas;
     this.log = log;
@@ -80,6 +84,21 @@ final class ShardOperations implements ShardControl {
     }
     if (copies < voters) {
       sampler.refresh();
+    }
+    return copies;
+  }
+
+  @Override
+  public int appliedElsewhere(long epoch, long sequence) {
+    if (copiesElsewhere(epoch, sequence) == 0) {
+      return 0;
+    }
+    long index = index(epoch, sequence);
+    int copies = 0;
+    for (LogStatus.Peer peer : sampler.newest().peers()) {
+      if (peer.votes() && peer.matchIndex() >= index && progress.confirm(peer.name(), index)) {
+        copies++;
+      }
     }
     return copies;
   }

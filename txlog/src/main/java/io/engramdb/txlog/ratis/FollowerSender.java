@@ -70,6 +70,9 @@ final class FollowerSender extends LogAppenderBase {
   /** Silent appends end their connection after so many request time-outs, heartbeats or not. */
   private static final int PATIENCE = 10;
 
+  /** A shorter gap between appends is ongoing load: the next append carries the commit index. */
+  private static final long QUIET_NS = 1_000_000;
+
   private final SenderRound round;
   private final PeerLinks links;
 
@@ -95,6 +98,8 @@ final class FollowerSender extends LogAppenderBase {
   private boolean pausing;
   private boolean reading;
   private boolean snapshotNoticeUnderWay;
+  private long idleSinceNs;
+  private long announcedCommit = -1;
 
   // ---- read by others
 
@@ -188,6 +193,9 @@ final class FollowerSender extends LogAppenderBase {
   void ready(WireLink link) {
     if (link == links.appends()) {
       step();
+    } else if (link == links.control() && link.isUp() && getHeartbeatWaitTimeMs() <= 0) {
+      // A heartbeat has been waiting for this connection.
+      round.control().execute(this::beat);
     }
   }
 
@@ -415,6 +423,10 @@ final class FollowerSender extends LogAppenderBase {
           heard = true;
           pauseMs = FIRST_PAUSE_MS;
         }
+        if (underWay.isEmpty()) {
+          idleSinceNs = System.nanoTime();
+          round.notifier().senderIdle();
+        }
         getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
         if (follower.updateMatchIndex(reply.getMatchIndex())) {
           round.commits().look();
@@ -439,6 +451,28 @@ final class FollowerSender extends LogAppenderBase {
       default -> LOG.error("{}: reply {}", this, reply.getResult());
     }
     getLeaderState().onAppendEntriesReply(this, reply);
+  }
+
+  /**
+   * Sends a heartbeat if the follower holds committed entries and no append is about to say so.
+   *
+   * @return whether to call again although no further acknowledgement arrives
+   */
+  boolean announceCommit() {
+    if (!started || !isRunning() || !underWay.isEmpty()) {
+      return false;
+    }
+    if (System.nanoTime() - idleSinceNs < QUIET_NS) {
+      return true;
+    }
+    long match = getFollower().getMatchIndex();
+    long commit = Math.min(match, getRaftLog().getLastCommittedIndex());
+    if (commit > Math.max(announcedCommit, getFollower().getCommitIndex())) {
+      announcedCommit = commit;
+      // On the control thread, so that a heartbeat being built there cannot reset the trigger.
+      round.control().execute(this::triggerHeartbeat);
+    }
+    return commit < match;
   }
 
   /**

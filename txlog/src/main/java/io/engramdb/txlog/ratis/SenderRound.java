@@ -23,6 +23,7 @@ final class SenderRound implements WireLink.Watcher {
   private final WireLoop appends;
   private final WireLoop control;
   private final CommitWatch commits;
+  private final CommitNotifier notifier;
   private final List<FollowerSender> senders = new CopyOnWriteArrayList<>();
   private final AtomicBoolean stepComes = new AtomicBoolean();
 
@@ -33,12 +34,17 @@ final class SenderRound implements WireLink.Watcher {
     this.appends = appends;
     this.control = control;
     this.commits = commits;
+    this.notifier = new CommitNotifier(appends, senders);
     commits.begin(this);
   }
 
   /** Who is to look when a follower has acknowledged something. */
   CommitWatch commits() {
     return commits;
+  }
+
+  CommitNotifier notifier() {
+    return notifier;
   }
 
   WireLoop appends() {
