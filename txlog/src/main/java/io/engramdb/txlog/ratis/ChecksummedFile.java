@@ -2,6 +2,7 @@ package io.engramdb.txlog.ratis;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,9 +24,17 @@ final class ChecksummedFile {
   private ChecksummedFile() {}
 
   static void write(Path file, int magic, byte[] body) throws IOException {
+    replace(file, frame(magic, body));
+  }
+
+  static ByteBuffer frame(int magic, byte[] body) {
     ByteBuffer content = ByteBuffer.allocate(MAGIC_BYTES + body.length + CRC_BYTES);
     content.putInt(magic).put(body);
-    content.putInt(crc(content.array(), MAGIC_BYTES + body.length)).flip();
+    return content.putInt(crc(content.array(), MAGIC_BYTES + body.length)).flip();
+  }
+
+  /** Replaces the content of any file atomically and durably. */
+  static void replace(Path file, ByteBuffer content) throws IOException {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     try (FileChannel channel =
         FileChannel.open(
@@ -65,7 +74,8 @@ final class ChecksummedFile {
 
   /** Makes durable what a file has, or the names in a directory. */
   static void force(Path file) throws IOException {
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+    // Unlike a FileChannel, this one does not fail when the thread is interrupted.
+    try (var channel = AsynchronousFileChannel.open(file, StandardOpenOption.READ)) {
       channel.force(true);
     }
   }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -71,6 +73,9 @@ class CommittedEntryStateMachine extends BaseStateMachine {
   /** Null until the log is open. */
   private volatile @Nullable SegmentMemory segments;
 
+  /** Set before Ratis starts. */
+  private volatile @Nullable StorageGuard storage;
+
   /** Whether this is the only member. */
   private volatile boolean alone;
 
@@ -112,6 +117,21 @@ class CommittedEntryStateMachine extends BaseStateMachine {
     snapshot = position;
   }
 
+  void storage(StorageGuard storageGuard) {
+    storage = storageGuard;
+  }
+
+  StorageGuard storage() {
+    return Objects.requireNonNull(storage);
+  }
+
+  /** The bridge of the group that a request is addressed to. */
+  static CommittedEntryStateMachine of(RaftServer server, RaftRpcRequestProto request)
+      throws IOException {
+    RaftGroupId group = RaftGroupId.valueOf(request.getRaftGroupId().getId());
+    return (CommittedEntryStateMachine) server.getDivision(group).getStateMachine();
+  }
+
   void logOpened(RaftLog log) {
     segments = new SegmentMemory(log);
   }
@@ -121,9 +141,9 @@ class CommittedEntryStateMachine extends BaseStateMachine {
   }
 
   @Override
-  public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
+  public void initialize(RaftServer server, RaftGroupId group, RaftStorage files)
       throws IOException {
-    super.initialize(server, group, storage);
+    super.initialize(server, group, files);
     LogPosition position = snapshot;
     if (position.index() >= 0) {
       setLastAppliedTermIndex(TermIndex.valueOf(position.term(), position.index()));
@@ -250,6 +270,13 @@ class CommittedEntryStateMachine extends BaseStateMachine {
         configuration.getPeersCount() == 1
             && configuration.getOldPeersCount() == 0
             && configuration.getListenersCount() == 0;
+    storage()
+        .membershipCommitted(
+            LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(configuration)
+                .build());
   }
 
   @Override
@@ -262,6 +289,7 @@ class CommittedEntryStateMachine extends BaseStateMachine {
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
     long term = currentTerm.getAsLong();
+    storage().leaderChanged(leader.equals(self.getPeerId()));
     if (leader.equals(self.getPeerId())) {
       leadership.elected(term);
     } else {
@@ -282,6 +310,7 @@ class CommittedEntryStateMachine extends BaseStateMachine {
   public CompletableFuture<Void> truncate(long index) {
     lane.hand(() -> listener.onTruncated(index));
     truncationsDue.incrementAndGet();
+    storage().truncationQueued(index);
     return new Truncation();
   }
 
@@ -296,6 +325,7 @@ class CommittedEntryStateMachine extends BaseStateMachine {
 
     @Override
     public Void get() throws InterruptedException, ExecutionException {
+      storage().truncationDone();
       truncationsDone++;
       return super.get();
     }
@@ -331,6 +361,9 @@ class CommittedEntryStateMachine extends BaseStateMachine {
     truncationsDone = 0;
     try {
       beforeFlush.run();
+      storage().requireHealthy();
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
     } catch (UncheckedIOException e) {
       return CompletableFuture.failedFuture(e.getCause());
     }

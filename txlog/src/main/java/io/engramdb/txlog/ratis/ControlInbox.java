@@ -15,6 +15,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -82,7 +83,7 @@ final class ControlInbox implements FrameListener, AutoCloseable {
         case WireMessage.VOTE -> {
           var request = WireMessage.parse(RequestVoteRequestProto.parser(), body);
           if (checkFrom(from, request.getServerRequest()) && checkBelongs(from)) {
-            reply(from, WireMessage.VOTE_REPLY, callId, server.requestVote(request));
+            reply(from, WireMessage.VOTE_REPLY, callId, vote(request));
           }
         }
         case WireMessage.START_ELECTION -> {
@@ -120,6 +121,15 @@ final class ControlInbox implements FrameListener, AutoCloseable {
     } catch (IOException | RuntimeException e) {
       failed(from, callId, e);
     }
+  }
+
+  private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+    StorageGuard storage =
+        CommittedEntryStateMachine.of(server, request.getServerRequest()).storage();
+    storage.requireVote();
+    RequestVoteReplyProto reply = server.requestVote(request);
+    storage.syncVote(request);
+    return reply;
   }
 
   private void heartbeat(WireConnection from, long callId, byte[] body) throws IOException {

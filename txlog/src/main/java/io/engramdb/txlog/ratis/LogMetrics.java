@@ -33,15 +33,20 @@ public final class LogMetrics extends MetricRegistries {
   private static final String WRITE_TIME =
       String.format(SegmentedRaftLogMetrics.RAFT_LOG_TASK_EXECUTION_TIME, "writelog");
 
+  /** The time that Ratis takes to create a segment. */
+  private static final String NEW_SEGMENT_TIME =
+      String.format(SegmentedRaftLogMetrics.RAFT_LOG_TASK_EXECUTION_TIME, "startlogsegment");
+
   /**
    * Who hears.
    *
    * @param afterWrite called by the disk thread after each entry that it wrote, and after the flush
    *     if there was one
+   * @param afterNewSegment called by the disk thread before it writes to a new segment
    */
-  private record Sinks(FlushListener flushes, Runnable afterWrite) {}
+  private record Sinks(FlushListener flushes, Runnable afterWrite, Runnable afterNewSegment) {}
 
-  private static final Sinks NOBODY = new Sinks(FlushListener.NONE, () -> {});
+  private static final Sinks NOBODY = new Sinks(FlushListener.NONE, () -> {}, () -> {});
 
   private static final Timekeeper.Context UNTIMED = () -> 0;
   private static final Timekeeper IGNORED_TIMER = () -> UNTIMED;
@@ -52,8 +57,12 @@ public final class LogMetrics extends MetricRegistries {
    * is not: Ratis has no notice for it, but it measures it, so {@code afterWrite} is called when a
    * measurement ends, successful or not; what is on disk then is for the log to say.
    */
-  static void listen(RaftGroupMemberId member, FlushListener flushes, Runnable afterWrite) {
-    SINKS.put(member.toString(), new Sinks(flushes, afterWrite));
+  static void listen(
+      RaftGroupMemberId member,
+      FlushListener flushes,
+      Runnable afterWrite,
+      Runnable afterNewSegment) {
+    SINKS.put(member.toString(), new Sinks(flushes, afterWrite, afterNewSegment));
   }
 
   static void forget(RaftGroupMemberId member) {
@@ -103,6 +112,9 @@ public final class LogMetrics extends MetricRegistries {
     public Timekeeper timer(String name) {
       if (name.equals(SegmentedRaftLogMetrics.RAFT_LOG_SYNC_TIME)) {
         return new FlushTimer(sinks.flushes);
+      }
+      if (name.equals(NEW_SEGMENT_TIME)) {
+        return new WriteTimer(sinks.afterNewSegment);
       }
       return name.equals(WRITE_TIME) ? new WriteTimer(sinks.afterWrite) : IGNORED_TIMER;
     }

@@ -26,7 +26,7 @@ import org.apache.ratis.util.SizeInBytes;
  * marker and is refused, and nothing was ever acknowledged with it.
  */
 final class MemberDirectory implements Closeable {
-  private static final String MARKER = "identity";
+  static final String MARKER = "identity";
 
   private final Path root;
   private final UUID shard;
@@ -62,6 +62,11 @@ final class MemberDirectory implements Closeable {
       directory.close();
       throw e;
     }
+  }
+
+  /** Locks an existing directory for a tool, which has no configuration to compare it with. */
+  static MemberDirectory openOffline(Path root, UUID shard) throws IOException {
+    return new MemberDirectory(root, shard, lock(root));
   }
 
   private static FileChannel lock(Path root) throws IOException {
@@ -209,6 +214,15 @@ final class MemberDirectory implements Closeable {
 
   Path removed() {
     return root.resolve("removed");
+  }
+
+  Path flushMarkFile() {
+    return root.resolve("flushed");
+  }
+
+  /** Where recovery preserves the files that it trims or removes. */
+  Path setAside() {
+    return root.resolve("set-aside");
   }
 
   Path floorFile() {

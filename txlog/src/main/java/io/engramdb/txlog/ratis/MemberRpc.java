@@ -27,7 +27,6 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
@@ -164,11 +163,12 @@ final class MemberRpc implements RaftServerRpc {
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-    RaftGroupId group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
-    if (server.getDivision(group).getStateMachine() instanceof CommittedEntryStateMachine bridge
-        && bridge.mustTruncate()) {
+    var bridge = CommittedEntryStateMachine.of(server, request.getServerRequest());
+    if (bridge.mustTruncate()) {
       throw new IOException("who must truncate its log first does not stand");
     }
+    bridge.storage().requireVote();
+    bridge.storage().syncVote(request);
     return ask(
         request.getServerRequest(),
         WireMessage.VOTE,

@@ -18,6 +18,9 @@ final class RatisOptions {
   /** Largest entry, and largest batch to a follower. Also what the reader accepts: never lower. */
   static final SizeInBytes MAX_APPEND = SizeInBytes.valueOf("4MB");
 
+  /** Most entries that one flush covers, and so that a crash can tear. */
+  static final int MAX_UNFLUSHED_ENTRIES = 128;
+
   /** Idle time after which a leader that lost its majority may stand again, and pause limit. */
   private static final int STEP_DOWN_WAIT_MS = 1500;
 
@@ -49,11 +52,11 @@ final class RatisOptions {
     RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
     RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
     // Group commit: a flush when nothing more is queued, at the latest after so many entries.
-    RaftServerConfigKeys.Log.setForceSyncNum(properties, 128);
+    RaftServerConfigKeys.Log.setForceSyncNum(properties, MAX_UNFLUSHED_ENTRIES);
     // Keeps an append out of the log until the flush before it is through: the wide form of the
     // hole that AppendGuard closes.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
-    // Any damage stops the start; what a crash can leave behind is repaired by SegmentCheck before.
+    // Any damage stops the start; what a crash can leave behind is repaired by LogRecovery before.
     RaftServerConfigKeys.Log.setCorruptionPolicy(properties, CorruptionPolicy.EXCEPTION);
     // One metadata entry per commit would double the entries of a quiet shard.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);

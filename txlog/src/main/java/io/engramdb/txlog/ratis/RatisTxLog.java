@@ -142,7 +142,24 @@ public final class RatisTxLog implements TxLog {
   private Running start(MemberDirectory directory, LogListener listener) throws IOException {
     LogPosition floor = floor(directory);
     LogPosition begin = config.snapshot().index() >= floor.index() ? config.snapshot() : floor;
-    SegmentCheck.run(directory.root(), directory.segments(), begin);
+    LogRecovery recovery = new LogRecovery(directory, begin);
+    recovery.prepare(config);
+    StorageGuard storage = new StorageGuard(directory, recovery, failure -> end(listener, failure));
+    try {
+      return start(directory, listener, storage, floor, begin);
+    } catch (IOException | RuntimeException e) {
+      storage.close();
+      throw e;
+    }
+  }
+
+  private Running start(
+      MemberDirectory directory,
+      LogListener listener,
+      StorageGuard storage,
+      LogPosition floor,
+      LogPosition begin)
+      throws IOException {
     NoticeLane lane = new NoticeLane(config.self(), failure -> listenerFailed(listener, failure));
     CommitWatch commits = new CommitWatch(listener);
     LeadershipTracker leadership = new LeadershipTracker(lane, listener, commits);
@@ -151,12 +168,14 @@ public final class RatisTxLog implements TxLog {
             ? new LogOnlyStateMachine(listener, lane, epochGuard, leadership, this::term, begin)
             : new CommittedEntryStateMachine(
                 listener, lane, epochGuard, leadership, this::term, begin);
+    bridge.storage(storage);
     SegmentMemory.forgetPositions();
     SegmentWriter writer = new SegmentWriter();
     AtomicReference<@Nullable Thread> disk = new AtomicReference<>();
     Runnable afterWrite =
         () -> {
           disk.setPlain(Thread.currentThread()); // Only itself asks whether it is the one.
+          storage.written();
           commits.look();
           writer.look();
         };
@@ -186,6 +205,7 @@ public final class RatisTxLog implements TxLog {
             new LogDisk(directory, division, bridge, floor));
     termSource = division;
     commits.begin(division);
+    storage.begin(division);
     running = all;
     server.start();
     ApplyPace.begin(division);
@@ -240,7 +260,7 @@ public final class RatisTxLog implements TxLog {
       throws IOException {
     RaftProperties properties = RatisOptions.of(config, directory.storage(), directory.removed());
     overrides.accept(properties);
-    LogMetrics.listen(memberId(), flushListener, afterWrite);
+    LogMetrics.listen(memberId(), flushListener, afterWrite, bridge.storage()::syncDirectory);
     Parameters parameters = new Parameters();
     MemberEndpoint endpoint =
         MemberEndpoint.of(config, !directory.joined() || Admission.isLetIn(directory.letInFile()));
@@ -369,8 +389,8 @@ public final class RatisTxLog implements TxLog {
     messages.close();
     cluster.close();
     now.lane.shutDown();
-    try {
-      now.directory.close();
+    try (MemberDirectory _ = now.directory) {
+      now.bridge.storage().close();
     } catch (IOException e) {
       LOG.warn("{}: closing the directory", config.self(), e);
     }
@@ -384,6 +404,12 @@ public final class RatisTxLog implements TxLog {
   /** Messages to and from members of the cluster's other shards. */
   public ClusterMessages cluster() {
     return cluster;
+  }
+
+  /** Whether this member found its log damaged and does not vote until it has recovered. */
+  public boolean isRecovering() {
+    Running now = running;
+    return now != null && now.bridge.storage().isRecovering();
   }
 
   /** Appends that the guard refused to acknowledge; for display. */

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,7 @@ public final class SegmentScan {
     }
     SegmentScan scan = new SegmentScan(segment, Files.readAllBytes(segment.path()));
     scan.run(consumer);
+    scan.torn = scan.problem != null && scan.isTorn();
     return scan;
   }
 
@@ -121,18 +123,18 @@ public final class SegmentScan {
       lengthBytes++;
     }
     if (!complete || length > RatisOptions.MAX_APPEND.getSize()) {
-      fail("length of the frame", (long) position + lengthBytes);
+      fail("length of the frame");
       return;
     }
     long end = (long) position + lengthBytes + length + CRC_BYTES;
     if (end > bytes.length) {
-      fail("frame ends after the file", end);
+      fail("frame ends after the file");
       return;
     }
     CRC32C crc = new CRC32C();
     crc.update(bytes, position, lengthBytes + (int) length);
     if ((int) crc.getValue() != ByteBuffer.wrap(bytes).getInt((int) end - CRC_BYTES)) {
-      fail("checksum", end);
+      fail("checksum");
       return;
     }
     LogEntryProto entry =
@@ -147,9 +149,54 @@ public final class SegmentScan {
     position = (int) end;
   }
 
-  private void fail(String what, long frameEnd) {
+  private void fail(String what) {
     problem = "bad frame after index " + lastIndex + " at " + position + ": " + what;
-    torn = segment.isOpen() && onlyZerosFrom((int) Math.min(frameEnd, bytes.length));
+  }
+
+  private boolean isTorn() throws IOException {
+    // The segment header is flushed before any entry is written.
+    return segment.isOpen()
+        && position >= HEADER.length
+        && TornWrite.explains(bytes, position, lastIndex + 1)
+        && readPastProblem((entry, offset) -> {}) <= lastIndex + RatisOptions.MAX_UNFLUSHED_ENTRIES;
+  }
+
+  /** Finds the intact frames after the good part; returns the highest index in the segment. */
+  long readPastProblem(EntryConsumer consumer) throws IOException {
+    long highest = lastIndex;
+    int offset = position;
+    while (offset < bytes.length) {
+      LogEntryProto entry = bytes[offset] == 0 ? null : intactEntry(offset, highest);
+      if (entry == null) {
+        offset++;
+      } else {
+        consumer.entry(entry, offset);
+        highest = entry.getIndex();
+        offset += entry.getSerializedSize() + CRC_BYTES;
+      }
+    }
+    return highest;
+  }
+
+  private @Nullable LogEntryProto intactEntry(int offset, long afterIndex) {
+    FrameHeader header = new FrameHeader(bytes, offset, bytes.length);
+    if (header.state() != FrameHeader.State.VALID
+        || header.index() <= afterIndex
+        || header.frameEnd() > bytes.length
+        || header.syndrome(offset) != 0) {
+      return null;
+    }
+    try {
+      return LogEntryProto.parser()
+          .parseFrom(bytes, header.entryStart(), header.entryEnd() - header.entryStart());
+    } catch (InvalidProtocolBufferException e) {
+      return null; // Part of a value that only resembles a frame.
+    }
+  }
+
+  /** The verified bytes from an offset to the end of the good part. */
+  ByteBuffer goodBytesFrom(int offset) {
+    return ByteBuffer.wrap(bytes, offset, position - offset);
   }
 
   private boolean onlyZerosFrom(int from) {

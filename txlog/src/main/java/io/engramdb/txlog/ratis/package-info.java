@@ -34,6 +34,10 @@
  *     io.engramdb.txlog.ratis.IdentityMarker}</td></tr>
  * <tr><td>lock</td><td>locked while a process uses the directory</td></tr>
  * <tr><td>floor</td><td>what was purged, see {@link io.engramdb.txlog.ratis.FloorFile}</td></tr>
+ * <tr><td>flushed</td><td>see {@link io.engramdb.txlog.ratis.FlushMark}</td></tr>
+ * <tr><td>members</td><td>see {@link io.engramdb.txlog.ratis.StoredMembership}</td></tr>
+ * <tr><td>recovering</td><td>see {@link io.engramdb.txlog.ratis.VoteSuspension}</td></tr>
+ * <tr><td>set-aside</td><td>see {@link io.engramdb.txlog.ratis.SegmentTrimmer}</td></tr>
  * <tr><td>let-in</td><td>of a member that joined: its name was new, see {@link
  *     io.engramdb.txlog.ratis.Admission}</td></tr>
  * <tr><td>raft/SHARD-ID/directory-id</td><td>copy of the random id in the marker</td></tr>

@@ -10,6 +10,7 @@ import io.engramdb.txlog.api.LogPosition;
 import io.engramdb.txlog.api.RecordKind;
 import io.engramdb.txlog.sim.NoticeRecorder;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -20,6 +21,7 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Envelope, fence, lane and the rejection of foreign epochs, each by itself. */
 class EnvelopeAndGuardTest {
@@ -106,14 +108,22 @@ class EnvelopeAndGuardTest {
 
   /** Ratis asks for the future first, and only then corrects what it takes for flushed. */
   @Test
-  void aTruncationIsDueUntilRatisFlushesWhatFollowsIt() throws Exception {
+  void aTruncationIsDueUntilRatisFlushesWhatFollowsIt(@TempDir Path root) throws Exception {
     NoticeLane lane = new NoticeLane("test", failure -> {});
     CommittedEntryStateMachine bridge = bridge(new NoticeRecorder(), lane);
+    MemberDirectory directory =
+        MemberDirectory.open(new RatisLogCluster(root, "a").config("a", true));
+    Path mark = directory.flushMarkFile();
+    new FlushMark(8, false).store(mark);
+    bridge.storage(
+        new StorageGuard(directory, new LogRecovery(directory, LogPosition.NONE), failure -> {}));
     CompletableFuture<Void> first = bridge.truncate(7);
+    assertEquals(new FlushMark(6, true), FlushMark.read(mark));
     bridge.flush(8).join();
     assertTrue(bridge.mustTruncate(), "flushed was what came before it");
     CompletableFuture<Void> second = bridge.truncate(5);
     first.get();
+    assertEquals(new FlushMark(4, true), FlushMark.read(mark));
     assertTrue(bridge.mustTruncate());
     bridge.flush(7).join();
     assertTrue(bridge.mustTruncate(), "the second is not carried out");
@@ -121,6 +131,9 @@ class EnvelopeAndGuardTest {
     assertTrue(bridge.mustTruncate());
     bridge.flush(5).join();
     assertFalse(bridge.mustTruncate());
+    assertEquals(new FlushMark(4, false), FlushMark.read(mark));
+    bridge.storage().close();
+    directory.close();
     lane.shutDown();
   }
 
