@@ -139,7 +139,8 @@ class LayeringTest {
           Map.entry("txlog", List.of()),
           Map.entry("txlog.api", List.of("txlog")),
           Map.entry("txlog.wire", List.of("txlog")),
-          Map.entry("txlog.ratis", List.of("txlog", "txlog.api", "txlog.wire")),
+          Map.entry("txlog.patch", List.of("txlog", "txlog.wire")),
+          Map.entry("txlog.ratis", List.of("txlog", "txlog.api", "txlog.patch", "txlog.wire")),
           Map.entry("txlog.voter", List.of("txlog", "txlog.api", "txlog.ratis")),
           Map.entry("txlog.tool", List.of("txlog", "txlog.api", "txlog.ratis")),
           Map.entry("snapshot", List.of()),
@@ -178,6 +179,7 @@ class LayeringTest {
           Map.entry("node.script", List.of("party.iroiro.luajava.")),
           Map.entry("snapshot.objects.s3", List.of("software.amazon.awssdk.")),
           Map.entry("txlog.wire", NETTY),
+          Map.entry("txlog.patch", RATIS),
           Map.entry("txlog.ratis", RATIS),
           Map.entry("txlog.voter", RATIS),
           Map.entry("txlog.tool", RATIS));

@@ -1,6 +1,7 @@
 package io.engramdb.txlog.ratis;
 
 import io.engramdb.txlog.api.LogListener;
+import io.engramdb.txlog.patch.SpeedPatches;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -87,7 +88,7 @@ final class CommitWatch {
     ledTerm = term;
     RaftServer.Division member = division;
     if (member != null) {
-      CountingPace.begin(member);
+      SpeedPatches.afterElection(member);
     }
   }
 

@@ -3,6 +3,7 @@ package io.engramdb.txlog.ratis;
 import io.engramdb.txlog.api.LogListener;
 import io.engramdb.txlog.api.LogPosition;
 import io.engramdb.txlog.api.RecordKind;
+import io.engramdb.txlog.patch.SegmentMemory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;

@@ -13,11 +13,12 @@ import io.engramdb.txlog.api.ProposeResult;
 import io.engramdb.txlog.api.RecordKind;
 import io.engramdb.txlog.api.TxLog;
 import io.engramdb.txlog.api.TxLogConfig;
+import io.engramdb.txlog.patch.RatisVersion;
+import io.engramdb.txlog.patch.SpeedPatches;
 import io.engramdb.txlog.wire.Lane;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -103,6 +104,7 @@ public final class RatisTxLog implements TxLog {
   public synchronized void start(LogListener listener) throws IOException {
     Invariant.check(!used, "log of %s was started before", config.self());
     used = true;
+    RatisVersion.check();
     MemberDirectory directory = MemberDirectory.open(config);
     boolean started = false;
     try {
@@ -169,15 +171,12 @@ public final class RatisTxLog implements TxLog {
             : new CommittedEntryStateMachine(
                 listener, lane, epochGuard, leadership, this::term, begin);
     bridge.storage(storage);
-    SegmentMemory.forgetPositions();
-    SegmentWriter writer = new SegmentWriter();
-    AtomicReference<@Nullable Thread> disk = new AtomicReference<>();
+    SpeedPatches patches = new SpeedPatches();
     Runnable afterWrite =
         () -> {
-          disk.setPlain(Thread.currentThread()); // Only itself asks whether it is the one.
           storage.written();
           commits.look();
-          writer.look();
+          patches.afterWrite();
         };
     RaftServer server = build(directory, bridge, commits, afterWrite);
     RaftServer.Division division;
@@ -189,7 +188,7 @@ public final class RatisTxLog implements TxLog {
       throw e;
     }
     MemberRpc rpc = (MemberRpc) server.getServerRpc();
-    AppendFinish.begin(division, rpc.appends(), disk);
+    patches.beforeStart(division, rpc.appends());
     MemberGate gate = rpc.gate();
     gate.onReplaced(why -> end(listener, new MemberRefusedException(why)));
     Running all =
@@ -208,9 +207,8 @@ public final class RatisTxLog implements TxLog {
     storage.begin(division);
     running = all;
     server.start();
-    ApplyPace.begin(division);
+    patches.afterStart(division);
     bridge.logOpened(division.getRaftLog());
-    writer.begin(division);
     serverStarted = true;
     return all;
   }

@@ -1,5 +1,6 @@
 /**
- * The log on Apache Ratis: the only package that knows it, together with {@code tool}.
+ * The log on Apache Ratis: the only package that knows it, together with {@code patch} and {@code
+ * tool}.
  *
  * <p>Start with {@link io.engramdb.txlog.ratis.RatisTxLog}. Proposals go through {@link
  * io.engramdb.txlog.ratis.DirectSubmission}, committed entries come through {@link

@@ -37,6 +37,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.SizeInBytes;
@@ -93,6 +94,10 @@ public final class RatisLogCluster implements AutoCloseable {
     }
   }
 
+  public static RaftServer.Division division(RatisTxLog log) {
+    return log.division();
+  }
+
   public Path directory(String name) {
     return root.resolve(name);
   }
@@ -130,7 +135,7 @@ public final class RatisLogCluster implements AutoCloseable {
   }
 
   /** Segments so small that some kilobytes fill several: whole ones can be purged. */
-  RatisLogCluster smallSegments() {
+  public RatisLogCluster smallSegments() {
     overrides =
         properties -> {
           RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("16KB"));

@@ -1,11 +1,11 @@
-package io.engramdb.txlog.ratis;
+package io.engramdb.txlog.patch;
 
-import static io.engramdb.txlog.ratis.RatisFields.SEGMENTED;
-import static io.engramdb.txlog.ratis.RatisFields.field;
-import static io.engramdb.txlog.ratis.RatisFields.get;
-import static io.engramdb.txlog.ratis.RatisFields.getOrNull;
-import static io.engramdb.txlog.ratis.RatisFields.set;
-import static io.engramdb.txlog.ratis.RatisFields.type;
+import static io.engramdb.txlog.patch.RatisFields.SEGMENTED;
+import static io.engramdb.txlog.patch.RatisFields.field;
+import static io.engramdb.txlog.patch.RatisFields.get;
+import static io.engramdb.txlog.patch.RatisFields.getOrNull;
+import static io.engramdb.txlog.patch.RatisFields.set;
+import static io.engramdb.txlog.patch.RatisFields.type;
 
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * EntryBytes}, under the log's own lock. What is looked for must be there: a version of Ratis in
  * which it has changed does not start, rather than fill the memory.
  */
-final class SegmentMemory {
+public final class SegmentMemory {
   private static final Field CACHE = field(SEGMENTED + "SegmentedRaftLog", "cache");
   private static final Field EVICTION = field(SEGMENTED + "SegmentedRaftLog", "cacheEviction");
   private static final Field OPEN = field(SEGMENTED + "SegmentedRaftLogCache", "openSegment");
@@ -61,14 +61,14 @@ final class SegmentMemory {
   /** The open segment that was seen last; its maps are ours. */
   private @Nullable Object seen;
 
-  SegmentMemory(RaftLog log) {
+  public SegmentMemory(RaftLog log) {
     this.log = (RaftLogBase) log;
     this.cache = get(CACHE, log);
     look();
   }
 
   /** To be called again and again: looks whether a new segment was begun. One thread at a time. */
-  void look() {
+  public void look() {
     if (seen != null && seen == getOrNull(OPEN, cache)) {
       return;
     }
@@ -87,7 +87,7 @@ final class SegmentMemory {
   }
 
   /** A log that nobody follows has applied the entries up to this index. */
-  void appliedAlone(long index) {
+  public void appliedAlone(long index) {
     room.forget(index);
   }
 
@@ -95,7 +95,7 @@ final class SegmentMemory {
    * Ends the thread that throws entries out of memory; to be called before the log is closed. Ratis
    * waits for that thread while it holds the lock which the thread may be waiting for.
    */
-  void close() {
+  public void close() {
     ((AwaitToRun) get(EVICTION, log)).close();
   }
 

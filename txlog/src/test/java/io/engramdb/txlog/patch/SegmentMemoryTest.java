@@ -1,4 +1,4 @@
-package io.engramdb.txlog.ratis;
+package io.engramdb.txlog.patch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;

@@ -1,6 +1,6 @@
-package io.engramdb.txlog.ratis;
+package io.engramdb.txlog.patch;
 
-import io.engramdb.txlog.ratis.EntryChunks.Chunk;
+import io.engramdb.txlog.patch.EntryChunks.Chunk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
-package io.engramdb.txlog.ratis;
+package io.engramdb.txlog.patch;
 
-import static io.engramdb.txlog.ratis.RatisFields.MEMBER;
-import static io.engramdb.txlog.ratis.RatisFields.field;
-import static io.engramdb.txlog.ratis.RatisFields.get;
-import static io.engramdb.txlog.ratis.RatisFields.set;
+import static io.engramdb.txlog.patch.RatisFields.MEMBER;
+import static io.engramdb.txlog.patch.RatisFields.field;
+import static io.engramdb.txlog.patch.RatisFields.get;
+import static io.engramdb.txlog.patch.RatisFields.set;
 
 import java.lang.reflect.Field;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Ratis 3.3.0 wakes a thread for each flush and each acknowledgement, which counts and wakes the
  * applying thread. With small records the two took a fifth of a processor from the thread that
- * executes commands, for nobody: {@link CommitWatch} has told of the commit before. There is no
+ * executes commands, for nobody: {@code CommitWatch} has told of the commit before. There is no
  * option for it, so the queue from which the counting thread gets its events is exchanged for one
  * that makes it pause. Events are the same for it however many come meanwhile, so none is lost.
  *

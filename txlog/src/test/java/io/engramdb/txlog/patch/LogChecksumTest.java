@@ -1,7 +1,8 @@
-package io.engramdb.txlog.ratis;
+package io.engramdb.txlog.patch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.engramdb.txlog.ratis.RatisLogCluster;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Random;
@@ -52,7 +53,8 @@ class LogChecksumTest {
         }
         // The exchange follows the first entry of a segment, and the commit may be heard before.
         RatisLogCluster.await(
-            "the exchange", () -> SegmentWriter.isUsedBy(cluster.logs.get(leader).division()));
+            "the exchange",
+            () -> SegmentWriter.isUsedBy(RatisLogCluster.division(cluster.logs.get(leader))));
         cluster.stop(leader);
         // Compares the checksum of every entry with what was written.
         cluster.start(leader, false);

@@ -1,4 +1,4 @@
-package io.engramdb.txlog.ratis;
+package io.engramdb.txlog.patch;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

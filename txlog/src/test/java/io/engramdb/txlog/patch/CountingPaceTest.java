@@ -1,10 +1,11 @@
-package io.engramdb.txlog.ratis;
+package io.engramdb.txlog.patch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.engramdb.txlog.ratis.CountingPace.PacedQueue;
+import io.engramdb.txlog.patch.CountingPace.PacedQueue;
+import io.engramdb.txlog.ratis.RatisLogCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,7 @@ class CountingPaceTest {
     try (RatisLogCluster cluster = new RatisLogCluster(root, "abc").startAll()) {
       for (int term = 0; term < 2; term++) {
         String leader = cluster.awaitLeader();
-        assertTrue(CountingPace.isKeptBy(cluster.logs.get(leader).division()));
+        assertTrue(CountingPace.isKeptBy(RatisLogCluster.division(cluster.logs.get(leader))));
         cluster.awaitCommittedEverywhere(cluster.propose(leader, "r" + term));
         cluster.stop(leader);
       }

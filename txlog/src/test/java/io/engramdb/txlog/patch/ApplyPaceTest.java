@@ -1,10 +1,11 @@
-package io.engramdb.txlog.ratis;
+package io.engramdb.txlog.patch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.txlog.ratis.RatisLogCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +62,10 @@ class ApplyPaceTest {
     try (RatisLogCluster cluster = new RatisLogCluster(root, "abc").startAll()) {
       String leader = cluster.awaitLeader();
       cluster.awaitCommittedEverywhere(cluster.propose(leader, "r"));
-      cluster.logs.values().forEach(log -> assertTrue(ApplyPace.isKeptBy(log.division())));
+      cluster
+          .logs
+          .values()
+          .forEach(log -> assertTrue(ApplyPace.isKeptBy(RatisLogCluster.division(log))));
     }
   }
 }

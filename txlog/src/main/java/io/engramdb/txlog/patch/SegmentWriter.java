@@ -1,10 +1,10 @@
-package io.engramdb.txlog.ratis;
+package io.engramdb.txlog.patch;
 
-import static io.engramdb.txlog.ratis.RatisFields.SEGMENTED;
-import static io.engramdb.txlog.ratis.RatisFields.field;
-import static io.engramdb.txlog.ratis.RatisFields.get;
-import static io.engramdb.txlog.ratis.RatisFields.getOrNull;
-import static io.engramdb.txlog.ratis.RatisFields.set;
+import static io.engramdb.txlog.patch.RatisFields.SEGMENTED;
+import static io.engramdb.txlog.patch.RatisFields.field;
+import static io.engramdb.txlog.patch.RatisFields.get;
+import static io.engramdb.txlog.patch.RatisFields.getOrNull;
+import static io.engramdb.txlog.patch.RatisFields.set;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package io.engramdb.txlog.ratis;
+package io.engramdb.txlog.patch;
 
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;

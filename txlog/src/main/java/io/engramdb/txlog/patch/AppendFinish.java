@@ -1,9 +1,9 @@
-package io.engramdb.txlog.ratis;
+package io.engramdb.txlog.patch;
 
-import static io.engramdb.txlog.ratis.RatisFields.MEMBER;
-import static io.engramdb.txlog.ratis.RatisFields.field;
-import static io.engramdb.txlog.ratis.RatisFields.get;
-import static io.engramdb.txlog.ratis.RatisFields.set;
+import static io.engramdb.txlog.patch.RatisFields.MEMBER;
+import static io.engramdb.txlog.patch.RatisFields.field;
+import static io.engramdb.txlog.patch.RatisFields.get;
+import static io.engramdb.txlog.patch.RatisFields.set;
 
 import io.engramdb.txlog.wire.WireLoop;
 import java.lang.reflect.Field;

@@ -1,4 +1,4 @@
-package io.engramdb.txlog.ratis;
+package io.engramdb.txlog.patch;
 
 import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.Arrays;

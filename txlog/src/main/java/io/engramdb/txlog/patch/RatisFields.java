@@ -1,11 +1,11 @@
-package io.engramdb.txlog.ratis;
+package io.engramdb.txlog.patch;
 
 import java.lang.reflect.Field;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Fields of Ratis' classes that are not meant for others. Each use says why there is no other way.
- * What is not there means another version of Ratis, and ends the member.
+ * What is not there means another version of Ratis, see {@link SpeedPatches}.
  */
 final class RatisFields {
 

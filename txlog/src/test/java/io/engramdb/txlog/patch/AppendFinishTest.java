@@ -1,8 +1,10 @@
-package io.engramdb.txlog.ratis;
+package io.engramdb.txlog.patch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.txlog.ratis.RatisLogCluster;
+import io.engramdb.txlog.ratis.RatisTxLog;
 import io.engramdb.txlog.wire.WireLoop;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +49,8 @@ class AppendFinishTest {
       String leader = cluster.awaitLeader();
       cluster.awaitCommittedEverywhere(cluster.propose(leader, "r"));
       for (RatisTxLog log : cluster.logs.values()) {
-        RatisLogCluster.await("the disk thread", () -> AppendFinish.isUsedBy(log.division()));
+        RatisLogCluster.await(
+            "the disk thread", () -> AppendFinish.isUsedBy(RatisLogCluster.division(log)));
       }
     }
   }

@@ -1,4 +1,4 @@
-package io.engramdb.txlog.ratis;
+package io.engramdb.txlog.patch;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

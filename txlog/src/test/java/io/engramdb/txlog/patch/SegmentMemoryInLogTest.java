@@ -1,8 +1,9 @@
-package io.engramdb.txlog.ratis;
+package io.engramdb.txlog.patch;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.engramdb.txlog.ratis.SegmentFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
