@@ -39,6 +39,7 @@ public final class EngramMain implements Runnable {
           NodeCommand.class,
           LogVoterCommand.class,
           SnapshotterCommand.class,
+          LogCommand.class,
           RdbCommand.class,
           SnapshotCommand.class,
           ImportCommand.class,

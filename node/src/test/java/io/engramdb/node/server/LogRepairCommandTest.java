@@ -1,0 +1,85 @@
+package io.engramdb.node.server;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code engram log check} and {@code repair} on the directory of a real lone node. */
+@NullMarked
+class LogRepairCommandTest {
+  @TempDir Path directory;
+
+  @Test
+  void repairAsksFirstAndLosesExactlyTheListedWrites() throws Exception {
+    try (LoneNode node = new LoneNode(directory)) {
+      for (int i = 0; i < 10; i++) {
+        assertEquals("+OK|", node.client.ask("SET key" + i + " value" + i));
+        if (i == 7) {
+          assertEquals("+OK|", node.client.ask("SAVE"));
+        }
+      }
+      assertContains("is used by another process", run(1, "", "repair", "--yes"));
+    }
+    assertContains("OK: the log is intact", run(0, "", "check"));
+    Path segment;
+    try (Stream<Path> files = Files.walk(directory)) {
+      segment = files.filter(file -> file.endsWith("log_inprogress_0")).findFirst().orElseThrow();
+    }
+    byte[] bytes = Files.readAllBytes(segment);
+    bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("value3")] ^= 1;
+    Files.write(segment, bytes);
+
+    JsonNode report = new ObjectMapper().readTree(run(1, "", "check", "-o", "json"));
+    assertEquals("damaged", report.at("/log/verdict").asText());
+    assertEquals(List.of("SET key8", "SET key9"), report.findValuesAsText("command"));
+    assertContains("nothing was changed", run(1, "", "repair"));
+    assertArrayEquals(bytes, Files.readAllBytes(segment));
+    assertContains("Repaired", run(0, "yes\n", "repair"));
+
+    try (LoneNode node = new LoneNode(directory)) {
+      assertEquals(":8|", node.client.ask("DBSIZE"));
+      assertEquals("$6|value3|", node.client.ask("GET key3"));
+      assertEquals("+OK|", node.client.ask("SET after repair"));
+    }
+  }
+
+  private static void assertContains(String expected, String output) {
+    assertTrue(output.contains(expected), output);
+  }
+
+  private String run(int exitCode, String input, String... arguments) throws Exception {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Dengram.tool=true",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "io.engramdb.node.cli.EngramMain",
+                "log"));
+    command.addAll(List.of(arguments));
+    command.add(directory.toString());
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    try (OutputStream in = process.getOutputStream()) {
+      in.write(input.getBytes(StandardCharsets.UTF_8));
+    }
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(exitCode, process.waitFor(), output);
+    return output;
+  }
+}
