@@ -18,6 +18,8 @@ final class ListWriter {
   /** A node that is one packed blob. */
   private static final int PACKED_NODE = 2;
 
+  private static final int MAX_PACKED_ELEMENT_BYTES = 256 << 10;
+
   private final ValueWriter writer;
   private final RdbOutput output;
   private final boolean hasListpacks;
@@ -43,6 +45,10 @@ final class ListWriter {
   }
 
   void add(byte[] element) throws IOException {
+    // A large element is not packed first: that would copy it three times.
+    if (holds && count >= 0 && element.length > MAX_PACKED_ELEMENT_BYTES) {
+      goOut();
+    }
     if (!holds) {
       output.writeString(element);
       return;

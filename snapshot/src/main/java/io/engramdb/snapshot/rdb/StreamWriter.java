@@ -22,6 +22,8 @@ final class StreamWriter {
   /** Memory of a pending entry. */
   private static final int PENDING_SIZE_BYTES = 48;
 
+  private static final int MAX_HELD_ENTRY_BYTES = 4 << 20;
+
   private static final long NEVER_ACTIVE = -1;
 
   private static final StreamProducers NO_PRODUCERS =
@@ -88,11 +90,16 @@ final class StreamWriter {
   // Entries.
 
   void entry(long ms, long sequence, byte[][] fieldsAndValues) throws IOException {
+    long entryBytes = 0;
+    for (byte[] each : fieldsAndValues) {
+      entryBytes += each.length;
+    }
+    if (nodeEntries == 0 && count >= 0 && entryBytes > MAX_HELD_ENTRY_BYTES) {
+      writeSingly();
+    }
     entries.add(new Entry(ms, sequence, fieldsAndValues));
     seen++;
-    for (byte[] each : fieldsAndValues) {
-      nodeBytes += each.length;
-    }
+    nodeBytes += entryBytes;
     boolean full =
         nodeEntries > 0
             ? entries.size() == nodeEntries
@@ -118,7 +125,17 @@ final class StreamWriter {
       Packing.checkHeld(heldBytes);
     }
     entries.clear();
+    listpack.clear();
     nodeBytes = 0;
+  }
+
+  /** Gives each further entry a node of its own, so that a huge one need not be held. */
+  private void writeSingly() throws IOException {
+    if (!entries.isEmpty()) {
+      endNode();
+    }
+    nodeEntries = 1;
+    writeNodes(nodes.size() + count - seen);
   }
 
   private void goOut() throws IOException {

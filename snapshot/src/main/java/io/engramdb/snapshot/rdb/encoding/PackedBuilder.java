@@ -12,6 +12,8 @@ public abstract class PackedBuilder {
   /** Memory that is kept from one blob to the next; a larger one is given back. */
   private static final int MAX_KEPT_SIZE_BYTES = 1 << 20;
 
+  private static final int MAX_GROWTH_BYTES = 4 << 20;
+
   byte[] blob = new byte[INITIAL_SIZE_BYTES];
   int at;
   int count;
@@ -74,7 +76,9 @@ public abstract class PackedBuilder {
   final void room(int more) {
     int needed = Math.addExact(at, more);
     if (needed > blob.length) {
-      blob = Arrays.copyOf(blob, Math.max(needed, (int) Math.min(2L * blob.length, 1 << 30)));
+      // With spare room, so that the few bytes after a huge element do not copy it again.
+      int doubled = (int) Math.min(2L * blob.length, blob.length + (long) MAX_GROWTH_BYTES);
+      blob = Arrays.copyOf(blob, Math.max(needed + INITIAL_SIZE_BYTES, doubled));
     }
   }
 
