@@ -1,5 +1,7 @@
 package io.engramdb.txlog.api;
 
+import java.util.function.LongSupplier;
+
 /**
  * Messages between members that stand in no log. Delivered at most once, those of one sender in
  * order; who is away, or reads too slowly, misses some. They have connections and a thread of their
@@ -39,4 +41,18 @@ public interface MemberMessages {
 
   /** Messages that were not sent because their member was away or too slow; for display. */
   long droppedCount();
+
+  /**
+   * Bounds the memory of messages further; call it before the log starts.
+   *
+   * @param queueBytes what may wait for one member, if that is less than {@link #MAX_WAITING_BYTES}
+   * @param largestBytes the largest message that can be received now; a larger one is dropped if it
+   *     comes in several frames. Called on the thread of messages
+   */
+  default void limitMemory(long queueBytes, LongSupplier largestBytes) {}
+
+  /** The heap that messages on their way in or out hold now. */
+  default long heldBytes() {
+    return 0;
+  }
 }

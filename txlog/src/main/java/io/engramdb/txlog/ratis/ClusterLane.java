@@ -3,6 +3,7 @@ package io.engramdb.txlog.ratis;
 import io.engramdb.txlog.api.ClusterMessages;
 import io.engramdb.txlog.wire.Lane;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Messages to members of other shards, over {@link Lane#CLUSTER}. */
@@ -47,6 +48,16 @@ final class ClusterLane implements ClusterMessages, AutoCloseable {
   @Override
   public void send(String address, byte[] message) {
     lanes.send(address, message);
+  }
+
+  @Override
+  public void limitMemory(long queueBytes, LongSupplier largestBytes) {
+    lanes.limitMemory(queueBytes, largestBytes);
+  }
+
+  @Override
+  public long heldBytes() {
+    return lanes.heldBytes();
   }
 
   @Override

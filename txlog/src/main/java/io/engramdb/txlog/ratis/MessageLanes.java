@@ -10,13 +10,15 @@ import io.engramdb.txlog.wire.WireLink;
 import io.engramdb.txlog.wire.WireLoop;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +43,8 @@ final class MessageLanes implements MemberMessages, FrameListener, AutoCloseable
   /** Messages received and not dealt with, above which nothing more is read, bytes. */
   private static final long MAX_UNREAD_BYTES = 16L << 20;
 
-  private static final int FIRST_BYTES = 256;
-  private static final byte[] NONE = new byte[0];
+  /** Parts that are sent are smaller, so that none takes a collector region of its own. */
+  private static final int SENT_PART_BYTES = 400 << 10;
 
   private final Lane lane;
   private final WireLoop loop;
@@ -54,6 +56,9 @@ final class MessageLanes implements MemberMessages, FrameListener, AutoCloseable
   private final Map<WireConnection, Incoming> incoming = new HashMap<>();
   private final AtomicLong dropped = new AtomicLong();
   private final AtomicLong unreadBytes = new AtomicLong();
+  private final AtomicLong gatheredBytes = new AtomicLong();
+  private volatile long maxWaitingBytes = MAX_WAITING_BYTES;
+  private volatile LongSupplier largestBytes = () -> MAX_MESSAGE_BYTES;
   private volatile Receiver receiver = (from, message, done) -> done.run();
   private boolean paused;
 
@@ -96,12 +101,28 @@ final class MessageLanes implements MemberMessages, FrameListener, AutoCloseable
       return;
     }
     long waiting = to.waitingBytes.getAndAdd(message.length);
-    if (waiting > 0 && waiting + message.length > MAX_WAITING_BYTES) {
+    if (waiting > 0 && waiting + message.length > maxWaitingBytes) {
       to.waitingBytes.addAndGet(-message.length);
       dropped.incrementAndGet();
       return;
     }
     loop.execute(() -> to.put(message));
+  }
+
+  @Override
+  public void limitMemory(long queueBytes, LongSupplier largest) {
+    maxWaitingBytes = Math.min(MAX_WAITING_BYTES, queueBytes);
+    largestBytes = largest;
+  }
+
+  @Override
+  public long heldBytes() {
+    // The queues of all members hold the same arrays.
+    long waiting = 0;
+    for (Outgoing to : outgoing.values()) {
+      waiting = Math.max(waiting, to.waitingBytes.get());
+    }
+    return waiting + gatheredBytes.get() + unreadBytes.get();
   }
 
   @Override
@@ -134,7 +155,7 @@ final class MessageLanes implements MemberMessages, FrameListener, AutoCloseable
     private void drain() {
       while (!queue.isEmpty() && link.isWritable()) {
         byte[] message = queue.getFirst();
-        int part = Math.min(PART_BYTES, message.length - sentBytes);
+        int part = Math.min(SENT_PART_BYTES, message.length - sentBytes);
         boolean last = sentBytes + part == message.length;
         link.tell(last ? LAST_PART : PART, new Part(message, sentBytes, part));
         sentBytes += part;
@@ -186,17 +207,36 @@ final class MessageLanes implements MemberMessages, FrameListener, AutoCloseable
   // --- receiving
 
   /** The message that is arriving over one connection. */
-  private static final class Incoming {
-    private byte[] bytes = NONE;
+  private final class Incoming {
+    private final List<byte[]> parts = new ArrayList<>();
     private int size;
+    private boolean tooLarge;
 
     void add(byte[] part) {
-      if (size + part.length > bytes.length) {
-        int doubled = Math.min(MAX_MESSAGE_BYTES, 2 * Math.max(FIRST_BYTES, size));
-        bytes = Arrays.copyOf(bytes, Math.max(doubled, size + part.length));
-      }
-      System.arraycopy(part, 0, bytes, size, part.length);
       size += part.length;
+      parts.add(part);
+      gatheredBytes.addAndGet(part.length);
+      tooLarge |= size > Math.max(PART_BYTES, largestBytes.getAsLong());
+      if (tooLarge) {
+        release();
+      }
+    }
+
+    /** The whole message, or null if it was dropped. */
+    byte @Nullable [] join() {
+      if (tooLarge) {
+        dropped.incrementAndGet();
+        return null;
+      }
+      ByteBuffer whole = ByteBuffer.allocate(size);
+      parts.forEach(whole::put);
+      release();
+      return whole.array();
+    }
+
+    void release() {
+      parts.forEach(part -> gatheredBytes.addAndGet(-part.length));
+      parts.clear();
     }
   }
 
@@ -229,7 +269,7 @@ final class MessageLanes implements MemberMessages, FrameListener, AutoCloseable
       return null;
     }
     incoming.remove(from);
-    return Arrays.copyOf(message.bytes, message.size);
+    return message.join();
   }
 
   private void deliver(String from, byte[] message) {
@@ -257,7 +297,10 @@ final class MessageLanes implements MemberMessages, FrameListener, AutoCloseable
   @Override
   public void closed(WireConnection connection) {
     connections.remove(connection);
-    incoming.remove(connection);
+    Incoming begun = incoming.remove(connection);
+    if (begun != null) {
+      begun.release();
+    }
   }
 
   @Override
