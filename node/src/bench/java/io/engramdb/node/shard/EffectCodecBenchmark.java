@@ -1,5 +1,6 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.CommandMemory;
 import java.nio.charset.StandardCharsets;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
@@ -17,7 +18,7 @@ public class EffectCodecBenchmark {
   private final byte[] name = "set".getBytes(StandardCharsets.US_ASCII);
   private final byte[] key = "key:000000000001".getBytes(StandardCharsets.US_ASCII);
   private final byte[] value = new byte[VALUE_BYTES];
-  private final RecordBuffer buffer = new RecordBuffer();
+  private final RecordBuffer buffer = new RecordBuffer(CommandMemory.detached());
   private byte[] sealed;
   private int sealedBytes;
 

@@ -26,6 +26,10 @@ public final class CommandMemory {
   private long demandBytes;
   private long uncheckedBytes;
   private long reservedBytes;
+  private long grownBytes;
+
+  /** Growth of the data that is known to stay below their ceiling. */
+  private long dataRoomBytes;
 
   public CommandMemory(MemoryBudget budget) {
     this.budget = budget;
@@ -66,12 +70,63 @@ public final class CommandMemory {
    * @throws Exceeded if it does not fit
    */
   public void require(long bytes) {
+    if (isCheckDue(bytes)) {
+      BooleanSupplier changed = hasChanged;
+      if (changed == null || demandBytes <= ALLOWANCE_BYTES) {
+        reclaimIfOverdrawn(bytes);
+      } else {
+        check(bytes, changed.getAsBoolean());
+      }
+    }
+  }
+
+  /** As {@link #require} where a refusal is impossible; the next one may be refused instead. */
+  public void force(long bytes) {
+    if (isCheckDue(bytes) && reclaimIfOverdrawn(bytes)) {
+      uncheckedBytes = ALLOWANCE_BYTES;
+    }
+  }
+
+  /**
+   * Reports memory that is in the ledger already, so that the next request takes it into account.
+   */
+  public void allocated(long bytes) {
     demandBytes += bytes;
     uncheckedBytes += bytes;
-    if (uncheckedBytes > ALLOWANCE_BYTES) {
-      uncheckedBytes = 0;
-      check(bytes);
+  }
+
+  /** As {@link #require}, for memory that will become part of the data. */
+  public void grow(long bytes) {
+    keep(bytes);
+    require(bytes);
+  }
+
+  /** As {@link #require}, for memory that replaces a part of the data of about the same size. */
+  public void replace(long bytes) {
+    require(bytes);
+    grownBytes += bytes;
+  }
+
+  /**
+   * Checks that memory that was granted before may become part of the data.
+   *
+   * @throws Exceeded if the data would pass {@link MemoryBudget#dataCeilingBytes}
+   */
+  public void keep(long bytes) {
+    dataRoomBytes -= bytes;
+    if (dataRoomBytes < 0 && hasChanged != null) {
+      long room = budget.dataCeilingBytes() - budget.usedBytes(Use.DATA) - bytes;
+      dataRoomBytes = Math.min(room, ALLOWANCE_BYTES / 8);
+      if (room < 0) {
+        throw Exceeded.permanently();
+      }
     }
+    grownBytes += bytes;
+  }
+
+  /** The sum of all growth of the data so far, as estimated beforehand; removals do not count. */
+  public long grownBytes() {
+    return grownBytes;
   }
 
   /** As {@link #require}, and counts the bytes until the command ends or {@link #releaseTo}. */
@@ -90,25 +145,32 @@ public final class CommandMemory {
     reservedBytes = mark;
   }
 
-  private void check(long bytes) {
-    long missing = bytes - budget.availableBytes();
-    if (missing <= 0) {
-      return;
+  private boolean isCheckDue(long bytes) {
+    demandBytes += bytes;
+    uncheckedBytes += bytes;
+    if (uncheckedBytes <= ALLOWANCE_BYTES) {
+      return false;
     }
-    BooleanSupplier changed = hasChanged;
-    if (changed == null || demandBytes <= ALLOWANCE_BYTES) {
-      if (missing > budget.overdraftBytes()) {
-        budget.reclaim(bytes);
-      }
-      return;
+    uncheckedBytes = 0;
+    return true;
+  }
+
+  private boolean reclaimIfOverdrawn(long bytes) {
+    boolean overdrawn = bytes - budget.availableBytes() > budget.overdraftBytes();
+    if (overdrawn) {
+      budget.reclaim(bytes);
     }
-    boolean midway = changed.getAsBoolean();
+    return overdrawn;
+  }
+
+  private void check(long bytes, boolean midway) {
     long wanted = midway ? bytes - budget.overdraftBytes() : bytes;
     if ((midway || mayReclaim) && reservedBytes + wanted <= budget.workingBytes()) {
       budget.reclaim(wanted);
     }
-    if (wanted > budget.availableBytes()) {
-      throw new Exceeded(demandBytes);
+    long missing = wanted - budget.availableBytes();
+    if (missing > 0) {
+      throw new Exceeded(missing);
     }
   }
 }

@@ -15,20 +15,20 @@ public final class HeapCost {
 
   private HeapCost() {}
 
-  /** The cost of an array whose elements take that many bytes. */
+  /** The cost of an array whose elements take that many bytes, among many of the same size. */
   public static long ofArray(long contentBytes) {
-    return ofObject((ARRAY_HEADER_BYTES + contentBytes + 7) & -8L);
+    long bytes = ofTable(contentBytes);
+    return bytes <= EXACT_BYTES || bytes >= Region.BYTES
+        ? bytes
+        : Region.BYTES / (Region.BYTES / bytes);
   }
 
-  /** The cost of an object of that size, header and padding included. */
-  public static long ofObject(long sizeBytes) {
-    if (sizeBytes <= EXACT_BYTES) {
-      return sizeBytes;
-    }
-    long region = Region.BYTES;
-    return sizeBytes > region / 2
-        ? Math.ceilDiv(sizeBytes, region) * region
-        : region / (region / sizeBytes);
+  /** The cost of an array among small objects, which fill what it leaves of a shared region. */
+  public static long ofTable(long contentBytes) {
+    long bytes = (ARRAY_HEADER_BYTES + contentBytes + 7) & -8L;
+    return bytes <= EXACT_BYTES || bytes <= Region.BYTES / 2
+        ? bytes
+        : Math.ceilDiv(bytes, Region.BYTES) * Region.BYTES;
   }
 
   /** Initialized with the first large object, which keeps JMX out of the start-up path. */

@@ -3,6 +3,7 @@ package io.engramdb.node.base;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongConsumer;
@@ -22,8 +23,10 @@ public final class MemoryBudget {
 
   /** What memory is used for. */
   public enum Use {
-    /** Keys, values, their tables, stored scripts, and arena space that awaits cleaning. */
+    /** Keys, values, their tables, and stored scripts. */
     DATA(true),
+    /** Space in the key arena that is unused or awaits cleaning. */
+    ARENA_SPARE(true),
     /** Received requests that have not been executed. */
     REQUESTS(true),
     /** Per-client state: queued transactions, watched keys, subscriptions, tracked keys. */
@@ -46,20 +49,30 @@ public final class MemoryBudget {
     Use(boolean onHeap) {
       this.onHeap = onHeap;
     }
+
+    /** The name in INFO and in metrics. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
   }
 
   /** A command does not fit. Handlers let it pass; the executor answers {@code -OOM}. */
   public static final class Exceeded extends RuntimeException {
-    private final long neededBytes;
+    private final long missingBytes;
 
-    Exceeded(long neededBytes) {
-      super("not enough memory for " + neededBytes + " bytes", null, false, false);
-      this.neededBytes = neededBytes;
+    Exceeded(long missingBytes) {
+      super("not enough memory", null, false, false);
+      this.missingBytes = missingBytes;
     }
 
-    /** The least that the command needs, including what it had already been granted. */
-    public long neededBytes() {
-      return neededBytes;
+    /** For a command that exceeds a fixed limit, so that waiting cannot help it. */
+    public static Exceeded permanently() {
+      return new Exceeded(Long.MAX_VALUE);
+    }
+
+    /** How much more the command would have needed, at least. */
+    public long missingBytes() {
+      return missingBytes;
     }
   }
 
@@ -118,6 +131,11 @@ public final class MemoryBudget {
     return Math.max(heapBytes / 2, (capacityBytes - valueLimitBytes()) / 6 * 5);
   }
 
+  /** How far one large write, transaction or script may take the data beyond their limit. */
+  public long dataCeilingBytes() {
+    return dataLimitBytes() + heapBytes / 16;
+  }
+
   /** What the Lua interpreter may allocate outside the heap. */
   public long luaLimitBytes() {
     return heapBytes / 2;
@@ -170,7 +188,15 @@ public final class MemoryBudget {
 
   /** The capacity that data leave to all other uses: the most that waiting can make available. */
   public long workingBytes() {
-    return capacityBytes - usedBytes(Use.DATA);
+    return capacityBytes - usedBytes(Use.DATA) - usedBytes(Use.ARENA_SPARE);
+  }
+
+  /** Memory that becomes free without intervention, provided that clients read their replies. */
+  public long transientBytes() {
+    return usedBytes(Use.REQUESTS)
+        + usedBytes(Use.EFFECTS)
+        + usedBytes(Use.REPLIES)
+        + usedBytes(Use.SNAPSHOT);
   }
 
   /**

@@ -17,6 +17,9 @@ public final class Args {
   private static final int INITIAL_WORDS = 8;
   private static final int BRIEF_BYTES = 128;
 
+  /** An error quotes no more of an argument than this. */
+  private static final int QUOTED_BYTES = 64 << 10;
+
   private byte[] array;
 
   /** Offset and length of each word, alternating. */
@@ -146,7 +149,9 @@ public final class Args {
    * One word as Redis prints it inside an error: up to its first zero byte. Not for the hot path.
    */
   public String textToZero(int word) {
-    String text = text(word);
+    String text =
+        new String(
+            array, offset(word), Math.min(length(word), QUOTED_BYTES), StandardCharsets.ISO_8859_1);
     int zero = text.indexOf('\0');
     return zero < 0 ? text : text.substring(0, zero);
   }

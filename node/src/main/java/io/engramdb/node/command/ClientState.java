@@ -114,6 +114,9 @@ public final class ClientState {
     return true;
   }
 
+  /** The running command may be submitted again if it does not fit into memory now. */
+  public boolean mayWaitForMemory;
+
   public ClientState(long id, String address, String localAddress, long createdMs) {
     this.id = id;
     this.address = address;

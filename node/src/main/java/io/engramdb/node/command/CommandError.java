@@ -20,6 +20,9 @@ public final class CommandError extends RuntimeException {
       new CommandError("WRONGTYPE", "Operation against a key holding the wrong kind of value");
   public static final CommandError OOM =
       new CommandError("OOM", "command not allowed when used memory > 'maxmemory'.");
+  public static final CommandError DOES_NOT_FIT =
+      new CommandError(
+          "OOM", "command not allowed because it needs more memory than is available.");
   public static final CommandError NO_SPACE =
       new CommandError(
           "NOSPACE", "The log disk is below its reserve; only reads and removals are accepted.");

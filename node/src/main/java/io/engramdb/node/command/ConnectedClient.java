@@ -1,5 +1,8 @@
 package io.engramdb.node.command;
 
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.HeapCost;
+
 /** Port: one connection as CLIENT LIST shows it. Shard thread only. */
 public interface ConnectedClient {
 
@@ -9,8 +12,10 @@ public interface ConnectedClient {
   /** Up to that much output is on its way to who reads it, and nobody's burden, bytes. */
   int ON_ITS_WAY_BYTES = 16 * 1024;
 
-  /** What a watched key or the name of a channel, pattern or prefix costs, bytes. */
-  int NAME_BYTES = 128;
+  /**
+   * What a watched key or the name of a channel, pattern or prefix costs besides its text, bytes.
+   */
+  int NAME_BYTES = 224;
 
   /** What connections with a special duty are called in filters. */
   enum Kind {
@@ -43,16 +48,29 @@ public interface ConnectedClient {
 
   /** All that the connection takes, what it watches and listens to included; an estimate. */
   default long memoryBytes() {
-    TransactionState transaction = state().transaction;
-    TrackingState tracking = state().tracking;
-    long names = state().subscriptions.count() + transaction.watched().size();
-    names += tracking == null ? 0 : tracking.prefixes.size();
-    return FIXED_BYTES
+    return stateBytes()
         + inputBytes()
         + inputFreeBytes()
-        + (outputBytes() > ON_ITS_WAY_BYTES ? outputBytes() : 0)
-        + transaction.queuedBytes()
-        + names * NAME_BYTES;
+        + (outputBytes() > ON_ITS_WAY_BYTES ? outputBytes() : 0);
+  }
+
+  /** The part of {@link #memoryBytes} that is neither input nor output. */
+  default long stateBytes() {
+    ClientState client = state();
+    long bytes =
+        FIXED_BYTES
+            + client.transaction.heapBytes()
+            + client.subscriptions.heapBytes()
+            + client.name.length()
+            + client.libraryName.length()
+            + client.libraryVersion.length();
+    TrackingState tracking = client.tracking;
+    return tracking == null ? bytes : bytes + tracking.prefixBytes;
+  }
+
+  /** The heap that a watched key, channel, pattern or prefix takes. */
+  static long nameBytes(Bytes name) {
+    return NAME_BYTES + HeapCost.ofArray(name.length());
   }
 
   /** Whether the client waits for a deferred reply (a blocking command). */

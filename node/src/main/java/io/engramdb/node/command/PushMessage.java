@@ -15,6 +15,11 @@ public abstract class PushMessage {
   /** Writes it as the protocol of the writer has it. */
   public abstract void writeTo(ReplyWriter writer);
 
+  /** Bytes of the text that the message holds, if that can be long. */
+  public long contentBytes() {
+    return 0;
+  }
+
   /** Its bytes under RESP2 or RESP3 if they have been made already. */
   public final byte @Nullable [] encoded(int protocol) {
     return protocol == 3 ? resp3 : resp2;

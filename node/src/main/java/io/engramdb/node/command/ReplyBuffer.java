@@ -1,49 +1,84 @@
 package io.engramdb.node.command;
 
-import java.util.Arrays;
+import static io.engramdb.node.command.ReplyPages.PAGE_BYTES;
 
-/** A growing array of reply bytes; written at the end, taken from the start. Shard thread only. */
+import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.command.ReplyPages.Page;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reply bytes, written at the end and taken from the start. New bytes go into a small array, the
+ * tail; earlier ones are in shared {@link ReplyPages}. A position counts from the first byte that
+ * has not been taken, and is valid until bytes are taken. Shard thread only.
+ */
 public final class ReplyBuffer {
+
+  /** Receives the bytes that are taken. */
+  public interface Sink {
+    /** Copies or sends the bytes before it returns, so the array may be used again. */
+    void write(byte[] bytes, int offset, int length);
+
+    /** Takes over one reference to the page, and releases it when the bytes have left. */
+    default void writePage(Page page) {
+      write(page.bytes(), 0, page.bytes().length);
+      page.release();
+    }
+
+    /** Whether earlier bytes still wait, so that further ones should arrive as pages. */
+    default boolean isBacklogged() {
+      return false;
+    }
+  }
 
   /** First size of the array, bytes. */
   private static final int INITIAL_BYTES = 1024;
 
-  /** A larger array is given up once it is empty, bytes. */
-  private static final int KEPT_BYTES = 64 * 1024;
+  /** The most that may wait here, with room to spare for an error. */
+  private static final int MAX_BYTES = Integer.MAX_VALUE - (16 << 20);
 
-  /** Largest array, bytes. */
-  private static final int MAX_BYTES = Integer.MAX_VALUE - 16;
-
-  /** Share of the heap that what is read may take: twice the largest value. */
-  private static final int HEAP_SHARE = 3;
-
-  /** Largest reply of a read, bytes: beyond it the process could end for want of memory. */
-  public static final int MAX_READ_BYTES =
-      (int) Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
-
-  private static final CommandError TOO_LARGE =
-      CommandError.err("the reply would be larger than " + MAX_READ_BYTES + " bytes");
+  private static final CommandError OVER_LIMIT =
+      CommandError.err("the reply would exceed client-output-buffer-limit");
 
   private static final byte[] NONE = new byte[0];
 
+  /** Null for a short-lived buffer that keeps everything in its tail. */
+  private final @Nullable ReplyPages store;
+
+  private final ArrayDeque<Page> pages = new ArrayDeque<>(0);
+  private int pagedBytes;
   private byte[] array = NONE;
   private int start;
   private int end;
-  private int limitBytes = MAX_BYTES;
+  private long limitBytes = Long.MAX_VALUE;
+  private boolean inCommand;
   private boolean overflowed;
+
+  /** A buffer in one array, outside the memory budget. */
+  public ReplyBuffer() {
+    store = null;
+  }
+
+  public ReplyBuffer(ReplyPages store) {
+    this.store = store;
+  }
 
   /**
    * A command begins: sets what may wait here at most, bytes; an array that is there already may
-   * hold more.
+   * hold more. Until {@link #unlimited}, the memory budget may refuse new pages.
    */
   public void limit(long bytes) {
-    limitBytes = (int) Math.min(MAX_BYTES, bytes);
+    limitBytes = bytes;
+    inCommand = true;
     overflowed = false;
   }
 
-  /** The command has run, or is told of an error; nothing else is limited. */
+  /** The command has run; nothing else is limited. */
   public void unlimited() {
-    limitBytes = MAX_BYTES;
+    limitBytes = Long.MAX_VALUE;
+    inCommand = false;
   }
 
   /** Whether the last command did not write something because of {@link #limit}. */
@@ -51,28 +86,27 @@ public final class ReplyBuffer {
     return overflowed;
   }
 
+  /** The tail. */
   public byte[] array() {
     return array;
   }
 
-  /** First byte that has not been taken. */
+  /** First byte of the tail that has not been taken. */
   public int start() {
     return start;
   }
 
-  /** Where the next byte is written. */
+  /** Where in the tail the next byte is written. */
   public int end() {
     return end;
   }
 
+  /** All bytes, which is also the position of the next one. */
   public int sizeBytes() {
-    return end - start;
+    return pagedBytes + end - start;
   }
 
-  /**
-   * Makes room for that many bytes behind {@link #end} and returns the array to write into, at
-   * {@link #end}. Positions stay valid until bytes are taken.
-   */
+  /** Makes room for a few bytes and returns the tail to write them into, at {@link #end}. */
   public byte[] reserve(int bytes) {
     if (array.length - end < bytes) {
       grow(bytes);
@@ -81,58 +115,175 @@ public final class ReplyBuffer {
   }
 
   private void grow(int bytes) {
-    long needed = (long) end + bytes;
-    if (needed > MAX_BYTES || needed - start > limitBytes) {
-      overflowed = true;
-      // An answer, not a fault of the server: the command is taken back and the client is told.
-      throw TOO_LARGE;
+    checkLimit(bytes);
+    if (store != null && end + bytes > PAGE_BYTES) {
+      sealTail();
     }
-    long doubled = Math.max(INITIAL_BYTES, (long) array.length * 2);
-    array = Arrays.copyOf(array, (int) Math.min(MAX_BYTES, Math.max(needed, doubled)));
+    if (array.length - end < bytes) {
+      long doubled =
+          Math.clamp(array.length * 2L, INITIAL_BYTES, store == null ? MAX_BYTES : PAGE_BYTES);
+      setTail(Arrays.copyOf(array, (int) Math.max(end + bytes, doubled)));
+    }
   }
 
-  /** The bytes up to this position are written. */
+  private void checkLimit(int bytes) {
+    long needed = (long) sizeBytes() + bytes;
+    if (inCommand && needed > limitBytes) {
+      overflowed = true;
+      // An answer, not a fault of the server: the command is taken back and the client is told.
+      throw OVER_LIMIT;
+    }
+    if (inCommand && needed > MAX_BYTES) {
+      throw MemoryBudget.Exceeded.permanently();
+    }
+  }
+
+  private void setTail(byte[] tail) {
+    if (store != null) {
+      store.charge(tail.length - array.length);
+    }
+    array = tail;
+  }
+
+  private void sealTail() {
+    if (end > start) {
+      addPage(array, start, end - start);
+    }
+    start = 0;
+    end = 0;
+  }
+
+  private void addPage(byte[] bytes, int offset, int length) {
+    pages.addLast(Objects.requireNonNull(store).of(bytes, offset, length, inCommand));
+    pagedBytes += length;
+  }
+
+  /** A page for bytes that the buffer holds already. */
+  private Page repage(byte[] bytes, int offset, int length) {
+    return Objects.requireNonNull(store).of(bytes, offset, length, false);
+  }
+
+  /** The tail is written up to this index. */
   public void advanceTo(int newEnd) {
     end = newEnd;
   }
 
   public void append(byte[] bytes, int offset, int length) {
-    System.arraycopy(bytes, offset, reserve(length), end, length);
-    end += length;
+    if (length >= PAGE_BYTES && store != null) {
+      appendPages(bytes, offset, length);
+    } else {
+      System.arraycopy(bytes, offset, reserve(length), end, length);
+      end += length;
+    }
   }
 
-  /** Takes back what was written behind this position. */
-  public void truncate(int newEnd) {
-    end = newEnd;
+  /** Cuts pages from the start of the value, so that they are equal in every reply. */
+  private void appendPages(byte[] bytes, int offset, int length) {
+    checkLimit(length);
+    sealTail();
+    for (int done = 0; done < length; done += PAGE_BYTES) {
+      addPage(bytes, offset + done, Math.min(PAGE_BYTES, length - done));
+    }
   }
 
-  /** Takes bytes from the start; an emptied buffer begins at position 0 again. */
+  /** As {@link #append} whatever the limits, for the error that reports them. */
+  public void appendAlways(byte[] bytes) {
+    boolean limited = inCommand;
+    inCommand = false;
+    append(bytes, 0, bytes.length);
+    inCommand = limited;
+  }
+
+  /** Replaces a few bytes that one call wrote at that position with at least as many others. */
+  public void replace(int position, int oldLength, byte[] bytes, int length) {
+    int extra = length - oldLength;
+    reserve(extra);
+    if (position >= pagedBytes) {
+      splice(array, start + position - pagedBytes, end, oldLength, bytes, length);
+      end += extra;
+      return;
+    }
+    ArrayDeque<Page> later = new ArrayDeque<>();
+    int pageStart = pagedBytes;
+    while (pageStart > position) {
+      later.addFirst(pages.removeLast());
+      pageStart -= later.getFirst().bytes().length;
+    }
+    Page old = later.removeFirst();
+    byte[] changed = Arrays.copyOf(old.bytes(), old.bytes().length + extra);
+    splice(changed, position - pageStart, old.bytes().length, oldLength, bytes, length);
+    old.release();
+    pages.addLast(repage(changed, 0, changed.length));
+    pages.addAll(later);
+    pagedBytes += extra;
+  }
+
+  private static void splice(
+      byte[] into, int at, int used, int oldLength, byte[] bytes, int length) {
+    if (length != oldLength) {
+      System.arraycopy(into, at + oldLength, into, at + length, used - at - oldLength);
+    }
+    System.arraycopy(bytes, 0, into, at, length);
+  }
+
+  /** Takes back what was written after this position. */
+  public void truncate(int position) {
+    end = start + Math.max(0, position - pagedBytes);
+    while (pagedBytes > position) {
+      Page last = pages.removeLast();
+      pagedBytes -= last.bytes().length;
+      if (pagedBytes < position) {
+        pages.addLast(repage(last.bytes(), 0, position - pagedBytes));
+        pagedBytes = position;
+      }
+      last.release();
+    }
+  }
+
+  /** Drops bytes from the start. */
   public void take(int bytes) {
-    start += bytes;
+    take(bytes, (dropped, offset, length) -> {});
+  }
+
+  /** Passes bytes from the start to a sink. */
+  public void take(int bytes, Sink sink) {
+    int left = bytes;
+    while (left > 0 && pagedBytes > 0) {
+      Page first = firstPage(left);
+      left -= first.bytes().length;
+      pagedBytes -= first.bytes().length;
+      sink.writePage(first);
+    }
+    if (left > 0 && store != null && sink.isBacklogged()) {
+      sink.writePage(repage(array, start, left));
+    } else if (left > 0) {
+      sink.write(array, start, left);
+    }
+    start += left;
     if (start == end) {
       start = 0;
       end = 0;
-      if (array.length > KEPT_BYTES) {
-        array = NONE;
+      if (array.length > INITIAL_BYTES && store != null && store.isScarce()) {
+        setTail(NONE);
       }
     }
   }
 
-  /** Gives the array with its bytes away and begins a new one. */
-  public byte[] detach() {
-    byte[] given = array;
-    array = NONE;
-    start = 0;
-    end = 0;
-    return given;
+  /** Removes the first page, or as much of it as is wanted. */
+  private Page firstPage(int maxBytes) {
+    Page first = pages.removeFirst();
+    byte[] bytes = first.bytes();
+    if (bytes.length <= maxBytes) {
+      return first;
+    }
+    first.release();
+    pages.addFirst(repage(bytes, maxBytes, bytes.length - maxBytes));
+    return repage(bytes, 0, maxBytes);
   }
 
-  /** Gives the array up; only when empty. */
+  /** Drops all bytes and the tail. */
   public void release() {
-    if (start == end) {
-      array = NONE;
-      start = 0;
-      end = 0;
-    }
+    take(sizeBytes());
+    setTail(NONE);
   }
 }

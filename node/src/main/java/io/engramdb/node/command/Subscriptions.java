@@ -20,6 +20,12 @@ public final class Subscriptions {
   private Set<Bytes> channels = Set.of();
   private Set<Bytes> patterns = Set.of();
   private Set<Bytes> shardChannels = Set.of();
+  private long heapBytes;
+
+  /** The heap that all subscriptions take. */
+  public long heapBytes() {
+    return heapBytes;
+  }
 
   /** Names of one kind; must not be changed. */
   public Set<Bytes> of(Kind kind) {
@@ -57,12 +63,16 @@ public final class Subscriptions {
         case SHARD_CHANNEL -> shardChannels = names;
       }
     }
-    return names.add(name);
+    boolean added = names.add(name);
+    heapBytes += added ? ConnectedClient.nameBytes(name) : 0;
+    return added;
   }
 
   /** Returns false if the name was not there. */
   public boolean remove(Kind kind, Bytes name) {
     Set<Bytes> names = of(kind);
-    return !names.isEmpty() && names.remove(name);
+    boolean removed = !names.isEmpty() && names.remove(name);
+    heapBytes -= removed ? ConnectedClient.nameBytes(name) : 0;
+    return removed;
   }
 }

@@ -31,6 +31,9 @@ public final class TrackingState {
   /** With {@link #broadcast}: the beginnings of names. */
   public final List<Bytes> prefixes = new ArrayList<>();
 
+  /** The heap that {@link #prefixes} take. */
+  public long prefixBytes;
+
   /** CLIENT CACHING was sent: holds for the next command, or transaction. */
   public boolean cachingGiven;
 

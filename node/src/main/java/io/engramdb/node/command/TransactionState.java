@@ -1,8 +1,11 @@
 package io.engramdb.node.command;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.HeapCost;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** A client's open transaction: queued commands and watched keys. Shard thread only. */
 public final class TransactionState {
@@ -13,6 +16,9 @@ public final class TransactionState {
   /** A watched key of one database. */
   public record WatchedKey(int database, Bytes key) {}
 
+  /** The objects of a queued command, without their arrays. */
+  private static final int QUEUED_BYTES = 48;
+
   /** MULTI was sent and neither EXEC nor DISCARD. */
   public boolean open;
 
@@ -22,17 +28,43 @@ public final class TransactionState {
   /** A watched key has changed (or leadership was lost): EXEC must answer null. */
   public boolean broken;
 
-  private final List<Queued> queue = new ArrayList<>();
-  private final List<WatchedKey> watched = new ArrayList<>();
+  private List<Queued> queue = new ArrayList<>();
+  private final Set<WatchedKey> watched = new LinkedHashSet<>(0);
   private long queuedBytes;
+  private long heapBytes;
+  private long watchedBytes;
 
   public List<Queued> queue() {
     return queue;
   }
 
   /** Keys that {@code WatchedKeys} of the shard knows for this client. */
-  public List<WatchedKey> watched() {
+  public Set<WatchedKey> watched() {
     return watched;
+  }
+
+  /** Adds a watched key; false if it was watched already. */
+  public boolean watch(WatchedKey key) {
+    boolean added = watched.add(key);
+    watchedBytes += added ? ConnectedClient.nameBytes(key.key()) : 0;
+    return added;
+  }
+
+  public void unwatchAll() {
+    watched.clear();
+    watchedBytes = 0;
+  }
+
+  /** The heap that the queue and the watched keys take. */
+  public long heapBytes() {
+    return heapBytes + watchedBytes;
+  }
+
+  /** The heap that a request takes in the queue. */
+  public static long heapBytesOf(Args args) {
+    return QUEUED_BYTES
+        + HeapCost.ofArray(args.sizeBytes())
+        + HeapCost.ofArray(2L * Integer.BYTES * args.count());
   }
 
   /** Bytes of all queued requests. */
@@ -44,6 +76,7 @@ public final class TransactionState {
   public void enqueue(CommandSpec spec, Args args) {
     queue.add(new Queued(spec, args));
     queuedBytes += args.sizeBytes();
+    heapBytes += heapBytesOf(args);
   }
 
   /** Whether a queued command changes data, or anything else that is replicated. */
@@ -91,7 +124,15 @@ public final class TransactionState {
   public void close() {
     open = false;
     failed = false;
-    queue.clear();
+    dropQueue();
+  }
+
+  /** Frees the queue of a transaction that will not run. */
+  public void dropQueue() {
+    if (!queue.isEmpty()) {
+      queue = new ArrayList<>();
+    }
     queuedBytes = 0;
+    heapBytes = 0;
   }
 }

@@ -11,6 +11,7 @@ import static io.engramdb.node.command.KeyFlag.VARIABLE_FLAGS;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 
+import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -106,6 +107,8 @@ final class BitCommands implements CommandFamily {
 
   /** The string to change, at least that long, announced as edited; made if there is none. */
   static StringValue edit(ExecutionContext cx, Args args, @Nullable Entry entry, int length) {
+    Allocations.checkStringLength(cx, length);
+    Allocations.string(cx, Typed.string(entry), length);
     if (entry == null) {
       StringValue string = StringValue.zeros(length);
       cx.db().add(args.array(), args.offset(1), args.length(1), string);
@@ -235,7 +238,12 @@ final class BitCommands implements CommandFamily {
     List<ByteRange> sources = new ArrayList<>(args.count() - 3);
     int length = 0;
     for (int i = 3; i < args.count(); i++) {
-      StringValue source = Typed.string(Typed.read(cx, args, i));
+      Entry entry = Typed.read(cx, args, i);
+      StringValue source = Typed.string(entry);
+      if (entry != null && entry.isShortString()) {
+        // A short string is copied out of the arena.
+        Allocations.element(cx.memory(), entry.stringLength());
+      }
       sources.add(source == null ? ByteRange.of(NOTHING) : source.range());
       length = source == null ? length : Math.max(length, source.length());
     }
@@ -248,6 +256,11 @@ final class BitCommands implements CommandFamily {
       }
       return;
     }
+    if (!KNOWN_TO_ALL.contains(operation)) {
+      // These need a second array, and are logged as their result.
+      cx.memory().reserve(HeapCost.ofArray(length));
+    }
+    cx.memory().grow(HeapCost.ofArray(length));
     StringValue result = StringValue.zeros(length);
     BitOps.combine(operation, result.array(), length, sources);
     cx.db().put(args.array(), args.offset(2), args.length(2), result);

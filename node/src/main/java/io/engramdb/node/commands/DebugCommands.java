@@ -5,6 +5,7 @@ import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.STALE;
 
+import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -119,9 +120,6 @@ final class DebugCommands implements CommandFamily {
 
   /** Type, version and checksum of a payload: not part of the value. */
   private static final int PAYLOAD_FRAME_BYTES = 11;
-
-  /** What one POPULATE may write, bytes of keys and values: half of a heap at most. */
-  private static final long MAX_POPULATED_BYTES = Runtime.getRuntime().maxMemory() / 2;
 
   private static final int NAME_BYTES = 32;
 
@@ -287,6 +285,7 @@ final class DebugCommands implements CommandFamily {
   private void object(ExecutionContext cx, Args args, ReplyWriter reply) {
     Entry entry = present(cx, args);
     Value value = entry.value();
+    cx.memory().require(ValueDump.encodingBytes(value));
     long idleSeconds = cx.db().idleSeconds(entry);
     String text =
         "Value at:0x%x refcount:1 encoding:%s serializedlength:%d lru:%d lru_seconds_idle:%d"
@@ -506,9 +505,15 @@ final class DebugCommands implements CommandFamily {
     if (!status.isPrimary()) {
       throw CommandError.READ_ONLY;
     }
-    if (keys > MAX_POPULATED_BYTES / (sizeBytes + prefix.length + NAME_BYTES)) {
+    long limitBytes = cx.memory().budget().dataLimitBytes();
+    long keyBytes = HeapCost.ofArray(Math.min(sizeBytes, limitBytes)) + prefix.length + NAME_BYTES;
+    if (keys > limitBytes / keyBytes) {
       throw CommandError.OOM;
     }
+    Allocations.checkStringLength(cx, sizeBytes);
+    // The keys, their effects, and the value that is being made.
+    cx.memory().keep(keys * keyBytes);
+    cx.memory().require((2 * keys + 1) * keyBytes);
     for (long i = 0; i < keys; i++) {
       byte[] name = join(prefix, ":" + i);
       if (cx.db().find(name) == null) {
@@ -558,6 +563,7 @@ final class DebugCommands implements CommandFamily {
     if (!status.isPrimary()) {
       throw CommandError.READ_ONLY;
     }
+    cx.memory().require(cx.keyspaces().usedBytes());
     ReloadReply waiting = new ReloadReply(status, control, save, cx.nowMs());
     if (!waiting.tryComplete(reply, false)) {
       cx.defer(waiting);

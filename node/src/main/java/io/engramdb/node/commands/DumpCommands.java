@@ -10,6 +10,8 @@ import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
 
+import io.engramdb.node.base.CommandMemory;
+import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -46,6 +48,9 @@ final class DumpCommands implements CommandFamily {
       CommandError.err("Invalid FREQ value, must be >= 0 and <= 255");
 
   private static final int MAX_FREQUENCY = 255;
+
+  /** How many times LZF can expand its input. */
+  private static final long MAX_EXPANSION = 88;
 
   private final ValueLimits limits;
   private final ValueLimits replayLimits;
@@ -95,6 +100,7 @@ final class DumpCommands implements CommandFamily {
     if (entry == null) {
       reply.nil();
     } else {
+      cx.memory().require(ValueDump.encodingBytes(entry.value()));
       reply.bulk(ValueDump.encode(entry.value()));
     }
   }
@@ -152,7 +158,7 @@ final class DumpCommands implements CommandFamily {
     if (ttlMs < 0) {
       throw NEGATIVE_TTL;
     }
-    Value value = decode(args.copy(3), cx.replaying());
+    Value value = decode(cx, args);
     long expireAtMs = expiry(ttlMs, options.absoluteAt > 0, cx.nowMs());
     if (present != null) {
       cx.db().remove(present);
@@ -187,9 +193,21 @@ final class DumpCommands implements CommandFamily {
     return absolute || ttlMs > Long.MAX_VALUE - nowMs ? ttlMs : nowMs + ttlMs;
   }
 
-  private Value decode(byte[] payload, boolean replaying) {
+  private Value decode(ExecutionContext cx, Args args) {
+    CommandMemory memory = cx.memory();
+    long mark = memory.reservedBytes();
+    long valueLimit = memory.budget().valueLimitBytes();
+    // The reader holds one decompressed element before it reports it.
+    memory.reserve(
+        HeapCost.ofArray(args.length(3)) + Math.min(valueLimit, MAX_EXPANSION * args.length(3)));
     try {
-      return ValueDump.decode(payload, replaying ? replayLimits : limits);
+      Value value =
+          cx.replaying()
+              ? ValueDump.decode(args.copy(3), replayLimits, Long.MAX_VALUE, memory::reserve)
+              : ValueDump.decode(args.copy(3), limits, valueLimit, memory::reserve);
+      memory.releaseTo(mark);
+      memory.keep(value.sizeBytes());
+      return value;
     } catch (ValueDump.WrongFooter e) {
       throw WRONG_FOOTER;
     } catch (ValueDump.WrongValue e) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.commands;
 
+import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.value.ElementVisitor;
@@ -13,12 +14,15 @@ final class ElementList implements ElementVisitor {
 
   private final List<byte[]> elements = new ArrayList<>();
   private final @Nullable ScanOptions scan;
+  private final CommandMemory memory;
 
-  ElementList() {
+  ElementList(CommandMemory memory) {
+    this.memory = memory;
     this.scan = null;
   }
 
-  ElementList(ScanOptions scan) {
+  ElementList(CommandMemory memory, ScanOptions scan) {
+    this.memory = memory;
     this.scan = scan;
   }
 
@@ -26,8 +30,13 @@ final class ElementList implements ElementVisitor {
     return elements.size();
   }
 
-  void add(byte[] element) {
-    elements.add(element);
+  /** Bytes of all elements together. */
+  long contentBytes() {
+    long bytes = 0;
+    for (byte[] element : elements) {
+      bytes += element.length;
+    }
+    return bytes;
   }
 
   List<byte[]> all() {
@@ -47,6 +56,7 @@ final class ElementList implements ElementVisitor {
   @Override
   public boolean text(byte[] array, int offset, int length) {
     if (scan == null || scan.matches(array, offset, length)) {
+      Allocations.element(memory, length);
       elements.add(Arrays.copyOfRange(array, offset, offset + length));
     }
     return true;
@@ -56,6 +66,7 @@ final class ElementList implements ElementVisitor {
   public boolean integer(long value) {
     byte[] text = Numbers.bytes(value);
     if (scan == null || scan.matches(text, 0, text.length)) {
+      Allocations.element(memory, text.length);
       elements.add(text);
     }
     return true;

@@ -306,6 +306,7 @@ final class FieldExpiryCommands implements CommandFamily {
     HashValue hash = Typed.hash(entry);
     int first = firstField(args, 2, COUNT_NOT_POSITIVE);
     boolean changed = false;
+    requireValues(cx, hash, args, first);
     reply.array(args.count() - first);
     for (int i = first; i < args.count(); i++) {
       ByteRange name = Typed.range(args, i);
@@ -344,6 +345,7 @@ final class FieldExpiryCommands implements CommandFamily {
     boolean persists = time == null && args.is(2, "PERSIST");
     int fieldsWord = time != null ? 4 : persists ? 3 : 2;
     int first = firstField(args, fieldsWord, COUNT_NOT_POSITIVE);
+    requireValues(cx, hash, args, first);
     List<Integer> changed = new ArrayList<>();
     reply.array(args.count() - first);
     for (int i = first; i < args.count(); i++) {
@@ -440,5 +442,16 @@ final class FieldExpiryCommands implements CommandFamily {
       announce(cx, args, "hdel");
       removeIfEmpty(cx, entry, hash);
     }
+  }
+
+  /** The reply is written between the changes, so its size is checked before the first one. */
+  private static void requireValues(
+      ExecutionContext cx, @Nullable HashValue hash, Args args, int first) {
+    long bytes = 0;
+    for (int i = first; hash != null && i < args.count(); i++) {
+      ByteRange value = hash.get(Typed.range(args, i));
+      bytes += value == null ? 0 : value.length();
+    }
+    cx.memory().require(bytes);
   }
 }

@@ -232,7 +232,7 @@ final class GeoCommands implements CommandFamily {
     int sourceWord = form == Form.SEARCH_STORE ? 2 : 1;
     SortedSetValue set = Typed.sortedSet(Typed.read(cx, args, sourceWord));
     GeoQuery query = new GeoQuery(args, form, set);
-    List<Found> found = set == null ? new ArrayList<>() : find(set, query);
+    List<Found> found = set == null ? new ArrayList<>() : find(cx, set, query);
     if (query.descending || query.ascending) {
       Comparator<Found> byDistance = Comparator.comparingDouble(Found::distanceM);
       found.sort(query.descending ? byDistance.reversed() : byDistance);
@@ -248,7 +248,7 @@ final class GeoCommands implements CommandFamily {
     }
   }
 
-  private static List<Found> find(SortedSetValue set, GeoQuery query) {
+  private static List<Found> find(ExecutionContext cx, SortedSetValue set, GeoQuery query) {
     List<Found> found = new ArrayList<>();
     long limit = query.any ? query.count : Long.MAX_VALUE;
     query
@@ -267,6 +267,7 @@ final class GeoCommands implements CommandFamily {
                     double latitude = GeoHash.latitude(score);
                     double metres = query.shape().distanceM(longitude, latitude);
                     if (!Double.isNaN(metres)) {
+                      Allocations.element(cx.memory(), length + 2L * Double.BYTES);
                       byte[] member = Arrays.copyOfRange(array, offset, offset + length);
                       found.add(new Found(member, score, longitude, latitude, metres));
                     }
@@ -299,6 +300,12 @@ final class GeoCommands implements CommandFamily {
   }
 
   private void store(ExecutionContext cx, Args args, GeoQuery query, List<Found> found) {
+    ScoreSum sum = new ScoreSum(cx.memory());
+    for (Found one : found) {
+      sum.add(one.member, 0, one.member.length, storedScore(query, one), (old, again) -> again);
+    }
+    SortedSetValue result = sum.toSortedSet(limits);
+    cx.memory().keep(result.sizeBytes());
     int word = query.storeWord;
     Entry present = Typed.find(cx, args, word);
     if (present != null) {
@@ -308,16 +315,18 @@ final class GeoCommands implements CommandFamily {
     if (found.isEmpty()) {
       return;
     }
-    ScoreSum sum = new ScoreSum();
+
     var effects = cx.effects();
     effects.begin(cx.db().index(), EffectWords.ZADD, 1 + 2 * found.size());
     effects.argument(args, word);
     for (Found one : found) {
-      double score = query.storeDistance ? one.distanceM / query.unit : one.score;
-      sum.add(one.member, 0, one.member.length, score, (old, again) -> again);
-      effects.argument(Doubles.bytes(score));
+      effects.argument(Doubles.bytes(storedScore(query, one)));
       effects.argument(one.member);
     }
-    cx.db().add(args.array(), args.offset(word), args.length(word), sum.toSortedSet(limits));
+    cx.db().add(args.array(), args.offset(word), args.length(word), result);
+  }
+
+  private static double storedScore(GeoQuery query, Found one) {
+    return query.storeDistance ? one.distanceM / query.unit : one.score;
   }
 }

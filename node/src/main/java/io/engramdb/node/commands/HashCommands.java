@@ -239,6 +239,7 @@ final class HashCommands implements CommandFamily {
     if (count >= hash.size()) {
       hash.forEach(visitor);
     } else {
+      Allocations.items(cx.memory(), count);
       hash.visitSample((int) count, cx.random(), visitor);
     }
   }
@@ -263,6 +264,7 @@ final class HashCommands implements CommandFamily {
     BiConsumer<ByteRange, ByteRange> visitor =
         (name, value) -> {
           if (scan.matches(name.array(), name.offset(), name.length())) {
+            Allocations.items(cx.memory(), 2);
             found.add(name);
             if (!scan.withoutValues) {
               found.add(value);

@@ -312,6 +312,7 @@ final class KeyCommands implements CommandFamily {
       reply.integer(0);
       return;
     }
+    cx.memory().grow(source.sizeBytes());
     if (target != null) {
       to.remove(target);
     }
@@ -377,6 +378,7 @@ final class KeyCommands implements CommandFamily {
                   entry -> {
                     seen[0]++;
                     if (wanted(scan, entry)) {
+                      Allocations.element(cx.memory(), entry.keyRange().length());
                       found.add(entry.key());
                     }
                   });

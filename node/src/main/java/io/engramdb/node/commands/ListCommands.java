@@ -12,6 +12,7 @@ import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 
+import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -492,12 +493,14 @@ final class ListCommands implements CommandFamily {
       return;
     }
     Entry destination = find(cx, args, 2);
-    ElementCopy element = new ElementCopy();
+    ElementCopy element = new ElementCopy(cx.memory());
     if (fromHead) {
       from.visitHead(element);
     } else {
       from.visitTail(element);
     }
+    reply.bulk(element.bytes());
+    cx.memory().replace(HeapCost.ofArray(element.bytes().length));
     cx.db().edit(source);
     if (fromHead) {
       from.removeHead(1);
@@ -513,7 +516,6 @@ final class ListCommands implements CommandFamily {
     } else {
       from.shrunk(limits);
     }
-    reply.bulk(element.bytes());
   }
 
   /** The option COUNT of LMPOP and ZMPOP, which may stand at that word; 1 if it does not. */

@@ -1,5 +1,6 @@
 package io.engramdb.node.commands;
 
+import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
@@ -48,9 +49,7 @@ final class LongestCommonSubsequence {
     this.second = second == null ? NOTHING : second.array();
     this.secondLength = second == null ? 0 : second.length();
     long cells = (long) firstLength * secondLength;
-    if (walksBack && cells > MAX_CELLS) {
-      throw TOO_LARGE;
-    }
+
     this.above = walksBack ? new long[(int) ((cells + 63) >>> 6)] : null;
     this.commonLength = fill();
   }
@@ -192,6 +191,7 @@ final class LongestCommonSubsequence {
     if (length && indexes) {
       throw LENGTH_OR_INDEXES;
     }
+    reserve(cx, first == null ? 0 : first.length(), second == null ? 0 : second.length(), !length);
     var common = new LongestCommonSubsequence(first, second, !length);
     if (length) {
       reply.integer(common.commonLength);
@@ -207,6 +207,15 @@ final class LongestCommonSubsequence {
     } else {
       reply.bulk(common.text());
     }
+  }
+
+  /** The limit also holds without a table: the cells are the time that the shard stands still. */
+  private static void reserve(ExecutionContext cx, long rows, long columns, boolean walksBack) {
+    if (rows * columns > MAX_CELLS) {
+      throw TOO_LARGE;
+    }
+    long table = walksBack ? HeapCost.ofArray(rows * columns / Byte.SIZE) : 0;
+    cx.memory().reserve(table + 2 * HeapCost.ofArray(columns * Integer.BYTES));
   }
 
   private static @Nullable StringValue string(ExecutionContext cx, Args args, int word) {

@@ -10,6 +10,8 @@ import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.Replication.EFFECTS;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -80,7 +82,6 @@ public final class MigrateCommands implements CommandFamily {
   private final KeyTransfers transfers;
   private final ShardControl control;
   private final boolean clusterEnabled;
-  private final long maxBytes = Runtime.getRuntime().maxMemory() / HEAP_SHARE;
 
   /** By the client's id. */
   private final Map<Long, Migration> running = new HashMap<>();
@@ -217,11 +218,13 @@ public final class MigrateCommands implements CommandFamily {
     long bytes = bytesOnTheWay;
     for (Bytes key : keys) {
       Entry entry = Objects.requireNonNull(cx.db().find(key.array()));
-      if (bytes + entry.value().sizeBytes() > maxBytes) {
+      if (bytes + entry.value().sizeBytes() > cx.memory().budget().heapBytes() / HEAP_SHARE) {
         // What it takes in memory, so as not to make what there may be no room for.
         throw TOO_MUCH;
       }
+      cx.memory().require(ValueDump.encodingBytes(entry.value()));
       byte[] payload = ValueDump.encode(entry.value());
+      cx.memory().reserve(HeapCost.ofArray(payload.length));
       bytes += payload.length;
       long ttlMs = entry.expires() ? Math.max(1, cx.db().expireAtMs(entry) - cx.nowMs()) : 0;
       items.add(new Item(key, ttlMs, payload));
@@ -248,6 +251,8 @@ public final class MigrateCommands implements CommandFamily {
     private KeyTransfers.@Nullable Transfer transfer;
     private boolean givenUp;
 
+    private final MemoryBudget budget;
+
     Migration(ExecutionContext cx, Args request, KeyTransfers.Delivery delivery, boolean copy) {
       this.request = request;
       this.delivery = delivery;
@@ -260,6 +265,8 @@ public final class MigrateCommands implements CommandFamily {
       this.transactions = cx.transactions();
       this.keys = copy ? List.of() : delivery.items().stream().map(Item::key).toList();
       bytesOnTheWay += bytes;
+      budget = cx.memory().budget();
+      budget.charge(MemoryBudget.Use.REPLIES, bytes);
       for (Bytes key : keys) {
         ClientState watch = new ClientState(0, "", "", cx.nowMs());
         watch.database = database;
@@ -330,6 +337,7 @@ public final class MigrateCommands implements CommandFamily {
     private boolean isOver() {
       boolean over = transfer == null || transfer.result() != null;
       bytesOnTheWay -= over ? bytes : 0;
+      budget.charge(MemoryBudget.Use.REPLIES, over ? -bytes : 0);
       return over;
     }
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.commands;
 
+import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.Numbers;
@@ -39,15 +40,16 @@ final class SetAlgebra {
     present[0].forEach(new Shared(present, 1, visitor));
   }
 
-  static SetValue intersection(@Nullable SetValue[] sets, ValueLimits limits) {
+  static SetValue intersection(
+      @Nullable SetValue[] sets, ValueLimits limits, CommandMemory memory) {
     SetValue result = new SetValue();
-    intersect(sets, new Collector(result, limits));
+    intersect(sets, new Collector(result, limits, memory));
     return result;
   }
 
-  static SetValue union(@Nullable SetValue[] sets, ValueLimits limits) {
+  static SetValue union(@Nullable SetValue[] sets, ValueLimits limits, CommandMemory memory) {
     SetValue result = new SetValue();
-    Collector collector = new Collector(result, limits);
+    Collector collector = new Collector(result, limits, memory);
     for (SetValue set : sets) {
       if (set != null) {
         set.forEach(collector);
@@ -60,7 +62,7 @@ final class SetAlgebra {
    * The members of the first set that no other has: either every member is looked for in the
    * others, or the members of the others are taken away, whichever means less work.
    */
-  static SetValue difference(@Nullable SetValue[] sets, ValueLimits limits) {
+  static SetValue difference(@Nullable SetValue[] sets, ValueLimits limits, CommandMemory memory) {
     SetValue result = new SetValue();
     SetValue first = sets[0];
     if (first == null) {
@@ -81,10 +83,10 @@ final class SetAlgebra {
               .filter(set -> set != null)
               .sorted(Comparator.comparingInt(set -> -set.size()))
               .toArray(SetValue[]::new);
-      first.forEach(new Unshared(others, new Collector(result, limits)));
+      first.forEach(new Unshared(others, new Collector(result, limits, memory)));
       return result;
     }
-    first.forEach(new Collector(result, limits));
+    first.forEach(new Collector(result, limits, memory));
     Remover remover = new Remover(result);
     for (int i = 1; i < sets.length && result.size() > 0; i++) {
       SetValue set = sets[i];
@@ -142,16 +144,22 @@ final class SetAlgebra {
   }
 
   /** Adds to a set. */
-  private record Collector(SetValue into, ValueLimits limits) implements ElementVisitor {
+  private record Collector(SetValue into, ValueLimits limits, CommandMemory memory)
+      implements ElementVisitor {
     @Override
     public boolean text(byte[] array, int offset, int length) {
-      into.add(array, offset, length, limits);
+      memory.require(length);
+      if (into.add(array, offset, length, limits)) {
+        Allocations.element(memory, length);
+      }
       return true;
     }
 
     @Override
     public boolean integer(long value) {
-      into.add(value, limits);
+      if (into.add(value, limits)) {
+        Allocations.element(memory, Long.BYTES);
+      }
       return true;
     }
   }

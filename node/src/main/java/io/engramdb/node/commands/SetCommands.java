@@ -176,6 +176,7 @@ final class SetCommands implements CommandFamily {
       reply.array(set.size());
       set.forEach(new ElementReply(reply));
     } else {
+      Allocations.items(cx.memory(), count);
       reply.array((int) count);
       set.visitSample((int) count, cx.random(), new ElementReply(reply));
     }
@@ -195,7 +196,7 @@ final class SetCommands implements CommandFamily {
       return;
     }
     scan.options(args, 3, ScanOptions.Kind.MEMBERS);
-    ElementList found = new ElementList(scan);
+    ElementList found = new ElementList(cx.memory(), scan);
     long cursor = scan.cursor;
     long visits = scan.maxVisits();
     do {
@@ -332,12 +333,15 @@ final class SetCommands implements CommandFamily {
       cx.db().remove(entry);
       return;
     }
-    ElementList chosen = new ElementList();
+    ElementList chosen = new ElementList(cx.memory());
     if (count == 1) {
       set.visitRandom(cx.random(), chosen);
     } else {
+      Allocations.items(cx.memory(), count);
       set.visitSample((int) count, cx.random(), chosen);
     }
+    chosen.all().forEach(reply::bulk);
+    cx.memory().require(chosen.contentBytes());
     cx.db().edit(entry);
     cx.effects().begin(cx.db().index(), EffectWords.SREM, chosen.size() + 1);
     cx.effects().argument(args, 1);
@@ -345,7 +349,6 @@ final class SetCommands implements CommandFamily {
       byte[] member = chosen.get(i);
       set.remove(ByteRange.of(member));
       cx.effects().argument(member);
-      reply.bulk(member);
     }
     if (set.size() == 0) {
       cx.db().remove(entry);
@@ -409,17 +412,21 @@ final class SetCommands implements CommandFamily {
 
   /** {@code SUNION key ...} / set / no effects / O(members of all). */
   private void sUnion(ExecutionContext cx, Args args, ReplyWriter reply) {
-    replyWith(SetAlgebra.union(SetAlgebra.read(cx, args, 1, args.count()), limits), reply);
+    replyWith(
+        SetAlgebra.union(SetAlgebra.read(cx, args, 1, args.count()), limits, cx.memory()), reply);
   }
 
   /** {@code SDIFF key ...} / set / no effects / O(members of all). */
   private void sDiff(ExecutionContext cx, Args args, ReplyWriter reply) {
-    replyWith(SetAlgebra.difference(SetAlgebra.read(cx, args, 1, args.count()), limits), reply);
+    replyWith(
+        SetAlgebra.difference(SetAlgebra.read(cx, args, 1, args.count()), limits, cx.memory()),
+        reply);
   }
 
   /** Puts a result in the place of whatever the key at word 1 holds. */
   private static void store(ExecutionContext cx, Args args, SetValue result, ReplyWriter reply) {
     if (result.size() > 0) {
+      cx.memory().keep(result.sizeBytes());
       cx.db().put(args.array(), args.offset(1), args.length(1), result);
     } else {
       Entry present = Typed.find(cx, args, 1);
@@ -433,18 +440,18 @@ final class SetCommands implements CommandFamily {
   /** {@code SINTERSTORE destination key ...} / size / effects: verbatim / as SINTER. */
   private void sInterStore(ExecutionContext cx, Args args, ReplyWriter reply) {
     @Nullable SetValue[] sets = SetAlgebra.read(cx, args, 2, args.count());
-    store(cx, args, SetAlgebra.intersection(sets, limits), reply);
+    store(cx, args, SetAlgebra.intersection(sets, limits, cx.memory()), reply);
   }
 
   /** {@code SUNIONSTORE destination key ...} / size / effects: verbatim / as SUNION. */
   private void sUnionStore(ExecutionContext cx, Args args, ReplyWriter reply) {
     @Nullable SetValue[] sets = SetAlgebra.read(cx, args, 2, args.count());
-    store(cx, args, SetAlgebra.union(sets, limits), reply);
+    store(cx, args, SetAlgebra.union(sets, limits, cx.memory()), reply);
   }
 
   /** {@code SDIFFSTORE destination key ...} / size / effects: verbatim / as SDIFF. */
   private void sDiffStore(ExecutionContext cx, Args args, ReplyWriter reply) {
     @Nullable SetValue[] sets = SetAlgebra.read(cx, args, 2, args.count());
-    store(cx, args, SetAlgebra.difference(sets, limits), reply);
+    store(cx, args, SetAlgebra.difference(sets, limits, cx.memory()), reply);
   }
 }

@@ -12,6 +12,7 @@ import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
 
+import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Account;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
@@ -167,7 +168,7 @@ final class SortCommands implements CommandFamily {
   private void sort(ExecutionContext cx, Args args, ReplyWriter reply, Query query) {
     Entry entry = Typed.read(cx, args, 1);
     Value value = entry == null ? null : entry.value();
-    List<byte[]> elements = new ArrayList<>(elements(value, query));
+    List<byte[]> elements = new ArrayList<>(elements(cx, value, query));
     boolean stored = query.storeWord > 0;
     boolean sorts = !query.unsorted;
     SortPattern by = query.by;
@@ -188,6 +189,7 @@ final class SortCommands implements CommandFamily {
         result.add(element);
       }
       for (SortPattern get : query.gets) {
+        Allocations.items(cx.memory(), 1);
         result.add(get.find(cx, element));
       }
     }
@@ -207,18 +209,14 @@ final class SortCommands implements CommandFamily {
   }
 
   /** All elements; unsorted and descending, a list and a sorted set are read backwards. */
-  private static List<byte[]> elements(@Nullable Value value, Query query) {
-    ElementList elements = new ElementList();
+  private static List<byte[]> elements(ExecutionContext cx, @Nullable Value value, Query query) {
+    ElementList elements = new ElementList(cx.memory());
     switch (value) {
       case null -> {}
       case ListValue list -> list.forEach(elements);
       case SetValue set -> set.forEach(elements);
       case SortedSetValue set ->
-          set.forEach(
-              (array, offset, length, score) -> {
-                elements.add(Arrays.copyOfRange(array, offset, offset + length));
-                return true;
-              });
+          set.forEach((array, offset, length, score) -> elements.text(array, offset, length));
       default -> throw CommandError.WRONG_TYPE;
     }
     if (!(value instanceof SetValue) && query.unsorted && query.descending) {
@@ -260,6 +258,13 @@ final class SortCommands implements CommandFamily {
   }
 
   private void store(ExecutionContext cx, Args args, int word, List<byte @Nullable []> result) {
+    long bytes = 0;
+    for (byte[] element : result) {
+      bytes += HeapCost.ofArray(element == null ? 0 : element.length);
+    }
+    // The list and its effect.
+    cx.memory().keep(bytes);
+    cx.memory().require(2 * bytes);
     Entry present = Typed.find(cx, args, word);
     if (present != null) {
       EffectWords.delete(cx, args, word);

@@ -58,6 +58,7 @@ final class SortPattern {
     if (star < 0) {
       return null;
     }
+    cx.memory().require((long) arrow + element.length);
     byte[] key = new byte[arrow - 1 + element.length];
     System.arraycopy(pattern, 0, key, 0, star);
     System.arraycopy(element, 0, key, star, element.length);
@@ -67,13 +68,18 @@ final class SortPattern {
       return null;
     }
     if (arrow == pattern.length) {
-      return entry.value() instanceof StringValue string ? string.range().copy() : null;
+      return entry.value() instanceof StringValue string ? copy(cx, string.range()) : null;
     }
     if (entry.value() instanceof HashValue hash) {
       int field = arrow + 2;
       ByteRange found = hash.get(new ByteRange(pattern, field, pattern.length - field));
-      return found == null ? null : found.copy();
+      return found == null ? null : copy(cx, found);
     }
     return null;
+  }
+
+  private static byte[] copy(ExecutionContext cx, ByteRange range) {
+    Allocations.element(cx.memory(), range.length());
+    return range.copy();
   }
 }

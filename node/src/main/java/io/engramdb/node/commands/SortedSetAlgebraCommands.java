@@ -9,6 +9,7 @@ import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 
+import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -26,6 +27,7 @@ import io.engramdb.node.engine.value.SetValue;
 import io.engramdb.node.engine.value.SortedSetValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.rdb.ValueDump;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -147,6 +149,7 @@ final class SortedSetAlgebraCommands implements CommandFamily {
   /** Sources and options of a request. */
   private static final class Query {
     final Source[] sources;
+    private final CommandMemory memory;
     DoubleBinaryOperator aggregate = SUM;
 
     /** AGGREGATE COUNT: every score is 1 before it is weighted. */
@@ -162,6 +165,7 @@ final class SortedSetAlgebraCommands implements CommandFamily {
         Operation operation,
         String command,
         boolean stored) {
+      memory = cx.memory();
       long keys = args.longAt(countWord);
       if (keys < 1) {
         throw CommandError.err("at least 1 input key is needed for '" + command + "' command");
@@ -233,7 +237,7 @@ final class SortedSetAlgebraCommands implements CommandFamily {
   // --- operations
 
   private SortedSetValue union(Query query) {
-    ScoreSum result = new ScoreSum();
+    ScoreSum result = new ScoreSum(query.memory);
     for (Source source : query.sources) {
       source.forEach(
           (array, offset, length, score) -> {
@@ -246,7 +250,7 @@ final class SortedSetAlgebraCommands implements CommandFamily {
   }
 
   private SortedSetValue intersection(Query query) {
-    ScoreSum result = new ScoreSum();
+    ScoreSum result = new ScoreSum(query.memory);
     Source[] sources = query.sources;
     sources[0].forEach(
         (array, offset, length, score) -> {
@@ -266,7 +270,7 @@ final class SortedSetAlgebraCommands implements CommandFamily {
   }
 
   private SortedSetValue difference(Query query) {
-    ScoreSum result = new ScoreSum();
+    ScoreSum result = new ScoreSum(query.memory);
     Source[] sources = query.sources;
     sources[0].forEach(
         (array, offset, length, score) -> {
@@ -341,6 +345,9 @@ final class SortedSetAlgebraCommands implements CommandFamily {
   /** The effect is the request, or the result where servers older than Redis 8.8 can't count. */
   private static void store(
       ExecutionContext cx, Args args, Query query, SortedSetValue result, ReplyWriter reply) {
+    if (query.counts) {
+      cx.memory().require(ValueDump.encodingBytes(result));
+    }
     long changesBefore = cx.keyspaces().changeCount();
     SortedSetRangeCommands.store(cx, args, result, reply);
     if (cx.keyspaces().changeCount() == changesBefore) {

@@ -231,6 +231,7 @@ final class SortedSetCommands implements CommandFamily {
       visitor.begin(set.size());
       set.forEach(visitor);
     } else {
+      Allocations.items(cx.memory(), count);
       visitor.begin((int) count);
       set.visitSample((int) count, cx.random(), visitor);
     }
@@ -256,6 +257,7 @@ final class SortedSetCommands implements CommandFamily {
     ScoredVisitor visitor =
         (array, offset, length, score) -> {
           if (scan.matches(array, offset, length)) {
+            Allocations.element(cx.memory(), length);
             found.add(Arrays.copyOfRange(array, offset, offset + length));
             found.add(packed ? Doubles.bytes(score) : ScoreText.generalBytes(score));
           }

@@ -21,6 +21,7 @@ import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.commands.SortedSetRange.Kind;
 import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.value.HeapSize;
 import io.engramdb.node.engine.value.ScoredVisitor;
 import io.engramdb.node.engine.value.SortedSetValue;
 import io.engramdb.node.engine.value.ValueLimits;
@@ -252,10 +253,12 @@ final class SortedSetRangeCommands implements CommandFamily {
     SortedSetValue result = new SortedSetValue();
     if (source != null) {
       query.resolve(source);
+      cx.memory().reserve(HeapSize.ofReferences(2L * query.count));
       result.expect(query.count, limits);
       query.visit(
           source,
           (array, offset, length, score) -> {
+            Allocations.element(cx.memory(), length);
             result.add(array, offset, length, score, limits);
             return true;
           });
@@ -291,6 +294,7 @@ final class SortedSetRangeCommands implements CommandFamily {
   /** Puts a result in the place of whatever the key at word 1 holds. */
   static void store(ExecutionContext cx, Args args, SortedSetValue result, ReplyWriter reply) {
     if (result.size() > 0) {
+      cx.memory().keep(result.sizeBytes());
       cx.db().put(args.array(), args.offset(1), args.length(1), result);
     } else {
       Entry present = Typed.find(cx, args, 1);

@@ -157,7 +157,7 @@ final class StreamClaimCommands implements CommandFamily {
       StreamEffects.acknowledge(cx, args, group, List.of(gone.id()));
     }
 
-    boolean isTooYoung(PendingEntry pending, long minIdleMs) {
+    static boolean isTooYoung(ExecutionContext cx, PendingEntry pending, long minIdleMs) {
       return minIdleMs > 0
           && !pending.isReleased()
           && cx.nowMs() - pending.deliveredMs() < minIdleMs;
@@ -221,6 +221,17 @@ final class StreamClaimCommands implements CommandFamily {
     }
     Options options = new Options(cx.nowMs());
     options.parse(args, behind);
+    if (!cx.replaying()) {
+      DeliveryCost cost = new DeliveryCost(cx.memory());
+      for (int i = 5; i < behind; i++) {
+        cost.claimed(
+            (StreamValue) entry.value(),
+            StreamIds.strict(args, i, 0),
+            nameBytes(args),
+            options.justId);
+      }
+      cost.finish();
+    }
     Claim claim = new Claim(cx, args, reply, entry, group);
     claim.deliveredMs = options.deliveredMs;
     claim.deliveryCount = options.deliveryCount;
@@ -239,7 +250,7 @@ final class StreamClaimCommands implements CommandFamily {
         if (pending != null) {
           claim.drop(pending);
         }
-      } else if (pending == null ? options.force : !claim.isTooYoung(pending, minIdleMs)) {
+      } else if (pending == null ? options.force : !Claim.isTooYoung(cx, pending, minIdleMs)) {
         claim.take(id, pending);
         shown++;
       }
@@ -274,41 +285,58 @@ final class StreamClaimCommands implements CommandFamily {
       throw new IllegalStateException("a group without a stream");
     }
     Walk run = new Walk(count, justId, minIdleMs);
-    run.claim(new Claim(cx, args, reply, entry, group), start);
+    run.claim(cx, args, reply, entry, group, start);
+  }
+
+  /** Bytes of key, group and consumer, which each effect repeats. */
+  private static long nameBytes(Args args) {
+    return (long) args.length(1) + args.length(2) + args.length(3);
   }
 
   /** XAUTOCLAIM: the reply begins with where the walk ended, so nothing is taken on the way. */
   private record Walk(long count, boolean justId, long minIdleMs) {
 
-    void claim(Claim claim, StreamId start) {
-      claim.justId = justId;
+    void claim(
+        ExecutionContext cx,
+        Args args,
+        ReplyWriter reply,
+        Entry entry,
+        StreamGroup group,
+        StreamId start) {
+      StreamValue stream = (StreamValue) entry.value();
+      DeliveryCost cost = new DeliveryCost(cx.memory());
       List<PendingEntry> taken = new ArrayList<>();
       List<PendingEntry> gone = new ArrayList<>();
       long attempts = count * ATTEMPTS_PER_ENTRY;
       long left = count;
-      PendingEntry pending = claim.group.firstPending(start);
+      PendingEntry pending = group.firstPending(start);
       while (attempts > 0 && left > 0 && pending != null) {
         attempts--;
         StreamId id = pending.id();
-        if (!claim.stream.contains(id)) {
+        if (!stream.contains(id)) {
+          cost.claimed(stream, id, nameBytes(args), true);
           gone.add(pending);
           left--;
-        } else if (!claim.isTooYoung(pending, minIdleMs)) {
+        } else if (!Claim.isTooYoung(cx, pending, minIdleMs)) {
+          cost.claimed(stream, id, nameBytes(args), justId);
           taken.add(pending);
           left--;
         }
-        pending = id.equals(StreamId.MAX) ? null : claim.group.firstPending(id.next());
+        pending = id.equals(StreamId.MAX) ? null : group.firstPending(id.next());
       }
+      cost.finish();
+      Claim claim = new Claim(cx, args, reply, entry, group);
+      claim.justId = justId;
       claim.reply.array(3);
       StreamIds.reply(pending == null ? StreamId.MIN : pending.id(), claim.reply);
       claim.reply.array(taken.size());
-      for (PendingEntry entry : taken) {
-        claim.take(entry.id(), entry);
+      for (PendingEntry each : taken) {
+        claim.take(each.id(), each);
       }
       claim.reply.array(gone.size());
-      for (PendingEntry entry : gone) {
-        StreamIds.reply(entry.id(), claim.reply);
-        claim.drop(entry);
+      for (PendingEntry each : gone) {
+        StreamIds.reply(each.id(), claim.reply);
+        claim.drop(each);
       }
     }
   }

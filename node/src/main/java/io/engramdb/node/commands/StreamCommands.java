@@ -149,6 +149,7 @@ final class StreamCommands implements CommandFamily {
     if (bytes > StreamValue.MAX_BLOCK_BYTES) {
       throw TOO_LARGE;
     }
+    requireTrim(cx, stream, options.trim);
     if (entry == null || stream == null) {
       stream = new StreamValue();
       entry = cx.db().add(args.array(), args.offset(1), args.length(1), stream);
@@ -318,6 +319,7 @@ final class StreamCommands implements CommandFamily {
     StreamTrim trim = StreamOptions.ofTrim(args, limits, cx.keepsExpired()).trim;
     Entry entry = Typed.find(cx, args, 1);
     StreamValue stream = Typed.stream(entry);
+    requireTrim(cx, stream, trim);
     if (entry == null || stream == null || trim == null || !wouldTrim(stream, trim)) {
       reply.integer(0);
       return;
@@ -331,6 +333,20 @@ final class StreamCommands implements CommandFamily {
     cx.keyspaces().writes().add(removed);
     reply.integer(removed);
     StreamEffects.trim(cx, args, stream.length());
+  }
+
+  /** A trim that respects or removes references lists its entries, and logs their ids. */
+  private static void requireTrim(
+      ExecutionContext cx, @Nullable StreamValue stream, @Nullable StreamTrim trim) {
+    if (stream == null || trim == null || trim.references() == References.KEEP) {
+      return;
+    }
+    long entries =
+        trim.minId() == null
+            ? Math.max(0, stream.length() - trim.maxLength())
+            : stream.countUpToBlockOf(trim.minId());
+    Allocations.items(
+        cx.memory(), 2 * (trim.limit() > 0 ? Math.min(entries, trim.limit()) : entries));
   }
 
   // --- counters

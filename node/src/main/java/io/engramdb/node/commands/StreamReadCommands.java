@@ -25,6 +25,7 @@ import io.engramdb.node.engine.value.StreamValue;
 import io.engramdb.node.engine.value.ValueType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,6 +185,9 @@ final class StreamReadCommands implements CommandFamily {
       for (int i = 0; i < streams; i++) {
         after[i] = position(cx, args, firstKey + i, firstKey + streams + i);
       }
+      if (ofGroup) {
+        requireDelivery(cx, args, after);
+      }
       int start = reply.mark();
       int mark = reply.beginArray();
       int shown = 0;
@@ -267,6 +271,34 @@ final class StreamReadCommands implements CommandFamily {
 
     final int keyWord(int index) {
       return firstKey + index;
+    }
+
+    private void requireDelivery(ExecutionContext cx, Args args, StreamId[] after) {
+      DeliveryCost cost = new DeliveryCost(cx.memory());
+      for (int i = 0; i < streams; i++) {
+        StreamValue stream =
+            Objects.requireNonNull(Typed.stream(Typed.find(cx, args, firstKey + i)));
+        StreamGroup group = Objects.requireNonNull(stream.group(args.bytes(groupWord)));
+        long names =
+            (long) args.length(firstKey + i) + args.length(groupWord) + args.length(groupWord + 1);
+        if (after[i].equals(StreamId.MAX)) {
+          cost.unread(stream, group, count, !noAck);
+          if (minIdleMs != CLAIMS_NOTHING && group.isClaimedInTurn()) {
+            group
+                .claimable(cx.nowMs(), minIdleMs, count)
+                .forEach(pending -> cost.claimed(stream, pending.id(), names, false));
+          }
+          continue;
+        }
+        StreamConsumer consumer = group.consumer(args.bytes(groupWord + 1));
+        PendingEntry pending = consumer == null ? null : consumer.firstPending(after[i].next());
+        for (long seen = 0; pending != null && (count == 0 || seen < count); seen++) {
+          StreamId id = pending.id();
+          cost.claimed(stream, id, names, false);
+          pending = id.equals(StreamId.MAX) ? null : consumer.firstPending(id.next());
+        }
+      }
+      cost.finish();
     }
 
     final int groupWord() {

@@ -1,5 +1,6 @@
 package io.engramdb.node.durability;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.txlog.api.LogListener;
 import io.engramdb.txlog.api.RecordKind;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommitFeed implements LogListener {
 
-  /** Bytes of committed records that wait for the shard. */
+  /** Bytes of committed records that wait for the shard; fewer on a small heap. */
   static final int MAX_QUEUED_BYTES = 64 << 20;
 
   /** What a notice without payload counts for, bytes. */
@@ -68,13 +69,19 @@ final class CommitFeed implements LogListener {
   private final Handler handler;
   private final java.util.function.Consumer<Throwable> onFailure;
   private final Queue<Queued> queue = new ConcurrentLinkedQueue<>();
-  private final Semaphore room = new Semaphore(MAX_QUEUED_BYTES);
+  private final Semaphore room;
+  private final int limitBytes;
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final AtomicLong heardIndex = new AtomicLong(-1);
   private final Runnable drain = this::drain;
 
   CommitFeed(
-      ShardScheduler scheduler, Handler handler, java.util.function.Consumer<Throwable> onFailure) {
+      ShardScheduler scheduler,
+      Handler handler,
+      java.util.function.Consumer<Throwable> onFailure,
+      MemoryBudget budget) {
+    limitBytes = budget.queueLimitBytes(MAX_QUEUED_BYTES);
+    room = new Semaphore(limitBytes);
     this.scheduler = scheduler;
     this.handler = handler;
     this.onFailure = onFailure;
@@ -82,7 +89,7 @@ final class CommitFeed implements LogListener {
 
   /** Bytes that wait for the shard. */
   int queuedBytes() {
-    return MAX_QUEUED_BYTES - room.availablePermits();
+    return limitBytes - room.availablePermits();
   }
 
   /** Newest index that the log has told of as committed; any thread. */
@@ -100,7 +107,7 @@ final class CommitFeed implements LogListener {
       byte @Nullable [] payload,
       boolean mine) {
     heardIndex.set(index);
-    int bytes = payload == null ? 0 : Math.min(MAX_QUEUED_BYTES, payload.length + NOTICE_BYTES);
+    int bytes = payload == null ? 0 : Math.min(limitBytes, payload.length + NOTICE_BYTES);
     room.acquireUninterruptibly(bytes);
     put(to -> to.committed(term, index, epoch, kind, payload, mine), bytes);
   }

@@ -115,7 +115,7 @@ public final class DurableShard {
                 parts.metrics(),
                 parts.settings().leaseDurationMs(),
                 parts.budget()));
-    feed = new CommitFeed(scheduler, events, this::fail);
+    feed = new CommitFeed(scheduler, events, this::fail, parts.budget());
     gate =
         new LeadershipGate(
             shard,

@@ -128,7 +128,9 @@ final class Rebuilder {
     if (!retaining) {
       return;
     }
-    if (payload == null || retainedBytes + payload.length > MAX_RETAINED_BYTES) {
+    if (payload == null
+        || retainedBytes + payload.length
+            > shard.memory().budget().queueLimitBytes(MAX_RETAINED_BYTES)) {
       // Our own record of a lost epoch, or too much: the next round reads it from the log.
       retaining = false;
       retained.clear();

@@ -1,5 +1,6 @@
 package io.engramdb.node.durability;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
@@ -139,6 +140,14 @@ final class ShardSnapshotter {
     this.applied = applied;
     this.heardIndex = heardIndex;
     this.rebuilding = rebuilding;
+    MemoryBudget budget = shard.memory().budget();
+    budget.track(MemoryBudget.Use.SNAPSHOT, () -> run == null ? 0 : run.memoryBytes());
+    budget.addReclaimer(
+        bytes -> {
+          if (run != null) {
+            run.reclaim();
+          }
+        });
     lastSavedMs = scheduler.wallMs();
   }
 
@@ -369,6 +378,7 @@ final class ShardSnapshotter {
               head,
               inFlight ? shard.pipeline().epoch() : 0,
               shard.keyspaces(),
+              shard.memory(),
               settings.directory(),
               settings.writer(),
               scheduler.wallMs(),
@@ -420,6 +430,7 @@ final class ShardSnapshotter {
     if (complete == null || !walked) {
       return;
     }
+    complete.prepareEnd();
     String broken = complete.broken();
     // Heard in order, too: a rebuild goes on from what was heard, and may begin with this snapshot.
     if (broken == null && heardIndex.getAsLong() < complete.head.index()) {

@@ -1,6 +1,7 @@
 package io.engramdb.node.durability;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.SnapshotWalk;
@@ -17,10 +18,12 @@ import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.snapshot.store.SnapshotUpload;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotRun {
 
   /** Encoded bytes that may wait for the disk before the walk pauses. */
-  static final long PAUSE_AT_BYTES = 8 << 20;
+  private static final int PAUSE_AT_BYTES = 8 << 20;
 
   /**
    * Encoded bytes that may wait for the disk at all: commands that change more than it takes end
@@ -47,15 +50,12 @@ final class SnapshotRun {
 
   /**
    * Values that may be in memory twice, as they were and as they have become, are at most one part
-   * in this many of the heap; the rest is encoded at once, unless it is huge.
+   * in this many of the heap; the rest is encoded at once if the write queue has room for it.
    */
   private static final int IMAGES_HEAP_SHARE = 8;
 
-  /**
-   * What is larger is never encoded at once: it would be in memory twice for certain, because the
-   * disk is slower, and exceed {@link #GIVE_UP_AT_BYTES}.
-   */
-  private static final long HUGE_VALUE_BYTES = 32 << 20;
+  /** How long the shard thread waits for the end of a snapshot whose memory it needs. */
+  private static final long RECLAIM_WAIT_MS = 3000;
 
   final SnapshotHead head;
 
@@ -77,10 +77,22 @@ final class SnapshotRun {
   private final Keyspaces keyspaces;
 
   /** Large keys, to be written when the walk is over; then of the thread of snapshots. */
-  private final List<KeyImage> images = new ArrayList<>();
+  private final ArrayDeque<KeyImage> images = new ArrayDeque<>();
+
+  private final CommandMemory memory;
+  private final SnapshotMemory held;
+  private final long pauseAtBytes;
+  private final long giveUpAtBytes;
+
+  /** Whether the snapshot thread has taken over, and whether it is done. */
+  private boolean publishing;
+
+  private final CountDownLatch published = new CountDownLatch(1);
+  private boolean awaited;
+  private volatile boolean cancelled;
 
   /** Bytes of values that may still be in memory twice. */
-  private long imageBytesLeft = Runtime.getRuntime().maxMemory() / IMAGES_HEAP_SHARE;
+  private long imageBytesLeft;
 
   /** Whether images may still be written. An object of its own: hashes keep it for long. */
   private final AtomicBoolean needsImages = new AtomicBoolean(true);
@@ -94,12 +106,18 @@ final class SnapshotRun {
       SnapshotHead head,
       long epoch,
       Keyspaces keyspaces,
+      CommandMemory memory,
       SnapshotDirectory directory,
       Executor background,
       long startedMs,
       long startedNanos)
       throws IOException {
     this.head = head;
+    this.memory = memory;
+    held = new SnapshotMemory(memory);
+    imageBytesLeft = memory.budget().heapBytes() / IMAGES_HEAP_SHARE;
+    pauseAtBytes = memory.budget().queueLimitBytes(PAUSE_AT_BYTES);
+    giveUpAtBytes = Math.min(GIVE_UP_AT_BYTES, imageBytesLeft);
     this.keyspaces = keyspaces;
     this.epoch = epoch;
     this.directory = directory;
@@ -151,8 +169,16 @@ final class SnapshotRun {
       RdbKey key = new RdbKey(database, entry.key(), expireAtMs);
       Value value = entry.value();
       long valueBytes = value.sizeBytes();
-      if (valueBytes > HUGE_VALUE_BYTES
-          || valueBytes > LARGE_VALUE_BYTES && valueBytes <= imageBytesLeft) {
+      boolean imaged =
+          valueBytes > LARGE_VALUE_BYTES
+              && (valueBytes <= imageBytesLeft
+                  || stream.waitingBytes() + valueBytes > pauseAtBytes);
+      memory.force(imaged ? SnapshotMemory.indexBytes(value) : valueBytes);
+      if (broken != null) {
+        return;
+      }
+      if (imaged) {
+        held.imageTaken(value);
         imageBytesLeft -= valueBytes;
         images.add(image(key, value));
       } else {
@@ -161,7 +187,7 @@ final class SnapshotRun {
     } catch (IOException e) {
       abandon(String.valueOf(e.getMessage()));
     }
-    if (stream.waitingBytes() > GIVE_UP_AT_BYTES) {
+    if (stream.waitingBytes() > giveUpAtBytes) {
       abandon("more is changed than the disk takes");
     }
   }
@@ -183,6 +209,54 @@ final class SnapshotRun {
     if (broken == null) {
       broken = why;
       walk.abandon();
+      if (!publishing) {
+        releaseImages();
+        release();
+      }
+    }
+  }
+
+  private void releaseImages() {
+    images.clear();
+    needsImages.set(false);
+    held.imagesReleased();
+  }
+
+  /** The heap that this snapshot holds. */
+  long memoryBytes() {
+    boolean writing = publishing && published.getCount() > 0;
+    return stream.waitingBytes()
+        + walk.droppedBytes()
+        + held.retainedBytes()
+        + (writing ? held.scratchBytes() : 0);
+  }
+
+  /** Gives memory back: waits if only the snapshot thread has work left, and gives up otherwise. */
+  void reclaim() {
+    if (memoryBytes() - stream.waitingBytes() < memory.budget().overdraftBytes()) {
+      return;
+    }
+    if (!publishing) {
+      abandon("its memory is needed");
+      return;
+    }
+    if (awaited) {
+      return;
+    }
+    awaited = true;
+    try {
+      if (!published.await(RECLAIM_WAIT_MS, TimeUnit.MILLISECONDS)) {
+        cancelled = true;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Makes room for what the snapshot thread will allocate; this may abandon the snapshot. */
+  void prepareEnd() {
+    if (broken() == null) {
+      memory.force(held.scratchBytes());
     }
   }
 
@@ -198,7 +272,7 @@ final class SnapshotRun {
 
   /** Whether the disk is behind. */
   boolean mustPause() {
-    return broken == null && stream.waitingBytes() > PAUSE_AT_BYTES;
+    return broken == null && stream.waitingBytes() > pauseAtBytes;
   }
 
   /** Bytes so far, what stands in the encoder included. */
@@ -214,6 +288,7 @@ final class SnapshotRun {
   /** All keys were met: the file will end with these users. */
   void end(List<String> lastUsers) {
     users = lastUsers;
+    publishing = true;
   }
 
   // --- on the thread of snapshots
@@ -224,11 +299,23 @@ final class SnapshotRun {
    * @return what makes it a snapshot
    */
   SnapshotManifest publish(UUID shard, long nowMs) throws IOException {
-    stream.handOver();
-    for (KeyImage image : images) {
-      image.say(keys);
+    try {
+      return write(shard, nowMs);
+    } finally {
+      releaseImages();
+      published.countDown();
     }
-    needsImages.set(false);
+  }
+
+  private SnapshotManifest write(UUID shard, long nowMs) throws IOException {
+    stream.handOver();
+    while (!images.isEmpty()) {
+      if (cancelled) {
+        throw new IOException("its memory is needed");
+      }
+      images.removeFirst().say(keys);
+    }
+    releaseImages();
     SnapshotHead.sayUsers(users, writer);
     writer.end();
     stream.flush();

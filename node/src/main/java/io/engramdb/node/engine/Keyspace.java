@@ -47,6 +47,9 @@ public final class Keyspace {
   /** Estimated bytes of values and keys that are objects; those {@link #edited} do not count. */
   private long objectBytes;
 
+  /** What the {@link #edited} values weighed before their change. */
+  private long editedBytes;
+
   /** Digits of a number on its way into a string. */
   private final byte[] digits = new byte[DecimalLong.MAX_LONG_DIGITS];
 
@@ -503,7 +506,9 @@ public final class Keyspace {
     if (edited.isFull()) {
       settleEdits();
     }
-    objectBytes -= entry.objectBytes();
+    long before = entry.objectBytes();
+    objectBytes -= before;
+    editedBytes += before;
     edited.add(entry);
     owner.hasWorkAtEnd(this);
   }
@@ -537,6 +542,7 @@ public final class Keyspace {
 
   /** Adds what edited values weigh now. */
   void settleEdits() {
+    editedBytes = 0;
     if (edited.isEmpty()) {
       return;
     }
@@ -619,6 +625,9 @@ public final class Keyspace {
     int count = keys.size();
     owner.observer().changingAll(index);
     owner.losses++;
+    if (owner.walk != null) {
+      owner.walk.dropped(keys, dataSizeBytes() + tableSizeBytes() + spareBytes());
+    }
     reset();
     if (count > 0) {
       owner.changeCount++;
@@ -821,7 +830,7 @@ public final class Keyspace {
 
   /** Estimated bytes of keys and values, exact after {@link #settleEdits}. */
   long dataSizeBytes() {
-    return keys.records.livingBytes() + objectBytes;
+    return keys.records.livingBytes() + objectBytes + editedBytes;
   }
 
   /** Bytes of the hash table and of what tells when keys and fields expire. */
@@ -865,6 +874,7 @@ public final class Keyspace {
 
   private void releaseEntries() {
     edited.release();
+    editedBytes = 0;
     one.release();
   }
 

@@ -2,10 +2,10 @@ package io.engramdb.node.engine;
 
 import io.engramdb.node.base.Invariant;
 import java.util.Arrays;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.WeakHashMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,7 @@ public final class Keyspaces {
   @Nullable SnapshotWalk walk;
 
   /** Arrays of strings that somebody reads for longer than a command; few and large. */
-  private final Map<byte[], Boolean> keptStrings = new IdentityHashMap<>();
+  private final Map<byte[], Boolean> keptStrings = new WeakHashMap<>();
 
   // What it decides is logged as its result, or concerns this node alone.
   private final RandomGenerator random = new SplittableRandom(0);
@@ -181,7 +181,8 @@ public final class Keyspaces {
     keptStrings.clear();
   }
 
-  boolean isKept(byte[] array) {
+  /** Whether a change of this string has to copy it first. */
+  public boolean isKept(byte[] array) {
     return !keptStrings.isEmpty() && keptStrings.containsKey(array);
   }
 

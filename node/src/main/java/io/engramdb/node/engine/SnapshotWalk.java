@@ -1,6 +1,8 @@
 package io.engramdb.node.engine;
 
 import io.engramdb.node.base.Invariant;
+import java.util.Arrays;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +49,7 @@ public final class SnapshotWalk {
   private final Keyspaces keyspaces;
   private final KeyTable[] tables;
   private final int newMark;
+  private final BitSet flushed = new BitSet();
   private @Nullable Visitor visitor;
   private int database;
   private long cursor;
@@ -56,6 +59,7 @@ public final class SnapshotWalk {
 
   private long shown;
   private boolean forgotten;
+  private long droppedBytes;
 
   private SnapshotWalk(Keyspaces keyspaces, Visitor visitor) {
     this.keyspaces = keyspaces;
@@ -81,6 +85,7 @@ public final class SnapshotWalk {
     forgotten = true;
     visitor = null;
     database = tables.length;
+    releaseTables();
     keyspaces.walk = null;
   }
 
@@ -97,6 +102,35 @@ public final class SnapshotWalk {
   /** Nothing is shown any more. */
   public void abandon() {
     visitor = null;
+    releaseDropped();
+  }
+
+  /** Bytes of flushed tables that only this walk keeps alive. */
+  public long droppedBytes() {
+    return droppedBytes;
+  }
+
+  /** A database is about to drop its table. */
+  void dropped(KeyTable table, long bytes) {
+    int number = Arrays.asList(tables).indexOf(table);
+    if (number >= 0) {
+      flushed.set(number);
+      droppedBytes += bytes;
+    }
+    if (visitor == null) {
+      releaseDropped();
+    }
+  }
+
+  private void releaseDropped() {
+    flushed.stream().forEach(number -> tables[number] = new KeyTable());
+    flushed.clear();
+    droppedBytes = 0;
+  }
+
+  private void releaseTables() {
+    Arrays.fill(tables, KeyTable.NONE);
+    droppedBytes = 0;
   }
 
   /**
@@ -124,6 +158,7 @@ public final class SnapshotWalk {
     if (database < tables.length) {
       return false;
     }
+    releaseTables();
     if (!forgotten) {
       keyspaces.walk = null;
     }

@@ -1,6 +1,7 @@
 package io.engramdb.node.net;
 
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.ReplyPages;
 import io.engramdb.node.session.Connection;
 import io.engramdb.node.session.Session;
 import io.netty.buffer.ByteBuf;
@@ -304,10 +305,22 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   }
 
   @Override
-  public void writeOwned(byte[] bytes, int offset, int length) {
+  public void writePage(ReplyPages.Page page) {
     if (stage != Stage.CLOSED && output != null) {
-      output.writeOwned(bytes, offset, length);
+      output.writePage(page);
+    } else {
+      page.release();
     }
+  }
+
+  @Override
+  public boolean isBacklogged() {
+    return output != null && output.isBacklogged();
+  }
+
+  @Override
+  public long directBytes() {
+    return output == null || stage == Stage.CLOSED ? 0 : output.directBytes();
   }
 
   @Override
@@ -416,6 +429,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
     if (current != null && stage != Stage.CLOSED) {
       stage = Stage.CLOSED;
       pump.stop();
+      if (output != null) {
+        output.clear();
+      }
       current.close();
     }
   }

@@ -1,5 +1,7 @@
 package io.engramdb.node.net;
 
+import io.engramdb.node.base.Invariant;
+import io.engramdb.node.command.ReplyPages;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,32 +13,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * The bytes of one connection on their way out.
  *
- * <p>Small replies gather in one pooled direct buffer until the flush. Large ones stay in the array
- * that was handed over, and pass through direct memory in slices, only as fast as the socket takes
- * them: a slow reader of a huge reply costs no second copy of it. Event loop only.
+ * <p>Small replies gather in one pooled direct buffer until the flush. Large ones, and all that
+ * find the socket full, stay in shared pages and pass through direct memory only as fast as the
+ * socket takes them. Event loop only.
  */
 final class ReplyOutput {
 
   /**
-   * Bytes within the channel above which no more slices are given to it, and below which it goes
-   * on.
+   * Bytes within the channel above which no more pages are given to it, and below which it goes on.
    */
-  static final WriteBufferWaterMark CHANNEL_BYTES = new WriteBufferWaterMark(256 << 10, 1 << 20);
-
-  /** Largest piece that is given to the channel at once, bytes. */
-  private static final int SLICE_BYTES = 256 * 1024;
+  static final WriteBufferWaterMark CHANNEL_BYTES = new WriteBufferWaterMark(32 << 10, 96 << 10);
 
   /** First size of the gathering buffer, bytes. */
   private static final int GATHER_BYTES = 1024;
 
-  private record Segment(byte[] bytes, int offset, int end) {}
-
   private final ChannelHandlerContext context;
-  private final ArrayDeque<Segment> waiting = new ArrayDeque<>(0);
+  private final ArrayDeque<ReplyPages.Page> waiting = new ArrayDeque<>(0);
   private @Nullable ByteBuf gathering;
-
-  /** Next byte of the first waiting segment. */
-  private int firstOffset;
 
   private long waitingBytes;
   private long acceptedBytes;
@@ -47,12 +40,7 @@ final class ReplyOutput {
 
   void write(byte[] bytes, int offset, int length) {
     acceptedBytes += length;
-    if (!waiting.isEmpty()) {
-      byte[] copy = new byte[length];
-      System.arraycopy(bytes, offset, copy, 0, length);
-      enqueue(copy, 0, length);
-      return;
-    }
+    Invariant.check(waiting.isEmpty(), "bytes would overtake waiting pages");
     ByteBuf buffer = gathering;
     if (buffer == null) {
       buffer = context.alloc().directBuffer(Math.max(GATHER_BYTES, length));
@@ -61,18 +49,16 @@ final class ReplyOutput {
     buffer.writeBytes(bytes, offset, length);
   }
 
-  void writeOwned(byte[] bytes, int offset, int length) {
-    acceptedBytes += length;
+  void writePage(ReplyPages.Page page) {
+    acceptedBytes += page.bytes().length;
+    waitingBytes += page.bytes().length;
     passGathered();
-    enqueue(bytes, offset, length);
+    waiting.add(page);
   }
 
-  private void enqueue(byte[] bytes, int offset, int length) {
-    if (waiting.isEmpty()) {
-      firstOffset = offset;
-    }
-    waiting.add(new Segment(bytes, offset, offset + length));
-    waitingBytes += length;
+  /** Whether further bytes would have to wait, and so must come as pages. */
+  boolean isBacklogged() {
+    return !waiting.isEmpty() || !context.channel().isWritable();
   }
 
   private void passGathered() {
@@ -88,23 +74,17 @@ final class ReplyOutput {
     passGathered();
     Channel channel = context.channel();
     while (!waiting.isEmpty() && channel.isWritable()) {
-      passSlice();
+      passPage();
     }
     context.flush();
   }
 
-  private void passSlice() {
-    Segment first = waiting.peekFirst();
-    int length = Math.min(SLICE_BYTES, first.end - firstOffset);
-    ByteBuf slice = context.alloc().directBuffer(length);
-    slice.writeBytes(first.bytes, firstOffset, length);
-    firstOffset += length;
-    waitingBytes -= length;
-    if (firstOffset == first.end) {
-      waiting.removeFirst();
-      Segment next = waiting.peekFirst();
-      firstOffset = next == null ? 0 : next.offset;
-    }
+  private void passPage() {
+    ReplyPages.Page page = waiting.removeFirst();
+    ByteBuf slice = context.alloc().directBuffer(page.bytes().length);
+    slice.writeBytes(page.bytes());
+    waitingBytes -= page.bytes().length;
+    page.release();
     context.write(slice, context.voidPromise());
   }
 
@@ -115,10 +95,15 @@ final class ReplyOutput {
 
   /** Bytes that have not left this process. */
   long unsentBytes() {
+    return waitingBytes + directBytes();
+  }
+
+  /** The part of them that is in direct buffers. */
+  long directBytes() {
     ChannelOutboundBuffer outbound = context.channel().unsafe().outboundBuffer();
     long inChannel = outbound == null ? 0 : outbound.totalPendingWriteBytes();
     ByteBuf buffer = gathering;
-    return waitingBytes + inChannel + (buffer == null ? 0 : buffer.readableBytes());
+    return inChannel + (buffer == null ? 0 : buffer.readableBytes());
   }
 
   /** Bytes accepted since the last call, for the counters. */
@@ -135,6 +120,7 @@ final class ReplyOutput {
       gathering = null;
       buffer.release();
     }
+    waiting.forEach(ReplyPages.Page::release);
     waiting.clear();
     waitingBytes = 0;
   }

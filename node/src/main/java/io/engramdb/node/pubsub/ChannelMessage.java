@@ -35,6 +35,11 @@ final class ChannelMessage extends PushMessage {
   }
 
   @Override
+  public long contentBytes() {
+    return (long) channel.length() + payload.length;
+  }
+
+  @Override
   public void writeTo(ReplyWriter writer) {
     writer.push(pattern == null ? 3 : 4);
     writer.bulk(word);

@@ -50,7 +50,7 @@ public final class MessageHub {
     outbox = new Outbox(shard, relay);
     shard.speakThrough(outbox, outbox);
     events = new KeyspaceEvents((channel, payload) -> deliver(false, channel, payload));
-    tracking = new TrackingTable(outbox, clients, metrics);
+    tracking = new TrackingTable(outbox, clients, metrics, shard.memory().budget());
     feed = new ChangeFeed(shard, events, tracking);
     // Whoever leads next may change what is cached before this node hears of it.
     outbox.attach(tracking::broadcast, tracking::invalidateAll);

@@ -15,6 +15,9 @@ final class MonitorLine extends PushMessage {
   private static final String REDACTED = "(redacted)";
   private static final int MICROS_PER_SECOND = 1_000_000;
 
+  /** Arguments beyond this are left out: escaping can make a line four times their size. */
+  private static final int MAX_BYTES = 2 << 20;
+
   private final byte[] line;
 
   /**
@@ -32,6 +35,10 @@ final class MonitorLine extends PushMessage {
         .append(fromScript ? "lua" : client.address)
         .append(']');
     for (int i = 0; i < args.count(); i++) {
+      if (text.length() + (long) args.length(i) > MAX_BYTES) {
+        text.append(" \"... (").append(args.count() - i).append(" more arguments)\"");
+        break;
+      }
       text.append(" \"");
       quote(text, SlowLog.isSecret(args, i) ? REDACTED : args.text(i));
       text.append('"');
@@ -54,11 +61,18 @@ final class MonitorLine extends PushMessage {
           if (c >= ' ' && c <= '~') {
             text.append(c);
           } else {
-            text.append(String.format(Locale.ROOT, "\\x%02x", (int) c));
+            text.append("\\x")
+                .append(Character.forDigit(c >> 4, 16))
+                .append(Character.forDigit(c & 15, 16));
           }
         }
       }
     }
+  }
+
+  @Override
+  public long contentBytes() {
+    return line.length;
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.engramdb.node.pubsub;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
@@ -24,6 +26,9 @@ import java.util.ArrayList;
  */
 final class Outbox implements MessageOutlet, ShardClient {
 
+  private static final int MESSAGE_BYTES = 128;
+  private static final int RECEIVER_BYTES = 12;
+
   private record Relayed(boolean sharded, Bytes channel, byte[] payload, long neededSequence) {}
 
   // Messages of the running command and their receivers, at equal places of two lists.
@@ -42,6 +47,10 @@ final class Outbox implements MessageOutlet, ShardClient {
   private final MessageRelay relay;
   private final Shard shard;
   private long parkedBytes;
+
+  /** The heap that the messages of the running batch take. */
+  private long collectedBytes;
+
   private boolean awaiting;
   private boolean woken;
   private Runnable ending = () -> {};
@@ -50,6 +59,19 @@ final class Outbox implements MessageOutlet, ShardClient {
   Outbox(Shard shard, MessageRelay relay) {
     this.shard = shard;
     this.relay = relay;
+    shard.memory().budget().track(MemoryBudget.Use.REPLIES, () -> collectedBytes + parkedBytes);
+  }
+
+  /** Counts a message once, however many receivers follow each other in the list. */
+  private void collect(ArrayList<PushMessage> list, PushMessage message) {
+    boolean repeated = !list.isEmpty() && list.getLast() == message;
+    list.add(message);
+    charge(repeated ? RECEIVER_BYTES : MESSAGE_BYTES + HeapCost.ofArray(message.contentBytes()));
+  }
+
+  private void charge(long bytes) {
+    collectedBytes += bytes;
+    shard.memory().allocated(bytes);
   }
 
   /** Announces that messages will be added at the end of the run. */
@@ -70,14 +92,14 @@ final class Outbox implements MessageOutlet, ShardClient {
   void add(ConnectedClient receiver, PushMessage message) {
     shard.beginTurn();
     receivers.add(receiver);
-    messages.add(message);
+    collect(messages, message);
   }
 
   /** A message that reveals nothing about data: it leaves at the end of the run. */
   void addEarly(ConnectedClient receiver, PushMessage message) {
     shard.beginTurn();
     earlyReceivers.add(receiver);
-    earlyMessages.add(message);
+    collect(earlyMessages, message);
   }
 
   /** A published message for the other nodes. */
@@ -85,12 +107,13 @@ final class Outbox implements MessageOutlet, ShardClient {
     if (relay != MessageRelay.NONE) {
       shard.beginTurn();
       relayed.add(new Relayed(sharded, channel, payload, 0));
+      charge(MESSAGE_BYTES + HeapCost.ofArray(payload.length));
     }
   }
 
   @Override
   public boolean isEmpty() {
-    return !waits() && earlyReceivers.isEmpty();
+    return !waits() && earlyReceivers.isEmpty() && collectedBytes == 0;
   }
 
   @Override
@@ -116,6 +139,7 @@ final class Outbox implements MessageOutlet, ShardClient {
       departing.add(new Relayed(message.sharded, message.channel, message.payload, neededSequence));
       park(message.payload.length);
     }
+    collectedBytes = 0;
     relayed.clear();
     depart();
   }
@@ -171,6 +195,7 @@ final class Outbox implements MessageOutlet, ShardClient {
     park(-parkedBytes);
     receivers.clear();
     messages.clear();
+    collectedBytes = 0;
     relayed.clear();
     loss.run();
   }

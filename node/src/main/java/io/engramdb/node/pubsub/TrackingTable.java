@@ -1,6 +1,7 @@
 package io.engramdb.node.pubsub;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandFlag;
@@ -32,6 +33,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class TrackingTable {
 
+  /** The table takes at most one part in this many of the heap, whatever its limit in keys. */
+  private static final int HEAP_SHARE = 16;
+
+  private static final int READER_BYTES = 48;
+
+  private final long maxBytes;
+  private long keyBytes;
   private final Outbox outbox;
   private final LongFunction<@Nullable ConnectedClient> clients;
   private final NodeMetrics metrics;
@@ -57,7 +65,12 @@ final class TrackingTable {
   private final KeyCollector collector = new KeyCollector();
 
   TrackingTable(
-      Outbox outbox, LongFunction<@Nullable ConnectedClient> clients, NodeMetrics metrics) {
+      Outbox outbox,
+      LongFunction<@Nullable ConnectedClient> clients,
+      NodeMetrics metrics,
+      MemoryBudget budget) {
+    maxBytes = budget.heapBytes() / HEAP_SHARE;
+    budget.track(MemoryBudget.Use.CLIENTS, this::heapBytes);
     this.outbox = outbox;
     this.clients = clients;
     this.metrics = metrics;
@@ -86,6 +99,7 @@ final class TrackingTable {
     TrackingState before = client.state().tracking;
     if (before != null) {
       state.prefixes.addAll(before.prefixes);
+      state.prefixBytes = before.prefixBytes;
     }
     client.state().tracking = state;
     tracking.add(client);
@@ -100,6 +114,7 @@ final class TrackingTable {
     for (Bytes prefix : added) {
       if (broadcasts.computeIfAbsent(prefix, unused -> new LinkedHashSet<>(2)).add(client)) {
         state.prefixes.add(prefix);
+        state.prefixBytes += ConnectedClient.nameBytes(prefix);
       }
     }
   }
@@ -120,6 +135,7 @@ final class TrackingTable {
     if (tracking.isEmpty()) {
       // From here on nobody tells of changes: what is remembered would be of no use later.
       readers.clear();
+      keyBytes = 0;
       metrics.trackedItems = 0;
     }
     count();
@@ -164,7 +180,7 @@ final class TrackingTable {
     private long reader;
 
     void remember(int place) {
-      if (readers.computeIfAbsent(args.bytes(place), unused -> new HashSet<>(2)).add(reader)) {
+      if (readers.computeIfAbsent(args.bytes(place), TrackingTable.this::newReaders).add(reader)) {
         metrics.trackedItems++;
       }
     }
@@ -172,10 +188,19 @@ final class TrackingTable {
 
   /** Forgets the longest remembered keys above the limit, which invalidates them. */
   private void evict() {
-    while (maxKeys > 0 && readers.size() > maxKeys) {
+    while ((maxKeys > 0 && readers.size() > maxKeys) || heapBytes() > maxBytes) {
       Iterator<Bytes> oldest = readers.keySet().iterator();
       invalidateReaders(oldest.next(), false);
     }
+  }
+
+  private Set<Long> newReaders(Bytes key) {
+    keyBytes += ConnectedClient.nameBytes(key);
+    return new HashSet<>(2);
+  }
+
+  private long heapBytes() {
+    return keyBytes + (long) READER_BYTES * metrics.trackedItems;
   }
 
   // --- changes
@@ -196,6 +221,7 @@ final class TrackingTable {
       return;
     }
     metrics.trackedItems -= ids.size();
+    keyBytes -= ConnectedClient.nameBytes(key);
     count();
     Invalidation message = new Invalidation(List.of(key));
     for (long id : ids) {
@@ -211,6 +237,7 @@ final class TrackingTable {
   /** Everything that anybody has cached is worth nothing any more. */
   void invalidateAll() {
     readers.clear();
+    keyBytes = 0;
     metrics.trackedItems = 0;
     count();
     pending.clear();

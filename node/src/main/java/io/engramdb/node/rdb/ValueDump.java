@@ -12,6 +12,7 @@ import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbRefusal;
 import io.engramdb.snapshot.rdb.RdbVersion;
 import java.io.IOException;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The payload of DUMP and RESTORE. Stateless. */
@@ -47,6 +48,11 @@ public final class ValueDump {
     return encode(value, version(value));
   }
 
+  /** The peak memory of {@link #encode}: compression, a growing buffer, and the result. */
+  public static long encodingBytes(Value value) {
+    return 3 * value.sizeBytes();
+  }
+
   /** As {@link #encode}, but without what only Redis 8.6 and newer know of a stream. */
   public static byte[] encodeForOldServers(Value value) {
     int version = version(value);
@@ -71,7 +77,21 @@ public final class ValueDump {
 
   /** The value of a payload. */
   public static Value decode(byte[] payload, ValueLimits limits) throws WrongFooter, WrongValue {
-    int stringBytes = (int) Math.min(limits.stringBytes, RdbLimits.DEFAULT.stringSizeBytes());
+    return decode(payload, limits, Long.MAX_VALUE, bytes -> {});
+  }
+
+  /**
+   * As {@link #decode(byte[], ValueLimits)}, for a payload that may expand to far more than its
+   * size.
+   *
+   * @param maxStringBytes the longest string that may be decompressed
+   * @param growth receives the cost of each element before it is added, and may throw
+   */
+  public static Value decode(
+      byte[] payload, ValueLimits limits, long maxStringBytes, LongConsumer growth)
+      throws WrongFooter, WrongValue {
+    long allowedBytes = Math.min(limits.stringBytes, maxStringBytes);
+    int stringBytes = (int) Math.min(allowedBytes, RdbLimits.DEFAULT.stringSizeBytes());
     One one = new One(limits);
     try {
       DumpPayload.decode(
@@ -79,7 +99,7 @@ public final class ValueDump {
           RdbVersion.NEWEST_READ,
           RdbLimits.DEFAULT.withStringSizeBytes(stringBytes),
           new RdbKey(),
-          one);
+          new RdbTee(new ElementCosts(growth), one, (name, value) -> {}));
     } catch (RdbException e) {
       if (e.fault() == RdbFault.UNSUPPORTED_VERSION
           || (e.fault() == RdbFault.CHECKSUM || payload.length < MIN_PAYLOAD_BYTES)) {

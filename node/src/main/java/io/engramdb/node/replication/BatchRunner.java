@@ -22,9 +22,6 @@ final class BatchRunner implements ShardClient {
   /** How long a batch waits for room in the log before it looks again. */
   private static final long LOOK_AGAIN_MS = 5;
 
-  /** Data above which nothing more is taken: maxmemory does not count for what a source sends. */
-  private static final long MOST_DATA_BYTES = Runtime.getRuntime().maxMemory() / 4 * 3;
-
   /** Nothing more of this source is wanted here. */
   static final class EndedException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -155,7 +152,8 @@ final class BatchRunner implements ShardClient {
           new IOException("what the source sent can't be run: " + failure.getMessage()));
       return;
     }
-    if (shard.keyspaces().usedBytes() > MOST_DATA_BYTES) {
+    // maxmemory does not count for what a source sends.
+    if (shard.keyspaces().usedBytes() > shard.memory().budget().dataCeilingBytes()) {
       batch.done.completeExceptionally(
           new IOException("the source's data do not fit into the heap of this server"));
       return;

@@ -3,6 +3,7 @@ package io.engramdb.node.resp;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.ReplyBuffer;
+import io.engramdb.node.command.ReplyPages;
 import io.engramdb.node.command.ReplyWriter;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,13 @@ public abstract sealed class RespReplyWriter implements ReplyWriter
   /** Header of a container whose length is not known yet, with room for one digit. */
   private static final byte[] PLACEHOLDER = "*0\r\n".getBytes(StandardCharsets.US_ASCII);
 
+  private static final byte[] ERROR_TYPE = {'-'};
+  private static final byte[] LINE_END = {'\r', '\n'};
+
+  /** Text of this length may not fit into the buffer's tail together with its framing. */
+  private static final int LONG_BYTES = ReplyPages.PAGE_BYTES / 2;
+
+  private final byte[] containerHeader = new byte[MAX_HEADER_BYTES];
   private ReplyBuffer out = new ReplyBuffer();
 
   /** The writer of the other version, made when it is asked for. */
@@ -83,6 +91,11 @@ public abstract sealed class RespReplyWriter implements ReplyWriter
 
   /** Type byte, text, line end. */
   final void line(char type, byte[] text, int length) {
+    if (length >= LONG_BYTES) {
+      raw(new byte[] {(byte) type});
+      longLine(text, 0, length);
+      return;
+    }
     byte[] array = out.reserve(length + 3);
     int at = out.end();
     array[at++] = (byte) type;
@@ -95,13 +108,12 @@ public abstract sealed class RespReplyWriter implements ReplyWriter
 
   /** Text and line end. */
   final void line(byte[] text) {
-    byte[] array = out.reserve(text.length + 2);
-    int at = out.end();
-    System.arraycopy(text, 0, array, at, text.length);
-    at += text.length;
-    array[at++] = '\r';
-    array[at++] = '\n';
-    out.advanceTo(at);
+    longLine(text, 0, text.length);
+  }
+
+  private void longLine(byte[] text, int offset, int length) {
+    out.append(text, offset, length);
+    raw(LINE_END);
   }
 
   @Override
@@ -122,8 +134,9 @@ public abstract sealed class RespReplyWriter implements ReplyWriter
   @Override
   public final void error(CommandError error) {
     // Whatever the limit: nobody is there who could tell a client that its error found no room.
-    out.unlimited();
-    line('-', error.line(), error.line().length);
+    out.appendAlways(ERROR_TYPE);
+    out.appendAlways(error.line());
+    out.appendAlways(LINE_END);
   }
 
   @Override
@@ -141,6 +154,10 @@ public abstract sealed class RespReplyWriter implements ReplyWriter
       raw(BULKS[length]);
     } else {
       header('$', length);
+    }
+    if (length >= LONG_BYTES) {
+      longLine(bytes, offset, length);
+      return;
     }
     byte[] array = out.reserve(length + 2);
     int at = out.end();
@@ -178,7 +195,7 @@ public abstract sealed class RespReplyWriter implements ReplyWriter
 
   @Override
   public final int beginArray() {
-    int mark = out.end();
+    int mark = mark();
     raw(PLACEHOLDER);
     return mark;
   }
@@ -190,23 +207,16 @@ public abstract sealed class RespReplyWriter implements ReplyWriter
 
   /** Puts the real header in place of the placeholder; from ten elements on the body moves. */
   final void endContainer(char type, int mark, int elements) {
-    int extra = Numbers.lengthOf(elements) - 1;
-    byte[] array = out.array();
-    if (extra > 0) {
-      array = out.reserve(extra);
-      int body = mark + PLACEHOLDER.length;
-      System.arraycopy(array, body, array, body + extra, out.end() - body);
-      out.advanceTo(out.end() + extra);
-    }
-    array[mark] = (byte) type;
-    int at = Numbers.write(elements, array, mark + 1);
-    array[at] = '\r';
-    array[at + 1] = '\n';
+    containerHeader[0] = (byte) type;
+    int at = Numbers.write(elements, containerHeader, 1);
+    containerHeader[at++] = '\r';
+    containerHeader[at++] = '\n';
+    out.replace(mark, PLACEHOLDER.length, containerHeader, at);
   }
 
   @Override
   public final int mark() {
-    return out.end();
+    return out.sizeBytes();
   }
 
   @Override

@@ -1,105 +1,133 @@
 package io.engramdb.node.session;
 
+import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.base.MemoryBudget.Use;
 import io.engramdb.node.metrics.NodeMetrics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the memory of all clients together ({@code maxmemory-clients}): their unfinished requests
- * and the output they have not read. Above the limit, the clients that use the most are
- * disconnected. Shard thread only.
+ * Reports the state and socket buffers of clients to the {@link MemoryBudget}, and disconnects the
+ * clients that hold the most when the budget is overdrawn or {@code maxmemory-clients} is exceeded.
+ * Shard thread only.
  *
  * <p>A session's share is updated when its turn ends or when bytes of a request arrive, but not
  * when output leaves through the socket. So the sum may be too large, and is too small by at most
  * one turn. Before any client is disconnected, everything is counted again.
- *
- * <p>Without a configured limit, only subscribers are counted. Other clients can't pile up output,
- * because their requests wait while they don't read. Messages arrive whether subscribers read them
- * or not, and many slow subscribers, each within its own limit, could fill the heap.
  */
 public final class ClientMemory {
-
   private static final Logger LOG = LoggerFactory.getLogger(ClientMemory.class);
+
+  /** The budget is checked each time that clients have grown by this much. */
+  private static final long CHECK_BYTES = 256 << 10;
+
+  /** The budget disconnects no client that holds less. */
+  private static final long MODEST_BYTES = 16 << 10;
 
   private final Collection<Session> sessions;
   private final NodeMetrics metrics;
-
-  /** Share of the heap that clients may take if nothing is configured. */
-  private static final int HEAP_SHARE = 4;
-
-  /** The limit if none is configured, bytes. */
-  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory() / HEAP_SHARE;
+  private final MemoryBudget budget;
 
   /** The configured limit, bytes; 0 for none. */
   private long limitBytes;
 
   private long countedBytes;
+  private long stateBytes;
+  private long socketBytes;
+  private long uncheckedBytes;
 
-  ClientMemory(Collection<Session> sessions, NodeMetrics metrics) {
+  ClientMemory(Collection<Session> sessions, NodeMetrics metrics, MemoryBudget budget) {
     this.sessions = sessions;
     this.metrics = metrics;
+    this.budget = budget;
+    budget.track(Use.CLIENTS, () -> stateBytes);
+    budget.track(Use.SOCKETS, () -> socketBytes);
+    budget.addReclaimer(
+        bytes ->
+            evict(
+                () -> budget.availableBytes() < bytes,
+                ClientMemory::reclaimableBytes,
+                "the memory budget"));
   }
 
   /** Sets the limit, bytes; 0 for none. */
   public void limit(long newLimitBytes) {
     limitBytes = newLimitBytes;
-    evict();
+    enforce();
   }
 
-  boolean isLimited() {
-    return limitBytes > 0;
-  }
-
-  /** Updates a session's share. Called if there is a limit, and after each message. */
+  /** Updates a session's share and enforces the limits, which may disconnect that very session. */
   void changed(Session session) {
-    long bytes = session.memoryBytes();
-    countedBytes += bytes - session.countedMemoryBytes;
-    session.countedMemoryBytes = bytes;
-    if (countedBytes > (limitBytes > 0 ? limitBytes : HEAP_BYTES)) {
-      evict();
-    }
+    long before = countedBytes;
+    count(session);
+    uncheckedBytes += Math.max(0, countedBytes - before);
+    enforce();
   }
 
-  /** Removes a session's share from the sum. */
-  void gone(Session session) {
-    countedBytes -= session.countedMemoryBytes;
-    session.countedMemoryBytes = 0;
+  /** Updates a session's share; one that is closed or doomed has none. */
+  void count(Session session) {
+    boolean gone = session.closed || session.isDoomed();
+    long all = gone ? 0 : session.memoryBytes();
+    long state = gone ? 0 : session.stateBytes();
+    long socket = gone ? 0 : session.connection.directBytes();
+    countedBytes += all - session.countedMemoryBytes;
+    stateBytes += state - session.countedStateBytes;
+    socketBytes += socket - session.countedSocketBytes;
+    session.countedMemoryBytes = all;
+    session.countedStateBytes = state;
+    session.countedSocketBytes = socket;
   }
 
-  private void recount() {
-    countedBytes = 0;
-    for (Session session : sessions) {
-      session.countedMemoryBytes = session.isDoomed() ? 0 : session.memoryBytes();
-      countedBytes += session.countedMemoryBytes;
+  private void enforce() {
+    if (limitBytes > 0 && countedBytes > limitBytes) {
+      evict(
+          () -> countedBytes > limitBytes,
+          session -> session.state().noEvict ? 0 : session.countedMemoryBytes,
+          "maxmemory-clients");
     }
-  }
-
-  private void evict() {
-    long allowedBytes = limitBytes > 0 ? limitBytes : HEAP_BYTES;
-    recount();
-    if (countedBytes <= allowedBytes) {
-      return;
+    if (socketBytes > budget.socketLimitBytes()) {
+      evict(
+          () -> socketBytes > budget.socketLimitBytes(),
+          session -> session.countedSocketBytes,
+          "the limit of socket buffers");
     }
-    List<Session> largestFirst = new ArrayList<>(sessions);
-    largestFirst.removeIf(session -> session.state().noEvict || session.isDoomed());
-    largestFirst.sort(
-        Comparator.comparingLong((Session session) -> session.countedMemoryBytes).reversed());
-    for (Session session : largestFirst) {
-      if (countedBytes <= allowedBytes) {
-        break;
+    if (uncheckedBytes > CHECK_BYTES) {
+      uncheckedBytes = 0;
+      if (budget.availableBytes() < -budget.overdraftBytes()) {
+        budget.reclaim(0);
       }
+    }
+  }
+
+  private static long reclaimableBytes(Session session) {
+    return session.countedMemoryBytes > MODEST_BYTES ? session.countedMemoryBytes : 0;
+  }
+
+  /** Disconnects by descending weight, {@code CLIENT NO-EVICT} last; a weight of 0 is spared. */
+  private void evict(BooleanSupplier exceeded, ToLongFunction<Session> weight, String limit) {
+    List<Session> victims = new ArrayList<>(sessions);
+    victims.removeIf(Session::isExecuting);
+    victims.forEach(this::count);
+    victims.removeIf(session -> weight.applyAsLong(session) == 0);
+    victims.sort(
+        Comparator.comparing((Session session) -> session.state().noEvict)
+            .thenComparing(Comparator.comparingLong(weight).reversed()));
+    for (int i = 0; i < victims.size() && exceeded.getAsBoolean(); i++) {
+      Session session = victims.get(i);
       LOG.info(
-          "client {} closed: {} bytes, the most while all clients together exceed {}",
+          "client {} closed: it holds {} bytes, and {} is exceeded",
           session.state().address,
           session.countedMemoryBytes,
-          allowedBytes);
-      gone(session);
+          limit);
       metrics.evictedClients++;
       session.doom();
+      count(session);
     }
   }
 }

@@ -1,25 +1,20 @@
 package io.engramdb.node.session;
 
+import io.engramdb.node.command.ReplyBuffer;
+
 /** The way out to one client; implemented by {@code net}. Event loop of the shard only. */
-public interface Connection {
+public interface Connection extends ReplyBuffer.Sink {
 
-  /**
-   * Hands bytes over; they are copied (or sent) before the call returns, so the array may be used
-   * again. Nothing needs to leave before {@link #flush}.
-   */
-  void write(byte[] bytes, int offset, int length);
-
-  /**
-   * As {@link #write}, but the array belongs to the connection from here on; for large replies,
-   * which must not be copied.
-   */
-  void writeOwned(byte[] bytes, int offset, int length);
-
-  /** Sends what was written. */
+  /** Sends what was written; nothing needs to leave earlier. */
   void flush();
 
   /** Bytes that were written but have not left this process. */
   long unsentBytes();
+
+  /** The part of {@link #unsentBytes} that is in direct buffers. */
+  default long directBytes() {
+    return 0;
+  }
 
   /** Reply bytes that may wait in addition to the session's usual limit. */
   default long outputAllowanceBytes() {

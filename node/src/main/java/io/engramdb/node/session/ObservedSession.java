@@ -3,13 +3,14 @@ package io.engramdb.node.session;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ConnectedClient;
+import io.engramdb.node.command.ReplyPages;
 
 /** The part of a session that others read: CLIENT LIST and the memory limits. Shard thread only. */
 abstract class ObservedSession implements ConnectedClient {
 
   final Connection connection;
   final ClientState client;
-  final ReplyQueue replies = new ReplyQueue();
+  final ReplyQueue replies;
 
   /** Replies were thrown away: nothing of this connection may run or leave any more. */
   boolean doomed;
@@ -20,10 +21,14 @@ abstract class ObservedSession implements ConnectedClient {
   /** Memory of this session that is included in the sum of {@link ClientMemory}. */
   long countedMemoryBytes;
 
+  long countedStateBytes;
+  long countedSocketBytes;
+
   /** Shard time at which its output exceeded the soft limit; 0 if it is below. */
   long overSoftLimitSinceMs;
 
-  ObservedSession(Connection connection, ClientState client) {
+  ObservedSession(Connection connection, ClientState client, ReplyPages pages) {
+    replies = new ReplyQueue(pages);
     this.connection = connection;
     this.client = client;
   }

@@ -2,7 +2,6 @@ package io.engramdb.node.session;
 
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ConnectedClient.Kind;
-import io.engramdb.node.command.ReplyBuffer;
 import io.engramdb.node.metrics.NodeMetrics;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +70,7 @@ public final class OutputLimits {
       return Long.MAX_VALUE;
     }
     boolean limited = kind == Kind.NORMAL && normal.hardBytes > 0;
-    return Math.min(limited ? normal.hardBytes : Long.MAX_VALUE, ReplyBuffer.MAX_READ_BYTES);
+    return limited ? normal.hardBytes : Long.MAX_VALUE;
   }
 
   /** Whether any session has to be looked at as time goes by. */

@@ -1,6 +1,7 @@
 package io.engramdb.node.session;
 
 import io.engramdb.node.command.ReplyBuffer;
+import io.engramdb.node.command.ReplyPages;
 
 /**
  * The replies of one client in request order, each with the record it waits for.
@@ -17,13 +18,17 @@ final class ReplyQueue {
   /** Longs per segment: start position, needed record, record that replaces the lease. */
   private static final int FIELDS = 3;
 
-  private final ReplyBuffer buffer = new ReplyBuffer();
+  private final ReplyBuffer buffer;
   private long[] segments = new long[INITIAL_SEGMENTS * FIELDS];
   private int first;
   private int count;
 
   /** Bytes that have left; positions count from the connection's beginning. */
   private long takenBytes;
+
+  ReplyQueue(ReplyPages pages) {
+    buffer = new ReplyBuffer(pages);
+  }
 
   ReplyBuffer buffer() {
     return buffer;
@@ -114,20 +119,16 @@ final class ReplyQueue {
     return count > 0;
   }
 
-  /** The first bytes have left. */
-  void take(int bytes) {
-    buffer.take(bytes);
-    takenBytes += bytes;
-  }
-
-  /** All bytes have left together with the buffer's array. */
-  void tookDetached(int bytes) {
+  /** Passes the first bytes to the connection. */
+  void take(int bytes, Connection connection) {
+    buffer.take(bytes, connection);
     takenBytes += bytes;
   }
 
   /** Throws away everything that has not left. */
   void clear() {
-    take(buffer.sizeBytes());
+    takenBytes += buffer.sizeBytes();
+    buffer.release();
     count = 0;
     first = 0;
   }

@@ -2,6 +2,7 @@ package io.engramdb.node.session;
 
 import io.engramdb.node.command.PushMessage;
 import io.engramdb.node.command.ReplyBuffer;
+import io.engramdb.node.command.ReplyPages;
 import io.engramdb.node.command.ReplyWriter;
 import java.util.Arrays;
 
@@ -12,6 +13,16 @@ public interface ReplyWriters {
    * because implementations use the same two writers again.
    */
   ReplyWriter writer(int protocol, ReplyBuffer target);
+
+  /** Appends a message. A large one is written as pages, which its receivers share. */
+  default void append(PushMessage message, int protocol, ReplyBuffer target) {
+    if (message.contentBytes() >= ReplyPages.PAGE_BYTES) {
+      message.writeTo(writer(protocol, target));
+    } else {
+      byte[] bytes = encoded(message, protocol);
+      target.append(bytes, 0, bytes.length);
+    }
+  }
 
   /** The bytes of a message under that protocol version, made once for all its receivers. */
   default byte[] encoded(PushMessage message, int protocol) {

@@ -26,8 +26,8 @@ public final class Session extends ObservedSession implements ShardClient {
    */
   static final int OUTPUT_HIGH_WATER_BYTES = 4 << 20;
 
-  /** From this size on a reply is handed over without copying it, bytes. */
-  private static final int OWNED_REPLY_BYTES = 64 * 1024;
+  /** The same while the replies of all clients take much memory. */
+  private static final int SCARCE_HIGH_WATER_BYTES = 256 << 10;
 
   private final Shard shard;
   private final CommandExecutor executor;
@@ -43,6 +43,8 @@ public final class Session extends ObservedSession implements ShardClient {
   private boolean waitNeedsPeer; // the current wait is abandoned when the client closes its side
   private boolean peerClosed;
   private boolean inputClosed;
+  private boolean executing;
+  private @Nullable MemoryWait memoryWait;
   private boolean closeAfterRedirect;
   private int countedBytes; // of replies, in the shard's budget
 
@@ -55,7 +57,7 @@ public final class Session extends ObservedSession implements ShardClient {
       ReplyWriters writers,
       SessionRegistry registry,
       ClientState client) {
-    super(connection, client);
+    super(connection, client, registry.pages());
     this.shard = shard;
     this.executor = shard.executor();
     this.writers = writers;
@@ -84,7 +86,7 @@ public final class Session extends ObservedSession implements ShardClient {
 
   /** Bytes of a request have arrived that is not complete yet. */
   public void inputGrew() {
-    if (registry.memory().isLimited() && !closed && !doomed) {
+    if (!closed && !doomed && !executing) {
       registry.memory().changed(this);
     }
   }
@@ -92,9 +94,25 @@ public final class Session extends ObservedSession implements ShardClient {
   /** Ends the connection at once: waiting replies are dropped, further requests ignored. */
   void doom() {
     doomed = true;
-    replies.clear();
+    if (!executing) {
+      releaseMemory();
+    }
     countParked(0);
     connection.close();
+  }
+
+  private void releaseMemory() {
+    replies.clear();
+    client.transaction.dropQueue();
+  }
+
+  /** Whether its command is running, and so in the middle of a reply. */
+  boolean isExecuting() {
+    return executing;
+  }
+
+  private int highWaterBytes() {
+    return registry.pages().isScarce() ? SCARCE_HIGH_WATER_BYTES : OUTPUT_HIGH_WATER_BYTES;
   }
 
   /** Ends the connection if its waiting output exceeds the limits for replies. */
@@ -116,11 +134,11 @@ public final class Session extends ObservedSession implements ShardClient {
     if (closed || doomed || client.closeAfterReply) {
       return true;
     }
-    if (deferring || client.settling) {
+    if (deferring || client.settling || (memoryWait != null && memoryWait.isPending())) {
       held = true;
       return false;
     }
-    if (outputBytes() > OUTPUT_HIGH_WATER_BYTES + connection.outputAllowanceBytes()) {
+    if (outputBytes() > highWaterBytes() + connection.outputAllowanceBytes()) {
       heldForOutput = true;
       return false;
     }
@@ -197,10 +215,16 @@ public final class Session extends ObservedSession implements ShardClient {
     // What a transaction queues reads nothing yet.
     boolean reads = !client.transaction.open;
     long limitBytes = reads ? registry.limits().replyBytes(spec, kind()) : Long.MAX_VALUE;
-    replies.buffer().limit(limitBytes);
+    client.mayWaitForMemory = memoryWait == null || !memoryWait.isOver();
+    beginExecution(limitBytes);
     executor.execute(spec, args, client, writer);
-    replies.buffer().unlimited();
+    endExecution();
     Outcome outcome = executor.outcome();
+    if (outcome.missingBytes > 0) {
+      awaitMemory(spec, outcome.missingBytes);
+      return;
+    }
+    memoryWait = null;
     DeferredReply deferred = outcome.deferred;
     if (deferred != null) {
       defer(deferred);
@@ -214,6 +238,26 @@ public final class Session extends ObservedSession implements ShardClient {
     }
     close(start, writer, mark);
     shard.serveBlocked();
+  }
+
+  private void beginExecution(long replyLimitBytes) {
+    executing = true;
+    replies.buffer().limit(replyLimitBytes);
+  }
+
+  private void endExecution() {
+    executing = false;
+    client.mayWaitForMemory = false;
+    replies.buffer().unlimited();
+  }
+
+  private void awaitMemory(@Nullable CommandSpec spec, long missingBytes) {
+    held = true;
+    paused = spec != null && spec.has(CommandFlag.BLOCKING);
+    if (memoryWait == null) {
+      memoryWait = registry.newMemoryWait(this);
+    }
+    memoryWait.await(missingBytes);
   }
 
   /** Closes the reply of what the executor ran last. */
@@ -234,6 +278,11 @@ public final class Session extends ObservedSession implements ShardClient {
     if (registry.limits().limitsReplies()) {
       // What overflows is not written in the first place: it might not fit into memory.
       checkOutput(replies.buffer().overflowed() ? Long.MAX_VALUE : outputBytes());
+    }
+    if (closed || doomed) {
+      releaseMemory();
+    } else if (client.transaction.open) {
+      registry.memory().count(this);
     }
     if (closeAfterRedirect && outcome.error != null && outcome.error.isRedirect()) {
       client.closeAfterReply = true;
@@ -267,7 +316,9 @@ public final class Session extends ObservedSession implements ShardClient {
       executor.waitedInVain(client);
       writer.nilArray();
     } else {
+      beginExecution(Long.MAX_VALUE);
       executor.executeAgain(spec, request, client, writer);
+      endExecution();
     }
     deferring = executor.outcome().blocked != null;
     if (!deferring) {
@@ -291,9 +342,9 @@ public final class Session extends ObservedSession implements ShardClient {
       return;
     }
     beginActivity();
-    byte[] bytes = writers.encoded(message, client.protocol);
+
     long start = replies.endPosition();
-    replies.buffer().append(bytes, 0, bytes.length);
+    writers.append(message, client.protocol, replies.buffer());
     replies.close(start, neededSequence, 0);
     if (neededSequence > pushAwaited) {
       // Ahead of whoever wrote: its reply must not be first to tell of the write.
@@ -372,8 +423,11 @@ public final class Session extends ObservedSession implements ShardClient {
 
   /** What was sent has left; a client that was too slow may go on. */
   public void writable() {
+    if (!executing) {
+      registry.memory().count(this);
+    }
     if (heldForOutput
-        && outputBytes() <= OUTPUT_HIGH_WATER_BYTES / 2 + connection.outputAllowanceBytes()) {
+        && outputBytes() <= highWaterBytes() / 2 + connection.outputAllowanceBytes()) {
       heldForOutput = false;
       connection.resume();
     }
@@ -386,6 +440,9 @@ public final class Session extends ObservedSession implements ShardClient {
       return;
     }
     closed = true;
+    if (!executing) {
+      releaseMemory();
+    }
     registry.farewell().accept(this);
     executor.end(client);
     countParked(0);
@@ -414,9 +471,7 @@ public final class Session extends ObservedSession implements ShardClient {
       shard.awaitLease(this);
     }
     release();
-    if (registry.memory().isLimited()) {
-      registry.memory().changed(this);
-    }
+    registry.memory().changed(this);
   }
 
   @Override
@@ -444,6 +499,9 @@ public final class Session extends ObservedSession implements ShardClient {
     if (bytes > 0) {
       send(bytes);
     }
+    if (bytes > ON_ITS_WAY_BYTES) {
+      registry.memory().count(this);
+    }
     if (replies.isWaiting() && !registered) {
       registered = true;
       shard.pipeline().await(replies.awaited(committed), this);
@@ -460,16 +518,7 @@ public final class Session extends ObservedSession implements ShardClient {
   }
 
   private void send(int bytes) {
-    var buffer = replies.buffer();
-    if (bytes >= OWNED_REPLY_BYTES && bytes == buffer.sizeBytes()) {
-      int start = buffer.start();
-      byte[] owned = buffer.detach();
-      replies.tookDetached(bytes);
-      connection.writeOwned(owned, start, bytes);
-    } else {
-      connection.write(buffer.array(), buffer.start(), bytes);
-      replies.take(bytes);
-    }
+    replies.take(bytes, connection);
     connection.flush();
   }
 

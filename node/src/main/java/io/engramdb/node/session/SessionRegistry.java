@@ -6,6 +6,7 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ConnectedClient;
+import io.engramdb.node.command.ReplyPages;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ public final class SessionRegistry implements ClientDirectory {
   private final TreeMap<Long, Session> byId = new TreeMap<>();
   private final OutputLimits limits;
   private final ClientMemory memory;
+  private final ReplyPages pages;
   private Consumer<ConnectedClient> farewell = client -> {};
   private long nextId = 1;
   private long acceptedCount;
@@ -43,7 +45,8 @@ public final class SessionRegistry implements ClientDirectory {
     this.busyWriters = writers.another();
     this.greeting = greeting;
     limits = new OutputLimits(shard.metrics());
-    memory = new ClientMemory(byId.values(), shard.metrics());
+    memory = new ClientMemory(byId.values(), shard.metrics(), shard.memory().budget());
+    pages = new ReplyPages(shard.memory());
   }
 
   /** A client has connected. */
@@ -66,6 +69,14 @@ public final class SessionRegistry implements ClientDirectory {
   /** For answers in the middle of somebody's script, which is in the middle of its reply. */
   ReplyWriters busyWriters() {
     return busyWriters;
+  }
+
+  ReplyPages pages() {
+    return pages;
+  }
+
+  MemoryWait newMemoryWait(Session session) {
+    return new MemoryWait(shard.memory().budget(), scheduler, session::resume);
   }
 
   Consumer<ConnectedClient> farewell() {
@@ -94,7 +105,7 @@ public final class SessionRegistry implements ClientDirectory {
 
   void remove(Session session) {
     byId.remove(session.state().id);
-    memory.gone(session);
+    memory.count(session);
     limits.gone(session);
   }
 

@@ -63,6 +63,11 @@ final class AtomicBatch {
     }
   }
 
+  /** Whether the batch has changed data, apart from removing what has expired. */
+  boolean hasChanged() {
+    return keyspaces.changeCount() != changesAtStart;
+  }
+
   boolean isAborted() {
     return abortReason != null;
   }

@@ -3,6 +3,7 @@ package io.engramdb.node.shard;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
@@ -22,6 +23,7 @@ import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,6 +53,8 @@ public final class CommandExecutor implements TransactionPort {
   private final ExecutionListener listener;
   private final RequestPreview preview;
   private final CommandMemory memory;
+  private final RequestCosts costs;
+  private final BooleanSupplier batchHasChanged;
   private final Context context = new Context();
   private final ScriptCalls scriptCalls;
   private final Outcome outcome = new Outcome();
@@ -87,9 +91,11 @@ public final class CommandExecutor implements TransactionPort {
     this.pipeline = pipeline;
     this.batch = batch;
     this.watched = watched;
-    this.stateCheck = new StateCheck(keyspaces, limits);
+    this.stateCheck = new StateCheck(keyspaces, limits, memory.budget());
     this.random = random;
     this.memory = memory;
+    this.costs = new RequestCosts(memory);
+    this.batchHasChanged = batch::hasChanged;
     this.listener = listener;
     this.scriptCalls =
         new ScriptCalls(
@@ -162,10 +168,16 @@ public final class CommandExecutor implements TransactionPort {
     }
     client.lastCommand = spec;
     if (client.transaction.open && TransactionState.queues(spec)) {
-      client.transaction.enqueue(spec, args.detached());
+      if (!client.transaction.failed) {
+        client.transaction.enqueue(spec, args.detached());
+      }
       reply.simple(QUEUED);
     } else {
       runTopLevel(spec, args, client, reply);
+    }
+    if (outcome.missingBytes > 0) {
+      client.commandCount--;
+      return;
     }
     client.asking = client.asking && spec.name().equals("asking");
     if (client.tracking != null && !client.transaction.open && !isOfClient(spec)) {
@@ -260,7 +272,19 @@ public final class CommandExecutor implements TransactionPort {
     }
     CommandError refusal = refuseByChecks(spec, args, client);
     refusal = refusal != null ? refusal : stateCheck.refuse(spec, client);
-    return refusal != null ? refusal : SubscriberMode.refuse(spec, client);
+    refusal = refusal != null ? refusal : SubscriberMode.refuse(spec, client);
+    return refusal != null ? refusal : refuseToQueue(spec, args, client.transaction);
+  }
+
+  private @Nullable CommandError refuseToQueue(
+      CommandSpec spec, Args args, TransactionState transaction) {
+    if (!transaction.open
+        || !TransactionState.queues(spec)
+        || costs.admitsQueued(transaction, args)) {
+      return null;
+    }
+    transaction.dropQueue();
+    return CommandError.DOES_NOT_FIT;
   }
 
   /** Login, rights, slot: what the given checks find. */
@@ -283,7 +307,9 @@ public final class CommandExecutor implements TransactionPort {
     int database = client.database;
     int mark = reply.mark();
     batch.begin();
+    memory.begin(batchHasChanged, !client.mayWaitForMemory && !spec.onlyReads());
     run(spec, args, client, reply);
+    memory.end();
     clockedRequests--;
     CommandError abortReason = batch.end();
     if (abortReason != null) {
@@ -321,8 +347,15 @@ public final class CommandExecutor implements TransactionPort {
     if (changes != null) {
       changes.begin(spec, client);
     }
+    long reserved = memory.reservedBytes();
+    boolean begun = false;
     try {
+      requireMemory(spec, args, client);
+      begun = true;
       spec.handler().execute(context, args, reply);
+    } catch (MemoryBudget.Exceeded exceeded) {
+      reply.rewind(mark);
+      failure = outOfMemory(spec, args, client, begun, exceeded);
     } catch (CommandError error) {
       Invariant.check(
           keyspaces.changeCount() == changesBefore, "an error after a change by " + spec);
@@ -334,6 +367,7 @@ public final class CommandExecutor implements TransactionPort {
       LOG.error("{} failed", spec, bug);
       failure = CommandError.err("internal error, see the server's log");
     }
+    memory.releaseTo(reserved);
     if (failure != null) {
       outcome.error = failure;
       reply.rewind(mark);
@@ -356,9 +390,45 @@ public final class CommandExecutor implements TransactionPort {
     if (!outcome.isUnfinished()) {
       listener.executed(spec, args, client, clockNanos - startNanos, failure);
     }
-    if (!resuming) {
+    if (!resuming && outcome.missingBytes == 0) {
       listener.dispatched(spec, args, client);
     }
+  }
+
+  private void requireMemory(CommandSpec spec, Args args, ClientState client) {
+    if (spec.isExec() && !client.transaction.failed) {
+      costs.require(client.transaction);
+    }
+    costs.require(spec, args);
+    if (context.inScript && spec.isWrite()) {
+      costs.requireToJoin(pipeline.recorder().sizeBytes());
+    }
+  }
+
+  /**
+   * Decides about a command that does not fit. One that has done nothing waits or fails. Otherwise
+   * its whole batch is aborted, because the rest of a transaction or script may rely on it.
+   *
+   * @param begun whether its handler has been called
+   * @return the error to answer, or null if the command waits
+   */
+  private @Nullable CommandError outOfMemory(
+      CommandSpec spec,
+      Args args,
+      ClientState client,
+      boolean begun,
+      MemoryBudget.Exceeded exceeded) {
+    if (context.depth > 0
+        || batch.hasChanged()
+        || (begun && (spec.isExec() || spec.runsScript()))) {
+      batch.abort(CommandError.DOES_NOT_FIT);
+      return CommandError.DOES_NOT_FIT;
+    }
+    if (client.mayWaitForMemory && costs.waitingHelps(args, exceeded.missingBytes())) {
+      outcome.missingBytes = exceeded.missingBytes();
+      return null;
+    }
+    return refusedInTransaction(spec, client, CommandError.DOES_NOT_FIT);
   }
 
   // --- transactions

@@ -1,11 +1,12 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.shard.EffectLog.Kind;
 import io.engramdb.node.shard.EffectLog.Position;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The way of effects from execution to commit: EXECUTED (in the open record) → READY (sealed, waits
@@ -34,14 +35,12 @@ public final class CommitPipeline {
   /** Size at which a record is sealed even if it can't be sent yet, bytes. */
   static final int SOFT_RECORD_BYTES = 32 * 1024;
 
-  /** Largest record, bytes; a larger run is split. */
-  static final int MAX_RECORD_BYTES = 1 << 20;
-
   /**
-   * Parts of a split run, bytes. Four of them must be on the members' disks well within a lease,
-   * and none may be an object that the collector treats as huge.
+   * Largest record, bytes; a larger run is split into parts of this size. Four of them must be on
+   * the members' disks well within a lease, and none may be an object that the collector treats as
+   * huge.
    */
-  static final int PART_BYTES = 256 * 1024;
+  static final int PART_BYTES = 255 * 1024;
 
   /** Effects and parked replies that may wait in all before writes are held back, bytes. */
   public static final long MAX_WAITING_BYTES = 16L << 20;
@@ -75,7 +74,7 @@ public final class CommitPipeline {
   private final Listener listener;
   private final GroupCommit group = new GroupCommit();
   private final Runnable waitOver = this::waitOver;
-  private final RecordBuffer open = new RecordBuffer();
+  private final RecordBuffer open;
   private ArrayList<ShardClient> openWaiters = new ArrayList<>();
   private final ArrayDeque<PendingRecord> ready = new ArrayDeque<>();
   private final ArrayDeque<PendingRecord> inFlight = new ArrayDeque<>();
@@ -99,7 +98,13 @@ public final class CommitPipeline {
   private boolean timerRuns;
 
   public CommitPipeline(
-      EffectLog log, ShardScheduler scheduler, ShardClock clock, Listener listener) {
+      EffectLog log,
+      ShardScheduler scheduler,
+      ShardClock clock,
+      CommandMemory memory,
+      Listener listener) {
+    open = new RecordBuffer(memory);
+    memory.budget().track(MemoryBudget.Use.EFFECTS, this::waitingBytes);
     this.log = log;
     this.scheduler = scheduler;
     this.clock = clock;
@@ -219,45 +224,25 @@ public final class CommitPipeline {
   }
 
   private void sealOpen() {
-    int length = open.sizeBytes();
+
     int effects = open.effectCount();
-    long timeMs = Math.max(lastStampMs, clock.readMs());
-    lastStampMs = timeMs;
-    byte[] bytes = open.detach();
-    if (length <= MAX_RECORD_BYTES) {
-      runningChecksum =
-          EffectCodec.seal(bytes, length, EffectCodec.WHOLE, effects, timeMs, runningChecksum);
-      enqueue(Kind.DATA, bytes, length, true).effects = effects;
-    } else {
-      sealInParts(bytes, length, effects, timeMs);
+    lastStampMs = Math.max(lastStampMs, clock.readMs());
+    int flags = EffectCodec.FIRST_PART;
+    for (byte[] part : open.detachParts()) {
+      seal(part, flags, 0);
+      flags = 0;
     }
+    seal(open.detach(), flags | EffectCodec.LAST_PART, effects);
   }
 
-  /**
-   * Cuts a run that is larger than a record; replies wait for the last part. Only the cuts are made
-   * now: the parts' bytes are copied one by one as they leave, or a huge run would stand in memory
-   * twice.
-   */
-  private void sealInParts(byte[] run, int length, int effects, long timeMs) {
-    int bodyBytes = PART_BYTES - EffectCodec.HEADER_BYTES;
-    int from = EffectCodec.HEADER_BYTES;
-    int parts = EffectCodec.FIRST_PART;
-    while (from < length) {
-      int body = Math.min(length - from, bodyBytes);
-      boolean last = from + body == length;
-      parts |= last ? EffectCodec.LAST_PART : 0;
-      runningChecksum = EffectCodec.checksum(runningChecksum, run, from, body);
-      PendingRecord part = enqueue(Kind.DATA, null, EffectCodec.HEADER_BYTES + body, last);
-      part.run = run;
-      part.runOffset = from;
-      part.parts = parts;
-      part.effects = last ? effects : 0;
-      parts = 0;
-      from += body;
-    }
+  /** Seals a whole record, or a part of a larger run; replies wait for the last part. */
+  private void seal(byte[] bytes, int flags, int effects) {
+    runningChecksum =
+        EffectCodec.seal(bytes, bytes.length, flags, effects, lastStampMs, runningChecksum);
+    enqueue(Kind.DATA, bytes, bytes.length, (flags & EffectCodec.LAST_PART) != 0).effects = effects;
   }
 
-  private PendingRecord enqueue(Kind kind, byte @Nullable [] bytes, int length, boolean completes) {
+  private PendingRecord enqueue(Kind kind, byte[] bytes, int length, boolean completes) {
     ArrayList<ShardClient> waiters = completes ? openWaiters : NO_WAITERS;
     PendingRecord record =
         new PendingRecord(

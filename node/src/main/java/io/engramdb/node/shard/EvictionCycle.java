@@ -1,5 +1,6 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.EvictionPolicy;
 import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.Keyspaces;
@@ -33,10 +34,19 @@ final class EvictionCycle {
   private final ShardScheduler scheduler;
   private final Turn turn;
 
+  /** Above this much data, eviction does not yield: large writes would outrun it. */
+  private final long urgentBytes;
+
   /** It goes on behind the work that waits. */
   private boolean scheduled;
 
-  EvictionCycle(Keyspaces keyspaces, ShardLimits limits, ShardScheduler scheduler, Turn turn) {
+  EvictionCycle(
+      Keyspaces keyspaces,
+      ShardLimits limits,
+      ShardScheduler scheduler,
+      MemoryBudget budget,
+      Turn turn) {
+    this.urgentBytes = budget.dataLimitBytes() + budget.overdraftBytes() / 8;
     this.keyspaces = keyspaces;
     this.limits = limits;
     this.scheduler = scheduler;
@@ -76,6 +86,9 @@ final class EvictionCycle {
     long startNanos = scheduler.nanoTime();
     int evicted = 0;
     boolean any = true;
+    while (any && keyspaces.usedBytes() > urgentBytes) {
+      any = keyspaces.evictOne();
+    }
     while (any && evicted < EVICTED_PER_SLICE && keyspaces.usedBytes() > limits.maxMemoryBytes) {
       any = keyspaces.evictOne();
       evicted++;

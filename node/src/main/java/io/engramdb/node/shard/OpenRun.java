@@ -21,6 +21,10 @@ final class OpenRun {
     bodyBytes = Math.addExact(bodyBytes, record.length - EffectCodec.HEADER_BYTES);
   }
 
+  int bodyBytes() {
+    return bodyBytes;
+  }
+
   /** The effects of the whole run; the parts are given up one by one. */
   byte[] join() {
     byte[] body = new byte[bodyBytes];

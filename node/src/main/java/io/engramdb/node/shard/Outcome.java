@@ -23,7 +23,9 @@ public final class Outcome {
 
   /** Whether this was the first half of a command, and the second comes later. */
   boolean isUnfinished() {
-    return blocked != null || (deferred != null && deferred.executedAgain() != null);
+    return blocked != null
+        || missingBytes > 0
+        || (deferred != null && deferred.executedAgain() != null);
   }
 
   /** The handler waits for keys; nothing was written. */
@@ -32,7 +34,11 @@ public final class Outcome {
   /** Something that is no key changes with the commit: the client runs nothing until then. */
   public boolean changesWhenCommitted;
 
+  /** The command did not fit, has done nothing and is to be submitted again; 0 otherwise. */
+  public long missingBytes;
+
   void clear() {
+    missingBytes = 0;
     neededSequence = 0;
     needsLease = false;
     deferred = null;

@@ -27,12 +27,6 @@ final class PendingRecord {
   long index;
   long submittedNanos;
 
-  /** Of a part of a run: the run, from which its bytes are cut when it leaves. */
-  byte @Nullable [] run;
-
-  int runOffset;
-  int parts;
-
   PendingRecord(
       long sequence,
       Kind kind,
@@ -55,21 +49,13 @@ final class PendingRecord {
   /** The record as it is sent. */
   byte[] encoded() {
     byte[] whole = bytes;
-    if (whole != null) {
-      return whole;
-    }
-    byte[] from = run;
-    Invariant.check(from != null, "record %d was appended before", sequence);
-    byte[] part = new byte[length];
-    int body = EffectCodec.HEADER_BYTES;
-    System.arraycopy(from, runOffset, part, body, length - body);
-    EffectCodec.writeHeader(part, parts, completes ? effects : 0, stampMs, checksum);
-    return part;
+    Invariant.check(whole != null, "record %d was appended before", sequence);
+    return whole;
   }
 
   void appended(Position position) {
     bytes = null;
-    run = null;
+
     term = position.term();
     index = position.index();
   }

@@ -1,28 +1,38 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.EffectRecorder;
 import io.engramdb.node.command.Numbers;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The record that is being filled: effects are encoded where they will be sent from, room for the
- * header in front. Shard thread only.
+ * header in front. A record that outgrows {@link CommitPipeline#PART_BYTES} continues in further
+ * arrays, which become its parts. Shard thread only.
  */
 final class RecordBuffer implements EffectRecorder {
 
   private static final int INITIAL_BYTES = 512;
 
-  /** A larger array is given away with its record, bytes; any other one serves the next record. */
-  private static final int KEPT_BYTES = 1 << 20;
+  private final CommandMemory memory;
 
-  private static final int MAX_BYTES = Integer.MAX_VALUE - 16;
+  /** Filled parts that precede {@link #array}, each with room for its header. */
+  private final List<byte[]> parts = new ArrayList<>();
+
+  private int partsBodyBytes;
 
   private byte[] array = new byte[INITIAL_BYTES];
   private int end = EffectCodec.HEADER_BYTES;
   private int effectCount;
   private int wordsMissing;
+
+  RecordBuffer(CommandMemory memory) {
+    this.memory = memory;
+  }
 
   /** Effects recorded since the last {@link #detach}. */
   int effectCount() {
@@ -31,7 +41,7 @@ final class RecordBuffer implements EffectRecorder {
 
   /** Bytes of the record, header included. */
   int sizeBytes() {
-    return end;
+    return partsBodyBytes + end;
   }
 
   boolean isEmpty() {
@@ -42,16 +52,18 @@ final class RecordBuffer implements EffectRecorder {
     return array;
   }
 
+  /** Gives away all parts but the last, which {@link #detach} returns next; usually none. */
+  List<byte[]> detachParts() {
+    List<byte[]> filled = List.copyOf(parts);
+    parts.clear();
+    partsBodyBytes = 0;
+    return filled;
+  }
+
   /** Gives the bytes away and begins a new record. */
   byte[] detach() {
-    byte[] filled;
-    if (array.length > KEPT_BYTES) {
-      filled = array;
-      array = new byte[INITIAL_BYTES];
-    } else {
-      // One copy: an array that grew with each record would be copied at every doubling.
-      filled = Arrays.copyOf(array, end);
-    }
+    // One copy: an array that grew with each record would be copied at every doubling.
+    byte[] filled = Arrays.copyOf(array, end);
     end = EffectCodec.HEADER_BYTES;
     effectCount = 0;
     return filled;
@@ -59,18 +71,18 @@ final class RecordBuffer implements EffectRecorder {
 
   /** Throws away what was recorded; only for a shard that has lost its memory's worth. */
   void discard() {
-    detach();
-    wordsMissing = 0;
+    truncate(EffectCodec.HEADER_BYTES, 0);
   }
 
   /** Returns to an earlier {@link #sizeBytes} and {@link #effectCount} of the same record. */
   void truncate(int sizeBytes, int effects) {
-    end = sizeBytes;
+    while (!parts.isEmpty() && sizeBytes <= partsBodyBytes + EffectCodec.HEADER_BYTES) {
+      array = parts.removeLast();
+      partsBodyBytes -= array.length - EffectCodec.HEADER_BYTES;
+    }
+    end = sizeBytes - partsBodyBytes;
     effectCount = effects;
     wordsMissing = 0;
-    if (array.length > KEPT_BYTES) {
-      array = Arrays.copyOf(array, Math.max(end, INITIAL_BYTES));
-    }
   }
 
   @Override
@@ -86,10 +98,15 @@ final class RecordBuffer implements EffectRecorder {
 
   @Override
   public void argument(byte[] buffer, int offset, int length) {
-    reserve(5L + length);
+    reserve(5);
     end = EffectCodec.writeVarint(length, array, end);
-    System.arraycopy(buffer, offset, array, end, length);
-    end += length;
+    for (int done = 0; done < length; ) {
+      int piece = Math.min(length - done, Math.max(1, CommitPipeline.PART_BYTES - end));
+      reserve(piece);
+      System.arraycopy(buffer, offset + done, array, end, piece);
+      end += piece;
+      done += piece;
+    }
     wordsMissing--;
   }
 
@@ -135,11 +152,23 @@ final class RecordBuffer implements EffectRecorder {
     return effects > 0;
   }
 
-  private void reserve(long bytes) {
-    long needed = end + bytes;
-    if (needed > array.length) {
-      Invariant.check(needed <= MAX_BYTES, "effects of one run need %d bytes", needed);
-      array = Arrays.copyOf(array, (int) Math.min(MAX_BYTES, Math.max(needed, array.length * 2L)));
+  private void reserve(int bytes) {
+    if (end + bytes > array.length) {
+      grow(bytes);
+    }
+  }
+
+  private void grow(int bytes) {
+    if (end + bytes > CommitPipeline.PART_BYTES) {
+      memory.force(end);
+      parts.add(Arrays.copyOf(array, end));
+      partsBodyBytes = Math.addExact(partsBodyBytes, end - EffectCodec.HEADER_BYTES);
+      end = EffectCodec.HEADER_BYTES;
+    }
+    if (end + bytes > array.length) {
+      array =
+          Arrays.copyOf(
+              array, Math.clamp(array.length * 2L, end + bytes, CommitPipeline.PART_BYTES));
     }
   }
 }

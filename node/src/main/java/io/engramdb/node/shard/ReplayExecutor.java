@@ -1,7 +1,9 @@
 package io.engramdb.node.shard;
 
 import io.engramdb.node.base.CommandMemory;
+import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -33,9 +35,10 @@ public final class ReplayExecutor implements ExecutionContext {
   private final CommandTable table;
   private final Keyspaces keyspaces;
   private final CommandMemory memory;
+  private final RequestCosts costs;
   private final DiscardingReplyWriter reply = new DiscardingReplyWriter();
   private final ClientState client = new ClientState(0, "", "", 0);
-  private final Args args = new Args();
+  private Args args = new Args();
   private final RandomGenerator random = new SplittableRandom(0);
 
   private @Nullable KeyChangeListener changes;
@@ -51,6 +54,10 @@ public final class ReplayExecutor implements ExecutionContext {
 
   ReplayExecutor(CommandTable table, Keyspaces keyspaces, CommandMemory memory) {
     this.memory = memory;
+    costs = new RequestCosts(memory);
+    memory
+        .budget()
+        .track(MemoryBudget.Use.EFFECTS, () -> openRun == null ? 0 : openRun.bodyBytes());
     this.table = table;
     this.keyspaces = keyspaces;
     client.authenticated = true;
@@ -143,11 +150,17 @@ public final class ReplayExecutor implements ExecutionContext {
     if (run == null) {
       throw new IllegalStateException("a part of a run whose beginning is missing");
     }
+    memory.force(record.length);
     run.add(record);
     if ((parts & EffectCodec.LAST_PART) != 0) {
+      long mark = memory.reservedBytes();
+      memory.reserve(HeapCost.ofArray(run.bodyBytes()));
       openRun = null;
       byte[] body = run.join();
       applyBody(body, 0, body.length, EffectCodec.effectCount(record));
+      // The arguments would keep the whole run in memory.
+      args = new Args();
+      memory.releaseTo(mark);
     }
   }
 
@@ -206,11 +219,16 @@ public final class ReplayExecutor implements ExecutionContext {
     if (changes != null) {
       changes.begin(spec, client);
     }
+    long mark = memory.reservedBytes();
+    costs.requireToReplay(spec, args);
     spec.handler().execute(this, args, reply);
+    memory.releaseTo(mark);
     keyspaces.writes().commandEnded(true);
     if (changes != null) {
       changes.ran(spec, args, client);
     }
+    // As on the primary: a long run must not pile up arena space that awaits cleaning.
+    keyspaces.endCommand();
     CommandError error = reply.takeError();
     if (error != null) {
       throw new IllegalStateException(

@@ -2,6 +2,7 @@ package io.engramdb.node.shard;
 
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -43,6 +44,7 @@ public final class ReplicatedCommands implements ExecutionContext {
   private final CommandTable table;
   private final Keyspaces keyspaces;
   private final CommandMemory memory;
+  private final RequestCosts costs;
   private final RandomGenerator random;
   private final ExecutionListener listener;
   private final CommitPipeline pipeline;
@@ -58,6 +60,7 @@ public final class ReplicatedCommands implements ExecutionContext {
       TransactionPort transactions,
       CommandMemory memory) {
     this.memory = memory;
+    costs = new RequestCosts(memory);
     table = parts.table();
     keyspaces = parts.keyspaces();
     random = parts.random();
@@ -138,15 +141,20 @@ public final class ReplicatedCommands implements ExecutionContext {
     if (changes != null) {
       changes.begin(spec, source);
     }
+    long mark = memory.reservedBytes();
     try {
+      costs.require(spec, args);
       spec.handler().execute(this, args, reply);
       failure = reply.takeError();
     } catch (CommandError error) {
       failure = error;
+    } catch (MemoryBudget.Exceeded tooLarge) {
+      failure = CommandError.OOM;
     } catch (RuntimeException bug) {
       LOG.error("{} of a source failed", spec, bug);
       failure = CommandError.err("internal error, see the server's log");
     }
+    memory.releaseTo(mark);
     boolean changed = keyspaces.changeCount() != changesBefore;
     keyspaces.writes().commandEnded(changed);
     Invariant.check(failure == null || !changed, "an error after a change by " + spec);

@@ -126,16 +126,15 @@ public final class Shard {
     clock = new ShardClock(scheduler);
     keyspaces = parts.keyspaces();
     memory = new CommandMemory(parts.budget());
-    parts
-        .budget()
-        .track(MemoryBudget.Use.DATA, () -> keyspaces.usedBytes() + keyspaces.spareBytes());
+    parts.budget().track(MemoryBudget.Use.DATA, this::dataBytes);
+    parts.budget().track(MemoryBudget.Use.ARENA_SPARE, keyspaces::spareBytes);
     lease = new Lease(parts.leaseDurationMs());
     DirtyKeys dirty = new DirtyKeys(keyspaces.count());
     blocked = new BlockedClients(keyspaces, scheduler, new WaitHost(), parts.budget());
-    eviction = new EvictionCycle(keyspaces, limits, scheduler, new EvictionTurn());
+    eviction = new EvictionCycle(keyspaces, limits, scheduler, parts.budget(), new EvictionTurn());
     tracker = new AccessTracker(keyspaces, dirty, watched, blocked);
     keyspaces.observe(tracker);
-    pipeline = new CommitPipeline(parts.log(), scheduler, clock, new PipelineEvents());
+    pipeline = new CommitPipeline(parts.log(), scheduler, clock, memory, new PipelineEvents());
     replay = new ReplayExecutor(parts.table(), keyspaces, memory);
     deferrals = new Deferrals(scheduler, new DeferralHost());
     executor = executor(parts, parts.checks(), tracker, memory);
@@ -190,9 +189,21 @@ public final class Shard {
 
   /** Data may take so much from now on, 0 for no limit; what is too much goes at once. */
   public void limitMemory(long maxBytes) {
-    limits.maxMemoryBytes = maxBytes;
-    keyspaces.limitMemory(maxBytes);
+    limits.maxMemoryBytes = Math.min(maxBytes, memory.budget().dataLimitBytes());
+    keyspaces.limitMemory(limits.maxMemoryBytes);
     eviction.makeRoom();
+  }
+
+  /**
+   * A rebuild fills other keyspaces on another thread; it counts as the most that data may take.
+   */
+  private long dataBytes() {
+    if (state == ShardState.TAINTED || state == ShardState.ROLLING_BACK) {
+      return memory.budget().dataCeilingBytes();
+    }
+    return keyspaces.usedBytes()
+        + keyspaces.scripts().scriptBytes()
+        + keyspaces.scripts().libraryBytes();
   }
 
   // --- what it is made of

@@ -7,8 +7,8 @@ import java.util.function.IntSupplier;
 public final class ShardLimits {
 
   /**
-   * Bytes of data above which keys are given up, or commands that grow it are refused; 0 for no
-   * limit.
+   * Bytes of data above which keys are given up, or commands that grow it are refused; with 0 they
+   * are refused at the limit of the heap.
    */
   public long maxMemoryBytes;
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
@@ -16,9 +17,11 @@ final class StateCheck {
 
   private final Keyspaces keyspaces;
   private final ShardLimits limits;
+  private final long heapLimitBytes;
   private ShardState state = ShardState.LOADING;
 
-  StateCheck(Keyspaces keyspaces, ShardLimits limits) {
+  StateCheck(Keyspaces keyspaces, ShardLimits limits, MemoryBudget budget) {
+    this.heapLimitBytes = budget.dataLimitBytes();
     this.keyspaces = keyspaces;
     this.limits = limits;
   }
@@ -117,8 +120,7 @@ final class StateCheck {
   }
 
   private boolean isMemoryFull() {
-    return limits.maxMemoryBytes > 0
-        && !limits.makesRoom
-        && keyspaces.usedBytes() > limits.maxMemoryBytes;
+    long limitBytes = limits.maxMemoryBytes > 0 ? limits.maxMemoryBytes : heapLimitBytes;
+    return !limits.makesRoom && keyspaces.usedBytes() > limitBytes;
   }
 }

@@ -23,10 +23,10 @@ public final class WatchedKeys {
   public void watch(ClientState client, Bytes key) {
     TransactionState transaction = client.transaction;
     WatchedKey watched = new WatchedKey(client.database, key);
-    if (transaction.watched().contains(watched)) {
+    if (!transaction.watch(watched)) {
       return;
     }
-    transaction.watched().add(watched);
+
     watchers.computeIfAbsent(watched, unused -> new ArrayList<>(1)).add(transaction);
     all.add(transaction);
   }
@@ -43,7 +43,7 @@ public final class WatchedKeys {
         }
       }
     }
-    transaction.watched().clear();
+    transaction.unwatchAll();
     transaction.broken = false;
     all.remove(transaction);
   }

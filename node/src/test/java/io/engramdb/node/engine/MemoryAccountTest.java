@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.ListValue;
@@ -95,7 +96,10 @@ class MemoryAccountTest {
     System.out.printf(
         "%s: %,d keys, real %.1f, accounted %.1f bytes each%n",
         what, keys, (double) real / keys, (double) accounted / keys);
-    assertEquals(real, accounted, real * TOLERANCE + NOISE_BYTES, what);
+    // With small regions, up to two tables have regions of their own; the histogram omits the
+    // waste.
+    long waste = 2 * (HeapCost.ofTable(1 << 20) - (1 << 20));
+    assertEquals(real + waste / 2.0, accounted, real * TOLERANCE + NOISE_BYTES + waste / 2.0, what);
     // The data have to live until here.
     assertEquals(keys, database.size());
   }

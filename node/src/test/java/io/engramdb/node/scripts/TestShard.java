@@ -114,6 +114,10 @@ final class TestShard {
     return keyspaces;
   }
 
+  MemoryBudget budget() {
+    return shard.memory().budget();
+  }
+
   NodeMetrics metrics() {
     return metrics;
   }

@@ -154,11 +154,6 @@ final class SimConnection implements Connection {
   }
 
   @Override
-  public void writeOwned(byte[] bytes, int offset, int length) {
-    write(bytes, offset, length);
-  }
-
-  @Override
   public void flush() {
     byte[] bytes = written.toByteArray();
     written.reset();

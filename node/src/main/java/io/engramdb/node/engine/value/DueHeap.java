@@ -23,6 +23,9 @@ public abstract class DueHeap {
   protected static final int INITIAL_PLACES = 4;
 
   /** When the item at each place is due, Unix milliseconds. */
+  /** Larger heaps grow by a quarter: doubling could add a third to the data in one step. */
+  private static final int DOUBLED_PLACES = 1 << 20;
+
   private long[] timesMs = new long[INITIAL_PLACES];
 
   private int size;
@@ -61,7 +64,8 @@ public abstract class DueHeap {
   /** The place at the end for an item that the caller puts there, and then {@link #settle}s. */
   protected final int newPlace() {
     if (size + 1 == timesMs.length) {
-      resize(timesMs.length * 2);
+      resize(
+          timesMs.length + (timesMs.length < DOUBLED_PLACES ? timesMs.length : timesMs.length / 4));
     }
     return size++;
   }

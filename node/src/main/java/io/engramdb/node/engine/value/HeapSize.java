@@ -1,5 +1,7 @@
 package io.engramdb.node.engine.value;
 
+import io.engramdb.node.base.HeapCost;
+
 /** What objects weigh on the heap, with compact object headers and compressed references. */
 public final class HeapSize {
 
@@ -15,22 +17,22 @@ public final class HeapSize {
 
   /** Bytes of an array of that many references. */
   public static long ofReferences(long length) {
-    return aligned(ARRAY_HEADER_BYTES + 4L * length);
+    return HeapCost.ofTable(4L * length);
   }
 
   /** Bytes of an array of that many longs. */
   public static long ofLongs(int length) {
-    return ARRAY_HEADER_BYTES + 4 + (long) Long.BYTES * length;
+    return HeapCost.ofTable((long) Long.BYTES * length);
   }
 
   /** Bytes of a byte array of that length. */
   public static long ofArray(int length) {
-    return aligned(ARRAY_HEADER_BYTES + (long) length);
+    return HeapCost.ofArray(length);
   }
 
   /** The longest byte array that weighs no more than one of that length. */
   static int roomOf(int length) {
-    return (int) (ofArray(length) - ARRAY_HEADER_BYTES);
+    return (int) (aligned(ARRAY_HEADER_BYTES + (long) length) - ARRAY_HEADER_BYTES);
   }
 
   private static long aligned(long sizeBytes) {

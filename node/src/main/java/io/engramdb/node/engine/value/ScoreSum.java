@@ -1,5 +1,7 @@
 package io.engramdb.node.engine.value;
 
+import io.engramdb.node.base.CommandMemory;
+import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.engine.dict.ByteHash;
 import io.engramdb.node.engine.dict.Dictionary;
 import java.util.Arrays;
@@ -11,13 +13,22 @@ import java.util.function.DoubleBinaryOperator;
  */
 public final class ScoreSum {
 
+  private static final int ENTRY_BYTES = 44;
+
   private final Dictionary<SortedEntry> entries = new Dictionary<>();
+  private final CommandMemory memory;
+
+  public ScoreSum(CommandMemory memory) {
+    this.memory = memory;
+  }
 
   /** Adds a member, or combines its score with the one that it has. */
   public void add(
       byte[] array, int offset, int length, double score, DoubleBinaryOperator combine) {
     SortedEntry present = entries.find(ByteHash.of(array, offset, length), array, offset, length);
     if (present == null) {
+      // Each member exists here and in the sorted set that is built from it.
+      memory.reserve(2 * (HeapCost.ofArray(length) + ENTRY_BYTES));
       entries.add(new SortedEntry(new ByteRange(array, offset, length).copy(), score));
     } else {
       present.score = combine.applyAsDouble(present.score, score);

@@ -51,7 +51,8 @@ final class StreamBlock extends IdIndex.Keyed {
   }
 
   long sizeBytes() {
-    return OBJECT_BYTES + IdIndex.BYTES_PER_ITEM + pack.sizeBytes();
+    long packBytes = pack.sizeBytes();
+    return OBJECT_BYTES + IdIndex.BYTES_PER_ITEM + StreamValue.weighBlock(packBytes);
   }
 
   /** Entries that are not deleted. */

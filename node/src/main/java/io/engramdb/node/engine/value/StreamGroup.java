@@ -98,7 +98,7 @@ public final class StreamGroup {
       pending.remove(entry);
       leaveTurn(entry);
     }
-    stream.grown(-(long) its.size() * PendingEntry.SIZE_BYTES);
+    stream.pendingAdded(-its.size());
     consumers.remove(consumer.name());
     stream.grown(-(StreamConsumer.OWN_BYTES + (long) consumer.name().length()));
   }
@@ -137,7 +137,7 @@ public final class StreamGroup {
       PendingEntry added = new PendingEntry(id, consumer, deliveredMs, deliveryCount);
       pending.add(added);
       consumer.pending.add(added);
-      stream.grown(PendingEntry.SIZE_BYTES);
+      stream.pendingAdded(1);
       takeTurn(added);
       return added;
     }
@@ -171,7 +171,7 @@ public final class StreamGroup {
     if (entry == null) {
       entry = new PendingEntry(id, null, 0, 0);
       pending.add(entry);
-      stream.grown(PendingEntry.SIZE_BYTES);
+      stream.pendingAdded(1);
     } else {
       leaveConsumer(entry);
       entry.consumer = null;
@@ -289,7 +289,7 @@ public final class StreamGroup {
     leaveTurn(entry);
     pending.remove(entry);
     leaveConsumer(entry);
-    stream.grown(-PendingEntry.SIZE_BYTES);
+    stream.pendingAdded(-1);
   }
 
   /** Bytes of everything. */

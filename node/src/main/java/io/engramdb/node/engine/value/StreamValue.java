@@ -18,6 +18,15 @@ import org.jspecify.annotations.Nullable;
  * only.
  */
 public final class StreamValue extends Value {
+  /**
+   * Writing or reading a snapshot copies a block twice, and all pending entries. The memory budget
+   * has room for that in ordinary streams. Larger blocks and further pending entries are charged
+   * for their copies in advance, so that an accepted stream can always be saved and loaded.
+   */
+  private static final long ORDINARY_BLOCK_BYTES = 8 << 20;
+
+  private static final long ORDINARY_PENDING = 1 << 18;
+  private static final long PENDING_SERIALIZING_BYTES = 128;
 
   private static final int OWN_BYTES = 288;
 
@@ -46,6 +55,8 @@ public final class StreamValue extends Value {
 
   /** Bytes of blocks and groups. */
   private long contentBytes;
+
+  private long pendingCount;
 
   /** Entries that are not deleted. */
   public long length() {
@@ -443,6 +454,7 @@ public final class StreamValue extends Value {
 
   public void removeGroup(StreamGroup group) {
     groups.remove(group.name());
+    pendingCount -= group.pendingCount();
     contentBytes -= group.sizeBytes();
   }
 
@@ -627,7 +639,30 @@ public final class StreamValue extends Value {
 
   @Override
   public long sizeBytes() {
-    return OWN_BYTES + contentBytes + (messages == null ? 0 : messages.sizeBytes());
+    long serializing = Math.max(0, pendingCount - ORDINARY_PENDING) * PENDING_SERIALIZING_BYTES;
+    return OWN_BYTES + contentBytes + serializing + (messages == null ? 0 : messages.sizeBytes());
+  }
+
+  /** The entries of all blocks that begin before an id: at least as many as precede it. */
+  public long countUpToBlockOf(StreamId id) {
+    long entries = 0;
+    for (StreamBlock block = blocks.first();
+        block != null && block.idAt(block.firstEntry()).compareTo(id) < 0;
+        block = blocks.after(block)) {
+      entries += block.count();
+    }
+    return entries;
+  }
+
+  /** What a block of that size counts for; see {@link #ORDINARY_BLOCK_BYTES}. */
+  public static long weighBlock(long bytes) {
+    return bytes > ORDINARY_BLOCK_BYTES ? 2 * bytes : bytes;
+  }
+
+  /** The groups have that many pending entries more, or fewer if it is negative. */
+  void pendingAdded(long entries) {
+    pendingCount += entries;
+    grown(entries * PendingEntry.SIZE_BYTES);
   }
 
   @Override

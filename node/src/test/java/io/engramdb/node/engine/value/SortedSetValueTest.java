@@ -3,6 +3,7 @@ package io.engramdb.node.engine.value;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.CommandMemory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -243,7 +244,7 @@ class SortedSetValueTest {
   void aSumOfScoresIsInOrder() {
     for (int entries : new int[] {0, 10_000}) {
       limits.sortedSetPackedEntries = entries;
-      ScoreSum sum = new ScoreSum();
+      ScoreSum sum = new ScoreSum(CommandMemory.detached());
       Map<String, Double> model = new HashMap<>();
       for (int i = 0; i < 3000; i++) {
         String member = Elements.random(random, 1000);

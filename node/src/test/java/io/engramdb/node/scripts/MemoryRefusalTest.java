@@ -1,0 +1,119 @@
+package io.engramdb.node.scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.rdb.DatasetDigest;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Commands whose memory their request does not reveal are refused before they change anything. */
+class MemoryRefusalTest {
+  private static final int ELEMENTS = 40_000;
+
+  private final TestShard shard = new TestShard(2, 1_000_000, 1);
+
+  private String run(String command) {
+    return shard.run(Args.of(command.split(" ", -1)));
+  }
+
+  private static String many(String element) {
+    return IntStream.range(0, ELEMENTS)
+        .mapToObj(i -> element.replace("#", "" + i))
+        .collect(Collectors.joining(" "));
+  }
+
+  @BeforeEach
+  void fill() {
+    run("SETRANGE string 3000000 x");
+    run("SETRANGE text 5000 x");
+    run("RPUSH list " + many("#") + " " + "x".repeat(2 << 20));
+    run("SADD set " + many("m#"));
+    run("GEOADD places " + many("1.# 1.# m#"));
+    run("HSET hash " + many("f# v") + " big " + "x".repeat(2 << 20));
+    for (int i = 0; i < ELEMENTS; i++) {
+      run("XADD stream * f v");
+    }
+    run("XGROUP CREATE stream fresh 0");
+    run("XGROUP CREATE stream busy 0");
+    run("XREADGROUP GROUP busy first STREAMS stream >");
+  }
+
+  private void assertRefusedOnlyWithoutMemory(Args command, String error) {
+    shard.commit();
+    String digest = DatasetDigest.of(shard.keyspaces());
+    long taken = shard.budget().availableBytes() - (512 << 10);
+    shard.budget().charge(MemoryBudget.Use.CLIENTS, taken);
+    String name = command.text(0);
+    assertTrue(shard.run(command).startsWith(error), name);
+    assertEquals(List.of(), shard.commit(), name);
+    assertEquals(digest, DatasetDigest.of(shard.keyspaces()), name);
+    assertEquals(0, shard.budget().usedBytes(MemoryBudget.Use.TEMPORARY), name);
+    shard.budget().charge(MemoryBudget.Use.CLIENTS, -taken);
+    assertFalse(shard.run(command).startsWith(error), name);
+  }
+
+  @Test
+  void commandsOnLargeValues() {
+    for (String command :
+        """
+        SETRANGE new 2000000 x
+        SETBIT new 30000000 1
+        BITFIELD new SET u8 60000000 1
+        APPEND string x
+        BITOP NOT new string
+        LCS text text
+        COPY hash new REPLACE
+        DUMP set
+        SORT list ALPHA STORE new
+        RPOPLPUSH list list
+        SUNION set set
+        SINTERSTORE new set
+        SSCAN set 0 COUNT 100000
+        SPOP set 30000
+        ZUNIONSTORE new 1 places
+        ZRANGESTORE new places 0 -1
+        GEOSEARCHSTORE new places FROMLONLAT 1 1 BYRADIUS 900 km
+        HSCAN hash 0 COUNT 100000
+        HGETDEL hash FIELDS 2 f1 big
+        XREADGROUP GROUP fresh second STREAMS stream >
+        XREADGROUP GROUP busy first STREAMS stream 0
+        XAUTOCLAIM stream busy second 0 0 COUNT 100000
+        XTRIM stream MAXLEN 0 DELREF
+        """
+            .lines()
+            .toList()) {
+      assertRefusedOnlyWithoutMemory(Args.of(command.split(" ", -1)), "-OOM");
+      run("DEL new");
+    }
+  }
+
+  @Test
+  void aPayloadThatExpands() {
+    String reply = run("DUMP string");
+    String payload = reply.substring(reply.indexOf('\n') + 1, reply.length() - 2);
+    assertRefusedOnlyWithoutMemory(TestShard.args(List.of("RESTORE", "new", "0", payload)), "-OOM");
+  }
+
+  @Test
+  void aTransactionIsRefusedAsAWhole() {
+    run("MULTI");
+    run("DEL set");
+    run("MSET " + many("k# v"));
+    assertRefusedOnlyWithoutMemory(Args.of("EXEC"), "-EXECABORT");
+  }
+
+  @Test
+  void smallCommandsRunWhenNothingIsAvailable() {
+    shard.budget().charge(MemoryBudget.Use.CLIENTS, shard.budget().capacityBytes());
+    for (int i = 0; i < 10_000; i++) {
+      assertEquals(":1\r\n", run("SREM set m" + i));
+    }
+  }
+}
