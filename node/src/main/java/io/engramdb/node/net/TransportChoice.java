@@ -8,7 +8,6 @@ import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
@@ -59,7 +58,7 @@ public enum TransportChoice {
     IoHandlerFactory handlers =
         switch (this) {
           case IO_URING -> IoUringIoHandler.newFactory();
-          case EPOLL -> EpollIoHandler.newFactory();
+          case EPOLL -> HalfCloseEpollHandler.newFactory();
           case NIO -> NioIoHandler.newFactory();
         };
     return PollingLoop.group(new DefaultThreadFactory(threadName), handlers);

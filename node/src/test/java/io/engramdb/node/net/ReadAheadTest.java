@@ -137,6 +137,23 @@ class ReadAheadTest {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource("wires")
+  void aHalfClosedClientGetsALargeReplyThatWaitedForACommit(Wire wire) throws Exception {
+    try (LocalServer local = serve(wire, ConnectionLimits.DEFAULT);
+        RespSocket client = connect(wire, local);
+        RespSocket other = connect(wire, local)) {
+      local.onLoop(Executors.callable(() -> local.log.stop(true)));
+      client.send("SETRANGE large 7999999 x\r\nGET large\r\n");
+      client.halfClose();
+      Eventually.holds("executed", () -> other.ask("CLIENT LIST").contains("cmd=get"));
+      other.ask("PING");
+      local.onLoop(Executors.callable(() -> local.log.stop(false)));
+      assertEquals(":8000000|", client.reply());
+      assertEquals(8_000_012, client.rest().length());
+    }
+  }
+
   @Test
   void aPipelineBeyondTheBoundEndsWithAnError() throws Exception {
     try (LocalServer local = serve(USUAL, ONE_MEGABYTE);
