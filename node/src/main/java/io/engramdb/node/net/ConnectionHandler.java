@@ -145,6 +145,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
     if (stage == Stage.SERVING && lateBytes > LATE_BYTES && server.inputBudget().isOverdrawn()) {
       overflow(current);
     }
+    // Reading stops only here, where no read is in flight that io_uring would have to cancel.
+    if (stage == Stage.SERVING && !throttle.wantsInput(current)) {
+      setReading(false);
+    }
     inputChanged(current);
     if (inputBytes() > 0) {
       current.inputGrew();
@@ -162,7 +166,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
       overflow(current);
       return;
     }
-    setReading(throttle.wantsInput(current));
+    setReading(reading || throttle.wantsInput(current));
     if (!tickScheduled && (!reading || backlog.sizeBytes() > LATE_BYTES)) {
       tickScheduled = true;
       server.schedule(() -> tick(current), ReadThrottle.TICK_MS);
