@@ -84,6 +84,8 @@ missing_packages() {
   { has redis-cli && has redis-benchmark; } || echo redis-tools
   has openssl || echo openssl
   has tclsh || echo tcl
+  has patch || echo patch
+  has xz || echo xz-utils
   type -P kill >/dev/null || echo procps
   local module package
   for module in flask flask_restful redis.cluster rq; do
