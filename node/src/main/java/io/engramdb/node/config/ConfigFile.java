@@ -1,8 +1,8 @@
 package io.engramdb.node.config;
 
+import io.engramdb.node.base.TextLines;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.charset.MalformedInputException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AtomicMoveNotSupportedException;
@@ -42,9 +42,34 @@ public final class ConfigFile {
   /**
    * A directive as it stands in a file.
    *
-   * @param value the words behind the name, quotes resolved, one blank between them
+   * @param arguments the words after the name, quotes resolved
    */
-  public record Directive(Path file, int lineNumber, String name, String value) {
+  public record Directive(Path file, int lineNumber, String name, List<String> arguments) {
+    /**
+     * The arguments, joined by blanks.
+     *
+     * @throws ConfigException if there are too many, which usually is a trailing comment
+     */
+    String value(boolean severalWords) throws ConfigException {
+      // Password hashes and new names of commands may start with #.
+      boolean hashIsData = name.equals("user") || name.equals("rename-command");
+      boolean comment =
+          arguments.stream()
+              .skip(1)
+              .anyMatch(word -> hashIsData ? word.equals("#") : word.startsWith("#"));
+      if (comment || (!severalWords && arguments.size() > 1)) {
+        throw new ConfigException(
+            "%s: %s: wrong number of arguments; %s"
+                .formatted(
+                    place(),
+                    name,
+                    comment
+                        ? "a comment needs a line of its own"
+                        : "put a value with blanks in quotes"));
+      }
+      return String.join(" ", arguments);
+    }
+
     /** Where it stands, for messages. */
     public String place() {
       return file + ":" + lineNumber;
@@ -53,36 +78,47 @@ public final class ConfigFile {
 
   // --- reading
 
-  /**
-   * The directives of a file and of those that it includes, in order.
-   *
-   * @throws ConfigException with place and reason if one can't be read
-   */
-  public static List<Directive> read(Path file) throws ConfigException {
-    List<Directive> directives = new ArrayList<>();
-    read(file, directives, 0);
-    return directives;
+  /** Receives the directives of a file. */
+  interface Handler {
+    void accept(Directive directive) throws ConfigException;
   }
 
-  private static void read(Path file, List<Directive> directives, int depth)
+  /**
+   * Passes on the directives of a file and of those that it includes, in order.
+   *
+   * @param errors collects the errors of single lines
+   * @throws ConfigException if the file itself can't be read
+   */
+  static void read(Path file, Handler handler, ConfigErrors errors) throws ConfigException {
+    read(file, handler, errors, 0);
+  }
+
+  /** Returns false if includes nest too deeply; continuing a cycle could take exponential time. */
+  private static boolean read(Path file, Handler handler, ConfigErrors errors, int depth)
       throws ConfigException {
     if (depth > MAX_INCLUDE_DEPTH) {
-      throw new ConfigException(file + ": more than " + MAX_INCLUDE_DEPTH + " nested includes");
+      errors.add(
+          new ConfigException(file + ": more than " + MAX_INCLUDE_DEPTH + " nested includes"));
+      return false;
     }
     List<String> lines = lines(file);
     for (int i = 0; i < lines.size(); i++) {
-      Directive directive = parse(file, i + 1, lines.get(i));
-      if (directive == null) {
-        continue;
-      }
-      if (directive.name.equals("include")) {
-        for (Path included : included(file.resolveSibling(directive.value))) {
-          read(included, directives, depth + 1);
+      try {
+        Directive directive = parse(file, i + 1, lines.get(i));
+        if (directive != null && directive.name.equals("include")) {
+          for (Path included : included(file.resolveSibling(directive.value(false)))) {
+            if (!read(included, handler, errors, depth + 1)) {
+              return false;
+            }
+          }
+        } else if (directive != null) {
+          handler.accept(directive);
         }
-      } else {
-        directives.add(directive);
+      } catch (ConfigException wrong) {
+        errors.add(wrong);
       }
     }
+    return true;
   }
 
   /** The file itself, or those that a pattern matches, in alphabetical order; perhaps none. */
@@ -106,11 +142,9 @@ public final class ConfigFile {
 
   private static List<String> lines(Path file) throws ConfigException {
     try {
-      return Files.readAllLines(file, StandardCharsets.UTF_8);
-    } catch (MalformedInputException wrong) {
-      throw new ConfigException(file + ": not UTF-8 text");
+      return TextLines.read(file);
     } catch (IOException failed) {
-      throw new ConfigException(file + ": can't be read: " + reason(failed));
+      throw new ConfigException(file + ": can't be read: " + TextLines.reason(failed));
     }
   }
 
@@ -120,7 +154,12 @@ public final class ConfigFile {
     if (stripped.isEmpty() || stripped.startsWith("#")) {
       return null;
     }
-    List<String> words = ConfigWords.split(stripped);
+    String text = TextLines.decode(stripped);
+    if (text == null) {
+      throw new ConfigException(
+          file + ":" + lineNumber + ": not UTF-8 text; save the file as UTF-8");
+    }
+    List<String> words = words(stripped, text);
     if (words == null) {
       throw new ConfigException(
           file + ":" + lineNumber + ": Unbalanced quotes in configuration line");
@@ -131,7 +170,24 @@ public final class ConfigFile {
           file + ":" + lineNumber + ": Bad directive or wrong number of arguments");
     }
     String name = words.getFirst().toLowerCase(Locale.ROOT);
-    return new Directive(file, lineNumber, name, String.join(" ", words.subList(1, words.size())));
+    return new Directive(file, lineNumber, name, words.subList(1, words.size()));
+  }
+
+  /** Redis writes UTF-8 as one hex escape per byte; escapes that are not UTF-8 mean Latin-1. */
+  private static @Nullable List<String> words(String bytes, String text) {
+    List<String> encoded = ConfigWords.split(bytes);
+    if (encoded == null) {
+      return null;
+    }
+    List<String> words = new ArrayList<>();
+    for (String each : encoded) {
+      String word = TextLines.decode(each);
+      if (word == null) {
+        return ConfigWords.split(text);
+      }
+      words.add(word);
+    }
+    return words;
   }
 
   // --- writing
@@ -197,7 +253,7 @@ public final class ConfigFile {
   private static List<String> linesOf(Configuration configuration, Parameter parameter) {
     List<String> lines = new ArrayList<>();
     for (String value : parameter.type().fileLines(configuration.value(parameter))) {
-      lines.add(parameter.name() + ' ' + value);
+      lines.add(TextLines.encode(parameter.name() + ' ' + value));
     }
     return lines;
   }
@@ -214,7 +270,7 @@ public final class ConfigFile {
       temporary = Files.createTempFile(directory, target.getFileName().toString(), ".tmp");
       copyPermissions(target, temporary);
       try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-        channel.write(StandardCharsets.UTF_8.encode(content));
+        channel.write(StandardCharsets.ISO_8859_1.encode(content));
         channel.force(true);
       }
       move(temporary, target);
@@ -223,7 +279,7 @@ public final class ConfigFile {
       }
     } catch (IOException failed) {
       deleteQuietly(temporary);
-      throw new ConfigException("Rewriting config file: " + reason(failed));
+      throw new ConfigException("Rewriting config file: " + TextLines.reason(failed));
     }
   }
 
@@ -247,13 +303,5 @@ public final class ConfigFile {
       // Left behind at worst; the failure that led here is what the user must hear of.
       boolean ignored = temporary.toFile().delete();
     }
-  }
-
-  private static String reason(IOException failed) {
-    return switch (failed) {
-      case NoSuchFileException none -> "No such file or directory";
-      case AccessDeniedException denied -> "Permission denied";
-      default -> String.valueOf(failed.getMessage());
-    };
   }
 }

@@ -19,6 +19,7 @@ public final class ConfigSources {
   public static final String VARIABLE_PREFIX = "ENGRAM_";
 
   private final Configuration configuration;
+  private final ConfigErrors errors = new ConfigErrors();
 
   private ConfigSources(Configuration configuration) {
     this.configuration = configuration;
@@ -35,7 +36,7 @@ public final class ConfigSources {
    *     because the launcher has some of its own
    * @param flags words in the form {@code --name value…}; the words up to the next flag are the
    *     value
-   * @throws ConfigException one line that says where and what is wrong
+   * @throws ConfigException a line for each error, which says where and what is wrong
    */
   public static Configuration load(
       ConfigTable table, @Nullable Path file, Map<String, String> environment, List<String> flags)
@@ -44,20 +45,32 @@ public final class ConfigSources {
     ConfigSources sources = new ConfigSources(configuration);
     if (file != null) {
       configuration.setFile(file);
-      sources.take(ofFile(file));
+      sources.takeFile(file);
     }
     sources.take(ofEnvironment(table, environment));
     sources.take(ofFlags(flags));
+    sources.errors.throwIfAny();
+    // Only now: a rejected value would cause misleading errors here.
     sources.checkTogether();
+    sources.errors.throwIfAny();
     return configuration;
   }
 
-  private static List<Setting> ofFile(Path file) throws ConfigException {
-    List<Setting> settings = new ArrayList<>();
-    for (ConfigFile.Directive directive : ConfigFile.read(file)) {
-      settings.add(new Setting(directive.place(), directive.name(), directive.value()));
-    }
-    return settings;
+  private void takeFile(Path file) throws ConfigException {
+    Map<Parameter, String> raw = new HashMap<>();
+    ConfigFile.read(
+        file,
+        directive -> {
+          Parameter parameter = parameter(directive.place(), directive.name());
+          String value = directive.value(parameter.type().severalWords());
+          take(new Setting(directive.place(), directive.name(), value), raw);
+        },
+        errors);
+  }
+
+  /** Kubernetes sets NAME_PORT=tcp://… for each Service, such as engram or engram-metrics. */
+  private static boolean isServiceLink(String variable, String value) {
+    return variable.endsWith("_PORT") && value.matches("(tcp|udp|sctp)://.*");
   }
 
   private static List<Setting> ofEnvironment(ConfigTable table, Map<String, String> environment) {
@@ -66,7 +79,7 @@ public final class ConfigSources {
     new TreeMap<>(environment)
         .forEach(
             (variable, value) -> {
-              if (variable.startsWith(VARIABLE_PREFIX)) {
+              if (variable.startsWith(VARIABLE_PREFIX) && !isServiceLink(variable, value)) {
                 String name =
                     variable
                         .substring(VARIABLE_PREFIX.length())
@@ -107,42 +120,56 @@ public final class ConfigSources {
   }
 
   /** Takes the settings of one source; a parameter that it names again is merged. */
-  private void take(List<Setting> settings) throws ConfigException {
+  private void take(List<Setting> settings) {
     Map<Parameter, String> raw = new HashMap<>();
     for (Setting setting : settings) {
-      Parameter parameter = configuration.table().find(setting.name);
-      if (parameter == null) {
-        throw new ConfigException(setting.place + ": there is no parameter '" + setting.name + "'");
-      }
-      String before = raw.get(parameter);
-      String value = before == null ? setting.value : parameter.type().merge(before, setting.value);
-      raw.put(parameter, value);
       try {
-        configuration.initialize(parameter, parameter.accept(value));
+        take(setting, raw);
       } catch (ConfigException wrong) {
-        throw new ConfigException(setting.place + ": " + setting.name + ": " + wrong.getMessage());
+        errors.add(wrong);
       }
     }
   }
 
+  private void take(Setting setting, Map<Parameter, String> raw) throws ConfigException {
+    Parameter parameter = parameter(setting.place, setting.name);
+    String before = raw.get(parameter);
+    String value = before == null ? setting.value : parameter.type().merge(before, setting.value);
+    try {
+      configuration.initialize(parameter, parameter.accept(value));
+    } catch (ConfigException wrong) {
+      throw new ConfigException(setting.place + ": " + setting.name + ": " + wrong.getMessage());
+    }
+    raw.put(parameter, value);
+  }
+
+  private Parameter parameter(String place, String name) throws ConfigException {
+    Parameter parameter = configuration.table().find(name);
+    if (parameter == null) {
+      throw new ConfigException(place + ": there is no parameter '" + name + "'");
+    }
+    return parameter;
+  }
+
   /** What no single parameter can check. */
-  private void checkTogether() throws ConfigException {
+  private void checkTogether() {
     long least = configuration.number("election-timeout-min-ms");
     long greatest = configuration.number("election-timeout-max-ms");
     if (least >= greatest) {
-      throw new ConfigException(
-          "election-timeout-min-ms (%d) must be less than election-timeout-max-ms (%d)"
-              .formatted(least, greatest));
+      errors.add(
+          new ConfigException(
+              "election-timeout-min-ms (%d) must be less than election-timeout-max-ms (%d)"
+                  .formatted(least, greatest)));
     }
     if (configuration.number("port") == 0
         && configuration.number("tls-port") == 0
         && configuration.text("unixsocket").isEmpty()) {
-      throw new ConfigException("port and tls-port are both 0: nobody could connect");
+      errors.add(new ConfigException("port and tls-port are both 0: nobody could connect"));
     }
     if (configuration.number("tls-port") != 0
         && (configuration.text("tls-cert-file").isEmpty()
             || configuration.text("tls-key-file").isEmpty())) {
-      throw new ConfigException("tls-port needs tls-cert-file and tls-key-file");
+      errors.add(new ConfigException("tls-port needs tls-cert-file and tls-key-file"));
     }
   }
 }

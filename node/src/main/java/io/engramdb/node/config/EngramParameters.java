@@ -54,7 +54,7 @@ final class EngramParameters {
     t.memory("snapshot-log-size", 256L << 20, 0, Long.MAX_VALUE);
     // The daily snapshot: where, when (UTC unless a zone is named), for how many days; 0: none.
     t.text("snapshot-store", "").atStart();
-    t.text("snapshot-window", "03:00-04:00").atStart();
+    t.words("snapshot-window", "03:00-04:00").atStart();
     t.integer("snapshot-retention-days", 7, 0, 35).atStart();
     // The archived log, in the same store: how long and how much may be missing there, and how
     // large the log may become on disk when the store does not answer; 0: as the disk allows.

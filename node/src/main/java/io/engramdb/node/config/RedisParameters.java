@@ -30,6 +30,7 @@ final class RedisParameters {
     cluster(table);
     clusterLinks(table);
     system(table);
+    NewerParameters.declare(table);
   }
 
   private static void network(ConfigTable.Builder t) {
@@ -113,8 +114,8 @@ final class RedisParameters {
     // Rights of users do this better; what clients can't call is still in the log under its name.
     t.row("rename-command", SpecialTypes.newNames(), "").atStart().hidden();
     t.text("requirepass", "");
-    t.text("masterauth", "");
-    t.text("masteruser", "");
+    t.text("masterauth", "").alias("primaryauth");
+    t.text("masteruser", "").alias("primaryuser");
     t.text("aclfile", "").atStart();
     t.integer("acllog-max-len", 128, 0, LONG);
     t.oneOf("acl-pubsub-default", "resetchannels", "allchannels", "resetchannels");
@@ -179,7 +180,15 @@ final class RedisParameters {
     t.bool("repl-diskless-sync", true).withoutEffect();
     t.integer("repl-diskless-sync-delay", 5, 0, INT).withoutEffect();
     t.integer("repl-diskless-sync-max-replicas", 0, 0, INT).withoutEffect();
-    t.oneOf("repl-diskless-load", "disabled", "disabled", "on-empty-db", "swapdb").withoutEffect();
+    t.oneOf(
+            "repl-diskless-load",
+            "disabled",
+            "disabled",
+            "on-empty-db",
+            "swapdb",
+            "flushdb",
+            "flush-before-load")
+        .withoutEffect();
     t.oneOf("propagation-error-behavior", "ignore", "ignore", "panic", "panic-on-replicas")
         .withoutEffect();
     t.bool("replica-lazy-flush", false).alias("slave-lazy-flush").withoutEffect();
@@ -247,8 +256,8 @@ final class RedisParameters {
   }
 
   private static void observation(ConfigTable.Builder t) {
-    t.integer("slowlog-log-slower-than", 10000, -1, LONG);
-    t.integer("slowlog-max-len", 128, 0, 1_000_000);
+    t.integer("slowlog-log-slower-than", 10000, -1, LONG).alias("commandlog-execution-slower-than");
+    t.integer("slowlog-max-len", 128, 0, 1_000_000).alias("commandlog-slow-execution-max-len");
     t.integer("latency-monitor-threshold", 0, 0, LONG);
     t.bool("latency-tracking", true);
     t.row(

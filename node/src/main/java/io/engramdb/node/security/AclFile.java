@@ -1,5 +1,6 @@
 package io.engramdb.node.security;
 
+import io.engramdb.node.base.TextLines;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,11 +42,11 @@ public final class AclFile {
   public static List<User> read(Path file, AclRules rules) throws BadFileException {
     List<String> lines;
     try {
-      lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+      lines = TextLines.read(file);
     } catch (IOException e) {
       LOG.warn("the ACL file can't be read", e);
       throw new BadFileException(
-          "Error loading ACLs, opening file '" + file + "': No such file or directory");
+          "Error loading ACLs, opening file '" + file + "': " + TextLines.reason(e));
     }
     Map<String, User> users = new HashMap<>();
     List<User> inOrder = new ArrayList<>();
@@ -86,6 +87,9 @@ public final class AclFile {
       throw new BadFileException("should start with user keyword followed by the username");
     }
     List<String> rest = Arrays.asList(words).subList(2, words.length);
+    if (rest.contains("#")) {
+      throw new BadFileException("has a trailing comment, which needs a line of its own");
+    }
     return rules.apply(rules.fresh(words[1]), AclRules.merge(rest));
   }
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.config.ConfigErrors;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.security.AclFile;
@@ -67,14 +68,20 @@ final class ConfiguredUsers {
   private static List<User> parse(List<String> lines, AclRules rules) throws ConfigException {
     List<User> users = new ArrayList<>();
     Set<String> names = new HashSet<>();
+    ConfigErrors errors = new ConfigErrors();
     for (String line : lines) {
-      User user = parse(line, rules);
-      if (!names.add(user.name())) {
-        throw new ConfigException(
-            "Duplicate user '" + user.name() + "' found: it is defined twice");
+      try {
+        User user = parse(line, rules);
+        if (!names.add(user.name())) {
+          throw new ConfigException(
+              "Duplicate user '" + user.name() + "' found: it is defined twice");
+        }
+        users.add(user);
+      } catch (ConfigException wrong) {
+        errors.add(wrong);
       }
-      users.add(user);
     }
+    errors.throwIfAny();
     return users;
   }
 

@@ -1,0 +1,82 @@
+package io.engramdb.node.config;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Directives added by Redis 7.4 to 8.8 and Valkey 8 and 9, so that their configuration files load.
+ * Tuning is accepted without effect; a setting that clients would depend on accepts only its
+ * default.
+ */
+@NullMarked
+final class NewerParameters {
+  private static final long LONG = Long.MAX_VALUE;
+
+  private NewerParameters() {}
+
+  static void declare(ConfigTable.Builder table) {
+    redisTuning(table);
+    valkeyTuning(table);
+    unsupported(table);
+  }
+
+  private static void redisTuning(ConfigTable.Builder t) {
+    t.memory("aof-load-corrupt-tail-max-size", 0, 0, LONG).withoutEffect();
+    t.integer("array-slice-size", 4096, -1, LONG).withoutEffect();
+    t.integer("array-sparse-kmax", 10, -1, LONG).withoutEffect();
+    t.integer("array-sparse-kmin", 5, -1, LONG).withoutEffect();
+    t.integer("cluster-compatibility-sample-ratio", 0, -1, LONG).withoutEffect();
+    t.memory("cluster-slot-migration-handoff-max-lag-bytes", 1048576, 0, LONG).withoutEffect();
+    t.integer("cluster-slot-migration-write-pause-timeout", 10000, -1, LONG).withoutEffect();
+    t.words("cluster-slot-stats-enabled", "no").withoutEffect();
+    t.bool("hide-user-data-from-log", false).withoutEffect();
+    t.bool("key-memory-histograms", false).withoutEffect();
+    t.integer("lookahead", 16, -1, LONG).withoutEffect();
+    t.integer("max-new-connections-per-cycle", 10, -1, LONG).withoutEffect();
+    t.integer("max-new-tls-connections-per-cycle", 1, -1, LONG).withoutEffect();
+    t.memory("replica-full-sync-buffer-limit", 0, 0, LONG).withoutEffect();
+    t.integer("slowlog-entry-max-argc", 32, -1, LONG).withoutEffect();
+    t.memory("slowlog-entry-max-string-len", 128, 0, LONG).withoutEffect();
+    t.bool("vset-force-single-threaded-execution", false).withoutEffect();
+  }
+
+  private static void valkeyTuning(ConfigTable.Builder t) {
+    t.integer("active-defrag-cycle-us", 500, -1, LONG).withoutEffect();
+    t.integer("cluster-blacklist-ttl", 60, -1, LONG).withoutEffect();
+    t.words("cluster-config-save-behavior", "sync").withoutEffect();
+    t.integer("cluster-manual-failover-timeout", 5000, -1, LONG).withoutEffect();
+    t.integer("cluster-slot-migration-log-max-len", 1000, -1, LONG).withoutEffect();
+    t.integer("commandlog-large-reply-max-len", 128, -1, LONG).withoutEffect();
+    t.integer("commandlog-large-request-max-len", 128, -1, LONG).withoutEffect();
+    t.words("commandlog-reply-larger-than", "1048576").withoutEffect();
+    t.words("commandlog-request-larger-than", "1048576").withoutEffect();
+    t.bool("dual-channel-replication-enabled", false).withoutEffect();
+    t.integer("events-per-io-thread", 2, -1, LONG).withoutEffect();
+    t.bool("extended-redis-compatibility", false).withoutEffect();
+    t.words("hash-seed", "").withoutEffect();
+    t.words("log-format", "legacy").withoutEffect();
+    t.words("log-timestamp-format", "legacy").withoutEffect();
+    t.bool("mptcp", false).withoutEffect();
+    t.integer("prefetch-batch-max-size", 16, -1, LONG).withoutEffect();
+    t.words("rdb-version-check", "strict").withoutEffect();
+    t.words("rdma-bind", "").withoutEffect();
+    t.integer("rdma-completion-vector", -1, -1, LONG).withoutEffect();
+    t.memory("rdma-rx-size", 1048576, 0, LONG).withoutEffect();
+    t.bool("repl-mptcp", false).withoutEffect();
+    t.words("slot-migration-max-failover-repl-bytes", "0").withoutEffect();
+    t.integer("tls-auto-reload-interval", 0, -1, LONG).withoutEffect();
+  }
+
+  private static void unsupported(ConfigTable.Builder t) {
+    String announced = "set the address for clients in shard-member: client=HOST:PORT";
+    t.text("cluster-announce-client-ipv4", "").fixed(announced);
+    t.text("cluster-announce-client-ipv6", "").fixed(announced);
+    t.integer("cluster-announce-client-port", 0, 0, 65535).fixed(announced);
+    t.integer("cluster-announce-client-tls-port", 0, 0, 65535).fixed(announced);
+    t.integer("cluster-databases", 1, 1, LONG).fixed("cluster mode has one database");
+    t.bool("import-mode", false).fixed("use engram import or REPLICAOF");
+    t.integer("rdma-port", 0, 0, 65535).fixed("RDMA is not supported");
+    t.text("tls-auth-clients-user", "off")
+        .fixed("a certificate selects no user; clients send AUTH");
+    t.text("unixsocketgroup", "").fixed("the socket has the group of the process");
+  }
+}
