@@ -10,6 +10,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
@@ -126,6 +127,25 @@ public final class DirectoryObjects implements ObjectStore {
     }
   }
 
+  @Override
+  public List<String> children() throws IOException {
+    return guarded(
+        "list",
+        root.toString(),
+        () -> {
+          try (Stream<Path> files = Files.list(root)) {
+            List<String> names =
+                files
+                    .limit(MAX_LISTED + 1)
+                    .map(file -> name(file) + (Files.isDirectory(file) ? "/" : ""))
+                    .sorted()
+                    .toList();
+            requireBounded(names.size());
+            return names;
+          }
+        });
+  }
+
   /** Which names are wanted. */
   private record Range(String prefix, String after) {
     boolean holds(String name) {
@@ -221,7 +241,7 @@ public final class DirectoryObjects implements ObjectStore {
   private static void requireBounded(int count) throws StoreException {
     if (count > MAX_LISTED) {
       throw new StoreException(
-          StoreFault.REFUSED, "the store has more than " + MAX_LISTED + " uploads there");
+          StoreFault.REFUSED, "the store has more than " + MAX_LISTED + " entries there");
     }
   }
 
@@ -231,7 +251,7 @@ public final class DirectoryObjects implements ObjectStore {
 
   @Override
   public @Nullable StoredObject find(String name) throws IOException {
-    return guarded("look for", name, () -> describe(file(name)));
+    return guarded("look for", name, () -> describe(readableFile(name)));
   }
 
   private @Nullable StoredObject describe(Path file) throws IOException {
@@ -251,7 +271,7 @@ public final class DirectoryObjects implements ObjectStore {
         "read",
         name,
         () -> {
-          FileChannel channel = FileChannel.open(file(name), StandardOpenOption.READ);
+          FileChannel channel = FileChannel.open(readableFile(name), StandardOpenOption.READ);
           channel.position(fromByte);
           return new BoundedStream(Channels.newInputStream(channel), sizeBytes);
         });
@@ -301,6 +321,17 @@ public final class DirectoryObjects implements ObjectStore {
 
   private Path file(String name) throws StoreException {
     return root.resolve(ObjectNames.valid(name));
+  }
+
+  private Path readableFile(String name) throws StoreException {
+    try {
+      return root.resolve(ObjectNames.readable(name));
+    } catch (InvalidPathException e) {
+      throw new StoreException(
+          StoreFault.REFUSED,
+          failed("read", name, "its name needs a UTF-8 locale; set LC_ALL=C.UTF-8"),
+          e);
+    }
   }
 
   private interface Work<T> {

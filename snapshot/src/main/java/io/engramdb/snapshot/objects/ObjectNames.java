@@ -1,6 +1,7 @@
 package io.engramdb.snapshot.objects;
 
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Which names objects may have; see the package document. */
 public final class ObjectNames {
@@ -28,5 +29,17 @@ public final class ObjectNames {
       throw new StoreException(StoreFault.REFUSED, "no object may be called \"" + name + "\"");
     }
     return name;
+  }
+
+  /** Whether the name can be read. Other tools choose any name; it only must stay in the store. */
+  public static boolean isReadable(String name) {
+    return name.indexOf('\0') < 0
+        && Stream.of(name.split("/", -1))
+            .noneMatch(part -> part.isEmpty() || part.equals(".") || part.equals(".."));
+  }
+
+  /** Returns the name if it {@linkplain #isReadable can be read}. */
+  public static String readable(String name) throws StoreException {
+    return isReadable(name) ? name : valid(name);
   }
 }

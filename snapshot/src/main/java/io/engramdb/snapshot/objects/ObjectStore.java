@@ -73,6 +73,19 @@ public interface ObjectStore extends Closeable {
     return found;
   }
 
+  /**
+   * The sorted names at the top level, including those that {@link #each} omits because Engram
+   * would not write them. Names of folders end in a slash.
+   */
+  default List<String> children() throws IOException {
+    return list("").stream().map(each -> each.name().replaceFirst("/.*", "/")).distinct().toList();
+  }
+
+  /** Checks that the store answers. Unlike {@link #check}, accepts a directory not yet created. */
+  default void ping() throws IOException {
+    each("", "", object -> false);
+  }
+
   /** One object, or null. */
   @Nullable StoredObject find(String name) throws IOException;
 

@@ -18,11 +18,12 @@ import org.jspecify.annotations.Nullable;
  * <caption>Options</caption>
  * <tr><td>key-file</td><td>file with the key that seals every object, see {@code sealed}</td></tr>
  * <tr><td>endpoint</td><td>S3: address of the service if it is not Amazon's</td></tr>
- * <tr><td>region</td><td>S3: else what the SDK finds; us-east-1 with an endpoint</td></tr>
+ * <tr><td>region</td><td>S3: else AWS_REGION, or what the SDK finds</td></tr>
  * <tr><td>path-style</td><td>S3: yes: the bucket in the path (default with endpoint)</td></tr>
  * <tr><td>sse</td><td>S3: AES256 or aws:kms: the store encrypts what it keeps</td></tr>
  * <tr><td>kms-key</td><td>S3: with which key</td></tr>
  * <tr><td>storage-class</td><td>S3: for example STANDARD_IA</td></tr>
+ * <tr><td>checksum</td><td>S3: crc32c, or none for a service that rejects it</td></tr>
  * <tr><td>attempt-timeout-ms</td><td>S3: time for one attempt of one request</td></tr>
  * </table>
  *
@@ -46,6 +47,7 @@ public record StoreUrl(String scheme, String place, String prefix, Map<String, S
           "sse",
           "kms-key",
           "storage-class",
+          "checksum",
           "attempt-timeout-ms");
 
   private static final Pattern BUCKET = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{2,254}");
@@ -118,13 +120,16 @@ public record StoreUrl(String scheme, String place, String prefix, Map<String, S
     for (String name : options.keySet()) {
       require(name.equals(KEY_FILE) || S3_OPTIONS.contains(name), "s3: has no option " + name);
     }
+    require(
+        options.getOrDefault("checksum", "none").matches("crc32c|none"),
+        "checksum is crc32c or none");
     int slash = rest.indexOf('/');
     String bucket = slash < 0 ? rest : rest.substring(0, slash);
     String prefix = slash < 0 ? "" : rest.substring(slash + 1);
     prefix = prefix.endsWith("/") ? prefix.substring(0, prefix.length() - 1) : prefix;
     require(BUCKET.matcher(bucket).matches(), "\"" + bucket + "\" is no name of a bucket");
     require(
-        prefix.isEmpty() || ObjectNames.isValid(prefix), "\"" + prefix + "\" can't be a prefix");
+        prefix.isEmpty() || ObjectNames.isReadable(prefix), "\"" + prefix + "\" can't be a prefix");
     return new StoreUrl(S3, bucket, prefix.isEmpty() ? "" : prefix + "/", options);
   }
 

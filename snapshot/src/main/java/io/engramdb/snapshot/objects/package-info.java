@@ -5,7 +5,8 @@
  * <h2>Names</h2>
  *
  * Parts of letters, digits, dot, minus and underscore, joined by slashes. No part is empty or
- * begins with a dot; nothing that ends in {@code .tmp}.
+ * begins with a dot; nothing that ends in {@code .tmp}. Objects written by other tools can have any
+ * name: they are readable, and only {@code children} lists them.
  *
  * <h2>Addresses</h2>
  *

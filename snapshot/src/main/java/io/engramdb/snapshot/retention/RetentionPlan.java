@@ -1,6 +1,7 @@
 package io.engramdb.snapshot.retention;
 
 import io.engramdb.snapshot.archive.LogArchive;
+import io.engramdb.snapshot.objects.StoreException;
 import io.engramdb.snapshot.objects.StoredObject;
 import io.engramdb.snapshot.objects.UnfinishedUpload;
 import io.engramdb.snapshot.store.SnapshotSeries;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.slf4j.LoggerFactory;
 
 /**
  * Which automatic snapshots of a shard a store need not keep any longer, and what was left behind
@@ -169,14 +171,27 @@ public record RetentionPlan(List<Step> steps) {
         steps.add(new DeleteFile(each));
       }
     }
-    for (UnfinishedUpload each : store.objects().unfinished()) {
+    for (UnfinishedUpload each : unfinished(store)) {
       boolean isOurs =
-          each.name().startsWith(ours) || each.name().startsWith(LogArchive.folder(shard));
+          each.name().startsWith(ours)
+              || each.name().startsWith(SnapshotSeries.MANUAL.folder() + "/" + shard + "/")
+              || each.name().startsWith(LogArchive.folder(shard));
       if (isOurs && each.beganMs() < abandonedMs) {
         steps.add(new Abandon(each));
       }
     }
     return new RetentionPlan(steps.subList(0, Math.min(MAX_STEPS, steps.size())));
+  }
+
+  /** Listing uploads is a separate S3 permission; retention must work without it. */
+  private static List<UnfinishedUpload> unfinished(SnapshotStore store) throws IOException {
+    try {
+      return store.objects().unfinished();
+    } catch (StoreException e) {
+      LoggerFactory.getLogger(RetentionPlan.class)
+          .warn("Incomplete uploads are not cleaned up: {}", e.getMessage());
+      return List.of();
+    }
   }
 
   private static long oldestMs(long nowMs, int days) {

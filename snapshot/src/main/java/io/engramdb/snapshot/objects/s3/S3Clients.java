@@ -46,6 +46,7 @@ final class S3Clients {
             .credentialsProvider(
                 credentials == null ? DefaultCredentialsProvider.builder().build() : credentials)
             .forcePathStyle(settings.pathStyle())
+            .crossRegionAccessEnabled(true)
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(S3Configuration.builder().chunkedEncodingEnabled(false).build())

@@ -31,7 +31,10 @@ final class S3Faults {
       String text = said.awsErrorDetails() == null ? "" : said.awsErrorDetails().errorMessage();
       String why =
           String.format("%s (%d %s)", text == null ? "" : text, said.statusCode(), code).strip();
-      return new StoreException(kind(said.statusCode(), code), what + ": " + why, failure);
+      StoreFault fault = kind(said.statusCode(), String.valueOf(code));
+      boolean rejectsChecksum = fault != StoreFault.DAMAGED && why.contains("x-amz-checksum");
+      String hint = rejectsChecksum ? "; add the option checksum=none to the address" : "";
+      return new StoreException(fault, what + ": " + why + hint, failure);
     }
     StoreFault kind = kind(failure);
     return new StoreException(kind, what + ": " + words(kind, failure), failure);
@@ -47,9 +50,11 @@ final class S3Faults {
         && said.statusCode() == RANGE_NOT_SATISFIABLE;
   }
 
-  /** Whether a service says that it has no conditional writes. */
-  static boolean isNotImplemented(AwsServiceException said) {
-    return said.statusCode() == NOT_IMPLEMENTED;
+  /** Whether the service may have rejected a request because it lacks a feature. */
+  static boolean isUnsupported(StoreException failure) {
+    return failure.fault() != StoreFault.DAMAGED
+        && failure.getCause() instanceof AwsServiceException said
+        && (said.statusCode() == NOT_IMPLEMENTED || said.statusCode() == BAD_REQUEST);
   }
 
   private static StoreFault kind(int status, String code) {

@@ -13,6 +13,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -79,8 +82,8 @@ public final class S3Objects implements ObjectStore {
   public PutReport put(String name, Content content, boolean onlyNew) throws IOException {
     ObjectNames.valid(name);
     if (content.sizeBytes() > settings.partSizeBytes()) {
-      if (onlyNew && find(name) != null) {
-        throw exists(name);
+      if (onlyNew) {
+        requireAbsent(name);
       }
       return new S3Upload(client, settings, name, content, this::faulted).run();
     }
@@ -101,66 +104,90 @@ public final class S3Objects implements ObjectStore {
             .bucket(settings.bucket())
             .key(settings.prefix() + name)
             .contentLength((long) bytes.length)
-            .checksumCRC32C(PartSum.crc32c(bytes, bytes.length))
+            .checksumCRC32C(settings.checksum(bytes))
             .serverSideEncryption(settings.encryption())
             .ssekmsKeyId(settings.kmsKey())
             .storageClass(settings.storageClass());
     RequestBody body = RequestBody.fromBytes(bytes);
-    if (!onlyNew) {
-      asked("put", name, () -> client.putObject(request.build(), body));
-      return;
-    }
-    try {
-      client.putObject(request.ifNoneMatch("*").build(), body);
-    } catch (AwsServiceException e) {
-      if (!S3Faults.isNotImplemented(e)) {
-        throw faulted("put", name, e);
-      }
-      // The service has no conditional writes: two at once may both succeed.
-      if (find(name) != null) {
-        throw exists(name);
-      }
-      asked("put", name, () -> client.putObject(request.ifNoneMatch(null).build(), body));
-    } catch (SdkException e) {
-      throw faulted("put", name, e);
+    ConditionalPut.Sender sender =
+        conditional -> {
+          request.ifNoneMatch(conditional ? "*" : null);
+          asked("put", name, () -> client.putObject(request.build(), body));
+        };
+    if (onlyNew) {
+      ConditionalPut.of(settings).create(this, name, sender);
+    } else {
+      sender.send(false);
     }
   }
 
-  private StoreException exists(String name) {
-    return new StoreException(
-        StoreFault.EXISTS, description() + ": can't put " + name + ": it is there already");
+  void requireAbsent(String name) throws StoreException {
+    if (find(name) != null) {
+      throw new StoreException(
+          StoreFault.EXISTS, description() + ": can't put " + name + ": it is there already");
+    }
   }
 
   @Override
   public void each(String prefix, String after, Visitor to) throws IOException {
+    scan(prefix, after, object -> !ObjectNames.isValid(object.name()) || to.visit(object));
+  }
+
+  @Override
+  public List<String> children() throws IOException {
+    Set<String> names = new TreeSet<>();
+    scan(
+        "",
+        "",
+        object -> {
+          int slash = object.name().indexOf('/');
+          names.add(slash < 0 ? object.name() : object.name().substring(0, slash + 1));
+          requireBounded(names.size());
+          return true;
+        });
+    return List.copyOf(names);
+  }
+
+  /** Lists to the end or fails. Some services truncate a page without giving a token. */
+  private void scan(String prefix, String after, Visitor to) throws IOException {
     String token = null;
-    do {
+    String lastKey = after.isEmpty() ? null : settings.prefix() + after;
+    while (true) {
       // Where a page begins stands in its token; some services refuse to be told twice.
-      boolean first = token == null && !after.isEmpty();
       ListObjectsV2Request request =
           ListObjectsV2Request.builder()
               .bucket(settings.bucket())
               .prefix(settings.prefix() + prefix)
-              .startAfter(first ? settings.prefix() + after : null)
+              .startAfter(token == null ? lastKey : null)
               .continuationToken(token)
               .build();
       ListObjectsV2Response page = asked("list", prefix, () -> client.listObjectsV2(request));
+      String previousKey = lastKey;
       for (S3Object each : page.contents()) {
-        String name = each.key().substring(settings.prefix().length());
-        if (ObjectNames.isValid(name)
-            && name.compareTo(after) > 0
+        lastKey = each.key();
+        String name = lastKey.substring(settings.prefix().length());
+        if (name.compareTo(after) > 0
             && !to.visit(new StoredObject(name, each.size(), each.lastModified().toEpochMilli()))) {
           return;
         }
       }
-      token = page.nextContinuationToken();
-    } while (token != null);
+      token = "".equals(page.nextContinuationToken()) ? null : page.nextContinuationToken();
+      if (token == null && !Boolean.TRUE.equals(page.isTruncated())) {
+        return;
+      }
+      if (Objects.equals(token, request.continuationToken())
+          && Objects.equals(lastKey, previousKey)) {
+        throw new StoreException(
+            StoreFault.REFUSED,
+            what("list", prefix) + ": the service truncates the listing and does not continue it");
+      }
+    }
   }
 
   private void requireBounded(int count) throws StoreException {
     if (count > MAX_LISTED) {
       throw new StoreException(
-          StoreFault.REFUSED, description() + " has more than " + MAX_LISTED + " uploads there");
+          StoreFault.REFUSED, description() + " has more than " + MAX_LISTED + " entries there");
     }
   }
 
@@ -182,7 +209,7 @@ public final class S3Objects implements ObjectStore {
 
   @Override
   public InputStream open(String name, long fromByte, long sizeBytes) throws IOException {
-    ObjectNames.valid(name);
+    ObjectNames.readable(name);
     if (sizeBytes <= 0) {
       return InputStream.nullInputStream();
     }

@@ -2,6 +2,8 @@ package io.engramdb.snapshot.objects.s3;
 
 import io.engramdb.snapshot.objects.StoreUrl;
 import java.net.URI;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     says
  * @param kmsKey with which key; null: the account's
  * @param storageClass null: the service's default
+ * @param checksums whether uploads carry a CRC-32C header
  * @param attemptTimeoutMs for one attempt of one request
  * @param partSizeBytes of one part of a large object, at least
  */
@@ -28,6 +31,7 @@ record S3Settings(
     @Nullable String encryption,
     @Nullable String kmsKey,
     @Nullable String storageClass,
+    boolean checksums,
     long attemptTimeoutMs,
     int partSizeBytes) {
 
@@ -37,8 +41,20 @@ record S3Settings(
   private static final String DEFAULT_REGION = "us-east-1";
 
   static S3Settings of(StoreUrl url) {
+    return of(url, System.getenv());
+  }
+
+  static S3Settings of(StoreUrl url, Map<String, String> environment) {
     String endpoint = url.option("endpoint");
-    String region = url.option("region");
+    // Not the SDK's lookup: with a custom endpoint it would end at the EC2 metadata service.
+    String region =
+        Stream.of(
+                url.option("region"),
+                environment.get("AWS_REGION"),
+                environment.get("AWS_DEFAULT_REGION"))
+            .filter(each -> each != null && !each.isBlank())
+            .findFirst()
+            .orElse(null);
     String pathStyle = url.option("path-style");
     String timeout = url.option("attempt-timeout-ms");
     try {
@@ -51,6 +67,7 @@ record S3Settings(
           url.option("sse"),
           url.option("kms-key"),
           url.option("storage-class"),
+          !"none".equals(url.option("checksum")),
           timeout == null ? DEFAULT_ATTEMPT_TIMEOUT_MS : Long.parseLong(timeout),
           S3Objects.PART_SIZE_BYTES);
     } catch (NumberFormatException e) {
@@ -68,7 +85,13 @@ record S3Settings(
         encryption,
         kmsKey,
         storageClass,
+        checksums,
         attemptTimeoutMs,
         bytes);
+  }
+
+  /** The checksum header of an upload; null if checksums are disabled. */
+  @Nullable String checksum(byte[] bytes) {
+    return checksums ? PartSum.crc32c(bytes, bytes.length) : null;
   }
 }

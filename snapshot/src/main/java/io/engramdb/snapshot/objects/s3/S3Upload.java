@@ -3,6 +3,7 @@ package io.engramdb.snapshot.objects.s3;
 import io.engramdb.snapshot.objects.Content;
 import io.engramdb.snapshot.objects.PutReport;
 import io.engramdb.snapshot.objects.StoreException;
+import io.engramdb.snapshot.objects.StoreFault;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ final class S3Upload {
 
   private static final int MIB = 1 << 20;
 
-  /** S3's own bound. */
+  /** A part is held in memory; S3 itself allows 5 GiB. */
   private static final long MAX_PART_SIZE_BYTES = 1 << 30;
 
   /** Turns the client's failures into those of a store. */
@@ -82,8 +83,17 @@ final class S3Upload {
   }
 
   PutReport run() throws IOException {
-    String upload = newest();
-    Map<Integer, Part> there = upload == null ? Map.of() : parts(upload);
+    String upload;
+    Map<Integer, Part> there;
+    try {
+      upload = newest();
+      there = upload == null ? Map.of() : parts(upload);
+    } catch (StoreException e) {
+      if (e.fault() != StoreFault.DENIED && !S3Faults.isUnsupported(e)) {
+        throw e;
+      }
+      return runWithoutResume();
+    }
     if (upload == null) {
       upload = begin();
     } else {
@@ -92,6 +102,22 @@ final class S3Upload {
     List<CompletedPart> parts = send(upload, there);
     end(upload, parts);
     return new PutReport(sent, kept);
+  }
+
+  /** Without permission to list uploads no retry can find the parts, so a failure discards them. */
+  private PutReport runWithoutResume() throws IOException {
+    String upload = begin();
+    try {
+      end(upload, send(upload, Map.of()));
+      return new PutReport(sent, kept);
+    } catch (IOException failure) {
+      try {
+        client.abortMultipartUpload(r -> r.bucket(settings.bucket()).key(key).uploadId(upload));
+      } catch (SdkException e) {
+        failure.addSuppressed(e);
+      }
+      throw failure;
+    }
   }
 
   /** The upload of this object that was begun last, or null. */
@@ -134,7 +160,7 @@ final class S3Upload {
         CreateMultipartUploadRequest.builder()
             .bucket(settings.bucket())
             .key(key)
-            .checksumAlgorithm(ChecksumAlgorithm.CRC32_C)
+            .checksumAlgorithm(settings.checksums() ? ChecksumAlgorithm.CRC32_C : null)
             .serverSideEncryption(settings.encryption())
             .ssekmsKeyId(settings.kmsKey())
             .storageClass(settings.storageClass())
@@ -154,7 +180,7 @@ final class S3Upload {
         }
         Part same = there.get(number);
         boolean isThere = PartSum.isSame(same, bytes, size);
-        String sum = PartSum.crc32c(bytes, size);
+        String sum = settings.checksum(bytes);
         String tag = isThere ? keep(same) : send(upload, number, bytes, sum);
         // The sum that was computed here: not every service says those of parts.
         parts.add(CompletedPart.builder().partNumber(number).eTag(tag).checksumCRC32C(sum).build());
@@ -169,7 +195,8 @@ final class S3Upload {
     return there.eTag();
   }
 
-  private String send(String upload, int number, byte[] bytes, String sum) throws StoreException {
+  private String send(String upload, int number, byte[] bytes, @Nullable String sum)
+      throws StoreException {
     UploadPartRequest request =
         UploadPartRequest.builder()
             .bucket(settings.bucket())

@@ -1,6 +1,7 @@
 package io.engramdb.snapshot.objects.sealed;
 
 import io.engramdb.snapshot.objects.Content;
+import io.engramdb.snapshot.objects.EncryptionMarker;
 import io.engramdb.snapshot.objects.StoreException;
 import io.engramdb.snapshot.objects.StoreFault;
 import java.io.IOException;
@@ -25,7 +26,7 @@ final class SealHeader {
   static final int TAG_SIZE_BYTES = 16;
   static final int SEALED_CHUNK_SIZE_BYTES = CHUNK_SIZE_BYTES + TAG_SIZE_BYTES;
 
-  private static final byte[] MAGIC = {'E', 'N', 'G', 'S', 'E', 'A', 'L'};
+  private static final byte[] MAGIC = EncryptionMarker.MAGIC.getBytes(StandardCharsets.US_ASCII);
   private static final byte VERSION = 1;
   private static final int SALT_SIZE_BYTES = 32;
   private static final int NONCE_SIZE_BYTES = 12;

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -52,7 +53,11 @@ public final class SealKey {
     try (InputStream in = Files.newInputStream(file)) {
       bytes = in.readNBytes(MAX_FILE_BYTES);
     } catch (NoSuchFileException e) {
-      throw new StoreException(StoreFault.NOT_FOUND, "there is no key file " + file, e);
+      throw new StoreException(StoreFault.NOT_FOUND, "key-file: there is no key file " + file, e);
+    } catch (IOException e) {
+      String reason = e instanceof AccessDeniedException ? "access is denied" : e.getMessage();
+      throw new StoreException(
+          StoreFault.DENIED, "key-file: can't read " + file + ": " + reason, e);
     }
     if (bytes.length != KEY_SIZE_BYTES) {
       String text = new String(bytes, StandardCharsets.US_ASCII).strip();

@@ -51,6 +51,11 @@ public final class SealedObjects implements ObjectStore {
     return found == null ? null : shown(found);
   }
 
+  @Override
+  public List<String> children() throws IOException {
+    return store.children();
+  }
+
   private static StoredObject shown(StoredObject stored) {
     return new StoredObject(
         stored.name(), SealHeader.contentSizeBytes(stored.sizeBytes()), stored.modifiedMs());
