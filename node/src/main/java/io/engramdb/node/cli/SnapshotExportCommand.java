@@ -44,14 +44,15 @@ final class SnapshotExportCommand implements Callable<Integer> {
       paramLabel = "V",
       description =
           "version of the file, as old servers need it: 9 for Redis 5.0, 10 for 7.0, 11 for 7.2, 12"
-              + " for 7.4, 13 for 8.6, 14 for 8.8 (default: 11)")
+              + " for 7.4, 13 for 8.6, 14 for 8.8, 80 for Valkey 9 (default: 11)")
   int rdbVersion = RdbVersion.REDIS_7_2;
 
   @Override
   public Integer call() throws CliException {
-    if (rdbVersion < RdbVersion.OLDEST_WRITTEN || rdbVersion > RdbVersion.NEWEST_WRITTEN) {
+    if (!RdbVersion.isWritable(rdbVersion)) {
       throw new ParameterException(
-          options.spec.commandLine(), "--rdb-version is from 9 to 14, not " + rdbVersion);
+          options.spec.commandLine(),
+          "--rdb-version is from 9 to 14, or 80 for Valkey 9, not " + rdbVersion);
     }
     StoreUrl to = SnapshotOptions.url(options.spec, target);
     if (!to.lastName().endsWith(".rdb")) {

@@ -101,6 +101,8 @@ public final class SourceLink implements AutoCloseable {
       client.call("REPLCONF", "capa", "eof", "capa", "psync2", "capa", LOG_INDEX);
       if (slots) {
         client.call("REPLCONF", "capa", "SLOTS");
+      } else {
+        announceVersion(client);
       }
       return new SourceLink(client);
     } catch (RespClient.ErrorReply e) {
@@ -109,6 +111,15 @@ public final class SourceLink implements AutoCloseable {
     } catch (IOException e) {
       client.close();
       throw e;
+    }
+  }
+
+  /** Valkey 9 sends hash field TTLs only to a replica that announces version 9. */
+  private static void announceVersion(RespClient client) throws IOException {
+    try {
+      client.call("REPLCONF", "version", "9.0.0");
+    } catch (RespClient.ErrorReply unknownOption) {
+      // Redis and Engram do not have this option.
     }
   }
 

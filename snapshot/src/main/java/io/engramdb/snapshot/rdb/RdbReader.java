@@ -6,11 +6,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads an RDB file from its first byte to its last, once, and tells a visitor what it holds. One
@@ -38,6 +40,7 @@ public final class RdbReader implements Closeable {
   private RdbVersion version = new RdbVersion(false, 0);
   private boolean inKey;
   private long recordStart = -1;
+  private @Nullable FileChannel gzipFile;
 
   private RdbReader(InputStream in, long sizeBytes, RdbLimits limits, ModulePolicy policy) {
     this.in = in;
@@ -48,10 +51,16 @@ public final class RdbReader implements Closeable {
     this.watchesKeys = limits.trackedKeys() > 0;
   }
 
-  /** A reader of a file. */
+  /** A reader of a file, which may be gzipped. */
   public static RdbReader open(Path file, RdbLimits limits, ModulePolicy modules)
       throws IOException {
+    boolean gzipped = GzipInput.isGzip(file);
     FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
+    if (gzipped) {
+      RdbReader reader = of(new GzipInput(new ChannelStream(channel)), limits, modules);
+      reader.gzipFile = channel;
+      return reader;
+    }
     return new RdbReader(new ChannelStream(channel), channel.size(), limits, modules);
   }
 
@@ -75,6 +84,10 @@ public final class RdbReader implements Closeable {
             // One item after the other until the end mark.
           }
           checkChecksum();
+          if (gzipFile != null && !input.isAtEnd()) {
+            // The gzip checksum is only verified at the end of the stream.
+            in.transferTo(OutputStream.nullOutputStream());
+          }
           visitor.end();
         });
   }
@@ -114,6 +127,11 @@ public final class RdbReader implements Closeable {
   /** Byte after the last one that was consumed. */
   public long offset() {
     return input.offset();
+  }
+
+  /** As {@link #offset}, but in compressed bytes if the file is gzipped; for progress. */
+  public long fileOffset() throws IOException {
+    return gzipFile == null ? offset() : gzipFile.position();
   }
 
   /** True if nothing follows. */

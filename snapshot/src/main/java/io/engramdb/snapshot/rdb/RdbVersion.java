@@ -41,6 +41,11 @@ public record RdbVersion(boolean valkey, int number) {
   /** First version that ends in a checksum. */
   static final int FIRST_WITH_CHECKSUM = 5;
 
+  /** Whether files of this version can be written. */
+  public static boolean isWritable(int number) {
+    return number == VALKEY_9 || (number >= OLDEST_WRITTEN && number <= NEWEST_WRITTEN);
+  }
+
   boolean isReadable() {
     return valkey ? number == VALKEY_9 : number >= 1 && number <= NEWEST_READ;
   }

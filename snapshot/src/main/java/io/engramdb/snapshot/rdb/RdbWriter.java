@@ -6,8 +6,8 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Writes an RDB file in one of the versions 9 to 14 of Redis: a visitor to which a reader, or
- * whoever has keys, says what the file shall hold. One thread; good for one file.
+ * Writes an RDB file in one of the versions 9 to 14 of Redis, or 80 of Valkey: a visitor to which a
+ * reader, or whoever has keys, says what the file shall hold. One thread; good for one file.
  *
  * <p>Counts that are said must be right, a wrong one is a programmer's error. What is said without
  * a count is held until its end; with one, a value of any size goes through little memory: {@value
@@ -30,7 +30,7 @@ public class RdbWriter extends ValueWriter {
    * A writer.
    *
    * @param out not closed by it
-   * @param version 9 to 14
+   * @param version 9 to 14, or 80
    * @param compresses whether strings are compressed if that makes them shorter
    */
   public RdbWriter(OutputStream out, int version, boolean compresses) {
@@ -42,7 +42,7 @@ public class RdbWriter extends ValueWriter {
    * ({@link RdbChecksum}) on a thread that has more time, and adds it.
    *
    * @param out not closed by it
-   * @param version 9 to 14
+   * @param version 9 to 14, or 80
    */
   public static RdbWriter unsummed(OutputStream out, int version) {
     return new RdbWriter(new RdbOutput(out, false, false), version);
@@ -54,7 +54,7 @@ public class RdbWriter extends ValueWriter {
 
   /** The version that it writes. */
   public RdbVersion version() {
-    return new RdbVersion(false, version);
+    return new RdbVersion(valkey, valkey ? RdbVersion.VALKEY_9 : version);
   }
 
   /** Bytes of the file so far. */
@@ -70,7 +70,9 @@ public class RdbWriter extends ValueWriter {
   @Override
   public void header(RdbVersion source) throws IOException {
     Invariant.check(output.sizeBytes() == 0, "the header is not the first thing");
-    byte[] header = String.format("REDIS%04d", version).getBytes(StandardCharsets.US_ASCII);
+    byte[] header =
+        String.format(valkey ? "VALKEY%03d" : "REDIS%04d", version().number())
+            .getBytes(StandardCharsets.US_ASCII);
     Invariant.check(header.length == HEADER_SIZE_BYTES, "the header has another size");
     output.writeRaw(header, header.length);
   }

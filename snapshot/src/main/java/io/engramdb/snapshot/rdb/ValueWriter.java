@@ -27,6 +27,10 @@ abstract class ValueWriter implements RdbVisitor {
 
   final RdbOutput output;
   final int version;
+
+  /** Valkey 9 has the encodings of {@link #version} 11, and its own for fields that expire. */
+  final boolean valkey;
+
   private final PackedBuilder packed;
   private final ListWriter lists;
   private final StreamWriter streams;
@@ -72,12 +76,10 @@ abstract class ValueWriter implements RdbVisitor {
   }
 
   ValueWriter(RdbOutput output, int version) {
-    Invariant.check(
-        version >= RdbVersion.OLDEST_WRITTEN && version <= RdbVersion.NEWEST_WRITTEN,
-        "version %d can't be written",
-        version);
+    Invariant.check(RdbVersion.isWritable(version), "version %d can't be written", version);
     this.output = output;
-    this.version = version;
+    this.valkey = version == RdbVersion.VALKEY_9;
+    this.version = valkey ? RdbVersion.REDIS_7_2 : version;
     this.packed = newBuilder(version);
     this.lists = new ListWriter(this);
     this.streams = new StreamWriter(this);
@@ -189,9 +191,11 @@ abstract class ValueWriter implements RdbVisitor {
     Invariant.check(form == Form.HASH, "a field is not in a hash");
     if (expireAtMs != RdbKey.NO_EXPIRY) {
       Invariant.check(mayExpire, "a field expires in a hash where none may");
-      if (version < RdbVersion.REDIS_7_4) {
+      if (!valkey && version < RdbVersion.REDIS_7_4) {
         throw new RdbRefusal(
-            "fields that expire can't be written in version " + version + ", only from 12 on");
+            "fields that expire can't be written in version "
+                + version
+                + ", only from 12 on (80 for Valkey 9)");
       }
     }
     // Zero would stand for no expiry; a millisecond later is as long ago.
@@ -219,7 +223,7 @@ abstract class ValueWriter implements RdbVisitor {
     }
     if (!mayExpire) {
       writePlain(count);
-    } else if (version >= RdbVersion.REDIS_7_4) {
+    } else if (valkey || version >= RdbVersion.REDIS_7_4) {
       writeExpiring(count, ANY_TIMES_FROM_MS);
     }
   }
@@ -236,8 +240,12 @@ abstract class ValueWriter implements RdbVisitor {
   }
 
   private void writeExpiring(long fields, long fromMs) throws IOException {
-    writePrefix(RdbValueType.HASH_EXPIRY);
-    output.writeLittle(fromMs, 8);
+    if (valkey) {
+      writePrefix(RdbValueType.HASH_EXPIRY_PRE_RELEASE_OR_VALKEY);
+    } else {
+      writePrefix(RdbValueType.HASH_EXPIRY);
+      output.writeLittle(fromMs, 8);
+    }
     output.writeLength(fields);
     timesFromMs = fromMs;
     letOut();
@@ -252,7 +260,7 @@ abstract class ValueWriter implements RdbVisitor {
   }
 
   private void write(Element element) throws IOException {
-    if (timesFromMs != 0) {
+    if (timesFromMs != 0 && !valkey) {
       boolean expires = element.expireAtMs != RdbKey.NO_EXPIRY;
       output.writeLength(expires ? element.expireAtMs - timesFromMs + 1 : 0);
     }
@@ -261,6 +269,9 @@ abstract class ValueWriter implements RdbVisitor {
       case SORTED_SET -> output.writeLittle(Double.doubleToRawLongBits(element.score), 8);
       case HASH -> output.writeString(element.value);
       default -> Invariant.check(form == Form.SET, "an element has no form");
+    }
+    if (timesFromMs != 0 && valkey) {
+      output.writeLittle(element.expireAtMs, 8);
     }
   }
 
@@ -386,7 +397,7 @@ abstract class ValueWriter implements RdbVisitor {
     }
     boolean packs = isPackable();
     if (held.stream().anyMatch(each -> each.expireAtMs != RdbKey.NO_EXPIRY)) {
-      endExpiringHash(packs);
+      endExpiringHash(packs && !valkey);
     } else if (packs) {
       packed.clear();
       for (Element each : held) {

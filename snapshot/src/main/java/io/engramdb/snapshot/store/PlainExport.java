@@ -25,7 +25,7 @@ public final class PlainExport extends RdbWriter {
   /**
    * Writes a snapshot.
    *
-   * @param version of RDB, 9 to 14
+   * @param version of RDB, 9 to 14, or 80
    * @param file must not exist; worth nothing if this fails
    */
   public static void write(SnapshotStore store, StoredSnapshot snapshot, int version, Path file)

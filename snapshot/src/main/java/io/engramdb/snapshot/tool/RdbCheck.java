@@ -74,7 +74,7 @@ public final class RdbCheck extends KeyVisitor {
     }
   }
 
-  private List<String> remarks(RdbReader reader, long sizeBytes) {
+  private List<String> remarks(RdbReader reader, long sizeBytes) throws IOException {
     List<String> remarks = new ArrayList<>();
     if (emptyKeys > 0) {
       remarks.add(emptyKeys + " keys hold empty collections; servers leave them out");
@@ -86,8 +86,8 @@ public final class RdbCheck extends KeyVisitor {
               + " keys): "
               + String.join(", ", modules));
     }
-    if (reader.offset() < sizeBytes) {
-      remarks.add(sizeBytes - reader.offset() + " bytes follow the end of the RDB file");
+    if (reader.fileOffset() < sizeBytes) {
+      remarks.add(sizeBytes - reader.fileOffset() + " bytes follow the end of the RDB file");
     }
     if (reader.untrackedKeys()) {
       remarks.add("too many keys to look for duplicates among all of them");

@@ -1,11 +1,14 @@
 package io.engramdb.snapshot.tool;
 
+import io.engramdb.snapshot.rdb.GzipInput;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbException;
 import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -48,6 +51,23 @@ public final class RdbDump {
    * @throws RdbException the file is damaged
    */
   public static void dump(Path file, Order order, ModulePolicy modules, OutputStream target)
+      throws IOException {
+    if (order == Order.FILE || !GzipInput.isGzip(file)) {
+      write(file, order, modules, target);
+      return;
+    }
+    // Sorting seeks in the file.
+    Path plain = Files.createTempFile("engram-dump", ".rdb");
+    try (InputStream in = new GzipInput(Files.newInputStream(file));
+        OutputStream out = Files.newOutputStream(plain)) {
+      in.transferTo(out);
+      write(plain, order, modules, target);
+    } finally {
+      Files.delete(plain);
+    }
+  }
+
+  private static void write(Path file, Order order, ModulePolicy modules, OutputStream target)
       throws IOException {
     long memorySizeBytes = Runtime.getRuntime().maxMemory();
     long maxHeldBytes = memorySizeBytes / HELD_SHARE;
