@@ -1,19 +1,18 @@
 package io.engramdb.node.cli;
 
-import io.engramdb.node.server.KeysOfFiles;
 import io.engramdb.node.server.SeedFile;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbException;
-import io.engramdb.snapshot.tool.RdbCheck;
-import io.engramdb.snapshot.tool.RdbReport;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -64,77 +63,49 @@ final class ClusterSeed {
       for (Path each : rdbs) {
         sizeBytes += Files.size(each);
       }
-      KeysOfFiles keys = new KeysOfFiles();
-      check(rdbs, sizeBytes, keys);
-      requireDatabases(keys.databases(), names);
       ClusterDisk.requireRoom(
           files.root().resolve("seed"), sizeBytes * directories.size() / cluster.shardCount());
-      for (int shard = 0; shard < cluster.shardCount(); shard++) {
-        String of = cluster.shardCount() == 1 ? "" : " for " + ClusterFile.shardName(shard);
-        output.progress(names + of + ": " + plant(rdbs, keys, shard, sizeBytes));
-      }
+      output.progress(names + ": " + plant(rdbs, sizeBytes));
     } catch (IOException e) {
       directories.forEach(ClusterSeed::remove);
       throw new CliException("can't begin with " + names + ": " + e.getMessage() + hint(e), e);
     }
   }
 
-  private String plant(List<Path> rdbs, KeysOfFiles keys, int number, long sizeBytes)
-      throws IOException {
+  private String plant(List<Path> rdbs, long sizeBytes) throws IOException {
     ClusterSettings settings = cluster.settings();
-    ClusterFile own = cluster.only(number);
-    SeedFile.Shard shard =
-        new SeedFile.Shard(
-            own.shardId(),
-            cluster.slotsAtBirth(number),
-            settings.databases(),
-            MemberConfig.maxDataBytes(settings),
-            own.members().stream().filter(ClusterMember::keepsSnapshots).map(files::of).toList());
+    List<SeedFile.Shard> shards =
+        IntStream.range(0, cluster.shardCount()).mapToObj(this::shard).toList();
     try (ProgressLine progress = output.steps("loading", "keys", sizeBytes)) {
-      return SeedFile.plant(rdbs, keys, modules, shard, progress);
+      return SeedFile.plant(
+          rdbs,
+          shards,
+          settings.databases(),
+          MemberConfig.maxDataBytes(settings),
+          modules,
+          progress);
     }
   }
 
-  private void requireDatabases(long needed, String names) throws CliException {
-    ClusterSettings settings = cluster.settings();
-    if (needed > settings.databases()) {
-      throw new CliException(
-          "%s: there are keys in database %d, the cluster would have %d; make it with%s --databases"
-                  .formatted(
-                      names,
-                      needed - 1,
-                      settings.databases(),
-                      settings.clusterEnabled() ? " --cluster-enabled no" : "")
-              + " "
-              + needed);
-    }
-  }
-
-  private void check(List<Path> rdbs, long sizeBytes, KeysOfFiles keys)
-      throws IOException, CliException {
-    try (ProgressLine progress = output.steps("checking", "keys", sizeBytes)) {
-      long doneKeys = 0;
-      long doneBytes = 0;
-      for (Path each : rdbs) {
-        keys.next();
-        RdbReport report =
-            RdbCheck.check(each, modules, progress.behind(doneKeys, doneBytes), keys::note);
-        if (report.fault() != null) {
-          throw new CliException(each + ": " + report.text() + hint(report.fault()));
-        }
-        doneKeys += report.keys().total();
-        doneBytes += report.sizeBytes();
-      }
-    }
+  private SeedFile.Shard shard(int number) {
+    ClusterFile own = cluster.only(number);
+    return new SeedFile.Shard(
+        own.shardId(),
+        cluster.slotsAtBirth(number),
+        own.members().stream().filter(ClusterMember::keepsSnapshots).map(files::of).toList());
   }
 
   private static String hint(Throwable failure) {
+    if (failure instanceof NoSuchFileException) {
+      return ": there is no such file";
+    }
     if (!(failure instanceof RdbException rdb)) {
       return failure.getCause() == null ? "" : hint(failure.getCause());
     }
     return switch (rdb.fault()) {
       case LIMIT -> "; half of --heap may be data";
       case MODULE -> "; --skip-modules leaves out what only modules understand";
+      case TRUNCATED, CHECKSUM -> "; the file is damaged";
       default -> "";
     };
   }

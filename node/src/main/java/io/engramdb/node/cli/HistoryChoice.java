@@ -32,7 +32,7 @@ final class HistoryChoice {
    */
   static StoredSnapshot newest(SnapshotStore store, String option)
       throws IOException, CliException {
-    List<StoredSnapshot> all = store.list();
+    List<StoredSnapshot> all = listWithIntactNewest(store, option);
     if (all.isEmpty()) {
       throw new CliException("there is no snapshot in " + store.description());
     }
@@ -60,6 +60,27 @@ final class HistoryChoice {
                         option,
                         each.path())));
     throw new CliException(text.toString());
+  }
+
+  /** Lists the snapshots, but never lets an older one stand in for a damaged newest one. */
+  static List<StoredSnapshot> listWithIntactNewest(SnapshotStore store, String option)
+      throws IOException, CliException {
+    Map<String, String> damaged = new LinkedHashMap<>();
+    List<StoredSnapshot> all = store.list("", damaged::put);
+    for (Map.Entry<String, String> each : damaged.entrySet()) {
+      if (all.isEmpty() || sortKey(each.getKey()).compareTo(sortKey(all.getFirst().path())) > 0) {
+        String older = all.isEmpty() ? "" : "; an older one is: " + option + all.getFirst().path();
+        throw new CliException(
+            "snapshot %s in %s can't be read: %s%s"
+                .formatted(each.getKey(), store.description(), each.getValue(), older));
+      }
+    }
+    return all;
+  }
+
+  /** The last part of a path starts with the time or the log position; a seed precedes both. */
+  private static String sortKey(String path) {
+    return path.equals("seed") ? "" : path.substring(path.lastIndexOf('/') + 1);
   }
 
   private static Instant created(StoredSnapshot snapshot) {

@@ -1,6 +1,5 @@
 package io.engramdb.node.cli;
 
-import io.engramdb.snapshot.archive.LogArchive;
 import io.engramdb.snapshot.objects.ObjectStore;
 import io.engramdb.snapshot.objects.StoreException;
 import io.engramdb.snapshot.objects.StoreFault;
@@ -9,12 +8,15 @@ import io.engramdb.snapshot.objects.StoredObject;
 import io.engramdb.snapshot.rdb.ReadWatcher;
 import io.engramdb.snapshot.store.FileCopy;
 import io.engramdb.snapshot.store.ObjectStores;
+import io.engramdb.snapshot.store.RdbFolder;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Brings RDB files of other servers to this machine, all of them or none. */
 final class RestoreFiles implements AutoCloseable {
@@ -25,33 +27,62 @@ final class RestoreFiles implements AutoCloseable {
   private RestoreFiles() {}
 
   /**
-   * The RDB files directly in a folder, as other servers export them, one for each shard; none if
-   * it is a store of snapshots or holds no such files.
+   * The RDB files that the addresses name, or that are directly in the one folder named; none if
+   * that is a store of snapshots.
+   *
+   * @param notes receives a line for each object that is skipped
    */
-  static List<StoreUrl> in(StoreUrl folder) throws IOException {
-    List<StoreUrl> found = new ArrayList<>();
-    boolean[] isOurs = {false};
-    int[] seen = {0};
-    try (ObjectStore store = ObjectStores.open(folder)) {
-      store.check();
-      store.each(
-          "",
-          "",
-          object -> {
-            String name = object.name();
-            isOurs[0] = name.endsWith(".manifest") || name.startsWith(LogArchive.FOLDER);
-            if (name.endsWith(RestoreSource.RDB) && name.indexOf('/') < 0) {
-              found.add(folder.child(name));
-            }
-            if (++seen[0] > ObjectStore.MAX_LISTED) {
-              throw new StoreException(
-                  StoreFault.REFUSED,
-                  folder + " holds too much; name the RDB files that are meant");
-            }
-            return !isOurs[0];
-          });
+  static List<StoreUrl> resolve(List<StoreUrl> urls, Consumer<String> notes)
+      throws IOException, CliException {
+    StoreUrl first = urls.getFirst();
+    try (RestoreFiles files = new RestoreFiles()) {
+      if (urls.size() > 1 || files.isFile(first)) {
+        for (StoreUrl url : urls) {
+          RdbFolder.requireRdb(files.store(url), url.lastName());
+        }
+        return urls;
+      }
     }
-    return isOurs[0] ? List.of() : found;
+    try (ObjectStore store = ObjectStores.open(first)) {
+      RdbFolder folder = RdbFolder.scan(store);
+      List<String> skipped =
+          folder.skipped().entrySet().stream()
+              .map(each -> each.getKey().replaceAll("\\p{Cntrl}", "?") + ": " + each.getValue())
+              .toList();
+      if (folder.files().isEmpty() && !skipped.isEmpty()) {
+        throw new CliException(
+            "there is no snapshot in "
+                + first
+                + ", and no RDB file; skipped "
+                + String.join(", ", skipped));
+      }
+      skipped.forEach(each -> notes.accept("skipped " + each));
+      return folder.files().stream().map(first::child).toList();
+    }
+  }
+
+  static boolean isDirectory(StoreUrl url) {
+    return url.scheme().equals(StoreUrl.FILE) && Files.isDirectory(Path.of(url.place()));
+  }
+
+  private boolean isFile(StoreUrl url) throws IOException {
+    if (isDirectory(url) || url.lastName().isEmpty()) {
+      return false;
+    }
+    if (RdbFolder.isRdbName(url.lastName())) {
+      return true;
+    }
+    try {
+      // Some tools mark a folder with an empty object.
+      StoredObject object = store(url).find(url.lastName());
+      return object != null && object.sizeBytes() > 0;
+    } catch (StoreException e) {
+      if (e.fault().isPassing()) {
+        throw e;
+      }
+      // A policy may allow only what is below the prefix; the listing reports real refusals.
+      return false;
+    }
   }
 
   /**
@@ -77,7 +108,10 @@ final class RestoreFiles implements AutoCloseable {
       try (ProgressLine progress = output.steps("fetching", "", totalBytes)) {
         for (int i = 0; i < urls.size(); i++) {
           StoreUrl url = urls.get(i);
-          Path to = directory.resolve(i + 1 + "-" + url.lastName());
+          // An S3 key can be longer than a file name, or outside the locale's character set.
+          Path to =
+              directory.resolve(
+                  "%d-%.150s".formatted(i + 1, url.lastName().replaceAll("[^ -~]", "_")));
           fetch(
               files.store(url), url, objects.get(i).sizeBytes(), to, progress.behind(0, doneBytes));
           doneBytes += objects.get(i).sizeBytes();

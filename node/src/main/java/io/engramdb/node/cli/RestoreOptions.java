@@ -1,22 +1,22 @@
 package io.engramdb.node.cli;
 
+import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.server.PointInTime;
-import io.engramdb.snapshot.archive.LogArchive;
+import io.engramdb.node.server.SeedFile;
 import io.engramdb.snapshot.archive.SegmentHead;
 import io.engramdb.snapshot.objects.StoreUrl;
+import io.engramdb.snapshot.restore.ClusterPlanner;
 import io.engramdb.snapshot.restore.RestorePlan;
 import io.engramdb.snapshot.restore.RestorePlanner;
 import io.engramdb.snapshot.restore.RestoreTarget;
+import io.engramdb.snapshot.store.RdbFolder;
 import io.engramdb.snapshot.store.SnapshotStore;
-import io.engramdb.snapshot.store.StoredSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,22 +29,18 @@ final class RestoreOptions {
   private static final String NEWEST = "newest";
   private static final String DIGITS = "[0-9]{1,18}";
 
-  /** A number of fewer digits is a time in seconds. */
-  private static final int DIGITS_OF_MILLISECONDS = 12;
-
-  private static final long MS_PER_SECOND = 1000;
-
   @Spec(Spec.Target.MIXEE)
   CommandSpec spec;
 
   @Option(
       names = "--restore",
       paramLabel = "URL",
-      split = ",",
+      // Other commas are part of a name.
+      split = ",(?=s3://|file:)|(?<=\\.rdb),",
       splitSynopsisLabel = ",",
       description = {
         "What a new cluster begins with: the newest snapshot in a store, s3://bucket/prefix or"
-            + " file:/directory, or RDB files there, whose addresses end in .rdb: for example one"
+            + " file:/directory, or RDB files there, plain or gzipped: for example one"
             + " of each shard.",
         "Options behind a question mark as in: engram snapshot --help",
         "engram restore URL ... is the same as engram up --restore URL ..."
@@ -110,10 +106,10 @@ final class RestoreOptions {
       return List.of();
     }
     List<StoreUrl> parsed = urls.stream().map(each -> SnapshotOptions.url(spec, each)).toList();
-    boolean isFile = parsed.stream().anyMatch(RestoreSource::isFile);
+    boolean isFile = parsed.size() > 1 || RdbFolder.isRdbName(parsed.getFirst().lastName());
     require(
-        parsed.size() == 1 || parsed.stream().allMatch(RestoreSource::isFile),
-        "several addresses must be those of RDB files, and end in .rdb");
+        parsed.size() == 1 || parsed.stream().noneMatch(RestoreFiles::isDirectory),
+        "several addresses must be those of RDB files");
     boolean moment = isMoment();
     require(!(moment && snapshot != null), "--restore-snapshot and a moment exclude each other");
     require(
@@ -149,30 +145,22 @@ final class RestoreOptions {
     if (time == null || time.equals(NEWEST)) {
       return new RestoreTarget.Newest();
     }
-    if (time.matches(DIGITS)) {
-      long number = Long.parseLong(time);
-      return new RestoreTarget.Time(
-          time.length() < DIGITS_OF_MILLISECONDS ? number * MS_PER_SECOND : number);
-    }
     try {
-      return new RestoreTarget.Time(OffsetDateTime.parse(time).toInstant().toEpochMilli());
-    } catch (DateTimeParseException e) {
+      return new RestoreTarget.Time(RestoreTime.parseMs(time));
+    } catch (IllegalArgumentException e) {
       throw new ParameterException(
-          spec.commandLine(), "--to-time is a time like 2026-11-22T03:00:00Z, not " + time, e);
+          spec.commandLine(), "--to-time " + time + ": " + e.getMessage(), e);
     }
   }
 
   /** What would be done, a line for each step. */
   List<String> plan(List<StoreUrl> from) throws IOException, CliException {
-    List<StoreUrl> files = files(from);
-    if (!files.isEmpty()) {
-      return files.stream().map(each -> "load the file " + each).toList();
-    }
     List<String> lines = new ArrayList<>();
-    for (StoreUrl each : stores(from.getFirst())) {
-      try (SnapshotStore store = SnapshotStore.open(each)) {
-        store.objects().check();
-        lines.addAll(plan(store).text());
+    List<StoreUrl> files = files(from, lines::add);
+    files.forEach(each -> lines.add("load the file " + each));
+    if (files.isEmpty()) {
+      try (RestoreSource source = RestoreSource.open(stores(from.getFirst()))) {
+        plans(source, lines::add).forEach(each -> lines.addAll(each.plan().text()));
       }
     }
     return lines;
@@ -191,24 +179,27 @@ final class RestoreOptions {
     return stores;
   }
 
-  private RestorePlan plan(SnapshotStore store) throws IOException, CliException {
+  private List<ClusterPlanner.ShardPlan> plans(RestoreSource source, Consumer<String> notes)
+      throws IOException, CliException {
     if (!isMoment()) {
-      StoredSnapshot base = RestoreSource.choose(store, snapshot);
-      return new RestorePlan(
-          new LogArchive.History(base.manifest().shard(), base.manifest().incarnation()),
-          "as of " + Instant.ofEpochMilli(base.manifest().createdMs()),
-          base,
-          List.of(),
-          base.manifest().index(),
-          base.manifest().timeMs());
+      return source.snapshots(snapshot, notes);
     }
-    RestorePlanner planner = new RestorePlanner(store, history);
     String command = beforeCommand;
-    if (command == null) {
-      return planner.plan(target());
-    }
     long untilMs = target() instanceof RestoreTarget.Time time ? time.ms() : Long.MAX_VALUE;
-    return planner.before(PointInTime.search(command), command, untilMs);
+    if (source.stores().size() == 1) {
+      SnapshotStore store = source.stores().getFirst();
+      RestorePlanner planner = new RestorePlanner(store, history);
+      RestorePlan plan =
+          command == null
+              ? planner.plan(target())
+              : planner.before(PointInTime.search(command), command, untilMs);
+      return List.of(new ClusterPlanner.ShardPlan(store, plan));
+    }
+    ClusterPlanner planner = new ClusterPlanner(source.stores(), notes);
+    if (command != null) {
+      return planner.before(PointInTime.search(command), command, untilMs);
+    }
+    return untilMs == Long.MAX_VALUE ? planner.newest() : planner.at(untilMs);
   }
 
   /**
@@ -218,42 +209,47 @@ final class RestoreOptions {
    */
   List<Path> fetch(List<StoreUrl> from, Path directory, OutputOptions output)
       throws IOException, CliException {
-    List<StoreUrl> files = files(from);
+    List<StoreUrl> files = files(from, output::progress);
     if (!files.isEmpty()) {
       return RestoreFiles.fetch(files, directory, output);
     }
     List<Path> restored = new ArrayList<>();
-    for (StoreUrl each : stores(from.getFirst())) {
-      Path to = directory.resolve("restored-" + (restored.size() + 1) + ".rdb");
-      output.progress("restoring " + fetch(each, to, output));
-      restored.add(to);
+    List<StoreUrl> stores = stores(from.getFirst());
+    try (RestoreSource source = RestoreSource.open(stores)) {
+      for (ClusterPlanner.ShardPlan each : plans(source, output::progress)) {
+        Path to = directory.resolve("restored-" + (restored.size() + 1) + ".rdb");
+        output.progress("restoring " + fetch(each.store(), each.plan(), to, output));
+        restored.add(to);
+      }
+    }
+    SlotSet missing = SeedFile.missingSlots(restored);
+    if (!missing.isEmpty()) {
+      String problem = from.getFirst() + " has no shard with slots " + missing;
+      if (!stores.equals(from)) {
+        throw new CliException(problem + "; to restore one shard alone, name its folder");
+      }
+      output.progress("warning: " + problem + ", so their keys are not restored");
     }
     return restored;
   }
 
   /** RDB files of other servers that are meant; none if it is a store of snapshots. */
-  private List<StoreUrl> files(List<StoreUrl> from) throws IOException {
-    if (RestoreSource.isFile(from.getFirst())) {
-      return from;
-    }
+  private List<StoreUrl> files(List<StoreUrl> from, Consumer<String> notes)
+      throws IOException, CliException {
     return isMoment() || keyPattern != null || snapshot != null
         ? List.of()
-        : RestoreFiles.in(from.getFirst());
+        : RestoreFiles.resolve(from, notes);
   }
 
-  private String fetch(StoreUrl from, Path to, OutputOptions output)
+  private String fetch(SnapshotStore store, RestorePlan plan, Path to, OutputOptions output)
       throws IOException, CliException {
     if (!isMoment() && keyPattern == null) {
-      return RestoreSource.fetch(from, snapshot, to, output);
+      return RestoreSource.fetch(store, Objects.requireNonNull(plan.base()), to, output);
     }
-    try (SnapshotStore store = SnapshotStore.open(from)) {
-      store.objects().check();
-      RestorePlan plan = plan(store);
-      plan.text().forEach(output::progress);
-      long logBytes = plan.segments().stream().mapToLong(SegmentHead::sizeBytes).sum();
-      try (ProgressLine progress = output.steps("replaying the log", "records", logBytes)) {
-        return PointInTime.write(store, plan, keyPattern, to, progress);
-      }
+    plan.text().forEach(output::progress);
+    long logBytes = plan.segments().stream().mapToLong(SegmentHead::sizeBytes).sum();
+    try (ProgressLine progress = output.steps("replaying the log", "records", logBytes)) {
+      return PointInTime.write(store, plan, keyPattern, to, progress);
     }
   }
 }

@@ -1,55 +1,99 @@
 package io.engramdb.node.cli;
 
+import io.engramdb.snapshot.archive.SegmentHead;
 import io.engramdb.snapshot.objects.StoreUrl;
+import io.engramdb.snapshot.restore.ClusterPlanner;
+import io.engramdb.snapshot.restore.RestorePlan;
+import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.snapshot.store.SnapshotStore;
 import io.engramdb.snapshot.store.StoredSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What {@code engram up --restore} begins with, unless the address is that of an RDB file: a
- * snapshot in that store.
- */
-final class RestoreSource {
-  static final String RDB = ".rdb";
+/** The open snapshot stores that {@code engram up --restore} reads, one per shard. */
+record RestoreSource(List<SnapshotStore> stores) implements AutoCloseable {
 
-  private RestoreSource() {}
-
-  /** Whether the address is that of an RDB file. */
-  static boolean isFile(StoreUrl url) {
-    return url.lastName().endsWith(RDB);
-  }
-
-  /**
-   * Brings it to this machine, whole and compared, or not at all.
-   *
-   * @param snapshot which one of the store; null: the newest
-   * @param to the file, which must not exist
-   * @return what it is, in words
-   */
-  static String fetch(StoreUrl url, @Nullable String snapshot, Path to, OutputOptions output)
-      throws IOException, CliException {
-    try (SnapshotStore store = SnapshotStore.open(url)) {
-      store.objects().check();
-      StoredSnapshot chosen = choose(store, snapshot);
-      ClusterDisk.requireRoom(to, chosen.manifest().sizeBytes());
-      try (ProgressLine progress = output.steps("fetching", "", chosen.manifest().sizeBytes())) {
-        store.download(chosen, to, progress);
+  static RestoreSource open(List<StoreUrl> urls) throws IOException {
+    RestoreSource source = new RestoreSource(new ArrayList<>());
+    try {
+      for (StoreUrl url : urls) {
+        source.stores.add(SnapshotStore.open(url));
       }
-      return "%s of %s, %d keys, from %s"
-          .formatted(
-              chosen.path(),
-              Instant.ofEpochMilli(chosen.manifest().createdMs()),
-              chosen.manifest().keys(),
-              store.description());
+      return source;
+    } catch (IOException e) {
+      source.close();
+      throw e;
     }
   }
 
-  /** The snapshot that is meant; without a path the newest one, if there is one history only. */
-  static StoredSnapshot choose(SnapshotStore store, @Nullable String wanted)
+  /**
+   * Plans that load one snapshot per shard and no log.
+   *
+   * @param path which snapshot; null: the newest, if there is one history only
+   */
+  List<ClusterPlanner.ShardPlan> snapshots(@Nullable String path, Consumer<String> notes)
       throws IOException, CliException {
-    return wanted == null ? HistoryChoice.newest(store, "--restore-snapshot ") : store.get(wanted);
+    List<ClusterPlanner.ShardPlan> plans = new ArrayList<>();
+    for (SnapshotStore store : stores) {
+      StoredSnapshot base =
+          path == null ? HistoryChoice.newest(store, "--restore-snapshot ") : store.get(path);
+      SnapshotManifest manifest = base.manifest();
+      String target = "as of " + Instant.ofEpochMilli(manifest.createdMs());
+      plans.add(
+          new ClusterPlanner.ShardPlan(
+              store,
+              new RestorePlan(
+                  base.history(), target, base, List.of(), manifest.index(), manifest.timeMs())));
+      SegmentHead end = path == null ? archiveEnd(store, manifest) : null;
+      if (end != null && end.recordsAfter() > manifest.records()) {
+        notes.accept(
+            "warning: %s has archived writes after its snapshot; --to-time newest restores them"
+                .formatted(store.description()));
+      }
+    }
+    if (stores.size() > 1) {
+      notes.accept(
+          "each shard is restored to the time of its own snapshot; --to-time gives one moment");
+    }
+    return plans;
+  }
+
+  private static @Nullable SegmentHead archiveEnd(SnapshotStore store, SnapshotManifest manifest) {
+    try {
+      return store.archive().newest(manifest.shard(), manifest.incarnation(), 0);
+    } catch (IOException unreadable) {
+      // A damaged archive must not prevent the restore of a snapshot.
+      return null;
+    }
+  }
+
+  /**
+   * Brings a snapshot to this machine, whole and compared, or not at all.
+   *
+   * @param to the file, which must not exist
+   * @return what it is, in words
+   */
+  static String fetch(SnapshotStore store, StoredSnapshot chosen, Path to, OutputOptions output)
+      throws IOException, CliException {
+    ClusterDisk.requireRoom(to, chosen.manifest().sizeBytes());
+    try (ProgressLine progress = output.steps("fetching", "", chosen.manifest().sizeBytes())) {
+      store.download(chosen, to, progress);
+    }
+    return "%s of %s, %d keys, from %s"
+        .formatted(
+            chosen.path(),
+            Instant.ofEpochMilli(chosen.manifest().createdMs()),
+            chosen.manifest().keys(),
+            store.description());
+  }
+
+  @Override
+  public void close() {
+    stores.forEach(SnapshotStore::close);
   }
 }

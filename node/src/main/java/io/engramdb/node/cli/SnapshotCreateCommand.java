@@ -48,7 +48,7 @@ final class SnapshotCreateCommand implements Callable<Integer> {
         folder,
         store -> {
           // Before the node does its work: an address that is wrong is said at once.
-          store.objects().unfinished();
+          store.objects().ping();
           snapshot.make(member);
           StoredSnapshot stored = snapshot.publish(member, store);
           output.result(

@@ -26,7 +26,7 @@ final class SnapshotOptions {
       description = {
         "s3://bucket/prefix or file:/directory; options behind a question mark:",
         "key-file=FILE seals with a key of 64 hexadecimal digits; for S3 endpoint, region,"
-            + " path-style, sse, kms-key, storage-class, attempt-timeout-ms"
+            + " path-style, sse, kms-key, storage-class, checksum, attempt-timeout-ms"
       })
   String store = "";
 
@@ -92,7 +92,7 @@ final class SnapshotOptions {
     if (path != null && !path.equals(NEWEST)) {
       return store.get(path);
     }
-    List<StoredSnapshot> all = store.list();
+    List<StoredSnapshot> all = HistoryChoice.listWithIntactNewest(store, "");
     if (all.isEmpty()) {
       throw new CliException("there is no snapshot in " + store.description());
     }

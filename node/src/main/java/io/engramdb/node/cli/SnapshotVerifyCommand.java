@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true,
     exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {"0:all of them hold", "1:one does not hold or can't be read"})
+    exitCodeList = {"0:all of them hold", "1:one does not hold or can't be read, or there is none"})
 final class SnapshotVerifyCommand implements Callable<Integer> {
   @Mixin SnapshotOptions options;
   @Mixin OutputOptions output;
@@ -55,11 +56,16 @@ final class SnapshotVerifyCommand implements Callable<Integer> {
   public Integer call() throws CliException {
     return options.runEach(
         store -> {
-          List<StoredSnapshot> wanted =
-              all ? store.list() : List.of(SnapshotOptions.find(store, path));
           List<Map<String, Object>> documents = new ArrayList<>();
           List<String> lines = new ArrayList<>();
-          int failed = 0;
+          List<StoredSnapshot> wanted =
+              select(
+                  store,
+                  (damaged, reason) -> {
+                    documents.add(Map.of("path", damaged, "verdict", "failed", "reason", reason));
+                    lines.add(damaged + ": FAILED: " + reason);
+                  });
+          int failed = documents.size();
           for (StoredSnapshot each : wanted) {
             Map<String, Object> document = new LinkedHashMap<>();
             document.put("path", each.path());
@@ -84,9 +90,18 @@ final class SnapshotVerifyCommand implements Callable<Integer> {
             }
             documents.add(document);
           }
-          output.result(documents, lines.isEmpty() ? "no snapshots" : String.join("\n", lines));
-          return failed == 0 ? ExitCode.OK : ExitCode.FAILED;
+          output.result(
+              documents,
+              lines.isEmpty()
+                  ? "FAILED: no snapshots in " + store.description()
+                  : String.join("\n", lines));
+          return failed == 0 && !wanted.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
         });
+  }
+
+  private List<StoredSnapshot> select(SnapshotStore store, BiConsumer<String, String> damaged)
+      throws IOException, CliException {
+    return all ? store.list("", damaged) : List.of(SnapshotOptions.find(store, path));
   }
 
   /** For the members' figures; who may only read can verify as well. */

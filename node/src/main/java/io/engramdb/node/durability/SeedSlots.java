@@ -4,6 +4,7 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.snapshot.rdb.KeyVisitor;
 import io.engramdb.snapshot.rdb.ModulePolicy;
+import io.engramdb.snapshot.rdb.RdbException;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbReader;
@@ -26,13 +27,14 @@ final class SeedSlots {
 
   private final int[] fileOfSlot = new int[SlotSet.COUNT];
 
+  private SlotSet missing = SlotSet.NONE;
+
   private record Head(ShardSlots slots, long timeMs) {
     /** Whether it has the keys of a slot, all of them. */
     private boolean has(int slot) {
       SlotSet owned = slots.owned();
       ShardSlots.Move leaving = slots.leaving();
-      return owned == null
-          || owned.contains(slot)
+      return (owned != null && owned.contains(slot))
           || (leaving != null && leaving.slots().contains(slot));
     }
 
@@ -81,12 +83,15 @@ final class SeedSlots {
     }
     SeedSlots slots = new SeedSlots(heads);
     SlotSet missing = slots.decide();
-    if (files.size() > 1 && !heads.contains(null) && !missing.isEmpty()) {
+    if (heads.stream().allMatch(head -> head != null && head.slots.owned() != null)) {
+      slots.missing = missing;
+    }
+    if (files.size() > 1 && !slots.missing.isEmpty()) {
       throw new IOException(
           "slots "
               + missing
-              + " are in none of these snapshots: they moved from one shard to another in between;"
-              + " restore a later moment");
+              + " are in none of these snapshots: a shard is missing, or they moved between"
+              + " shards in between; then restore a later moment");
     }
     return slots;
   }
@@ -97,6 +102,8 @@ final class SeedSlots {
       reader.read(remarks);
     } catch (Enough behindTheRemarks) {
       // The first key.
+    } catch (RdbException e) {
+      throw new IOException(file + ": " + e.getMessage(), e);
     }
     long timeMs = remarks.reader.timeMs();
     if (timeMs < 0) {
@@ -140,6 +147,15 @@ final class SeedSlots {
 
   /** Whether the keys of a slot are to be taken from that file. */
   boolean has(int file, int slot) {
-    return heads.get(file) == null || fileOfSlot[slot] == file;
+    Head head = heads.get(file);
+    // A seed, or a shard that never moved slots, records none and so can't displace another file.
+    return head == null
+        || fileOfSlot[slot] == file
+        || (head.slots.owned() == null && fileOfSlot[slot] == NOBODY);
+  }
+
+  /** Slots that are known to be in no file. */
+  SlotSet missing() {
+    return missing;
   }
 }

@@ -12,25 +12,29 @@ import io.engramdb.snapshot.rdb.StreamState;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /**
- * Passes on the functions and keys of foreign files with which a shard can begin: leaves out those
- * of other shards and those that have expired, as servers do when they load, and refuses what the
- * engine has not. Fields that have expired go as soon as a primary meets them. A library that
- * several files hold is passed on once: each shard of a cluster has all of them. One thread.
+ * Passes on the functions and keys of foreign files to the shards that begin with them: leaves out
+ * keys that have expired, as servers do when they load, and refuses what the engine has not. Fields
+ * that have expired go as soon as a primary meets them. A library that several files hold is passed
+ * on once: each shard of a cluster has all of them. One thread.
  */
 public final class SeedFilter implements RdbVisitor {
 
-  private final RdbVisitor to;
+  private final List<RdbVisitor> shards;
   private final int databases;
   private final long nowMs;
   private final Map<Bytes, byte[]> libraries = new HashMap<>();
   private final Map<String, Long> moduleKeys = new TreeMap<>();
   private Counter counter = keys -> {};
-  private Predicate<RdbKey> isWanted = key -> true;
+  private ToIntFunction<RdbKey> shardOf = key -> 0;
+  private RdbVisitor to;
+  private long neededDatabases;
   private Predicate<RdbKey> isNew = key -> true;
   private long keys;
   private boolean skips;
@@ -42,8 +46,9 @@ public final class SeedFilter implements RdbVisitor {
    * @param databases how many the shard has
    * @param nowMs keys that expired before are left out
    */
-  public SeedFilter(RdbVisitor to, int databases, long nowMs) {
-    this.to = to;
+  public SeedFilter(List<RdbVisitor> shards, int databases, long nowMs) {
+    this.shards = shards;
+    this.to = shards.getFirst();
     this.databases = databases;
     this.nowMs = nowMs;
   }
@@ -58,9 +63,9 @@ public final class SeedFilter implements RdbVisitor {
     counter = newCounter;
   }
 
-  /** From now on only these keys are passed on. */
-  public void choose(Predicate<RdbKey> test) {
-    isWanted = test;
+  /** Sets the index of the shard that receives a key; a negative one drops the key. */
+  public void route(ToIntFunction<RdbKey> router) {
+    shardOf = router;
   }
 
   /** From now on somebody says of a key whether it was there before. */
@@ -93,7 +98,9 @@ public final class SeedFilter implements RdbVisitor {
     }
     byte[] before = libraries.putIfAbsent(name, source);
     if (before == null) {
-      to.function(source);
+      for (RdbVisitor shard : shards) {
+        shard.function(source);
+      }
     } else if (!Arrays.equals(before, source)) {
       throw new RdbRefusal(
           RdbFault.DUPLICATE, "function library " + name + " is there twice, with different code");
@@ -107,16 +114,13 @@ public final class SeedFilter implements RdbVisitor {
 
   /** Whether the key is passed on. */
   private boolean begins(RdbKey key) throws IOException {
-    if (key.database() >= databases) {
-      throw new RdbRefusal(
-          databases == 1
-              ? "a key in database " + key.database() + ": in cluster mode there is only database 0"
-              : "a key in database " + key.database() + ": there are only " + databases);
-    }
-    if (!isWanted.test(key)) {
+    neededDatabases = Math.max(neededDatabases, key.database() + 1);
+    int shard = shardOf.applyAsInt(key);
+    if (shard < 0 || neededDatabases > databases) {
       skips = true;
       return false;
     }
+    to = shards.get(shard);
     skips = key.expireAtMs() != RdbKey.NO_EXPIRY && key.expireAtMs() <= nowMs;
     expiredKeys += skips ? 1 : 0;
     if (!skips && !isNew.test(key)) {
@@ -257,5 +261,19 @@ public final class SeedFilter implements RdbVisitor {
       to.endKey();
     }
     ends();
+  }
+
+  /** Refuses missing databases only now, when the message can say how many are needed. */
+  @Override
+  public void end() throws IOException {
+    if (neededDatabases > databases) {
+      throw new RdbRefusal(
+          ("there are keys in database %d, the cluster would have %s;"
+                  + " make it with --cluster-enabled no --databases %d")
+              .formatted(
+                  neededDatabases - 1,
+                  databases == 1 ? "only database 0" : databases,
+                  neededDatabases));
+    }
   }
 }

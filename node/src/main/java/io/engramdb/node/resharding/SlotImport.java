@@ -15,6 +15,7 @@ import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbReader;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -243,8 +244,8 @@ final class SlotImport implements Runnable {
       source.beginFullSync();
       DatabaseMap only = new DatabaseMap(null, true);
       KeyWriter keys = new KeyWriter(target, only, clock, false, source.offset(), stop);
-      SeedFilter filter = new SeedFilter(keys, 1, 0);
-      filter.choose(key -> move.slots().contains(mover.node().slotOf(key.name())));
+      SeedFilter filter = new SeedFilter(List.of(keys), 1, 0);
+      filter.route(key -> move.slots().contains(mover.node().slotOf(key.name())) ? 0 : -1);
       RdbReader reader = RdbReader.of(source.snapshot(), RdbLimits.DEFAULT, ModulePolicy.FAIL);
       reader.read(filter);
       target.flush();

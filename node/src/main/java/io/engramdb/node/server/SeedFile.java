@@ -1,14 +1,17 @@
 package io.engramdb.node.server;
 
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.durability.ShardSeed;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.ReadWatcher;
+import io.engramdb.snapshot.store.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Makes the data of RDB files the first data of a shard's nodes, before they start. */
 public final class SeedFile {
@@ -18,48 +21,60 @@ public final class SeedFile {
    *
    * @param id as the nodes' configuration has it
    * @param slots whose keys it gets
-   * @param databases how many its nodes have
-   * @param maxDataBytes memory that the keys may take on a data node
    * @param nodeDirectories {@code dir} of each data node
    */
-  public record Shard(
-      String id, SlotSet slots, int databases, long maxDataBytes, List<Path> nodeDirectories) {}
+  public record Shard(String id, SlotSet slots, List<Path> nodeDirectories) {}
 
   private SeedFile() {}
 
   /**
    * Plants files, all or nothing.
    *
-   * @param keys has noted the keys of all files
+   * @param maxDataBytes memory that the keys may take on a data node
    * @return what was planted, in words
    */
   public static String plant(
-      List<Path> files, KeysOfFiles keys, ModulePolicy modules, Shard shard, ReadWatcher watcher)
+      List<Path> files,
+      List<Shard> shards,
+      int databases,
+      long maxDataBytes,
+      ModulePolicy modules,
+      ReadWatcher watcher)
       throws IOException {
+    List<ShardSeed.Target> targets = shards.stream().map(SeedFile::target).toList();
+    ShardSeed.Terms terms =
+        new ShardSeed.Terms(
+            maxDataBytes,
+            modules,
+            key -> SlotHash.slotOf(key.name(), 0, key.name().length),
+            watcher);
+    return words(ShardSeed.plant(files, databases, targets, System.currentTimeMillis(), terms));
+  }
+
+  /** Slots that none of these snapshots of a cluster's shards covers. */
+  public static SlotSet missingSlots(List<Path> files) throws IOException {
+    return ShardSeed.missingSlots(files);
+  }
+
+  private static ShardSeed.Target target(Shard shard) {
     List<Path> directories =
         shard.nodeDirectories().stream()
             .map(each -> each.resolve(NodeWiring.SNAPSHOT_DIRECTORY))
             .toList();
-    ShardSeed.Report report =
-        ShardSeed.plant(
-            files,
-            shard.databases(),
-            LogSettings.uuidOf(shard.id()),
-            UUID.randomUUID(),
-            System.currentTimeMillis(),
-            directories,
-            new ShardSeed.Terms(
-                shard.maxDataBytes(),
-                modules,
-                KeysOfFiles::slot,
-                key -> shard.slots().contains(KeysOfFiles.slot(key)),
-                keys::isNew,
-                watcher));
-    return words(report);
+    return new ShardSeed.Target(
+        LogSettings.uuidOf(shard.id()), UUID.randomUUID(), shard.slots(), directories);
   }
 
   private static String words(ShardSeed.Report report) {
-    String words = report.keys() + " keys";
+    List<Long> keys = report.keys();
+    String words = keys.stream().mapToLong(Long::longValue).sum() + " keys";
+    if (keys.size() > 1) {
+      words +=
+          IntStream.range(0, keys.size())
+              .mapToObj(
+                  i -> "for %s%d: %d keys".formatted(SnapshotStore.SHARDS, i + 1, keys.get(i)))
+              .collect(Collectors.joining(", ", " (", ")"));
+    }
     words +=
         report.expiredKeys() == 0 ? "" : ", " + report.expiredKeys() + " expired ones left out";
     words += report.functions() == 0 ? "" : ", " + report.functions() + " function libraries";

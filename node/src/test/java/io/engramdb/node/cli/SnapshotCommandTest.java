@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.SlotSet;
-import io.engramdb.node.server.KeysOfFiles;
 import io.engramdb.node.server.SeedFile;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbKey;
@@ -63,10 +62,10 @@ class SnapshotCommandTest {
     }
     SeedFile.plant(
         List.of(file),
-        new KeysOfFiles(),
+        List.of(new SeedFile.Shard("0".repeat(40), SlotSet.ALL, List.of(temp.resolve("node")))),
+        1,
+        Long.MAX_VALUE,
         ModulePolicy.FAIL,
-        new SeedFile.Shard(
-            "0".repeat(40), SlotSet.ALL, 1, Long.MAX_VALUE, List.of(temp.resolve("node"))),
         ReadWatcher.NONE);
     return "file:" + temp.resolve("node/snapshots");
   }

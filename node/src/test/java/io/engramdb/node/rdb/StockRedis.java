@@ -31,11 +31,16 @@ public final class StockRedis implements AutoCloseable {
 
   /** Starts one; its files are in that directory. */
   public static StockRedis start(Path directory, String... flags) throws Exception {
+    return start("redis-server", directory, flags);
+  }
+
+  /** Starts another build of Redis, or Valkey. */
+  public static StockRedis start(String program, Path directory, String... flags) throws Exception {
     int port = freePort();
     List<String> command =
         new ArrayList<>(
             List.of(
-                "redis-server",
+                program,
                 "--port",
                 "" + port,
                 "--bind",

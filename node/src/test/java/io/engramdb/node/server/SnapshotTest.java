@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.durability.ShardSeed;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbKey;
@@ -343,12 +344,10 @@ class SnapshotTest {
         ShardSeed.plant(
             List.of(foreignFile(1)),
             16,
-            shard,
-            history,
+            List.of(new ShardSeed.Target(shard, history, SlotSet.ALL, List.of(seeds))),
             1000,
-            List.of(seeds),
             ShardSeed.Terms.NONE);
-    assertEquals(new ShardSeed.Report(2, 1, 0, Map.of()), report);
+    assertEquals(new ShardSeed.Report(List.of(2L), 1, 0, Map.of()), report);
     for (int i = 0; i < 2; i++) {
       try (LoneNode node = start()) {
         assertTrue(node.client.ask("GET greeting").contains("hello"));
@@ -369,9 +368,7 @@ class SnapshotTest {
     IOException refused =
         assertThrows(
             IOException.class,
-            () ->
-                ShardSeed.plant(
-                    file, 1, new UUID(0, 1), new UUID(1, 2), 1000, seeds, ShardSeed.Terms.NONE));
+            () -> ShardSeed.plant(file, 1, oneShard(seeds), 1000, ShardSeed.Terms.NONE));
     assertTrue(refused.getMessage().contains("only database 0"), refused::getMessage);
   }
 
@@ -379,16 +376,17 @@ class SnapshotTest {
   void aFileThatTheNodesHaveNoMemoryForIsRefused() throws Exception {
     List<Path> file = List.of(foreignFile(0));
     List<Path> seeds = List.of(directory.resolve("a"), directory.resolve("b"));
-    ShardSeed.Terms terms =
-        new ShardSeed.Terms(
-            60, ModulePolicy.FAIL, key -> 0, key -> true, key -> true, ReadWatcher.NONE);
+    ShardSeed.Terms terms = new ShardSeed.Terms(60, ModulePolicy.FAIL, key -> 0, ReadWatcher.NONE);
     IOException refused =
         assertThrows(
-            IOException.class,
-            () -> ShardSeed.plant(file, 1, new UUID(0, 1), new UUID(1, 2), 1000, seeds, terms));
+            IOException.class, () -> ShardSeed.plant(file, 1, oneShard(seeds), 1000, terms));
     assertTrue(refused.getMessage().contains("not enough memory"), refused::getMessage);
     try (Stream<Path> made = Files.list(seeds.getFirst())) {
       assertTrue(made.noneMatch(each -> each.toString().endsWith(".manifest")));
     }
+  }
+
+  private static List<ShardSeed.Target> oneShard(List<Path> directories) {
+    return List.of(new ShardSeed.Target(new UUID(0, 1), new UUID(1, 2), SlotSet.ALL, directories));
   }
 }

@@ -1,6 +1,7 @@
 package io.engramdb.snapshot.archive;
 
 import io.engramdb.snapshot.objects.Content;
+import io.engramdb.snapshot.objects.EncryptionMarker;
 import io.engramdb.snapshot.objects.ObjectStore;
 import io.engramdb.snapshot.objects.StoreException;
 import io.engramdb.snapshot.objects.StoreFault;
@@ -201,7 +202,9 @@ public final class LogArchive {
 
   private byte[] bytes(String name, int atMost) throws IOException {
     try (InputStream in = objects.open(name, 0, atMost)) {
-      return in.readNBytes(atMost);
+      byte[] bytes = in.readNBytes(atMost);
+      EncryptionMarker.requireDecrypted(bytes, objects, name);
+      return bytes;
     }
   }
 

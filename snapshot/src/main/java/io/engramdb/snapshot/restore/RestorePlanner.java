@@ -30,6 +30,9 @@ public final class RestorePlanner {
   /** Heads that were read, by name: a segment never changes. */
   private final Map<String, SegmentHead> heads = new HashMap<>();
 
+  /** If set, the listing that all plans use, although the archive grows meanwhile. */
+  private @Nullable List<Line> pinned;
+
   /** What there is of one history. */
   private record Line(
       LogArchive.History history,
@@ -116,31 +119,83 @@ public final class RestorePlanner {
    *     archive reaches
    */
   public RestorePlan before(RecordSearch search, String what, long untilMs) throws IOException {
-    List<Line> all = lines();
-    Line line =
-        only(
-            all,
-            all.stream().filter(each -> isKnownUntil(each, untilMs)).toList(),
-            "before " + what);
+    Line line = lineUntil(what, untilMs);
     Instant until = Instant.ofEpochMilli(Math.min(untilMs, line.last().coveredMs()));
+    Match found = last(line, search, 0, untilMs);
+    if (found == null) {
+      throw new ArchiveException("no " + what + " until " + until + " in " + line.text());
+    }
+    return plan(
+        line,
+        new RestoreTarget.Index(found.index() - 1),
+        "before %s at index %d, the last until %s".formatted(what, found.index(), until));
+  }
+
+  /** The first index and the time of an atomic batch that a search found. */
+  record Match(long index, long timeMs) {}
+
+  /** The last match until a time; the log before {@code sinceMs} need not be searched. */
+  @Nullable Match lastMatch(RecordSearch search, String what, long sinceMs, long untilMs)
+      throws IOException {
+    return last(lineUntil(what, untilMs), search, sinceMs, untilMs);
+  }
+
+  /** A plan that ends before a match of {@link #lastMatch}. */
+  RestorePlan beforeMatch(Match match, String what, long untilMs) throws IOException {
+    return plan(
+        lineUntil(what, untilMs),
+        new RestoreTarget.Index(match.index() - 1),
+        "before %s at index %d, %s"
+            .formatted(what, match.index(), Instant.ofEpochMilli(match.timeMs())));
+  }
+
+  /** Whether the archive proves that the shard had no data yet: it may have been added later. */
+  boolean wasEmptyAt(long ms) throws IOException {
+    return lines().stream()
+        .allMatch(
+            line ->
+                line.beganEmpty()
+                    && line.last().lastGapIndex() <= 0
+                    && ms <= line.last().coveredMs()
+                    && (line.firstTimeMs() == 0 || ms < line.firstTimeMs()));
+  }
+
+  /** Every write acknowledged before this time is archived. */
+  long coveredMs() throws IOException {
+    return lines().stream().mapToLong(line -> line.last().coveredMs()).max().orElseThrow();
+  }
+
+  String description() {
+    return store.description();
+  }
+
+  private Line lineUntil(String what, long untilMs) throws IOException {
+    List<Line> all = lines();
+    return only(
+        all, all.stream().filter(each -> isKnownUntil(each, untilMs)).toList(), "before " + what);
+  }
+
+  private @Nullable Match last(Line line, RecordSearch search, long sinceMs, long untilMs)
+      throws IOException {
     List<Long> starts = new ArrayList<>();
     if (line.beganEmpty()) {
       starts.add(line.first().firstIndex());
     }
     for (StoredSnapshot each : line.snapshots()) {
+      if (momentMs(each) < sinceMs) {
+        starts.clear();
+      }
       starts.add(firstBehind(each));
     }
     long end = line.last().lastIndex();
     for (int i = starts.size() - 1; i >= 0; i--) {
-      long found = lastIn(line, starts.get(i), end, search, untilMs);
-      if (found >= 0) {
-        RestoreTarget target = new RestoreTarget.Index(found - 1);
-        return plan(
-            line, target, "before %s at index %d, the last until %s".formatted(what, found, until));
+      Match found = lastIn(line, starts.get(i), end, search, untilMs);
+      if (found != null) {
+        return found;
       }
       end = Math.min(end, starts.get(i) - 1);
     }
-    throw new ArchiveException("no " + what + " until " + until + " in " + line.text());
+    return null;
   }
 
   /** What an archive has not heard of yet could be the last time. */
@@ -150,9 +205,9 @@ public final class RestorePlanner {
         : has(line, new RestoreTarget.Time(untilMs));
   }
 
-  private long lastIn(Line line, long from, long to, RecordSearch search, long untilMs)
+  private @Nullable Match lastIn(Line line, long from, long to, RecordSearch search, long untilMs)
       throws IOException {
-    long[] found = {-1};
+    @Nullable Match[] found = {null};
     search.restart();
     for (SegmentHead each : segments(line, from, to, untilMs)) {
       archive
@@ -161,7 +216,7 @@ public final class RestorePlanner {
               record -> {
                 if (record.index() >= from && record.index() <= to && isUntil(record, untilMs)) {
                   long at = search.look(record);
-                  found[0] = at >= 0 ? at : found[0];
+                  found[0] = at >= 0 ? new Match(at, record.timeMs()) : found[0];
                 }
               });
     }
@@ -197,7 +252,15 @@ public final class RestorePlanner {
 
   // --- what there is
 
+  /** Lists the store once, for all further plans. */
+  void pinListing() throws IOException {
+    pinned = lines();
+  }
+
   private List<Line> lines() throws IOException {
+    if (pinned != null) {
+      return pinned;
+    }
     List<StoredSnapshot> snapshots = store.list();
     List<Line> lines = new ArrayList<>();
     for (LogArchive.History each : archive.histories()) {

@@ -2,6 +2,7 @@ package io.engramdb.snapshot.store;
 
 import io.engramdb.snapshot.archive.LogArchive;
 import io.engramdb.snapshot.objects.Content;
+import io.engramdb.snapshot.objects.EncryptionMarker;
 import io.engramdb.snapshot.objects.ObjectStore;
 import io.engramdb.snapshot.objects.StoreException;
 import io.engramdb.snapshot.objects.StoreFault;
@@ -26,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
@@ -137,6 +139,14 @@ public final class SnapshotStore implements Closeable {
 
   /** Those whose path begins so. */
   public List<StoredSnapshot> list(String prefix) throws IOException {
+    return list(
+        prefix,
+        (path, reason) -> LOG.error("{} in {} is no snapshot: {}", path, description(), reason));
+  }
+
+  /** As {@link #list(String)}; reports the path and the fault of each damaged manifest. */
+  public List<StoredSnapshot> list(String prefix, BiConsumer<String, String> damaged)
+      throws IOException {
     List<StoredSnapshot> found = new ArrayList<>();
     for (String name : manifests(prefix)) {
       String path = name.substring(0, name.length() - MANIFEST.length());
@@ -147,7 +157,7 @@ public final class SnapshotStore implements Closeable {
           throw e;
         }
       } catch (DamagedManifestException e) {
-        LOG.error("{} in {} is no snapshot: {}", path, description(), e.getMessage());
+        damaged.accept(path, String.valueOf(e.getMessage()));
       }
     }
     found.sort(
@@ -223,6 +233,7 @@ public final class SnapshotStore implements Closeable {
       // What is sealed shows its damage before anybody has seen a byte of it.
       throw e.fault() == StoreFault.DAMAGED ? new DamagedManifestException(e) : e;
     }
+    EncryptionMarker.requireDecrypted(bytes, objects, path + MANIFEST);
     try {
       return SnapshotManifest.decode(bytes);
     } catch (IOException e) {
