@@ -213,7 +213,9 @@ class FollowerTest {
       Map<String, String> facts =
           second.await(
               "replication",
-              each -> Long.parseLong(each.get("slave_read_repl_offset")) == offset(first));
+              each ->
+                  Long.parseLong(each.get("slave_read_repl_offset")) == offset(first)
+                      && !each.get("slave_read_repl_offset").equals(each.get("slave_repl_offset")));
       assertTrue(Long.parseLong(facts.get("slave_repl_offset")) < offset(first), facts.toString());
       assertEquals("$-1|", second.client.ask("GET key"));
       assertEquals("+OK|", second.client.ask("CLIENT UNPAUSE"));
