@@ -4,8 +4,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Directives added by Redis 7.4 to 8.8 and Valkey 8 and 9, so that their configuration files load.
- * Tuning is accepted without effect; a setting that clients would depend on accepts only its
- * default.
+ * Tuning is accepted without effect, and hidden from the patterns of CONFIG GET; a setting that
+ * clients would depend on accepts only its default.
  */
 @NullMarked
 final class NewerParameters {
@@ -20,50 +20,54 @@ final class NewerParameters {
   }
 
   private static void redisTuning(ConfigTable.Builder t) {
-    t.memory("aof-load-corrupt-tail-max-size", 0, 0, LONG).withoutEffect();
-    t.integer("array-slice-size", 4096, -1, LONG).withoutEffect();
-    t.integer("array-sparse-kmax", 10, -1, LONG).withoutEffect();
-    t.integer("array-sparse-kmin", 5, -1, LONG).withoutEffect();
-    t.integer("cluster-compatibility-sample-ratio", 0, -1, LONG).withoutEffect();
-    t.memory("cluster-slot-migration-handoff-max-lag-bytes", 1048576, 0, LONG).withoutEffect();
-    t.integer("cluster-slot-migration-write-pause-timeout", 10000, -1, LONG).withoutEffect();
-    t.words("cluster-slot-stats-enabled", "no").withoutEffect();
-    t.bool("hide-user-data-from-log", false).withoutEffect();
-    t.bool("key-memory-histograms", false).withoutEffect();
-    t.integer("lookahead", 16, -1, LONG).withoutEffect();
-    t.integer("max-new-connections-per-cycle", 10, -1, LONG).withoutEffect();
-    t.integer("max-new-tls-connections-per-cycle", 1, -1, LONG).withoutEffect();
-    t.memory("replica-full-sync-buffer-limit", 0, 0, LONG).withoutEffect();
-    t.integer("slowlog-entry-max-argc", 32, -1, LONG).withoutEffect();
-    t.memory("slowlog-entry-max-string-len", 128, 0, LONG).withoutEffect();
-    t.bool("vset-force-single-threaded-execution", false).withoutEffect();
+    t.memory("aof-load-corrupt-tail-max-size", 0, 0, LONG).withoutEffect().hidden();
+    t.integer("array-slice-size", 4096, -1, LONG).withoutEffect().hidden();
+    t.integer("array-sparse-kmax", 10, -1, LONG).withoutEffect().hidden();
+    t.integer("array-sparse-kmin", 5, -1, LONG).withoutEffect().hidden();
+    t.integer("cluster-compatibility-sample-ratio", 0, -1, LONG).withoutEffect().hidden();
+    t.memory("cluster-slot-migration-handoff-max-lag-bytes", 1048576, 0, LONG)
+        .withoutEffect()
+        .hidden();
+    t.integer("cluster-slot-migration-write-pause-timeout", 10000, -1, LONG)
+        .withoutEffect()
+        .hidden();
+    t.words("cluster-slot-stats-enabled", "no").withoutEffect().hidden();
+    t.bool("hide-user-data-from-log", false).withoutEffect().hidden();
+    t.bool("key-memory-histograms", false).withoutEffect().hidden();
+    t.integer("lookahead", 16, -1, LONG).withoutEffect().hidden();
+    t.integer("max-new-connections-per-cycle", 10, -1, LONG).withoutEffect().hidden();
+    t.integer("max-new-tls-connections-per-cycle", 1, -1, LONG).withoutEffect().hidden();
+    t.memory("replica-full-sync-buffer-limit", 0, 0, LONG).withoutEffect().hidden();
+    t.integer("slowlog-entry-max-argc", 32, -1, LONG).withoutEffect().hidden();
+    t.memory("slowlog-entry-max-string-len", 128, 0, LONG).withoutEffect().hidden();
+    t.bool("vset-force-single-threaded-execution", false).withoutEffect().hidden();
   }
 
   private static void valkeyTuning(ConfigTable.Builder t) {
-    t.integer("active-defrag-cycle-us", 500, -1, LONG).withoutEffect();
-    t.integer("cluster-blacklist-ttl", 60, -1, LONG).withoutEffect();
-    t.words("cluster-config-save-behavior", "sync").withoutEffect();
-    t.integer("cluster-manual-failover-timeout", 5000, -1, LONG).withoutEffect();
-    t.integer("cluster-slot-migration-log-max-len", 1000, -1, LONG).withoutEffect();
-    t.integer("commandlog-large-reply-max-len", 128, -1, LONG).withoutEffect();
-    t.integer("commandlog-large-request-max-len", 128, -1, LONG).withoutEffect();
-    t.words("commandlog-reply-larger-than", "1048576").withoutEffect();
-    t.words("commandlog-request-larger-than", "1048576").withoutEffect();
-    t.bool("dual-channel-replication-enabled", false).withoutEffect();
-    t.integer("events-per-io-thread", 2, -1, LONG).withoutEffect();
-    t.bool("extended-redis-compatibility", false).withoutEffect();
-    t.words("hash-seed", "").withoutEffect();
-    t.words("log-format", "legacy").withoutEffect();
-    t.words("log-timestamp-format", "legacy").withoutEffect();
-    t.bool("mptcp", false).withoutEffect();
-    t.integer("prefetch-batch-max-size", 16, -1, LONG).withoutEffect();
-    t.words("rdb-version-check", "strict").withoutEffect();
-    t.words("rdma-bind", "").withoutEffect();
-    t.integer("rdma-completion-vector", -1, -1, LONG).withoutEffect();
-    t.memory("rdma-rx-size", 1048576, 0, LONG).withoutEffect();
-    t.bool("repl-mptcp", false).withoutEffect();
-    t.words("slot-migration-max-failover-repl-bytes", "0").withoutEffect();
-    t.integer("tls-auto-reload-interval", 0, -1, LONG).withoutEffect();
+    t.integer("active-defrag-cycle-us", 500, -1, LONG).withoutEffect().hidden();
+    t.integer("cluster-blacklist-ttl", 60, -1, LONG).withoutEffect().hidden();
+    t.words("cluster-config-save-behavior", "sync").withoutEffect().hidden();
+    t.integer("cluster-manual-failover-timeout", 5000, -1, LONG).withoutEffect().hidden();
+    t.integer("cluster-slot-migration-log-max-len", 1000, -1, LONG).withoutEffect().hidden();
+    t.integer("commandlog-large-reply-max-len", 128, -1, LONG).withoutEffect().hidden();
+    t.integer("commandlog-large-request-max-len", 128, -1, LONG).withoutEffect().hidden();
+    t.words("commandlog-reply-larger-than", "1048576").withoutEffect().hidden();
+    t.words("commandlog-request-larger-than", "1048576").withoutEffect().hidden();
+    t.bool("dual-channel-replication-enabled", false).withoutEffect().hidden();
+    t.integer("events-per-io-thread", 2, -1, LONG).withoutEffect().hidden();
+    t.bool("extended-redis-compatibility", false).withoutEffect().hidden();
+    t.words("hash-seed", "").withoutEffect().hidden();
+    t.words("log-format", "legacy").withoutEffect().hidden();
+    t.words("log-timestamp-format", "legacy").withoutEffect().hidden();
+    t.bool("mptcp", false).withoutEffect().hidden();
+    t.integer("prefetch-batch-max-size", 16, -1, LONG).withoutEffect().hidden();
+    t.words("rdb-version-check", "strict").withoutEffect().hidden();
+    t.words("rdma-bind", "").withoutEffect().hidden();
+    t.integer("rdma-completion-vector", -1, -1, LONG).withoutEffect().hidden();
+    t.memory("rdma-rx-size", 1048576, 0, LONG).withoutEffect().hidden();
+    t.bool("repl-mptcp", false).withoutEffect().hidden();
+    t.words("slot-migration-max-failover-repl-bytes", "0").withoutEffect().hidden();
+    t.integer("tls-auto-reload-interval", 0, -1, LONG).withoutEffect().hidden();
   }
 
   private static void unsupported(ConfigTable.Builder t) {

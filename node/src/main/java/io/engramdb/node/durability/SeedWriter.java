@@ -50,7 +50,7 @@ final class SeedWriter {
   RdbVisitor begin() throws IOException {
     writer.header(writer.version());
     head.say(writer);
-    return new RdbTee(writer, new RdbTee(digest, size, (name, value) -> {}), (name, value) -> {});
+    return new RdbTee(writer, new RdbTee(digest, size, (_, _) -> {}), (_, _) -> {});
   }
 
   /** Fails if the keys so far need more memory than a node has. */

@@ -21,7 +21,7 @@ public final class FunctionDump {
   public static List<byte[]> decode(byte[] payload)
       throws ValueDump.WrongFooter, ValueDump.WrongValue {
     try {
-      return DumpPayload.decodeFunctions(payload, RdbVersion.VALKEY_9, RdbLimits.DEFAULT);
+      return DumpPayload.decodeFunctions(payload, RdbVersion.NEWEST_READ, RdbLimits.DEFAULT);
     } catch (RdbException e) {
       if (e.fault() == RdbFault.UNSUPPORTED_VERSION
           || e.fault() == RdbFault.CHECKSUM

@@ -96,7 +96,7 @@ public final class ValueDump {
     try {
       DumpPayload.decode(
           payload,
-          RdbVersion.VALKEY_9,
+          RdbVersion.NEWEST_READ,
           RdbLimits.DEFAULT.withStringSizeBytes(stringBytes),
           new RdbKey(),
           new RdbTee(new ElementCosts(growth), one, (name, value) -> {}));

@@ -72,7 +72,8 @@ public final class DumpPayload {
   /**
    * Reads a payload. What the visitor was told counts only if this returns.
    *
-   * @param newestVersion higher ones are refused, as servers do with those above their own
+   * @param newestVersion higher ones are refused, as servers do with those above their own; {@link
+   *     RdbVersion#NEWEST_READ} includes Valkey 9
    * @param key passed to the visitor as the key
    * @throws RdbException with {@link RdbFault#UNSUPPORTED_VERSION} or {@link RdbFault#CHECKSUM} if
    *     the footer is wrong, before anything was told; with another fault if the value is
@@ -149,7 +150,9 @@ public final class DumpPayload {
     }
     int number = payload[end - VERSION_SIZE_BYTES] & 0xff | (payload[end - 1] & 0xff) << Byte.SIZE;
     RdbVersion version = new RdbVersion(number >= FIRST_OF_VALKEY, number);
-    if (number > newestVersion || !version.isReadable()) {
+    // Valkey numbers its versions apart from those of Redis.
+    int comparable = version.valkey() ? RdbVersion.NEWEST_READ : number;
+    if (comparable > newestVersion || !version.isReadable()) {
       throw new RdbException(
           RdbFault.UNSUPPORTED_VERSION,
           end - VERSION_SIZE_BYTES,

@@ -121,7 +121,7 @@ public record RdbFolder(List<String> files, Map<String, String> skipped) {
     if (GzipInput.isGzip(start)) {
       try (InputStream in = new GzipInput(new ByteArrayInputStream(start))) {
         start = in.readNBytes(HEADER_BYTES);
-      } catch (RdbException undecided) {
+      } catch (RdbException _) {
         // Loading the whole file either succeeds or names the damage.
         return true;
       }

@@ -39,7 +39,7 @@ final class ConditionalPut {
   private ConditionalPut() {}
 
   static ConditionalPut of(S3Settings settings) {
-    return BY_STORE.computeIfAbsent(settings, unused -> new ConditionalPut());
+    return BY_STORE.computeIfAbsent(settings, _ -> new ConditionalPut());
   }
 
   /** Fails with {@link StoreFault#EXISTS} if the name is taken. */
