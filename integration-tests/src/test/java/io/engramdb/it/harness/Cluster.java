@@ -69,6 +69,11 @@ public final class Cluster implements AutoCloseable {
     return startIn(new Cluster(directory, null, ports(options), options));
   }
 
+  /** Starts an existing cluster, which keeps the ports that it was created with. */
+  public static Cluster reopen(Path directory, int firstPort, ClusterOptions options) {
+    return startIn(new Cluster(directory, null, firstPort, options));
+  }
+
   private static Cluster startIn(Cluster cluster) {
     try {
       cluster.up();
