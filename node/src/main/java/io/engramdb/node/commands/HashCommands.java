@@ -272,12 +272,7 @@ final class HashCommands implements CommandFamily {
           }
         };
     int rangesPerField = scan.withoutValues ? 1 : 2;
-    long cursor = scan.cursor;
-    long visits = scan.maxVisits();
-    do {
-      cursor = hash.scan(cursor, visitor);
-      visits--;
-    } while (cursor != 0 && visits > 0 && found.size() / rangesPerField < scan.count);
+    long cursor = scan.nextPage(at -> hash.scan(at, visitor), () -> found.size() / rangesPerField);
     reply.bulk(Long.toUnsignedString(cursor));
     reply.array(found.size());
     for (ByteRange range : found) {

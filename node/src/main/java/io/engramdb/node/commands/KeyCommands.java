@@ -368,22 +368,20 @@ final class KeyCommands implements CommandFamily {
     ScanOptions scan = ScanOptions.at(args, 1).options(args, 2, ScanOptions.Kind.KEYS);
     List<byte[]> found = new ArrayList<>();
     int[] seen = {0};
-    long cursor = scan.cursor;
-    long visits = scan.maxVisits();
-    do {
-      cursor =
-          cx.db()
-              .scan(
-                  cursor,
-                  entry -> {
-                    seen[0]++;
-                    if (wanted(scan, entry)) {
-                      Allocations.element(cx.memory(), entry.keyRange().length());
-                      found.add(entry.key());
-                    }
-                  });
-      visits--;
-    } while (cursor != 0 && visits > 0 && seen[0] < scan.count);
+    long cursor =
+        scan.nextPage(
+            at ->
+                cx.db()
+                    .scan(
+                        at,
+                        entry -> {
+                          seen[0]++;
+                          if (wanted(scan, entry)) {
+                            Allocations.element(cx.memory(), entry.keyRange().length());
+                            found.add(entry.key());
+                          }
+                        }),
+            () -> seen[0]);
     reply.array(2);
     reply.bulk(Long.toUnsignedString(cursor));
     reply.array(found.size());

@@ -4,6 +4,8 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.GlobPattern;
 import java.util.Locale;
+import java.util.function.IntSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Cursor and options of SCAN and its relatives, read from a request. */
@@ -24,8 +26,8 @@ final class ScanOptions {
   /** Buckets visited at most for each element asked for; empty ones cost time too. */
   private static final int VISITS_PER_ELEMENT = 10;
 
-  final long cursor;
-  long count = DEFAULT_COUNT;
+  private final long cursor;
+  private long count = DEFAULT_COUNT;
   @Nullable GlobPattern pattern;
 
   /** Name of the only type wanted, or null. */
@@ -86,8 +88,14 @@ final class ScanOptions {
     return this;
   }
 
+  /** Visits buckets until {@code found} reaches COUNT; returns the cursor for the reply. */
+  long nextPage(LongUnaryOperator visitBucket, IntSupplier found) {
+    return ScanCursor.THIS_PROCESS.advance(
+        cursor, maxVisits(), visitBucket, () -> found.getAsInt() >= count);
+  }
+
   /** How many buckets one call may visit. */
-  long maxVisits() {
+  private long maxVisits() {
     return count > Long.MAX_VALUE / VISITS_PER_ELEMENT
         ? Long.MAX_VALUE
         : count * VISITS_PER_ELEMENT;

@@ -197,12 +197,7 @@ final class SetCommands implements CommandFamily {
     }
     scan.options(args, 3, ScanOptions.Kind.MEMBERS);
     ElementList found = new ElementList(cx.memory(), scan);
-    long cursor = scan.cursor;
-    long visits = scan.maxVisits();
-    do {
-      cursor = set.scan(cursor, found);
-      visits--;
-    } while (cursor != 0 && visits > 0 && found.size() < scan.count);
+    long cursor = scan.nextPage(at -> set.scan(at, found), found::size);
     reply.bulk(Long.toUnsignedString(cursor));
     found.reply(reply);
   }

@@ -263,12 +263,7 @@ final class SortedSetCommands implements CommandFamily {
           }
           return true;
         };
-    long cursor = scan.cursor;
-    long visits = scan.maxVisits();
-    do {
-      cursor = set.scan(cursor, visitor);
-      visits--;
-    } while (cursor != 0 && visits > 0 && found.size() / 2 < scan.count);
+    long cursor = scan.nextPage(at -> set.scan(at, visitor), () -> found.size() / 2);
     reply.bulk(Long.toUnsignedString(cursor));
     reply.array(found.size());
     found.forEach(reply::bulk);
