@@ -80,6 +80,8 @@ final class UpCommand implements Callable<Integer> {
       output.result(
           new Result(files.root().toString(), report.state(), start.startedNames(), report),
           StatusText.verdict(report) + "\n" + ConnectText.of(files, cluster));
+      ExposureWarning.of(cluster.settings().host(), cluster.settings().password())
+          .ifPresent(options.spec.commandLine().getErr()::println);
       return ExitCode.OK;
     }
   }

@@ -60,9 +60,9 @@ final class RedisParameters {
     t.words("tls-protocols", "");
     t.text("tls-ciphers", "").fixed("name the cipher suites of all versions in tls-ciphersuites");
     t.text("tls-ciphersuites", "");
-    t.text("tls-client-cert-file", "").withoutEffect();
-    t.text("tls-client-key-file", "").withoutEffect();
-    t.text("tls-client-key-file-pass", "").withoutEffect();
+    t.text("tls-client-cert-file", "");
+    t.text("tls-client-key-file", "");
+    t.text("tls-client-key-file-pass", "");
     t.text("tls-dh-params-file", "").withoutEffect();
     t.bool("tls-prefer-server-ciphers", false).withoutEffect();
     t.bool("tls-session-caching", true).withoutEffect();

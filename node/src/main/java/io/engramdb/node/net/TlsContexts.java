@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -49,7 +50,9 @@ public final class TlsContexts implements AutoCloseable {
           new ArrayBlockingQueue<>(MAX_WAITING_STEPS),
           new DefaultThreadFactory("tls-handshake", true));
 
-  private volatile SslContext current;
+  private record Loaded(SslContext context, Instant expiry) {}
+
+  private volatile Loaded current;
   private TlsSettings settings;
   private List<Object> fileStamps;
   private @Nullable ScheduledExecutorService watcher;
@@ -116,8 +119,13 @@ public final class TlsContexts implements AutoCloseable {
     }
   }
 
+  /** When the certificate in use expires. */
+  public Instant expiry() {
+    return current.expiry();
+  }
+
   SslHandler newHandler(ByteBufAllocator allocator) {
-    return current.newHandler(allocator, handshakes);
+    return current.context().newHandler(allocator, handshakes);
   }
 
   @Override
@@ -128,9 +136,9 @@ public final class TlsContexts implements AutoCloseable {
     handshakes.shutdown();
   }
 
-  private static SslContext load(TlsSettings settings) throws IOException {
+  private static Loaded load(TlsSettings settings) throws IOException {
     try {
-      TlsSelfCheck.check(context(settings, ClientAuth.NONE), settings);
+      Instant expiry = TlsSelfCheck.check(context(settings, ClientAuth.NONE), settings);
       ClientAuth clients =
           switch (settings.clientCertificate()) {
             case NO -> ClientAuth.NONE;
@@ -140,7 +148,7 @@ public final class TlsContexts implements AutoCloseable {
       if (clients != ClientAuth.NONE && settings.authorities() == null) {
         throw new IOException("client certificates can't be checked without a CA file");
       }
-      return context(settings, clients);
+      return new Loaded(context(settings, clients), expiry);
     } catch (IllegalArgumentException e) {
       throw new IOException(causes(e), e);
     } catch (SSLException e) {

@@ -6,6 +6,10 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.nio.ByteBuffer;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
@@ -21,7 +25,8 @@ final class TlsSelfCheck {
 
   private TlsSelfCheck() {}
 
-  static void check(SslContext serverContext, TlsSettings settings) throws SSLException {
+  /** Returns when the first certificate of the chain expires. */
+  static Instant check(SslContext serverContext, TlsSettings settings) throws SSLException {
     SslContextBuilder builder =
         SslContextBuilder.forClient()
             .sslProvider(SslProvider.JDK)
@@ -41,7 +46,10 @@ final class TlsSelfCheck {
       step(client, toClient, toServer);
       step(server, toServer, toClient);
       if (isDone(client) && isDone(server)) {
-        return;
+        return Stream.of(server.getSession().getLocalCertificates())
+            .map(each -> ((X509Certificate) each).getNotAfter().toInstant())
+            .min(Comparator.naturalOrder())
+            .orElseThrow();
       }
     }
     throw new SSLException("the handshake does not end");

@@ -113,8 +113,12 @@ public final class RespClient implements AutoCloseable {
     try (InputStream file = Files.newInputStream(authority)) {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
-      store.setCertificateEntry(
-          "authority", CertificateFactory.getInstance("X.509").generateCertificate(file));
+      for (var each : CertificateFactory.getInstance("X.509").generateCertificates(file)) {
+        store.setCertificateEntry("authority-" + store.size(), each);
+      }
+      if (store.size() == 0) {
+        throw new IOException(authority + " holds no certificate");
+      }
       TrustManagerFactory trust =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       trust.init(store);

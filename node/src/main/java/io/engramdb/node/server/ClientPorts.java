@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -210,7 +211,13 @@ final class ClientPorts implements AutoCloseable {
     }
   }
 
-  private static TlsSettings tlsSettings(Configuration configuration) {
+  /** When the certificate that clients get expires; null without TLS. */
+  @Nullable Instant certificateExpiry() {
+    TlsContexts contexts = tls;
+    return contexts == null ? null : contexts.expiry();
+  }
+
+  static TlsSettings tlsSettings(Configuration configuration) {
     String password = configuration.text("tls-key-file-pass");
     String authorities = configuration.text("tls-ca-cert-file");
     return new TlsSettings(

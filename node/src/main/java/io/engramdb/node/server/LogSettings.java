@@ -16,7 +16,6 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What the configuration says about the shard's log: who its members are, which of them this
@@ -85,7 +84,7 @@ record LogSettings(MemberSetting self, List<MemberSetting> members, TxLogConfig 
             LogPosition.NONE,
             (int) configuration.number("election-timeout-min-ms"),
             (int) configuration.number("election-timeout-max-ms"),
-            tls(configuration));
+            configuration.flag("tls-cluster") ? MemberTlsSettings.of(configuration) : null);
     return new LogSettings(self, members, log);
   }
 
@@ -194,23 +193,5 @@ record LogSettings(MemberSetting self, List<MemberSetting> members, TxLogConfig 
     return new UUID(
         Long.parseUnsignedLong(digits.substring(0, half), 16),
         Long.parseUnsignedLong(digits.substring(half), 16));
-  }
-
-  private static TxLogConfig.@Nullable Tls tls(Configuration configuration) throws ConfigException {
-    if (!configuration.flag("tls-cluster")) {
-      return null;
-    }
-    return new TxLogConfig.Tls(
-        file(configuration, "tls-cert-file"),
-        file(configuration, "tls-key-file"),
-        file(configuration, "tls-ca-cert-file"));
-  }
-
-  private static Path file(Configuration configuration, String directive) throws ConfigException {
-    String name = configuration.text(directive);
-    if (name.isEmpty()) {
-      throw new ConfigException("tls-cluster yes needs " + directive);
-    }
-    return Path.of(name);
   }
 }

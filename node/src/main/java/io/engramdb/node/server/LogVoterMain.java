@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +44,7 @@ public final class LogVoterMain {
     try {
       Configuration configuration = ServerArguments.load(words, System.getenv());
       LogOutput.follow(configuration);
+      StartupSecurity.apply(configuration);
       LogSettings settings = LogSettings.of(configuration);
       if (settings.self().role() != MemberSetting.Role.LOG_VOTER) {
         throw new ConfigException(NodeServer.otherCommand(settings.self()));
@@ -83,11 +85,12 @@ public final class LogVoterMain {
 
   private void report() throws IOException {
     LogStatus status = voter.status();
+    Instant expiry = voter.certificateExpiry();
     String leader = status.leader() == null ? "null" : '"' + status.leader() + '"';
     String text =
         ("{\"pid\":%d,\"writtenMs\":%d,\"term\":%d,\"leader\":%s,\"leading\":%b,"
                 + "\"commitIndex\":%d,\"flushedIndex\":%d,\"firstIndex\":%d,\"logBytes\":%d,"
-                + "\"handOvers\":%d}%n")
+                + "\"handOvers\":%d,\"recovering\":%b,\"certificateExpiryMs\":%d}%n")
             .formatted(
                 ProcessHandle.current().pid(),
                 System.currentTimeMillis(),
@@ -98,7 +101,9 @@ public final class LogVoterMain {
                 status.flushedIndex(),
                 status.firstIndex(),
                 status.sizeBytes(),
-                voter.handOverCount());
+                voter.handOverCount(),
+                voter.isRecovering(),
+                expiry == null ? null : expiry.toEpochMilli());
     Path fresh = statusFile.resolveSibling("status.json.new");
     Files.writeString(fresh, text);
     Files.move(

@@ -38,11 +38,17 @@ final class MonitoringPages {
   private final ShardServices services;
   private final Supplier<Keyspaces> keyspaces;
   private final ShardScheduler scheduler;
+  private final MemberGauges gauges;
 
-  MonitoringPages(ShardServices services, Supplier<Keyspaces> keyspaces, ShardScheduler scheduler) {
+  MonitoringPages(
+      ShardServices services,
+      Supplier<Keyspaces> keyspaces,
+      ShardScheduler scheduler,
+      MemberGauges gauges) {
     this.services = services;
     this.keyspaces = keyspaces;
     this.scheduler = scheduler;
+    this.gauges = gauges;
   }
 
   Map<String, Supplier<Page>> byPath() {
@@ -69,6 +75,7 @@ final class MonitoringPages {
   private Page metrics() {
     MetricsText text = new MetricsText();
     process(services.process(), text);
+    gauges.addTo(text);
     return onShard(
         () -> {
           shard(text);

@@ -59,6 +59,7 @@ public final class NodeMain {
       throws ConfigException, IOException {
     Configuration configuration = ServerArguments.load(words, System.getenv());
     LogOutput.follow(configuration);
+    StartupSecurity.apply(configuration);
     return new NodeServer(configuration, role);
   }
 

@@ -292,10 +292,19 @@ final class NodeWiring {
                 budget),
             ClientPorts.limits(configuration));
     scheduler.schedule(this::sample, SAMPLE_MS);
+    return parts(new ClientPorts(configuration, server));
+  }
+
+  private Parts parts(ClientPorts ports) {
+    MemberTlsSettings.follow(configuration, log);
     return new Parts(
         durable.get(),
-        new ClientPorts(configuration, server),
-        new MonitoringPages(services, () -> durable.get().shard().keyspaces(), scheduler),
+        ports,
+        new MonitoringPages(
+            services,
+            () -> durable.get().shard().keyspaces(),
+            scheduler,
+            new MemberGauges(log, ports)),
         scheduler,
         sampler,
         diskWatch,

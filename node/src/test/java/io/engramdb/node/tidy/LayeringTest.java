@@ -138,7 +138,7 @@ class LayeringTest {
                   "snapshot.tool")),
           Map.entry("txlog", List.of()),
           Map.entry("txlog.api", List.of("txlog")),
-          Map.entry("txlog.wire", List.of("txlog")),
+          Map.entry("txlog.wire", List.of("txlog", "txlog.api")),
           Map.entry("txlog.patch", List.of("txlog", "txlog.wire")),
           Map.entry("txlog.ratis", List.of("txlog", "txlog.api", "txlog.patch", "txlog.wire")),
           Map.entry("txlog.voter", List.of("txlog", "txlog.api", "txlog.ratis")),

@@ -131,6 +131,12 @@ public record TxLogConfig(
     throw new IllegalStateException("member " + self + " is not among " + members);
   }
 
-  /** Files (PEM) for mutual TLS between members; read when the member starts. */
-  public record Tls(Path certificate, Path key, Path authority) {}
+  /** Files (PEM) for mutual TLS between members; read again when they change. */
+  public record Tls(Path certificate, Path key, Path authority, TlsOptions options) {
+
+    /** With the default options. */
+    public Tls(Path certificate, Path key, Path authority) {
+      this(certificate, key, authority, TlsOptions.DEFAULT);
+    }
+  }
 }

@@ -2,6 +2,7 @@ package io.engramdb.txlog.ratis;
 
 import io.engramdb.txlog.api.Member;
 import io.engramdb.txlog.wire.FrameListener;
+import io.engramdb.txlog.wire.PeerCertificate;
 import io.engramdb.txlog.wire.WireConnection;
 import io.engramdb.txlog.wire.WireLoop;
 import java.io.IOException;
@@ -44,13 +45,20 @@ final class ControlInbox implements FrameListener, AutoCloseable {
   private final WireLoop loop;
   private final RaftServer server;
   private final MemberGate gate;
+  private final MemberAuthenticator authenticator;
   private final ThreadPoolExecutor requests;
   private final LeaderWatch watch;
 
-  ControlInbox(String self, WireLoop loop, RaftServer server, MemberGate gate) {
+  ControlInbox(
+      String self,
+      WireLoop loop,
+      RaftServer server,
+      MemberGate gate,
+      MemberAuthenticator authenticator) {
     this.loop = loop;
     this.server = server;
     this.gate = gate;
+    this.authenticator = authenticator;
     this.requests =
         new ThreadPoolExecutor(
             1,
@@ -77,8 +85,16 @@ final class ControlInbox implements FrameListener, AutoCloseable {
   }
 
   private void serve(WireConnection from, byte type, long callId, byte[] body) {
+    String refusal =
+        type == WireMessage.JOIN ? "" : authenticator.refusal(from.hello(), from.certificate());
+    if (!refusal.isEmpty()) {
+      from.closeAsBroken(refusal);
+      return;
+    }
     try {
       switch (type) {
+        case WireMessage.MEMBERS ->
+            reply(from, WireMessage.MEMBERS_REPLY, callId, authenticator.knownMembers());
         case WireMessage.APPEND -> heartbeat(from, callId, body);
         case WireMessage.VOTE -> {
           var request = WireMessage.parse(RequestVoteRequestProto.parser(), body);
@@ -108,7 +124,10 @@ final class ControlInbox implements FrameListener, AutoCloseable {
           Member newcomer =
               Membership.member(
                   ProtoUtils.toRaftPeer(WireMessage.parse(RaftPeerProto.parser(), body)));
-          if (newcomer.name().equals(from.hello().from())) {
+          PeerCertificate certificate = from.certificate();
+          if (certificate != null && !certificate.identifies(newcomer.name(), newcomer.host())) {
+            from.closeAsBroken("a newcomer with a certificate for another host");
+          } else if (newcomer.name().equals(from.hello().from())) {
             reply(from, WireMessage.JOIN_REPLY, callId, StringValue.of(gate.judge(newcomer)));
           } else {
             from.closeAsBroken("a newcomer with another name");

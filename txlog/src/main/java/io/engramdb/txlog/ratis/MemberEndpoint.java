@@ -39,10 +39,19 @@ record MemberEndpoint(
         config.shardId(),
         config.self(),
         host,
-        NetworkInterface.getByInetAddress(address) == null ? null : address,
+        isLocal(host, address) ? address : null,
         config.selfMember().port(),
-        files == null ? null : new WireTls(files.certificate(), files.key(), files.authority()),
+        files == null ? null : new WireTls(files, config.selfMember()),
         letIn);
+  }
+
+  private static boolean isLocal(String host, InetAddress address) throws IOException {
+    // Debian resolves a machine's own name to this address; other machines reach it at another.
+    boolean hostNameAlias =
+        address.getHostAddress().equals("127.0.1.1") && !host.equals("127.0.1.1");
+    // No interface lists the rest of 127.0.0.0/8, but all of it can be bound.
+    return NetworkInterface.getByInetAddress(address) != null
+        || (address.isLoopbackAddress() && !hostNameAlias);
   }
 
   Hello hello(Lane lane, String to) {

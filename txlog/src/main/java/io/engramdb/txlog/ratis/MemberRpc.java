@@ -2,11 +2,14 @@ package io.engramdb.txlog.ratis;
 
 import io.engramdb.txlog.Invariant;
 import io.engramdb.txlog.api.Member;
+import io.engramdb.txlog.wire.Hello;
 import io.engramdb.txlog.wire.Lane;
+import io.engramdb.txlog.wire.PeerCertificate;
 import io.engramdb.txlog.wire.WireLink;
 import io.engramdb.txlog.wire.WireListener;
 import io.engramdb.txlog.wire.WireListener.Reader;
 import io.engramdb.txlog.wire.WireLoop;
+import io.engramdb.txlog.wire.WireTls;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
@@ -39,6 +42,7 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.thirdparty.com.google.protobuf.StringValue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How Ratis' servers of a shard talk: our own frames over two connections per direction and pair,
@@ -61,6 +65,7 @@ final class MemberRpc implements RaftServerRpc {
   private final SenderRound round;
   private final MessageLanes messages;
   private final MemberGate gate;
+  private final MemberAuthenticator authenticator;
   private final Map<RaftPeerId, PeerLinks> peers = new ConcurrentHashMap<>();
 
   MemberRpc(
@@ -81,11 +86,12 @@ final class MemberRpc implements RaftServerRpc {
     this.round = new SenderRound(appends, control, commits);
     this.messages = unlogged.members();
     this.gate = new MemberGate(endpoint, server, messages);
-    this.controlInbox = new ControlInbox(endpoint.self(), control, server, gate);
+    this.authenticator = new MemberAuthenticator(endpoint, control);
+    this.controlInbox = new ControlInbox(endpoint.self(), control, server, gate, authenticator);
     this.listener =
         new WireListener(
             endpoint.tls(),
-            gate::refusal,
+            this::refusal,
             Map.of(
                 Lane.CONTROL,
                 new Reader(control, controlInbox),
@@ -97,6 +103,22 @@ final class MemberRpc implements RaftServerRpc {
                 new Reader(unlogged.cluster().lanes().loop(), unlogged.cluster().lanes())));
   }
 
+  private String refusal(Hello hello, @Nullable PeerCertificate certificate) {
+    String refusal = gate.refusal(hello);
+    // A newcomer needs the control lane to ask to join; ControlInbox checks each of its requests.
+    boolean newcomer =
+        hello.lane() == Lane.CONTROL && MemberGate.find(gate.members(), hello.from()) == null;
+    return !refusal.isEmpty() || newcomer ? refusal : authenticator.refusal(hello, certificate);
+  }
+
+  MemberAuthenticator authenticator() {
+    return authenticator;
+  }
+
+  @Nullable WireTls tls() {
+    return endpoint.tls();
+  }
+
   @Override
   public RpcType getRpcType() {
     return type;
@@ -105,6 +127,9 @@ final class MemberRpc implements RaftServerRpc {
   @Override
   public void start() throws IOException {
     listener.open(endpoint.address(), endpoint.port());
+    if (endpoint.tls() != null) {
+      endpoint.tls().watch();
+    }
   }
 
   @Override
@@ -115,6 +140,7 @@ final class MemberRpc implements RaftServerRpc {
   @Override
   public void addRaftPeers(Collection<RaftPeer> members) {
     for (RaftPeer member : members) {
+      authenticator.add(Membership.member(member));
       if (!member.getId().toString().equals(endpoint.self())) {
         links(member).address(member.getAddress());
         messages.add(member.getId().toString(), member.getAddress(), endpoint);
@@ -287,6 +313,9 @@ final class MemberRpc implements RaftServerRpc {
   @Override
   public void close() {
     listener.close();
+    if (endpoint.tls() != null) {
+      endpoint.tls().close();
+    }
     appends.execute(() -> peers.values().forEach(links -> links.appends().close()));
     control.execute(() -> peers.values().forEach(links -> links.control().close()));
     controlInbox.close();

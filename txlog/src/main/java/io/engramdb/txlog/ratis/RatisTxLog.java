@@ -16,7 +16,9 @@ import io.engramdb.txlog.api.TxLogConfig;
 import io.engramdb.txlog.patch.RatisVersion;
 import io.engramdb.txlog.patch.SpeedPatches;
 import io.engramdb.txlog.wire.Lane;
+import io.engramdb.txlog.wire.WireTls;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -189,6 +191,7 @@ public final class RatisTxLog implements TxLog {
     }
     MemberRpc rpc = (MemberRpc) server.getServerRpc();
     patches.beforeStart(division, rpc.appends());
+    config.members().forEach(rpc.authenticator()::add);
     MemberGate gate = rpc.gate();
     gate.onReplaced(why -> end(listener, new MemberRefusedException(why)));
     Running all =
@@ -408,6 +411,29 @@ public final class RatisTxLog implements TxLog {
   public boolean isRecovering() {
     Running now = running;
     return now != null && now.bridge.storage().isRecovering();
+  }
+
+  /**
+   * Applies TLS settings to new connections; if they do not work, throws and keeps the old ones.
+   */
+  public void configureTls(TxLogConfig.Tls settings) throws IOException {
+    WireTls tls = tls();
+    if (tls != null) {
+      tls.configure(settings);
+    } else if (!settings.equals(config.tls())) {
+      throw new IOException("the log has not started yet");
+    }
+  }
+
+  /** When the certificate in use on the log port expires; null without TLS. */
+  public @Nullable Instant certificateExpiry() {
+    WireTls tls = tls();
+    return tls == null ? null : tls.expiry();
+  }
+
+  private @Nullable WireTls tls() {
+    Running now = running;
+    return now == null ? null : ((MemberRpc) now.server.getServerRpc()).tls();
   }
 
   /** Appends that the guard refused to acknowledge; for display. */

@@ -27,6 +27,11 @@ record WireMessage(MessageLite message) implements Payload {
   /** Why its name can't be used; empty if it is new. */
   static final byte JOIN_REPLY = 10;
 
+  /** Asks which members the receiver knows; see {@link MemberAuthenticator}. */
+  static final byte MEMBERS = 11;
+
+  static final byte MEMBERS_REPLY = 12;
+
   @Override
   public int sizeBytes() {
     return message.getSerializedSize();

@@ -10,6 +10,7 @@ import io.engramdb.txlog.api.TxLog;
 import io.engramdb.txlog.api.TxLogConfig;
 import io.engramdb.txlog.ratis.RatisTxLog;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -118,6 +119,16 @@ public final class LogVoterServer implements AutoCloseable {
   /** A moment's picture, to be written or served by whoever runs the voter. */
   public LogStatus status() {
     return run.log.status();
+  }
+
+  /** See {@link RatisTxLog#isRecovering}. */
+  public boolean isRecovering() {
+    return run.log.isRecovering();
+  }
+
+  /** See {@link RatisTxLog#certificateExpiry}. */
+  public @Nullable Instant certificateExpiry() {
+    return run.log.certificateExpiry();
   }
 
   /** How often this voter led and handed over; for display. */

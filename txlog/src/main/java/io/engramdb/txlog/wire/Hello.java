@@ -5,6 +5,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What who connects says of itself, and whom it means. Layout in the package document.
@@ -29,7 +30,7 @@ public record Hello(Lane lane, UUID clusterId, UUID shardId, String from, String
   @FunctionalInterface
   public interface Gate {
     /** Why it is refused, at most 100 characters; empty if it is welcome. */
-    String refusal(Hello hello);
+    String refusal(Hello hello, @Nullable PeerCertificate certificate);
   }
 
   /** Checks that the names can be sent. */

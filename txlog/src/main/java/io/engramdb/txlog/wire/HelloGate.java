@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,14 +65,14 @@ final class HelloGate extends ChannelInboundHandlerAdapter {
         // Nobody speaks on before the answer: it would be read by the wrong thread.
         context.close();
       }
-    } catch (ProtocolException e) {
+    } catch (ProtocolException | SSLException e) {
       refuse(context, String.valueOf(e.getMessage()), false);
     } finally {
       in.release();
     }
   }
 
-  private void whole(ChannelHandlerContext context) throws ProtocolException {
+  private void whole(ChannelHandlerContext context) throws ProtocolException, SSLException {
     if (!headRead) {
       headRead = true;
       bytes = new byte[Hello.restBytes(ByteBuffer.wrap(bytes))];
@@ -81,8 +82,10 @@ final class HelloGate extends ChannelInboundHandlerAdapter {
       }
     }
     Hello hello = Hello.decode(ByteBuffer.wrap(bytes));
-    String refusal = owner.refusal(hello);
+    PeerCertificate certificate = PeerCertificate.of(context.channel());
+    String refusal = owner.refusal(hello, certificate);
     if (refusal.isEmpty()) {
+      context.channel().attr(WireConnection.CERTIFICATE).set(certificate);
       admit(context, hello);
     } else {
       refuse(context, hello.from() + " said " + hello.lane() + ": " + refusal, true);

@@ -5,10 +5,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +37,9 @@ public final class WireConnection extends ChannelInboundHandlerAdapter {
 
   private static final int MAX_REASON_BYTES = 1 << 10;
 
+  static final AttributeKey<@Nullable PeerCertificate> CERTIFICATE =
+      AttributeKey.valueOf(WireConnection.class, "certificate");
+
   private final Channel channel;
   private final Hello hello;
   private final FrameListener listener;
@@ -51,6 +56,11 @@ public final class WireConnection extends ChannelInboundHandlerAdapter {
     this.channel = channel;
     this.hello = hello;
     this.listener = listener;
+  }
+
+  /** The certificate of the member that connected; null without TLS. */
+  public @Nullable PeerCertificate certificate() {
+    return channel.attr(CERTIFICATE).get();
   }
 
   /** Who is at the ends. */

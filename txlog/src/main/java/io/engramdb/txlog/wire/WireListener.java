@@ -118,8 +118,8 @@ public final class WireListener implements AutoCloseable {
     channel.pipeline().addLast(new HelloGate(this));
   }
 
-  String refusal(Hello hello) {
-    return gate.refusal(hello);
+  String refusal(Hello hello, @Nullable PeerCertificate certificate) {
+    return gate.refusal(hello, certificate);
   }
 
   /** Says so in the log, but not for each of many. */
