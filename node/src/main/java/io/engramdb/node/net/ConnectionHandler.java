@@ -42,6 +42,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   /** Input that may still arrive after reading was turned off, from reads that were under way. */
   private static final int LATE_BYTES = 2 * RequestInput.MAX_READ_BYTES;
 
+  /** Unread replies that close a client which has not logged in. */
+  private static final int OUTPUT_BYTES_BEFORE_LOGIN = 128 * 1024;
+
   private static final CommandError BACKLOG_FULL =
       new CommandError(
           "OOM",
@@ -137,6 +140,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   }
 
   private void received(Session current, ByteBuf bytes) {
+    if (!current.state().authenticated && unsentBytes() > OUTPUT_BYTES_BEFORE_LOGIN) {
+      server.metrics().outputLimitDisconnections++;
+      close();
+      return;
+    }
     receivedBytes += bytes.readableBytes();
     lateBytes = reading ? 0 : lateBytes + bytes.readableBytes();
     server.metrics().clientInput.sample(inputBytes() + bytes.readableBytes());

@@ -1,6 +1,7 @@
 package io.engramdb.node.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.MemoryBudget;
@@ -151,6 +152,19 @@ class ReadAheadTest {
       local.onLoop(Executors.callable(() -> local.log.stop(false)));
       assertEquals(":8000000|", client.reply());
       assertEquals(8_000_012, client.rest().length());
+    }
+  }
+
+  @Test
+  void aClientWithoutLoginCannotPileUpReplies() throws Exception {
+    try (LocalServer local = new LocalServer();
+        RespSocket admin = local.connect()) {
+      assertEquals("+OK|", admin.ask("ACL SETUSER default >secret"));
+      try (RespSocket client = local.connect()) {
+        String requests = "GET key\r\n".repeat(6_000_000);
+        assertThrows(IOException.class, () -> client.send(requests));
+      }
+      assertEquals(1, local.onLoop(() -> local.metrics.outputLimitDisconnections));
     }
   }
 
