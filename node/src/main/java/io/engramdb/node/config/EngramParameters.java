@@ -50,6 +50,8 @@ final class EngramParameters {
     // Read once, when the shard is made: it is part of the shard's first record from then on.
     t.integer("lease-duration-ms", 250, 50, 60_000).atStart();
     t.integer("watchdog-timeout-ms", 2000, 500, 60_000).atStart();
+    t.integer("stall-timeout-ms", 10_000, 0, Integer.MAX_VALUE);
+    t.integer("stall-exit-timeout-ms", 0, 0, Integer.MAX_VALUE);
     t.memory("log-disk-reserve", 256L << 20, 0, Long.MAX_VALUE);
     // Log after which a node makes its next snapshot; 0: only when asked.
     t.memory("snapshot-log-size", 256L << 20, 0, Long.MAX_VALUE);

@@ -26,6 +26,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
     if (server.rejects(channel, tls != null)) {
       return;
     }
+    server.sockets().add(channel);
     server.transport().keepAlive(channel, server.limits().keepAliveSeconds());
     if (tls != null) {
       SslHandler handler = tls.newHandler(channel.alloc());

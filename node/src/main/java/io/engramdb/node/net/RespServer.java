@@ -67,6 +67,7 @@ public final class RespServer {
   private final RequestInput.Scratch scratch = new RequestInput.Scratch();
   private final InputBudget inputBudget;
   private final Set<ConnectionHandler> connections = new LinkedHashSet<>();
+  private final ClientSockets sockets = new ClientSockets();
   private volatile ConnectionLimits limits;
 
   public RespServer(Parts parts, ConnectionLimits limits) {
@@ -145,6 +146,10 @@ public final class RespServer {
   }
 
   // --- connections
+
+  public ClientSockets sockets() {
+    return sockets;
+  }
 
   /** Connections now; loop only. */
   public int connectionCount() {

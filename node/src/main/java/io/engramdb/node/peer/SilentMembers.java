@@ -6,8 +6,10 @@ import io.engramdb.txlog.api.MemberMessages;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -24,6 +26,7 @@ import org.slf4j.LoggerFactory;
  * <p>A message is {@link #TYPE}, then for each silent member the length of its name in one byte and
  * the name in UTF-8. It is sent on every change, and repeated while any member is silent, because
  * what a node has heard expires after {@link #VALID_MS}. While all members answer, nothing is sent.
+ * A member whose shard thread is stuck still answers heartbeats, so it sends its own name.
  *
  * <p>{@link #look} belongs to one thread, {@link #received} to the thread that receives messages;
  * {@link #names} can be called by any thread.
@@ -39,6 +42,9 @@ public final class SilentMembers {
   /** How long it counts, milliseconds. */
   static final long VALID_MS = 3 * REPEAT_MS;
 
+  /** How long a member counts as silent after it reported a stall. */
+  private static final long STALL_REPORT_MS = 1000;
+
   private static final Logger LOG = LoggerFactory.getLogger(SilentMembers.class);
   private static final int MAX_NAME_BYTES = 255;
 
@@ -46,6 +52,7 @@ public final class SilentMembers {
   private final Supplier<List<String>> others;
   private final long silentAfterMs;
   private final LongSupplier nanoTime;
+  private final Map<String, Long> stallReportNanos = new ConcurrentHashMap<>();
 
   private Set<String> told = Set.of();
   private long toldNanos;
@@ -71,7 +78,17 @@ public final class SilentMembers {
 
   /** Whether this member's peer answers; only a leader can tell. */
   public boolean answers(LogStatus.Peer peer) {
-    return peer.lastHeardMs() >= 0 && peer.lastHeardMs() < silentAfterMs;
+    Long reported = stallReportNanos.get(peer.name());
+    boolean stalled =
+        reported != null
+            && nanoTime.getAsLong() - reported < TimeUnit.MILLISECONDS.toNanos(STALL_REPORT_MS);
+    return !stalled && peer.lastHeardMs() >= 0 && peer.lastHeardMs() < silentAfterMs;
+  }
+
+  /** Makes the other members treat this one as silent for a short time; any thread. */
+  public void reportStalled(String self) {
+    byte[] message = encode(Set.of(self));
+    others.get().forEach(other -> messages.send(other, message));
   }
 
   /** Tells the others if there is something to tell. */
@@ -114,6 +131,10 @@ public final class SilentMembers {
     Set<String> silent = decode(message);
     if (silent == null) {
       LOG.warn("{} sent {} bytes that name no members", from, message.length);
+      return;
+    }
+    if (silent.contains(from)) {
+      stallReportNanos.put(from, nanoTime.getAsLong());
       return;
     }
     heard = new Heard(from, silent, nanoTime.getAsLong());

@@ -39,16 +39,19 @@ final class MonitoringPages {
   private final Supplier<Keyspaces> keyspaces;
   private final ShardScheduler scheduler;
   private final MemberGauges gauges;
+  private final StallWatchdog watchdog;
 
   MonitoringPages(
       ShardServices services,
       Supplier<Keyspaces> keyspaces,
       ShardScheduler scheduler,
-      MemberGauges gauges) {
+      MemberGauges gauges,
+      StallWatchdog watchdog) {
     this.services = services;
     this.keyspaces = keyspaces;
     this.scheduler = scheduler;
     this.gauges = gauges;
+    this.watchdog = watchdog;
   }
 
   Map<String, Supplier<Page>> byPath() {
@@ -76,6 +79,7 @@ final class MonitoringPages {
     MetricsText text = new MetricsText();
     process(services.process(), text);
     gauges.addTo(text);
+    watchdog.addMetrics(text);
     return onShard(
         () -> {
           shard(text);
@@ -84,6 +88,9 @@ final class MonitoringPages {
   }
 
   private Page onShard(Supplier<Page> page) {
+    if (watchdog.isStalled()) {
+      return Page.text(503, SILENT);
+    }
     CompletableFuture<Page> answer = new CompletableFuture<>();
     scheduler.execute(
         () -> {

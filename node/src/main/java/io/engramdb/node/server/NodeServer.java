@@ -88,6 +88,7 @@ final class NodeServer {
     monitor(built.pages());
     built.durable().start();
     built.sampler().start();
+    built.watchdog().start();
     built.diskWatch().start();
     built.storeDay().start();
     built.storeArchive().start();
@@ -166,6 +167,7 @@ final class NodeServer {
   private void closeAll(NodeWiring.Parts built) {
     closeMonitoring();
     built.ports().close();
+    built.watchdog().close();
     built.storeDay().close();
     built.storeArchive().close();
     built.diskWatch().close();

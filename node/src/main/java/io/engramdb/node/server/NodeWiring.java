@@ -123,6 +123,7 @@ final class NodeWiring {
       MonitoringPages pages,
       ShardScheduler scheduler,
       LogSampler sampler,
+      StallWatchdog watchdog,
       DiskWatch diskWatch,
       StoreDay storeDay,
       StoreArchive storeArchive,
@@ -278,7 +279,6 @@ final class NodeWiring {
         new MessageHub(
             durable.get().shard(), id -> sessions.get().find(id), relay, metrics.node()));
     sessions.get().onEnd(hub.get()::forget);
-    scripts.whileBusy(() -> shard.lookAround(scripts, ((PollingLoop) loop.next())::lookAround));
     followLimits();
     RespServer server =
         new RespServer(
@@ -292,10 +292,10 @@ final class NodeWiring {
                 budget),
             ClientPorts.limits(configuration));
     scheduler.schedule(this::sample, SAMPLE_MS);
-    return parts(new ClientPorts(configuration, server));
+    return parts(new ClientPorts(configuration, server), watch(shard, server));
   }
 
-  private Parts parts(ClientPorts ports) {
+  private Parts parts(ClientPorts ports, StallWatchdog watchdog) {
     MemberTlsSettings.follow(configuration, log);
     return new Parts(
         durable.get(),
@@ -304,15 +304,38 @@ final class NodeWiring {
             services,
             () -> durable.get().shard().keyspaces(),
             scheduler,
-            new MemberGauges(log, ports)),
+            new MemberGauges(log, ports),
+            watchdog),
         scheduler,
         sampler,
+        watchdog,
         diskWatch,
         storeDay.get(),
         storeArchive.get(),
         new FinalSnapshot(configuration, snapshots, durable, scheduler),
         new CollectorPauses(ms -> metrics.node().paused(ms, System.currentTimeMillis())),
         this::release);
+  }
+
+  /** Sets up the responses to a slow script and to a stuck shard thread. */
+  private StallWatchdog watch(Shard shard, RespServer server) {
+    StallWatchdog watchdog =
+        new StallWatchdog(
+            configuration,
+            settings.self().name(),
+            new StallWatchdog.Watched(
+                scheduler::execute,
+                metrics.commands()::processed,
+                () -> shard.state().leads(),
+                server.sockets()),
+            new StallFailover(log, members, silent),
+            silent);
+    scripts.whileBusy(
+        () -> {
+          watchdog.scriptIsResponsive();
+          shard.lookAround(scripts, ((PollingLoop) loop.next())::lookAround);
+        });
+    return watchdog;
   }
 
   /** Takes what other nodes send, of this shard and of the others. */

@@ -53,6 +53,7 @@ public final class RatisTxLog implements TxLog {
   private final MessageLanes messages;
   private final ClusterLane cluster;
   private volatile @Nullable Running running;
+  private volatile long resignedTerm = -1;
 
   /** Answers what the term is; unlike {@code running} it stays, for callbacks during the end. */
   private volatile RaftServer.@Nullable Division termSource;
@@ -299,6 +300,9 @@ public final class RatisTxLog implements TxLog {
       int length,
       PositionHolder position) {
     Invariant.check(length >= 0 && length <= MAX_RECORD_BYTES, "record of %d bytes", length);
+    if (epoch == resignedTerm) {
+      return ProposeResult.NOT_LEADER;
+    }
     Running now = running;
     return now == null
         ? ProposeResult.UNAVAILABLE
@@ -317,6 +321,16 @@ public final class RatisTxLog implements TxLog {
   public CompletableFuture<Void> transferLeadership(@Nullable String target, long timeoutMs) {
     Running now = running;
     return now == null ? closedFuture() : now.membership.transfer(target, timeoutMs);
+  }
+
+  /**
+   * Gives up a term without the cooperation of the proposing thread. Further proposals of the term
+   * are refused, because none may run during a transfer. Steps down if the transfer fails.
+   */
+  public CompletableFuture<Void> resign(long term, String successor, long timeoutMs) {
+    resignedTerm = term;
+    return transferLeadership(successor, timeoutMs)
+        .exceptionallyComposeAsync(_ -> transferLeadership(null, timeoutMs));
   }
 
   @Override
