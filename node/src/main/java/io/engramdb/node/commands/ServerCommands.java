@@ -58,6 +58,10 @@ public final class ServerCommands implements CommandFamily {
   /** What TIME answered last. */
   private long lastTimeMicros;
 
+  // The client and its request for which TIME last read the clock.
+  private long timeClientId = -1;
+  private long timeRequest;
+
   public ServerCommands(ShardServices services) {
     this.services = services;
   }
@@ -135,12 +139,17 @@ public final class ServerCommands implements CommandFamily {
   /**
    * {@code TIME}; reply: array of seconds and microseconds of shard time.
    *
-   * <p>No two calls get the same: scripts make unique members of it. And it goes on within a turn:
-   * other scripts measure by it.
+   * <p>No two requests get the same: scripts make unique members of it. Within a script it stands
+   * still, as in Redis.
    */
   private void time(ExecutionContext context, Args args, ReplyWriter reply) {
     long micros = context.nowMs() * 1000 + services.control().turnNanos() / 1000;
-    lastTimeMicros = Math.max(micros, lastTimeMicros + 1);
+    var client = context.client();
+    if (!context.inScript() || client.id != timeClientId || client.commandCount != timeRequest) {
+      lastTimeMicros = Math.max(micros, lastTimeMicros + 1);
+      timeClientId = client.id;
+      timeRequest = client.commandCount;
+    }
     reply.array(2);
     reply.bulk(lastTimeMicros / 1_000_000);
     reply.bulk(lastTimeMicros % 1_000_000);

@@ -50,7 +50,7 @@ final class ChangeFeed implements KeyChangeListener {
     runs = true;
     emptied = false;
     events.begin(spec);
-    tracking.begin(spec, client);
+    tracking.begin(client);
   }
 
   @Override

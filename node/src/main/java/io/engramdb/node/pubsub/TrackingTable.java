@@ -59,9 +59,6 @@ final class TrackingTable {
   private long maxKeys;
   private long currentId;
 
-  /** The script that runs has called a command that reads. */
-  private boolean scriptHasRead;
-
   private final KeyCollector collector = new KeyCollector();
 
   TrackingTable(
@@ -144,15 +141,13 @@ final class TrackingTable {
   // --- reading
 
   /** A command is about to run for that client. */
-  void begin(CommandSpec spec, ClientState client) {
+  void begin(ClientState client) {
     currentId = client.id;
-    scriptHasRead &= !spec.runsScript();
   }
 
   /**
    * A command has run: the keys that it read are remembered if its client wants that. Of a script
-   * that has read anything these are the keys of its commands, as in Redis 7.2, and those that it
-   * declares, as before: whoever keeps a script's result keeps it by them.
+   * these are the keys that its commands read, not those that it declares, as in Redis 7.2.
    */
   void ran(CommandSpec spec, Args args, ClientState client) {
     currentId = 0;
@@ -160,11 +155,10 @@ final class TrackingTable {
     if (state == null || !state.remembers()) {
       return;
     }
-    boolean reads = spec.runsScript() ? scriptHasRead : spec.has(CommandFlag.READONLY);
+    boolean reads = !spec.runsScript() && spec.has(CommandFlag.READONLY);
     if (!reads) {
       return;
     }
-    scriptHasRead = true;
     collector.args = args;
     collector.reader = client.id;
     for (int i = 0; i < spec.keys().size(); i++) {

@@ -52,21 +52,19 @@ class TrackingTest extends ServerClients {
     expectMore(reader, INVALID_K);
   }
 
-  /** Keys that a script declares count as read as soon as it reads anything. */
   @Test
-  void whatAScriptReadsOrDeclaresIsInvalidatedIfItReads() throws Exception {
+  void onlyKeysThatAScriptReadsAreTracked() throws Exception {
     RespSocket reader = client3();
     RespSocket writer = client();
     expect(reader, "client tracking on", "+OK|");
     expect(reader, "eval \"return redis.call('set','l',1)\" 2 k l", "+OK|");
     expect(reader, "eval_ro \"return redis.call('ping')\" 1 k", "+PONG|");
     expect(writer, "mset k 1 l 2", "+OK|");
-    expect(reader, "ping", "+PONG|", "eval \"return redis.call('get','l')\" 1 k", "$1|2|");
+    expect(reader, "ping", "+PONG|", "eval \"return redis.call('get','k')\" 1 l", "$1|1|");
     expect(writer, "set k 2", "+OK|");
     expectMore(reader, INVALID_K);
     expect(reader, "eval_ro \"return redis.call('get','l')\" 1 k", "$1|2|");
     expect(writer, "set k 3", "+OK|");
-    expectMore(reader, INVALID_K);
     expect(reader, "ping", "+PONG|");
   }
 
