@@ -7,6 +7,7 @@ import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.KeyWait;
@@ -300,7 +301,10 @@ public final class Shard {
   /** Whether this command may run just now; otherwise the client waits for {@code resume}. */
   public boolean admits(@Nullable CommandSpec spec, ClientState client) {
     if (spec == null || !CommandExecutor.usesData(spec, client)) {
-      return true;
+      // Stored scripts may still show what an aborted batch did to them.
+      return state != ShardState.ROLLING_BACK
+          || spec == null
+          || spec.group() != CommandGroup.SCRIPTING;
     }
     if (state == ShardState.CATCHING_UP
         || state == ShardState.WAITING_OUT
