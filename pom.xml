@@ -51,9 +51,7 @@
     <!-- Nullness annotations only; no code at run time. -->
     <jspecify.version>1.0.1</jspecify.version>
     <!-- Multi-producer queues for the shard mailbox. -->
-    <!-- Lua 5.1 (the C original) for scripts, MIT. The pure Java ones were weighed: LuaJ and its forks speak
-         5.2, give other error texts and have not been maintained for years. 4.1.0 is announced but not in the
-         registry; 4.0.2 is the newest there. -->
+    <!-- LuaJIT 2.1 for scripts, MIT. Only luajava's native binaries are used; see node/DESIGN.md. -->
     <luajava.version>4.0.2</luajava.version>
     <jctools.version>4.0.7</jctools.version>
     <junit.version>6.1.3</junit.version>
@@ -87,7 +85,7 @@
     <exec.plugin.version>3.6.4</exec.plugin.version>
 
     <!-- Flags that the tests share with the launcher. -->
-    <test.jvm.flags>-XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED --add-exports=java.management/sun.management=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.net.preferIPv4Stack=true</test.jvm.flags>
+    <test.jvm.flags>-Xss8m -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED --add-exports=java.management/sun.management=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.net.preferIPv4Stack=true</test.jvm.flags>
   </properties>
 
   <dependencyManagement>

@@ -62,19 +62,6 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>party.iroiro.luajava</groupId>
-      <artifactId>lua51</artifactId>
-      <version>${luajava.version}</version>
-    </dependency>
-    <dependency>
-      <!-- The native libraries of all desktop and server platforms, x86_64 and aarch64 among them. -->
-      <groupId>party.iroiro.luajava</groupId>
-      <artifactId>lua51-platform</artifactId>
-      <version>${luajava.version}</version>
-      <classifier>natives-desktop</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
       <groupId>org.jctools</groupId>
       <artifactId>jctools-core</artifactId>
       <version>${jctools.version}</version>
@@ -292,6 +279,27 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <execution>
+            <!-- LuaNativeLibrary loads these in place. Before the tests, which need them too. -->
+            <id>lua</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>party.iroiro.luajava</groupId>
+                  <artifactId>luajit-platform</artifactId>
+                  <version>${luajava.version}</version>
+                  <classifier>natives-desktop</classifier>
+                  <includes>*64.so,*64.dylib</includes>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/lib/native</outputDirectory>
+              <markersDirectory>${project.build.directory}/lib/native</markersDirectory>
+            </configuration>
+          </execution>
           <execution>
             <!-- The launcher runs node.jar, whose manifest names these. -->
             <id>libraries</id>

@@ -45,7 +45,9 @@ public final class ScriptCommands implements CommandFamily {
           "KILL",
           "    Kill the currently executing Lua script.",
           "LOAD <script>",
-          "    Load a script into the scripts cache without executing it.");
+          "    Load a script into the scripts cache without executing it.",
+          "SHOW <sha1>",
+          "    Return the text of a script in the scripts cache.");
 
   private final ScriptHost host;
 
@@ -81,6 +83,7 @@ public final class ScriptCommands implements CommandFamily {
     table.within(script);
     table.other("load", "2.6.0", 3, this::load).flags(NOSCRIPT, STALE).add();
     table.other("exists", "2.6.0", -3, this::exists).flags(NOSCRIPT).add();
+    table.other("show", "8.0.0", 3, this::show).flags(NOSCRIPT, STALE).add();
     table.other("flush", "2.6.0", -2, this::flush).flags(NOSCRIPT).add();
     table.other("kill", "2.6.0", 2, this::kill).flags(NOSCRIPT, ALLOW_BUSY).add();
     table.other("debug", "3.2.0", 3, ScriptCommands::debug).flags(NOSCRIPT).add();
@@ -112,6 +115,11 @@ public final class ScriptCommands implements CommandFamily {
     for (int i = 2; i < args.count(); i++) {
       reply.integer(host.scripts().exists(context, args, i) ? 1 : 0);
     }
+  }
+
+  /** {@code SCRIPT SHOW sha1}: the script's text, or NOSCRIPT; no effects; O(length). */
+  private void show(ExecutionContext context, Args args, ReplyWriter reply) {
+    reply.bulk(host.scripts().show(context, args).array());
   }
 
   /** {@code SCRIPT FLUSH [ASYNC|SYNC]}: OK; the effect is the request; O(scripts). */

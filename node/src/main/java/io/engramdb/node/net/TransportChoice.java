@@ -21,6 +21,7 @@ import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.channel.uring.IoUringServerDomainSocketChannel;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
@@ -31,6 +32,9 @@ public enum TransportChoice {
   IO_URING,
   EPOLL,
   NIO;
+
+  /** Scripts nest values up to 8,000 deep, and a stack overflow in native code ends the process. */
+  private static final long STACK_BYTES = 64L << 20;
 
   /** Keep-alive probes without an answer after which a peer counts as dead. */
   private static final int PROBES = 3;
@@ -61,7 +65,14 @@ public enum TransportChoice {
           case EPOLL -> HalfCloseEpollHandler.newFactory();
           case NIO -> NioIoHandler.newFactory();
         };
-    return PollingLoop.group(new DefaultThreadFactory(threadName), handlers);
+    DefaultThreadFactory threads =
+        new DefaultThreadFactory(threadName) {
+          @Override
+          protected Thread newThread(Runnable task, String name) {
+            return new FastThreadLocalThread(threadGroup, task, name, STACK_BYTES);
+          }
+        };
+    return PollingLoop.group(threads, handlers);
   }
 
   Class<? extends ServerChannel> serverChannel() {

@@ -92,7 +92,7 @@ final class BitLibrary extends LuaLibrary {
       return wrongType(stack, 2, "tohex", "number");
     }
     boolean upper = digits < 0;
-    int shown = Math.min(WORD_DIGITS, Math.abs(digits == Integer.MIN_VALUE ? 0 : digits));
+    int shown = (int) Math.min(WORD_DIGITS, Math.abs((long) digits));
     String all = String.format(Locale.ROOT, upper ? "%08X" : "%08x", bits(stack, 1));
     lua.push(stack, all.substring(WORD_DIGITS - shown));
     return 1;

@@ -12,13 +12,15 @@ final class ByteSink {
 
   private static final int INITIAL_BYTES = 256;
 
+  private final Lua lua;
   private final int maxBytes;
   private byte[] array = new byte[INITIAL_BYTES];
   private int size;
 
-  /** Throws {@link #TOO_LONG} instead of growing further than that. */
-  ByteSink(int maxBytes) {
-    this.maxBytes = maxBytes;
+  /** Throws {@link #TOO_LONG} instead of growing beyond {@link Lua#maxBytes}. */
+  ByteSink(Lua lua) {
+    this.lua = lua;
+    this.maxBytes = lua.maxBytes();
   }
 
   void write(int value) {
@@ -47,12 +49,25 @@ final class ByteSink {
     }
   }
 
+  /** Writes the bytes between two addresses. */
+  void writeNative(long from, long to) {
+    int length = Math.toIntExact(to - from);
+    reserve(length);
+    Lua.copyString(from, array, size, length);
+    size += length;
+  }
+
+  void clear() {
+    size = 0;
+  }
+
   int size() {
     return size;
   }
 
-  byte[] bytes() {
-    return Arrays.copyOf(array, size);
+  /** Pushes the content as a Lua string. */
+  void push(long stack) {
+    lua.push(stack, array, 0, size);
   }
 
   private void reserve(int more) {
@@ -61,7 +76,10 @@ final class ByteSink {
     }
     if (array.length - size < more) {
       int doubled = (int) Math.min(maxBytes, 2L * array.length);
-      array = Arrays.copyOf(array, Math.max(doubled, size + more));
+      int capacity = Math.max(doubled, size + more);
+      lua.memory().require(capacity);
+      lua.memory().reserve((long) capacity - array.length);
+      array = Arrays.copyOf(array, capacity);
     }
   }
 }

@@ -68,6 +68,7 @@ final class CallArguments {
   void release() {
     if (buffer.length > KEPT_BYTES) {
       buffer = new byte[INITIAL_BYTES];
+      args.reset(buffer);
     }
   }
 
@@ -77,7 +78,10 @@ final class CallArguments {
     }
     if (buffer.length - used < more) {
       int doubled = (int) Math.min(lua.maxBytes(), 2L * buffer.length);
-      buffer = Arrays.copyOf(buffer, Math.max(doubled, used + more));
+      int capacity = Math.max(doubled, used + more);
+      lua.memory().require(capacity);
+      lua.memory().reserve((long) capacity - buffer.length);
+      buffer = Arrays.copyOf(buffer, capacity);
     }
   }
 }

@@ -2,6 +2,9 @@ package io.engramdb.node.script;
 
 import static io.engramdb.node.script.Lua.ascii;
 
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+
 /**
  * The table {@code cjson}: JSON texts from and to Lua values, with the limits and settings that
  * lua-cjson documents. Settings hold for all scripts of the shard, as upstream.
@@ -27,35 +30,111 @@ final class CjsonLibrary extends LuaLibrary {
   InvalidNumbers encodeInvalid = InvalidNumbers.REFUSED;
   InvalidNumbers decodeInvalid = InvalidNumbers.ALLOWED;
   private boolean keepBuffer = true;
+  private boolean marksArrays;
+
+  /** Reference to the metatable of decoded arrays, which the sandbox makes read-only. */
+  private final int arrayMetatable;
+
+  private final int[] defaults = settings();
 
   CjsonLibrary(Lua lua) {
     super(lua);
+    lua.newTable(lua.main(), 0, 0);
+    arrayMetatable = lua.keep(lua.main());
+  }
+
+  /**
+   * Each table from {@code cjson.new} has its own settings. They live in a userdata, which Lua
+   * counts and collects, and which the sandbox passes as the first argument of each function.
+   */
+  private int newSettings(long stack) {
+    store(defaults, LuaApi.NEWUSERDATA.call(stack, (long) defaults.length * Integer.BYTES));
+    return 1;
+  }
+
+  private void putConfigured(String name, Lua.Function function) {
+    put(
+        name,
+        stack -> {
+          long address = LuaApi.TOUSERDATA.query(stack, 1);
+          lua.remove(stack, 1);
+          load(address);
+          int results = function.call(stack);
+          store(settings(), address);
+          return results;
+        });
+  }
+
+  private int[] settings() {
+    return new int[] {
+      sparseRatio,
+      sparseSafe,
+      encodeDepth,
+      decodeDepth,
+      precision,
+      encodeInvalid.ordinal(),
+      decodeInvalid.ordinal(),
+      sparseConverted ? 1 : 0,
+      keepBuffer ? 1 : 0,
+      marksArrays ? 1 : 0
+    };
+  }
+
+  private static void store(int[] values, long address) {
+    MemorySegment.copy(values, 0, LuaApi.MEMORY, ValueLayout.JAVA_INT, address, values.length);
+  }
+
+  private void load(long address) {
+    int[] values = new int[defaults.length];
+    MemorySegment.copy(LuaApi.MEMORY, ValueLayout.JAVA_INT, address, values, 0, values.length);
+    sparseRatio = values[0];
+    sparseSafe = values[1];
+    encodeDepth = values[2];
+    decodeDepth = values[3];
+    precision = values[4];
+    encodeInvalid = InvalidNumbers.values()[values[5]];
+    decodeInvalid = InvalidNumbers.values()[values[6]];
+    sparseConverted = values[7] != 0;
+    keepBuffer = values[8] != 0;
+    marksArrays = values[9] != 0;
+  }
+
+  /** Gives the table on top the array metatable, if the settings ask for that. */
+  void markDecodedArray(long stack) {
+    if (marksArrays) {
+      lua.pushKept(stack, arrayMetatable);
+      LuaApi.SETMETATABLE.call(stack, -2);
+    }
+  }
+
+  /** Whether the metatable of the table on top declares it an array, even if it is empty. */
+  boolean isMarkedArray(long stack) {
+    if ((int) LuaApi.GETMETATABLE.call(stack, -1) == 0) {
+      return false;
+    }
+    lua.rawField(stack, -1, ascii("__is_cjson_array"));
+    lua.pushKept(stack, arrayMetatable);
+    boolean marked = lua.toBoolean(stack, -2) || (int) LuaApi.RAWEQUAL.call(stack, -1, -3) != 0;
+    lua.pop(stack, 3);
+    return marked;
   }
 
   @Override
   void pushTable() {
     lua.newTable(lua.main(), 0, 16);
-    fill(this);
-  }
-
-  private void fill(CjsonLibrary settings) {
-    put("encode", settings::encode);
-    put("decode", settings::decode);
-    put("encode_sparse_array", settings::sparseArray);
-    put("encode_max_depth", stack -> settings.depth(stack, true));
-    put("decode_max_depth", stack -> settings.depth(stack, false));
-    put("encode_number_precision", settings::numberPrecision);
-    put("encode_keep_buffer", settings::keepBuffer);
-    put("encode_invalid_numbers", stack -> settings.invalidNumbers(stack, true));
-    put("decode_invalid_numbers", stack -> settings.invalidNumbers(stack, false));
-    put(
-        "new",
-        stack -> {
-          // The new table is built on the main stack, and moved if a coroutine asked.
-          new CjsonLibrary(lua).pushTable();
-          lua.move(lua.main(), stack);
-          return 1;
-        });
+    putConfigured("encode", this::encode);
+    putConfigured("decode", this::decode);
+    putConfigured("encode_sparse_array", this::sparseArray);
+    putConfigured("encode_max_depth", stack -> depth(stack, true));
+    putConfigured("decode_max_depth", stack -> depth(stack, false));
+    putConfigured("encode_number_precision", this::numberPrecision);
+    putConfigured("encode_keep_buffer", this::keepBuffer);
+    putConfigured("encode_invalid_numbers", stack -> invalidNumbers(stack, true));
+    putConfigured("decode_invalid_numbers", stack -> invalidNumbers(stack, false));
+    putConfigured("decode_array_with_array_mt", this::arrayMarking);
+    put("new", this::newSettings);
+    lua.pushKept(lua.main(), arrayMetatable);
+    lua.setRawField(lua.main(), -2, ascii("array_metatable"));
     lua.pushNullPointer(lua.main());
     lua.setRawField(lua.main(), -2, ascii("null"));
     put("_NAME", "cjson");
@@ -67,7 +146,7 @@ final class CjsonLibrary extends LuaLibrary {
       return badArgument(stack, 1, "encode", "expected 1 argument");
     }
     try {
-      lua.push(stack, new JsonEncoder(lua, this, stack).encode());
+      new JsonEncoder(lua, this, stack).encode();
       return 1;
     } catch (Failure failure) {
       return lua.raiseWithPlace(stack, String.valueOf(failure.getMessage()));
@@ -119,7 +198,7 @@ final class CjsonLibrary extends LuaLibrary {
     }
     try {
       if (isSet(stack, 1)) {
-        sparseConverted = lua.toBoolean(stack, 1);
+        sparseConverted = isOn(stack);
       }
       if (isSet(stack, 2)) {
         sparseRatio = number(stack, 2, name, 0, Integer.MAX_VALUE);
@@ -170,12 +249,27 @@ final class CjsonLibrary extends LuaLibrary {
     return 1;
   }
 
+  private boolean isOn(long stack) {
+    return lua.toBoolean(stack, 1) && !lua.text(stack, 1).equals("off");
+  }
+
+  private int arrayMarking(long stack) {
+    if (lua.top(stack) > 1) {
+      return tooMany(stack, "decode_array_with_array_mt", 1);
+    }
+    if (isSet(stack, 1)) {
+      marksArrays = isOn(stack);
+    }
+    lua.push(stack, marksArrays);
+    return 1;
+  }
+
   private int keepBuffer(long stack) {
     if (lua.top(stack) > 1) {
       return tooMany(stack, "encode_keep_buffer", 1);
     }
     if (isSet(stack, 1)) {
-      keepBuffer = lua.toBoolean(stack, 1);
+      keepBuffer = isOn(stack);
     }
     lua.push(stack, keepBuffer);
     return 1;

@@ -10,7 +10,10 @@ final class CmsgpackLibrary extends LuaLibrary {
   private static final Failure MISSING = new Failure("Missing bytes in input.");
   private static final Failure BAD = new Failure("Bad data format in input.");
 
-  private byte[] input = new byte[0];
+  /** Address of the string that is being unpacked. */
+  private long input;
+
+  private int inputLength;
   private int at;
 
   CmsgpackLibrary(Lua lua) {
@@ -37,26 +40,28 @@ final class CmsgpackLibrary extends LuaLibrary {
     if (count == 0) {
       return badArgument(stack, 0, "pack", "MessagePack pack needs input.");
     }
-    ByteSink out = new ByteSink(lua.maxBytes());
-    lua.reserve(stack, PLACES_PER_LEVEL);
+    ByteSink out = new ByteSink(lua);
     for (int i = 1; i <= count; i++) {
       lua.pushCopy(stack, i);
       value(stack, out, 0);
       lua.pop(stack, 1);
     }
-    lua.push(stack, out.bytes());
+    out.push(stack);
     return 1;
   }
 
   /** Packs the value on top, which stays. */
   private void value(long stack, ByteSink out, int level) {
+    lua.limits().check(stack);
     switch (lua.type(stack, -1)) {
       case Lua.STRING -> string(lua.bytes(stack, -1), out);
       case Lua.NUMBER -> number(lua.toNumber(stack, -1), out);
       case Lua.BOOLEAN -> out.write(lua.toBoolean(stack, -1) ? 0xC3 : 0xC2);
       case Lua.TABLE -> {
-        if (level == MAX_NESTING || !lua.reserve(stack, PLACES_PER_LEVEL)) {
+        if (level == MAX_NESTING) {
           out.write(0xC0);
+        } else if (!lua.reserve(stack, PLACES_PER_LEVEL)) {
+          throw new Failure("stack overflow");
         } else {
           table(stack, out, level + 1);
         }
@@ -132,6 +137,7 @@ final class CmsgpackLibrary extends LuaLibrary {
       array &= key >= 1 && key == Math.rint(key);
       largest = Math.max(largest, key);
       pairs++;
+      lua.limits().check(stack);
     }
     if (array && largest == pairs) {
       header(pairs, 0x90, 0xDC, 0xDD, out);
@@ -143,8 +149,9 @@ final class CmsgpackLibrary extends LuaLibrary {
       return;
     }
     header(pairs, 0x80, 0xDE, 0xDF, out);
+    TableOrder fields = new TableOrder(lua, stack);
     lua.pushNil(stack);
-    while (lua.next(stack, -2)) {
+    while (fields.next()) {
       lua.pushCopy(stack, -2);
       value(stack, out, level);
       lua.pop(stack, 1);
@@ -186,26 +193,27 @@ final class CmsgpackLibrary extends LuaLibrary {
     if (!lua.isString(stack, 1)) {
       return wrongType(stack, 1, name, "string");
     }
-    input = lua.bytes(stack, 1);
+    input = lua.stringAddress(stack, 1);
+    inputLength = (int) lua.nativeLength();
     if (offset < 0 || limit < 0) {
       return lua.raiseWithPlace(
           stack,
           "Invalid request to unpack with offset of "
               + offset
               + " and limit of "
-              + input.length
+              + inputLength
               + ".");
     }
-    if (offset > input.length) {
+    if (offset > inputLength) {
       return lua.raiseWithPlace(
-          stack, "Start offset " + offset + " greater than input length " + input.length + ".");
+          stack, "Start offset " + offset + " greater than input length " + inputLength + ".");
     }
     boolean all = limit == 0 && offset == 0;
     at = offset;
     int values = 0;
     int place = lua.top(stack) + 1;
     try {
-      while (at < input.length && (all || values < limit)) {
+      while (at < inputLength && (all || values < limit)) {
         decode(stack);
         values++;
       }
@@ -215,24 +223,25 @@ final class CmsgpackLibrary extends LuaLibrary {
     if (all) {
       return values;
     }
-    lua.push(stack, (double) (at == input.length ? -1 : at));
+    lua.push(stack, (double) (at == inputLength ? -1 : at));
     lua.insert(stack, place);
     return values + 1;
   }
 
   private long take(int bytes) {
-    if (input.length - at < bytes) {
+    if (inputLength - at < bytes) {
       throw MISSING;
     }
     long value = 0;
     for (int i = 0; i < bytes; i++) {
-      value = value << 8 | input[at++] & 0xFF;
+      value = value << 8 | LuaApi.byteAt(input + at++);
     }
     return value;
   }
 
   /** Pushes the next value. */
   private void decode(long stack) {
+    lua.limits().check(stack);
     if (!lua.reserve(stack, PLACES_PER_LEVEL)) {
       throw BAD;
     }
@@ -276,10 +285,10 @@ final class CmsgpackLibrary extends LuaLibrary {
   }
 
   private void text(long stack, long length) {
-    if (input.length - at < length) {
+    if (inputLength - at < length) {
       throw MISSING;
     }
-    lua.push(stack, input, at, (int) length);
+    lua.pushSlice(stack, input + at, input + at + length);
     at += (int) length;
   }
 

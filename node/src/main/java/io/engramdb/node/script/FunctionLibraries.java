@@ -125,6 +125,7 @@ public final class FunctionLibraries {
     if (!stored.hasRoomFor(text.length())) {
       throw ScriptCache.TOO_MUCH_TEXT;
     }
+    context.memory().require(ScriptCache.COMPILING_COPIES * text.length());
     Library added = compiled(text);
     exchange(context, List.of(added), RestorePolicy.REPLACE);
     return name;
@@ -291,8 +292,16 @@ public final class FunctionLibraries {
     return Bytes.wrap(ascii(LibraryRegistry.folded(name)));
   }
 
+  /** The interpreter is gone; the next use compiles all libraries again. */
+  void forgetCompiled() {
+    libraries.clear();
+    functions.clear();
+    source = null;
+  }
+
   /** Compiles what has come and forgets what has gone since it was looked at last. */
   private void update(StoredScripts stored) {
+    host.resetIfExhausted();
     if (stored == source && stored.libraryVersion() == sourceVersion) {
       return;
     }

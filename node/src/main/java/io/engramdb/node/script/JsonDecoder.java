@@ -40,7 +40,7 @@ final class JsonDecoder {
   // The token that was read last.
   private Token token = Token.END;
   private int tokenStart;
-  private byte[] string = new byte[0];
+  private final ByteSink string;
   private double number;
   private String problem = "";
 
@@ -49,6 +49,7 @@ final class JsonDecoder {
     this.settings = settings;
     this.stack = stack;
     this.text = text;
+    string = new ByteSink(lua);
   }
 
   void decode() {
@@ -70,8 +71,9 @@ final class JsonDecoder {
   }
 
   private void value(int depth) {
+    lua.limits().check(stack);
     switch (token) {
-      case STRING -> lua.push(stack, string);
+      case STRING -> string.push(stack);
       case NUMBER -> lua.push(stack, number);
       case BOOLEAN -> lua.push(stack, text[tokenStart] == 't');
       case NULL -> lua.pushNullPointer(stack);
@@ -88,6 +90,9 @@ final class JsonDecoder {
     boolean array = token == Token.ARRAY_BEGIN;
     Token end = array ? Token.ARRAY_END : Token.OBJECT_END;
     lua.newTable(stack, 0, 0);
+    if (array) {
+      settings.markDecodedArray(stack);
+    }
     read();
     if (token == end) {
       return;
@@ -116,7 +121,7 @@ final class JsonDecoder {
     if (token != Token.STRING) {
       throw unexpected("object key string");
     }
-    lua.push(stack, string);
+    string.push(stack);
     read();
     if (token != Token.COLON) {
       throw unexpected("colon");
@@ -193,6 +198,7 @@ final class JsonDecoder {
     while (end < text.length && isNumberPart(text[end])) {
       end++;
     }
+    lua.memory().require(4L * (end - at));
     String word = new String(text, at, end - at, StandardCharsets.ISO_8859_1);
     int used = CNumber.length(word);
     boolean refused = settings.decodeInvalid == InvalidNumbers.REFUSED && isInvalid(word);
@@ -229,7 +235,8 @@ final class JsonDecoder {
   }
 
   private void readString() {
-    ByteSink out = new ByteSink(lua.maxBytes());
+    ByteSink out = string;
+    out.clear();
     int from = at + 1;
     int i = from;
     while (i < text.length && text[i] != '"') {
@@ -252,7 +259,6 @@ final class JsonDecoder {
       return;
     }
     out.write(text, from, i - from);
-    string = out.bytes();
     token = Token.STRING;
     at = i + 1;
   }

@@ -2,7 +2,6 @@ package io.engramdb.node.script;
 
 import io.engramdb.node.script.CjsonLibrary.InvalidNumbers;
 import io.engramdb.node.script.LuaLibrary.Failure;
-import java.util.Locale;
 
 /** Writes the Lua value on top of a stack as JSON. */
 final class JsonEncoder {
@@ -17,22 +16,24 @@ final class JsonEncoder {
 
   JsonEncoder(Lua lua, CjsonLibrary settings, long stack) {
     this.lua = lua;
-    this.out = new ByteSink(lua.maxBytes());
+    this.out = new ByteSink(lua);
     this.settings = settings;
     this.stack = stack;
   }
 
-  byte[] encode() {
+  /** Pushes the text. */
+  void encode() {
     if (!scalar()) {
       table(1);
     }
-    return out.bytes();
+    out.push(stack);
   }
 
   /** Writes the value on top, which stays, unless it is a table. */
   private boolean scalar() {
+    lua.limits().check(stack);
     switch (lua.type(stack, -1)) {
-      case Lua.STRING -> string(lua.bytes(stack, -1));
+      case Lua.STRING -> string(-1);
       case Lua.NUMBER -> number(lua.toNumber(stack, -1));
       case Lua.BOOLEAN -> out.write(lua.toBoolean(stack, -1) ? "true" : "false");
       case Lua.TABLE -> {
@@ -60,13 +61,15 @@ final class JsonEncoder {
     if (depth > settings.encodeDepth || !lua.reserve(stack, PLACES_PER_LEVEL)) {
       throw new Failure("Cannot serialise, excessive nesting (" + depth + ")");
     }
-    int length = arrayLength();
-    boolean array = length > 0;
+    boolean marked = settings.isMarkedArray(stack);
+    int length = marked ? (int) LuaApi.OBJLEN.call(stack, -1) : arrayLength();
+    boolean array = marked || length > 0;
+    TableOrder fields = array ? null : new TableOrder(lua, stack);
     out.write(array ? '[' : '{');
     if (!array) {
       lua.pushNil(stack);
     }
-    for (int i = 1; array ? i <= length : lua.next(stack, -2); i++) {
+    for (int i = 1; fields == null ? i <= length : fields.next(); i++) {
       if (i > 1) {
         out.write(',');
       }
@@ -97,6 +100,7 @@ final class JsonEncoder {
       }
       largest = Math.max(largest, key);
       items++;
+      lua.limits().check(stack);
     }
     boolean sparse =
         settings.sparseRatio > 0
@@ -114,7 +118,7 @@ final class JsonEncoder {
   /** Writes the key below the top. */
   private void key() {
     switch (lua.type(stack, -2)) {
-      case Lua.STRING -> string(lua.bytes(stack, -2));
+      case Lua.STRING -> string(-2);
       case Lua.NUMBER -> {
         out.write('"');
         number(lua.toNumber(stack, -2));
@@ -141,9 +145,12 @@ final class JsonEncoder {
     out.write(LuaNumbers.general(value, settings.precision));
   }
 
-  private void string(byte[] bytes) {
+  private void string(int index) {
+    long address = lua.stringAddress(stack, index);
+    int length = lua.stringLength();
     out.write('"');
-    for (byte b : bytes) {
+    for (int i = 0; i < length; i++) {
+      byte b = (byte) LuaApi.byteAt(address + i);
       switch (b) {
         case '"', '\\', '/' -> {
           out.write('\\');
@@ -156,7 +163,9 @@ final class JsonEncoder {
         case '\r' -> out.write("\\r");
         default -> {
           if ((b >= 0 && b < ' ') || b == 0x7F) {
-            out.write(String.format(Locale.ROOT, "\\u%04x", (int) b));
+            out.write("\\u00");
+            out.write(Character.forDigit(b >> 4, 16));
+            out.write(Character.forDigit(b & 0xF, 16));
           } else {
             out.write(b);
           }

@@ -23,11 +23,13 @@ final class LibraryRegistry {
    */
   record Registered(Bytes name, @Nullable Bytes description, Set<ScriptFlag> flags, int callback) {}
 
+  private static final int MAX_TEXT_BYTES = 4 << 20;
   private static final String CALL = "redis.register_function";
 
   private final Lua lua;
   private List<Registered> collected = new ArrayList<>();
   private boolean open;
+  private long textBytes;
 
   // Named arguments that have been read.
   private @Nullable Bytes name;
@@ -42,6 +44,7 @@ final class LibraryRegistry {
   /** Whether a library is being loaded; a function that kept the call gets no further with it. */
   void open(boolean loading) {
     open = loading;
+    textBytes = 0;
   }
 
   /** What was registered since this was asked last. */
@@ -80,6 +83,10 @@ final class LibraryRegistry {
       throw CommandError.err(
           "Library names can only contain letters, numbers, or underscores(_) and must be at least"
               + " one character long");
+    }
+    textBytes += chosen.length() + (description == null ? 0L : description.length());
+    if (textBytes > MAX_TEXT_BYTES) {
+      throw CommandError.err("names and descriptions of a library's functions exceed 4 MB");
     }
     String folded = folded(chosen);
     if (collected.stream().anyMatch(each -> folded(each.name()).equals(folded))) {

@@ -35,6 +35,26 @@ abstract class LuaLibrary {
         stack, argument, function, expected + " expected, got " + lua.typeName(stack, argument));
   }
 
+  /** As {@link #badArgument}, to be thrown, with the name that the script used for the call. */
+  final Failure argumentFailure(long stack, int argument, String problem) {
+    return new Failure(lua.callStack().badArgument(stack, argument, problem));
+  }
+
+  final void checkString(long stack, int argument) {
+    if (!lua.isString(stack, argument)) {
+      throw argumentFailure(
+          stack, argument, "string expected, got " + lua.typeName(stack, argument));
+    }
+  }
+
+  final double checkNumber(long stack, int argument) {
+    if (!lua.isNumber(stack, argument)) {
+      throw argumentFailure(
+          stack, argument, "number expected, got " + lua.typeName(stack, argument));
+    }
+    return lua.toNumber(stack, argument);
+  }
+
   /** The call can't go on; carries what Lua is told. */
   static final class Failure extends RuntimeException {
     private static final long serialVersionUID = 1;

@@ -12,6 +12,13 @@ final class LuaNumbers {
 
   private LuaNumbers() {}
 
+  /** A cast to a 64-bit unsigned integer, as x86-64 does it also for numbers out of range. */
+  static long unsigned(double value) {
+    return value >= 0x1p63
+        ? LuaReplies.truncated(value - 0x1p63) ^ Long.MIN_VALUE
+        : LuaReplies.truncated(value);
+  }
+
   /** A number with that many significant digits at most, without trailing zeros. */
   static String general(double value, int digits) {
     if (value == Math.rint(value) && Math.abs(value) < EXACT && digits >= 16) {

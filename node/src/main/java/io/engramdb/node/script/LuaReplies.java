@@ -75,7 +75,14 @@ final class LuaReplies {
     return bytes;
   }
 
+  private String countedLine(long stack) {
+    String text = lua.text(stack, -1);
+    roomBytes -= text.length();
+    return oneLine(text);
+  }
+
   private void writeValue(long stack, int protocol, ReplyWriter reply) {
+    lua.limits().check(stack);
     roomBytes -= ELEMENT_BYTES;
     if (roomBytes < 0) {
       throw ByteSink.TOO_LONG;
@@ -116,7 +123,7 @@ final class LuaReplies {
 
   private void writeTable(long stack, int protocol, ReplyWriter reply) {
     if (has(stack, ERR, Lua.STRING)) {
-      String line = oneLine(lua.text(stack, -1));
+      String line = countedLine(stack);
       lua.pop(stack, 1);
       CommandError error = errorOf(line);
       reply.error(error);
@@ -124,7 +131,7 @@ final class LuaReplies {
         failure = isCounted(stack) ? error.asCounted() : error;
       }
     } else if (has(stack, OK, Lua.STRING)) {
-      byte[] text = oneLine(lua.text(stack, -1)).getBytes(StandardCharsets.ISO_8859_1);
+      byte[] text = countedLine(stack).getBytes(StandardCharsets.ISO_8859_1);
       lua.pop(stack, 1);
       reply.simple(text);
     } else if (has(stack, DOUBLE, Lua.NUMBER)) {
@@ -138,7 +145,7 @@ final class LuaReplies {
       writeSet(stack, protocol, reply);
       lua.pop(stack, 1);
     } else if (has(stack, BIG_NUMBER, Lua.STRING)) {
-      String digits = oneLine(lua.text(stack, -1));
+      String digits = countedLine(stack);
       lua.pop(stack, 1);
       reply.bigNumber(digits);
     } else if (!writeVerbatim(stack, reply)) {
@@ -192,8 +199,9 @@ final class LuaReplies {
   private void writeMap(long stack, int protocol, ReplyWriter reply) {
     int mark = reply.beginArray();
     int pairs = 0;
+    TableOrder entries = new TableOrder(lua, stack);
     lua.pushNil(stack);
-    while (lua.next(stack, -2)) {
+    while (entries.next()) {
       // The key is written from a copy: reading a number as text would change what next expects.
       lua.pushCopy(stack, -2);
       writeValue(stack, protocol, reply);
@@ -206,8 +214,9 @@ final class LuaReplies {
   private void writeSet(long stack, int protocol, ReplyWriter reply) {
     int mark = reply.beginArray();
     int elements = 0;
+    TableOrder entries = new TableOrder(lua, stack);
     lua.pushNil(stack);
-    while (lua.next(stack, -2)) {
+    while (entries.next()) {
       lua.pop(stack, 1);
       lua.pushCopy(stack, -1);
       writeValue(stack, protocol, reply);

@@ -35,6 +35,9 @@ final class LuaReplyWriter implements ReplyWriter {
   /** Elements of a container that is closed by {@link #endArray}. */
   private static final int UNKNOWN = -1;
 
+  /** More than the most deeply nested reply needs. */
+  private static final int STACK_SLOTS = 64;
+
   private enum Kind {
     ARRAY,
     MAP,
@@ -56,14 +59,24 @@ final class LuaReplyWriter implements ReplyWriter {
   /** The reply is an error as a whole. */
   private boolean failed;
 
+  private boolean interruptible;
   private int bytesWritten;
 
   LuaReplyWriter(Lua lua) {
     this.lua = lua;
   }
 
-  /** The reply of the next command goes onto this stack. */
-  void begin(long newStack, int newProtocol) {
+  /**
+   * The reply of the next command goes onto this stack.
+   *
+   * @param mayInterrupt whether the command may be ended by an error if its reply exceeds Lua's
+   *     memory; otherwise it completes, and the rest of its reply is dropped
+   */
+  void begin(long newStack, int newProtocol, boolean mayInterrupt) {
+    if (!lua.reserve(newStack, STACK_SLOTS)) {
+      throw new LuaLibrary.Failure("stack overflow");
+    }
+    interruptible = mayInterrupt;
     stack = newStack;
     protocol = newProtocol;
     floor = lua.top(newStack);
@@ -86,7 +99,6 @@ final class LuaReplyWriter implements ReplyWriter {
       missing = Arrays.copyOf(missing, 2 * depth);
       filled = Arrays.copyOf(filled, 2 * depth);
     }
-    lua.reserve(stack, 8);
     kinds[depth] = kind;
     missing[depth] = elements;
     filled[depth] = 0;
@@ -128,8 +140,26 @@ final class LuaReplyWriter implements ReplyWriter {
   private void into() {
     int at = depth - 1;
     filled[at]++;
+    if (missing[at] > 0) {
+      missing[at]--;
+    }
+    if (!lua.limits().admits(stack, 0)) {
+      if (interruptible) {
+        throw LuaLimits.OUT_OF_MEMORY;
+      }
+      lua.pop(stack, kinds[at] != Kind.MAP ? 1 : filled[at] % 2 == 0 ? 2 : 0);
+      return;
+    }
     switch (kinds[at]) {
-      case ARRAY -> lua.rawSet(stack, -2, filled[at]);
+      case ARRAY -> {
+        if (protocol == 3 && filled[at] == 1 && lua.type(stack, -1) == Lua.NIL) {
+          // As in Redis, the next element goes into the hash part, and the length stays 0.
+          lua.pop(stack, 2);
+          lua.newTable(stack, 0, 1);
+        } else {
+          lua.rawSet(stack, -2, filled[at]);
+        }
+      }
       case SET -> {
         lua.push(stack, true);
         lua.rawSet(stack, -3);
@@ -140,9 +170,6 @@ final class LuaReplyWriter implements ReplyWriter {
           lua.rawSet(stack, -3);
         }
       }
-    }
-    if (missing[at] > 0) {
-      missing[at]--;
     }
   }
 
@@ -191,7 +218,7 @@ final class LuaReplyWriter implements ReplyWriter {
     Invariant.check(mark == depth, "container %d ends, %d is open", mark, depth);
     Invariant.check(filled[depth - 1] == elements, "%d of %d", filled[depth - 1], elements);
     depth--;
-    if (kind != Kind.ARRAY) {
+    if (kind != Kind.ARRAY && lua.limits().stopReason() == null) {
       regroup(kind, elements);
     }
     wrap(kind);

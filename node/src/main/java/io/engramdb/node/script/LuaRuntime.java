@@ -4,6 +4,7 @@ import static io.engramdb.node.script.Lua.ascii;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ReplyWriter;
@@ -13,6 +14,8 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The Lua interpreter of one shard, made when the first script comes: compiles and calls. Shard
@@ -20,9 +23,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The worlds of scripts and of functions are built by {@code lua/sandbox.lua}; it gives back
  * what is kept: for each world the function that gives a chunk its globals and the one that runs
- * something in it, one that loads a library, and the error handler that notes where an error arose.
+ * something in it, one that loads a library, and one that turns an error into a table.
  */
 public final class LuaRuntime implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LuaRuntime.class);
 
   /** Source text of a chunk that is compiled code instead; the interpreter would trust it. */
   private static final int COMPILED_MARK = 27;
@@ -30,8 +35,14 @@ public final class LuaRuntime implements AutoCloseable {
   /** How long a library may take to register its functions, milliseconds; as upstream. */
   private static final long MAX_LOAD_MS = 500;
 
+  private static final long MAX_COMPILE_MS = 5_000;
+
+  /** Growth since the last full collection that is collected as soon as a script ends. */
+  private static final long MAX_GARBAGE_BYTES = 16 << 20;
+
   private static final long NANOS_PER_MS = 1_000_000;
-  private static final String LOADS_TOO_LONG = "FUNCTION LOAD timeout";
+  private static final CommandError LOADS_TOO_LONG = CommandError.err("FUNCTION LOAD timeout");
+  private static final CommandError COMPILES_TOO_LONG = CommandError.err("compilation timeout");
   private static final String COMPILING = "Error compiling function: ";
   private static final String REGISTERING = "Error registering functions: ";
 
@@ -41,14 +52,13 @@ public final class LuaRuntime implements AutoCloseable {
   private static final int COLLECTION_STEP = 50;
 
   private static final byte[] ERR = ascii("err");
-  private static final byte[] SOURCE = ascii("source");
-  private static final byte[] LINE = ascii("line");
 
   private final Lua lua;
   private final RedisApi api;
   private final LuaReplies replies;
   private final int adopter;
   private final int handler;
+  private final int errorDescriber;
   private final int runner;
   private final int libraryAdopter;
   private final int libraryLoader;
@@ -59,42 +69,58 @@ public final class LuaRuntime implements AutoCloseable {
   private final ScriptHost host;
   private @Nullable ScriptRun running;
   private long beganNanos;
+  private boolean registering;
+  private boolean armed;
+  private final long memoryLimitBytes;
+  private long liveBytes;
+  private boolean exhausted;
+
+  /** Where the script was when its uncaught error was raised. */
+  private @Nullable String errorLine;
 
   /**
    * An interpreter.
    *
    * @param nanoTime monotonic, for the time that a script takes
    * @param maxBytes what may leave a script at once: one string, a call, a reply, its effects
+   * @param memoryLimitBytes what the interpreter may allocate
    * @param host hears of scripts that take long
    */
-  LuaRuntime(LongSupplier nanoTime, int maxBytes, ScriptHost host) {
+  LuaRuntime(LongSupplier nanoTime, int maxBytes, long memoryLimitBytes, ScriptHost host) {
     this.nanoTime = nanoTime;
     this.host = host;
-    lua = new Lua(maxBytes);
+    this.memoryLimitBytes = memoryLimitBytes;
+    lua = new Lua(maxBytes, memoryLimitBytes, this::overdue);
     api = new RedisApi(lua);
     replies = new LuaReplies(lua);
+    registry = new LibraryRegistry(lua);
     long stack = lua.main();
-    boolean loaded = lua.load(resource("/lua/sandbox.lua"), "=sandbox");
-    Invariant.check(loaded, "the sandbox does not compile");
+    for (String file : List.of("/lua/sandbox.lua", "/lua/lua51.lua")) {
+      boolean loaded = lua.load(stack, Lua51Source.verbatim(resource(file)), LuaCallStack.SANDBOX);
+      Invariant.check(loaded, file + " does not compile");
+    }
     api.pushTable();
+    api.pushLibraryTable(registry::register);
     new CjsonLibrary(lua).pushTable();
     new CmsgpackLibrary(lua).pushTable();
     new BitLibrary(lua).pushTable();
     new StructLibrary(lua).pushTable();
-    ScriptRandom random = new ScriptRandom(lua);
-    lua.push(stack, random::next);
-    lua.push(stack, random::seed);
-    lua.push(stack, this::overdue);
-    registry = new LibraryRegistry(lua);
-    api.pushLibraryTable(registry::register);
-    boolean built = lua.call(9, 6, 0);
-    Invariant.check(built, "no sandbox");
+    new PatternLibrary(lua).pushTable();
+    new FormatLibrary(lua).pushTable();
+    new SandboxLibrary(lua).pushTable();
+    boolean built = lua.call(lua.top(stack) - 1, 6, 0);
+    Invariant.check(built, "no sandbox: " + lua.text(stack, -1));
     functionCaller = lua.keep(stack);
     libraryLoader = lua.keep(stack);
     libraryAdopter = lua.keep(stack);
     runner = lua.keep(stack);
-    handler = lua.keep(stack);
+    errorDescriber = lua.keep(stack);
     adopter = lua.keep(stack);
+    lua.push(stack, this::noteErrorLine);
+    handler = lua.keep(stack);
+    lua.limits().arm();
+    armed = true;
+    collect();
   }
 
   private static byte[] resource(String path) {
@@ -113,21 +139,14 @@ public final class LuaRuntime implements AutoCloseable {
     lua.close();
   }
 
-  Lua lua() {
-    return lua;
-  }
-
-  RedisApi api() {
-    return api;
-  }
-
-  int handler() {
-    return handler;
+  /** Whether compiled scripts and the variables of libraries leave too little memory to work. */
+  boolean isExhausted() {
+    return exhausted;
   }
 
   /** Bytes that the interpreter occupies. */
   long usedBytes() {
-    return lua.usedBytes();
+    return lua.limits().usedBytes();
   }
 
   /**
@@ -137,8 +156,12 @@ public final class LuaRuntime implements AutoCloseable {
    * @throws CommandError with the compiler's message behind these words
    */
   int compileScript(byte[] code, String failure) {
-    compile(code, "@user_script", failure, adopter);
-    return lua.keep(lua.main());
+    try {
+      compile(code, "@user_script", failure, adopter);
+      return lua.keep(lua.main());
+    } finally {
+      cleanUp();
+    }
   }
 
   /** Leaves the chunk's function on the main stack, in the world that the adopter gives it. */
@@ -147,7 +170,8 @@ public final class LuaRuntime implements AutoCloseable {
     if (code.length > 0 && code[0] == COMPILED_MARK) {
       throw CommandError.err(failure + "compiled code is not allowed");
     }
-    if (!lua.load(code, chunkName)) {
+    beganNanos = nanoTime.getAsLong();
+    if (!lua.load(stack, Lua51Source.translated(code), chunkName)) {
       String message = lua.text(stack, -1);
       lua.pop(stack, 1);
       throw CommandError.err(failure + message);
@@ -155,6 +179,7 @@ public final class LuaRuntime implements AutoCloseable {
     lua.pushKept(stack, itsAdopter);
     lua.insert(stack, -2);
     boolean adopted = lua.call(1, 1, 0);
+    lua.limits().require(stack, 0);
     Invariant.check(adopted, "a chunk was not taken into its world");
   }
 
@@ -166,30 +191,35 @@ public final class LuaRuntime implements AutoCloseable {
    */
   List<LibraryRegistry.Registered> load(byte[] code) {
     long stack = lua.main();
-    int floor = lua.top(stack);
-    lua.reserve(stack, 8);
     try {
       lua.pushKept(stack, handler);
       lua.pushKept(stack, libraryLoader);
       compile(code, "@user_function", COMPILING, libraryAdopter);
       beganNanos = nanoTime.getAsLong();
+      registering = true;
       registry.open(true);
-      if (lua.call(1, 0, floor + 1)) {
+      if (call(1)) {
         return registry.take();
       }
-      String message = lua.type(stack, -1) == Lua.TABLE ? field(stack, ERR) : lua.text(stack, -1);
-      throw CommandError.err(REGISTERING + (message == null ? "ERR unknown error" : message));
+      throw CommandError.err(REGISTERING + errorText(stack));
     } finally {
+      registering = false;
       registry.open(false);
-      lua.top(stack, floor);
       // What a library that failed has left.
       registry.take().forEach(each -> release(each.callback()));
+      cleanUp();
     }
   }
 
   /** Gives back all memory that nothing refers to. */
   void collect() {
-    lua.collect(0);
+    // Each collection only halves LuaJIT's string buffer and string table.
+    long before;
+    do {
+      before = usedBytes();
+      lua.collect(0);
+      liveBytes = usedBytes();
+    } while (liveBytes < before - before / 8);
   }
 
   void release(int function) {
@@ -211,64 +241,86 @@ public final class LuaRuntime implements AutoCloseable {
 
   private void run(ScriptRun run, int way, int function, Args args, int keys, ReplyWriter reply) {
     long stack = lua.main();
-    int floor = lua.top(stack);
+    var client = run.context.client();
+    int database = client.database;
+    int mark = reply.mark();
     int firstKey = 3;
-    lua.reserve(stack, 16);
-    lua.pushKept(stack, handler);
-    lua.pushKept(stack, way);
-    lua.pushKept(stack, function);
-    pushWords(args, firstKey, firstKey + keys);
-    pushWords(args, firstKey + keys, args.count());
-    finish(run, 3, floor, reply);
+    run.beganNanos = nanoTime.getAsLong();
+    lua.memory(run.context.memory());
+    enter(run);
+    try {
+      lua.pushKept(stack, handler);
+      lua.pushKept(stack, way);
+      lua.pushKept(stack, function);
+      pushWords(args, firstKey, firstKey + keys);
+      pushWords(args, firstKey + keys, args.count());
+      if (!call(3)) {
+        throw error(stack, run.name);
+      }
+      replies.write(stack, run.protocol, reply);
+      CommandError returned = replies.failure();
+      if (returned != null) {
+        run.port.failed(returned);
+      }
+    } catch (CommandError error) {
+      fail(run, error, reply, mark);
+    } catch (MemoryBudget.Exceeded e) {
+      lua.limits().stop(CommandError.DOES_NOT_FIT);
+      fail(run, CommandError.DOES_NOT_FIT, reply, mark);
+    } catch (RuntimeException bug) {
+      LOG.error("script {} failed", run.name, bug);
+      lua.limits().stop(LuaLimits.INTERNAL_ERROR);
+      fail(run, LuaLimits.INTERNAL_ERROR, reply, mark);
+    } finally {
+      enter(null);
+      client.database = database;
+      cleanUp();
+    }
   }
 
   private void pushWords(Args args, int from, int to) {
     long stack = lua.main();
     lua.newTable(stack, to - from, 0);
     for (int i = from; i < to; i++) {
+      lua.limits().require(stack, 0);
       lua.push(stack, args.array(), args.offset(i), args.length(i));
       lua.rawSet(stack, -2, i - from + 1);
     }
   }
 
-  private void finish(ScriptRun run, int arguments, int floor, ReplyWriter reply) {
-    long stack = lua.main();
-    var client = run.context.client();
-    int database = client.database;
-    int mark = reply.mark();
-    run.beganNanos = nanoTime.getAsLong();
-    enter(run);
-    try {
-      boolean ended = lua.call(arguments, 1, floor + 1);
-      if (ended) {
-        replies.write(stack, run.protocol, reply);
-        CommandError returned = replies.failure();
-        if (returned != null) {
-          run.port.failed(returned);
-        }
-      } else {
-        CommandError error = error(stack, run.name);
-        if (run.verdict != null && run.changedData) {
-          run.port.abort(error);
-        }
-        run.port.failed(error);
-        reply.error(error);
-      }
-    } catch (CommandError huge) {
-      // An answer that is too long. Not thrown on: what the script has written stays, whereas a
-      // command that throws has changed nothing.
-      run.port.failed(huge);
-      reply.rewind(mark);
-      reply.error(huge);
-    } finally {
-      enter(null);
-      client.database = database;
-      lua.top(stack, floor);
+  /** Calls the function above the handler. Leaves its result or its error table, unless stopped. */
+  private boolean call(int arguments) {
+    errorLine = null;
+    boolean succeeded = lua.call(arguments, 1, 1);
+    if (!succeeded && lua.limits().stopReason() == null) {
+      lua.pushKept(lua.main(), errorDescriber);
+      lua.insert(lua.main(), -2);
+      lua.call(1, 1, 0);
     }
-    if (++calls >= CALLS_PER_COLLECTION) {
+    return succeeded && lua.limits().stopReason() == null;
+  }
+
+  /** After its own error a script's writes stay, as in Redis. After a stop they are discarded. */
+  private void fail(ScriptRun run, CommandError error, ReplyWriter reply, int mark) {
+    if (lua.limits().stopReason() != null && run.changedData) {
+      run.port.abort(error);
+    }
+    run.port.failed(error);
+    reply.rewind(mark);
+    reply.error(error);
+  }
+
+  private void cleanUp() {
+    boolean outOfMemory = LuaLimits.OUT_OF_MEMORY.equals(lua.limits().stopReason());
+    lua.top(lua.main(), 0);
+    if (outOfMemory || usedBytes() > 2 * liveBytes + MAX_GARBAGE_BYTES) {
+      collect();
+      exhausted |= outOfMemory && liveBytes > memoryLimitBytes / 2;
+    } else if (++calls >= CALLS_PER_COLLECTION) {
       calls = 0;
       lua.collect(COLLECTION_STEP);
     }
+    lua.limits().reset();
   }
 
   private void enter(@Nullable ScriptRun run) {
@@ -277,44 +329,47 @@ public final class LuaRuntime implements AutoCloseable {
     running = run;
   }
 
-  /** Called now and then while something runs: gives the words with which it must end, or nil. */
-  private int overdue(long stack) {
+  /** Polled while Lua compiles or runs: the error with which it must end, or null. */
+  private @Nullable CommandError overdue() {
     ScriptRun run = running;
-    String words;
     if (run != null) {
-      words = host.look(run, (nanoTime.getAsLong() - run.beganNanos) / NANOS_PER_MS);
-    } else {
-      boolean late = nanoTime.getAsLong() - beganNanos > MAX_LOAD_MS * NANOS_PER_MS;
-      words = late ? LOADS_TOO_LONG : null;
+      String words = host.look(run, (nanoTime.getAsLong() - run.beganNanos) / NANOS_PER_MS);
+      return words == null ? null : CommandError.err(words);
     }
-    if (words == null) {
-      lua.pushNil(stack);
-    } else {
-      lua.push(stack, words);
+    long ranMs = armed ? (nanoTime.getAsLong() - beganNanos) / NANOS_PER_MS : 0;
+    if (registering && ranMs > MAX_LOAD_MS) {
+      return LOADS_TOO_LONG;
     }
+    return ranMs > MAX_COMPILE_MS ? COMPILES_TOO_LONG : null;
+  }
+
+  /** The error handler. It runs no Lua code, because hooks may be disabled while it runs. */
+  private int noteErrorLine(long stack) {
+    errorLine = lua.callStack().scriptLine(stack);
     return 1;
   }
 
-  /** The error on top of the stack, with the place where it arose. */
-  CommandError error(long stack, String scriptName) {
-    if (lua.type(stack, -1) != Lua.TABLE) {
-      return CommandError.err(lua.text(stack, -1));
-    }
-    String said = field(stack, ERR);
-    String line = said == null ? "ERR unknown error" : LuaReplies.oneLine(said);
-    String source = field(stack, SOURCE);
-    String number = field(stack, LINE);
-    if (source != null && number != null) {
-      line += " script: " + scriptName + ", on " + source + ":" + number + ".";
+  /** The error of the failed call, with the place where it arose. */
+  private CommandError error(long stack, String scriptName) {
+    String line = LuaReplies.oneLine(errorText(stack));
+    if (errorLine != null) {
+      line += " script: " + scriptName + ", on " + LuaReplies.oneLine(errorLine) + ".";
     }
     CommandError error = LuaReplies.errorOf(line);
-    return replies.isCounted(stack) ? error.asCounted() : error;
+    return lua.type(stack, -1) == Lua.TABLE && replies.isCounted(stack) ? error.asCounted() : error;
   }
 
-  private @Nullable String field(long stack, byte[] name) {
-    lua.rawField(stack, -1, name);
-    String text = lua.isString(stack, -1) ? lua.text(stack, -1) : null;
-    lua.pop(stack, 1);
+  private String errorText(long stack) {
+    CommandError stop = lua.limits().stopReason();
+    if (stop != null) {
+      return stop.code() + " " + stop.getMessage();
+    }
+    String text = "ERR unknown error";
+    if (lua.type(stack, -1) == Lua.TABLE) {
+      lua.rawField(stack, -1, ERR);
+      text = lua.isString(stack, -1) ? lua.text(stack, -1) : text;
+      lua.pop(stack, 1);
+    }
     return text;
   }
 

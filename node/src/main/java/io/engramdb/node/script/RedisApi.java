@@ -30,6 +30,7 @@ final class RedisApi extends LuaLibrary {
   private static final int LOG_VERBOSE = 1;
   private static final int LOG_NOTICE = 2;
   private static final int LOG_WARNING = 3;
+  private static final int MAX_LOG_CHARS = 1024;
   private static final int REPL_ALL = 3;
 
   private static final CommandError NO_ARGUMENTS =
@@ -75,6 +76,7 @@ final class RedisApi extends LuaLibrary {
 
   void enter(@Nullable ScriptRun newRun) {
     run = newRun;
+    arguments.release();
   }
 
   @Override
@@ -156,11 +158,16 @@ final class RedisApi extends LuaLibrary {
       LuaReplyWriter.pushCountedError(lua, stack, error.line());
       return raises ? Lua.RAISE : 1;
     }
-    replies.begin(stack, present.protocol);
+    lua.top(stack, 0);
+    replies.begin(stack, present.protocol, spec.onlyReads());
     long effectsBefore = present.port.effectCount();
     present.port.call(spec, args, replies);
     present.changedData |= !spec.onlyReads() && present.port.effectCount() != effectsBefore;
     arguments.release();
+    if (present.port.isAborted()) {
+      lua.limits().stop(CommandError.DOES_NOT_FIT);
+      return 0;
+    }
     return replies.failed() && raises ? Lua.RAISE : 1;
   }
 
@@ -170,9 +177,6 @@ final class RedisApi extends LuaLibrary {
   }
 
   private @Nullable CommandError refuse(@Nullable CommandSpec spec, Args args, ScriptRun present) {
-    if (present.port.isAborted()) {
-      return CommandError.OOM;
-    }
     if (spec == null || spec.lacksSubcommand(args)) {
       return UNKNOWN;
     }
@@ -219,7 +223,7 @@ final class RedisApi extends LuaLibrary {
     }
     // The effects of a script are one run, which stands in memory as a whole.
     if (present.port.effectBytes() > lua.maxBytes()) {
-      present.port.abort(CommandError.OOM);
+      lua.limits().stop(CommandError.DOES_NOT_FIT);
       return CommandError.OOM;
     }
     // What was full when the script began stays full for it; once it has written, it may end.
@@ -273,9 +277,10 @@ final class RedisApi extends LuaLibrary {
       return raise(stack, "Invalid debug level.");
     }
     StringBuilder text = new StringBuilder();
-    for (int i = 2; i <= count; i++) {
+    for (int i = 2; i <= count && text.length() < MAX_LOG_CHARS; i++) {
       if (lua.isString(stack, i)) {
-        text.append(text.isEmpty() ? "" : " ").append(lua.text(stack, i));
+        text.append(text.isEmpty() ? "" : " ")
+            .append(LuaReplies.oneLine(LuaApi.nameAt(lua.stringAddress(stack, i))));
       }
     }
     switch ((int) level) {
@@ -377,6 +382,9 @@ final class RedisApi extends LuaLibrary {
     CommandSpec spec = present.port.resolve(arguments.args());
     if (spec == null || spec.isContainer()) {
       return raise(stack, "Invalid command passed to redis.acl_check_cmd()");
+    }
+    if (!spec.acceptsWords(count)) {
+      return raise(stack, "Wrong number of args for redis.acl_check_cmd()");
     }
     return answer(stack, present.port.permits(spec, arguments.args()));
   }

@@ -29,6 +29,9 @@ public final class ScriptCache {
   /** Scripts kept that came by EVAL and were not loaded. */
   static final int MAX_EVALUATED = 500;
 
+  /** Heap that compiling needs, in sizes of the text: two copies, and the marks of the rewriter. */
+  static final long COMPILING_COPIES = 3;
+
   private static final int SHA_CHARS = 40;
   private static final String COMPILING = "Error compiling script (new function): ";
   private static final CommandError NO_SCRIPT =
@@ -43,8 +46,8 @@ public final class ScriptCache {
   private final ScriptHost host;
   private final Map<Bytes, Script> bySha = new HashMap<>();
 
-  /** Texts that came by EVAL, the one that was used longest ago first. */
-  private final LinkedHashMap<Bytes, Script> evaluated = new LinkedHashMap<>(16, 0.75f, true);
+  /** Texts that came by EVAL with their hashes, the one that was used longest ago first. */
+  private final LinkedHashMap<Bytes, Bytes> evaluated = new LinkedHashMap<>(16, 0.75f, true);
 
   private final Map<Bytes, Bytes> evaluatedTexts = new HashMap<>();
   private long evaluatedBytes;
@@ -58,14 +61,12 @@ public final class ScriptCache {
   /** EVAL and EVAL_RO. */
   public void eval(ExecutionContext context, Args args, boolean readOnly, ReplyWriter reply) {
     int keys = keyCount(args, CommandError.NOT_AN_INTEGER);
+    context.memory().require(args.length(1));
     Bytes text = args.bytes(1);
-    Script script = evaluated.get(text);
-    if (script == null) {
-      script = compiled(LuaRuntime.sha(text.array()), text);
-      evaluated.put(text, script);
-      evaluatedTexts.put(script.sha(), text);
-      evaluatedBytes += text.length();
-      evictOldest(context.keyspaces().scripts());
+    Bytes known = evaluated.get(text);
+    Script script = compiled(context, known == null ? LuaRuntime.sha(text.array()) : known, text);
+    if (known == null) {
+      remember(script.sha(), text, context.keyspaces().scripts());
     }
     run(context, script, args, keys, readOnly, reply);
   }
@@ -77,21 +78,28 @@ public final class ScriptCache {
     }
     int keys = keyCount(args, CommandError.NOT_AN_INTEGER);
     Bytes sha = lowerCase(args, 1);
-    Bytes local = evaluatedTexts.get(sha);
-    Script script;
-    if (local != null) {
-      script = evaluated.get(local);
-    } else {
-      Bytes text = context.keyspaces().scripts().script(sha);
-      if (text == null) {
-        throw NO_SCRIPT;
-      }
-      script = compiled(sha, text);
-    }
-    if (script == null) {
+    Bytes text = text(context, sha);
+    if (text == null) {
       throw NO_SCRIPT;
     }
-    run(context, script, args, keys, readOnly, reply);
+    run(context, compiled(context, sha, text), args, keys, readOnly, reply);
+  }
+
+  /** The text with that hash, which counts as a use of it; null if it is unknown. */
+  private @Nullable Bytes text(ExecutionContext context, Bytes sha) {
+    Bytes local = evaluatedTexts.get(sha);
+    return local != null && evaluated.get(local) != null
+        ? local
+        : context.keyspaces().scripts().script(sha);
+  }
+
+  /** SCRIPT SHOW. */
+  public Bytes show(ExecutionContext context, Args args) {
+    Bytes text = args.length(2) == SHA_CHARS ? text(context, lowerCase(args, 2)) : null;
+    if (text == null) {
+      throw new CommandError("NOSCRIPT", "No matching script.");
+    }
+    return text;
   }
 
   /** What the script declares that an EVAL runs. */
@@ -193,11 +201,13 @@ public final class ScriptCache {
 
   // --- keeping
 
-  private Script compiled(Bytes sha, Bytes text) {
+  private Script compiled(ExecutionContext context, Bytes sha, Bytes text) {
+    host.resetIfExhausted();
     Script known = bySha.get(sha);
     if (known != null) {
       return known;
     }
+    context.memory().require(COMPILING_COPIES * text.length());
     Shebang shebang = Shebang.ofScript(text.array());
     int function = host.runtime().compileScript(shebang.code(), COMPILING);
     Set<ScriptFlag> flags = shebang.flags() == null ? null : Set.copyOf(shebang.flags());
@@ -206,18 +216,25 @@ public final class ScriptCache {
     return script;
   }
 
-  private void evictOldest(StoredScripts stored) {
-    if (evaluated.size() <= MAX_EVALUATED) {
-      return;
+  /** The interpreter is gone; the texts stay. */
+  void forgetCompiled() {
+    bySha.clear();
+  }
+
+  private void remember(Bytes sha, Bytes text, StoredScripts stored) {
+    if (evaluated.put(text, sha) == null) {
+      evaluatedTexts.put(sha, text);
+      evaluatedBytes += text.length();
     }
-    var oldest = evaluated.entrySet().iterator().next();
-    evaluated.remove(oldest.getKey());
-    Script script = oldest.getValue();
-    evaluatedTexts.remove(script.sha());
-    evaluatedBytes -= oldest.getKey().length();
-    if (!stored.holdsScript(script.sha())) {
-      bySha.remove(script.sha());
-      host.runtime().release(script.function());
+    while (evaluated.size() > (evaluatedBytes > host.maxEvaluatedBytes() ? 1 : MAX_EVALUATED)) {
+      var oldest = evaluated.pollFirstEntry();
+      evaluatedTexts.remove(oldest.getValue());
+      evaluatedBytes -= oldest.getKey().length();
+      Script script =
+          stored.holdsScript(oldest.getValue()) ? null : bySha.remove(oldest.getValue());
+      if (script != null) {
+        host.runtime().release(script.function());
+      }
     }
   }
 
@@ -233,14 +250,10 @@ public final class ScriptCache {
       stored.addScript(sha, text);
       return sha;
     }
-    Script script = compiled(sha, text);
+    compiled(context, sha, text);
     if (!logs(context)) {
       // Not this node's to log; it helps those who run scripts here.
-      if (evaluated.put(text, script) == null) {
-        evaluatedTexts.put(sha, text);
-        evaluatedBytes += text.length();
-      }
-      evictOldest(stored);
+      remember(sha, text, stored);
       return sha;
     }
     if (!stored.holdsScript(sha) && !stored.hasRoomFor(text.length())) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.script;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -18,9 +19,7 @@ public final class ScriptHost implements LongScript, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ScriptHost.class);
 
-  /**
-   * How long a script may run, milliseconds; what it has written by then stays, as after any error.
-   */
+  /** How long a script may run, milliseconds; what it has written by then is rolled back. */
   private static final long MAX_RUN_MS = 30_000;
 
   private static final long DEFAULT_BUSY_AFTER_MS = 5_000;
@@ -59,6 +58,7 @@ public final class ScriptHost implements LongScript, AutoCloseable {
   private BiConsumer<Args, ClientState> begins = (request, client) -> {};
 
   private final int maxBytes;
+  private long memoryLimitBytes = MemoryBudget.ofHeap().luaLimitBytes();
 
   /** Where memory is no matter. */
   public ScriptHost() {
@@ -75,6 +75,29 @@ public final class ScriptHost implements LongScript, AutoCloseable {
   public ScriptHost(LongSupplier nanoTime, long maxBytes) {
     this.nanoTime = nanoTime;
     this.maxBytes = (int) Math.min(maxBytes, Integer.MAX_VALUE - 64);
+  }
+
+  /** Loads the Lua library, takes the memory limit from the budget, and reports usage to it. */
+  public void start(MemoryBudget budget) {
+    LuaNativeLibrary.load();
+    memoryLimitBytes = budget.luaLimitBytes();
+    budget.track(MemoryBudget.Use.LUA, this::interpreterBytes);
+    budget.track(MemoryBudget.Use.CLIENTS, scripts::evaluatedBytes);
+  }
+
+  /** What the texts that only EVAL brought may take together. */
+  long maxEvaluatedBytes() {
+    return memoryLimitBytes / 16;
+  }
+
+  /** Drops an interpreter whose memory is used up. Its content is compiled again when needed. */
+  void resetIfExhausted() {
+    if (runtime != null && running == null && runtime.isExhausted()) {
+      LOG.warn("scripts and functions hold {} bytes: restarting Lua", interpreterBytes());
+      close();
+      scripts.forgetCompiled();
+      functions.forgetCompiled();
+    }
   }
 
   /** After how long others are answered in the middle of a script, milliseconds. */
@@ -111,10 +134,10 @@ public final class ScriptHost implements LongScript, AutoCloseable {
   /** In the middle of a run: gives the words with which it must end, or null. */
   @Nullable String look(ScriptRun run, long ranMs) {
     if (ranMs > MAX_RUN_MS) {
-      run.verdict = TOO_LONG;
       return TOO_LONG;
     }
-    if (ranMs >= busyAfterMs) {
+    if (ranMs >= busyAfterMs && ranMs != run.servedAtMs) {
+      run.servedAtMs = ranMs;
       if (!run.slow) {
         run.slow = true;
         // Its words are in a buffer that its connection may need meanwhile.
@@ -176,7 +199,10 @@ public final class ScriptHost implements LongScript, AutoCloseable {
   LuaRuntime runtime() {
     LuaRuntime present = runtime;
     if (present == null) {
-      present = new LuaRuntime(nanoTime, maxBytes, this);
+      if (!LuaNativeLibrary.load()) {
+        throw CommandError.err("the Lua library could not be loaded, see the server's log");
+      }
+      present = new LuaRuntime(nanoTime, maxBytes, memoryLimitBytes, this);
       runtime = present;
     }
     return present;

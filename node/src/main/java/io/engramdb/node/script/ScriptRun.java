@@ -40,6 +40,9 @@ final class ScriptRun {
   /** Others are answered in the middle of it. */
   boolean slow;
 
+  /** Its running time when other clients were last served. */
+  long servedAtMs = -1;
+
   /** With what it is to end at the next look; null if it may go on. */
   @Nullable String verdict;
 

@@ -100,17 +100,9 @@ final class StructLibrary extends LuaLibrary {
   @Override
   void pushTable() {
     lua.newTable(lua.main(), 0, 4);
-    put("pack", stack -> guarded(stack, () -> pack(stack)));
-    put("unpack", stack -> guarded(stack, () -> unpack(stack)));
-    put("size", stack -> guarded(stack, () -> size(stack)));
-  }
-
-  private int guarded(long stack, java.util.function.IntSupplier work) {
-    try {
-      return work.getAsInt();
-    } catch (Failure failure) {
-      return lua.raiseWithPlace(stack, String.valueOf(failure.getMessage()));
-    }
+    put("pack", this::pack);
+    put("unpack", this::unpack);
+    put("size", this::size);
   }
 
   private static Failure bad(int argument, String function, String problem) {
@@ -135,7 +127,7 @@ final class StructLibrary extends LuaLibrary {
 
   private int pack(long stack) {
     Format format = format(stack, "pack");
-    ByteSink out = new ByteSink(lua.maxBytes());
+    ByteSink out = new ByteSink(lua);
     int argument = 2;
     while (format.next()) {
       for (int i = format.padding(out.size()); i > 0; i--) {
@@ -163,7 +155,7 @@ final class StructLibrary extends LuaLibrary {
         default -> format.control();
       }
     }
-    lua.push(stack, out.bytes());
+    out.push(stack);
     return 1;
   }
 
@@ -179,13 +171,7 @@ final class StructLibrary extends LuaLibrary {
   }
 
   private static void integer(double value, Format format, ByteSink out) {
-    // What a long can't hold is an unsigned number of 64 bits, or what the processors that servers
-    // have make of one that is larger still.
-    long bits =
-        value >= 0x1p63
-            ? LuaReplies.truncated(value - 0x1p63) ^ Long.MIN_VALUE
-            : LuaReplies.truncated(value);
-    put(bits, format, out);
+    put(LuaNumbers.unsigned(value), format, out);
   }
 
   private static void put(long bits, Format format, ByteSink out) {
@@ -220,6 +206,7 @@ final class StructLibrary extends LuaLibrary {
       if (!lua.reserve(stack, 4)) {
         throw new Failure("too many results");
       }
+      lua.limits().check(stack);
       int from = (int) at;
       switch (format.option) {
         case 'b', 'B', 'h', 'H', 'l', 'L', 'T', 'i', 'I' ->

@@ -267,6 +267,7 @@ final class NodeWiring {
     holdLog();
     sessions.set(
         new SessionRegistry(durable.get().shard(), scheduler, new RespWriters(), users::greet));
+    scripts.start(budget);
     users.log().countBy(this::countRefusal);
     users.listen(new RightsWatch(sessions.get(), scheduler)::changed);
     durable.get().shard().keyspaces().users().listen(users::logged);

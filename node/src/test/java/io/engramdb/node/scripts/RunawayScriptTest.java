@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Scripts without measure; for time there is a clock on which each look takes a second. */
+/** Scripts without measure; for time there is a clock on which each look takes 10 ms. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RunawayScriptTest {
 
@@ -26,7 +26,7 @@ class RunawayScriptTest {
 
   private long look() {
     meanwhile.run();
-    return clockNanos.addAndGet(1_000_000_000L);
+    return clockNanos.addAndGet(10_000_000L);
   }
 
   private String eval(String script) {
@@ -128,7 +128,7 @@ class RunawayScriptTest {
             answered.incrementAndGet();
           }
         };
-    eval("redis.call('mset', 'a', 1, 'b', 2) redis.call('incr', 'a') for i = 1, 1e6 do end");
+    eval("redis.call('mset', 'a', 1, 'b', 2) redis.call('incr', 'a') for i = 1, 1e4 do end");
     assertTrue(answered.get() > 0, "nobody was answered");
     assertEquals(List.of(List.of("MSET a 1 b 2", "INCR a")), shard.commitRuns());
   }

@@ -176,7 +176,6 @@ class LayeringTest {
               List.of(
                   "picocli.", "com.fasterxml.jackson.", "org.bouncycastle.", "ch.qos.logback.")),
           Map.entry("node.commands", List.of("com.fasterxml.jackson.")),
-          Map.entry("node.script", List.of("party.iroiro.luajava.")),
           Map.entry("snapshot.objects.s3", List.of("software.amazon.awssdk.")),
           Map.entry("txlog.wire", NETTY),
           Map.entry("txlog.patch", RATIS),
