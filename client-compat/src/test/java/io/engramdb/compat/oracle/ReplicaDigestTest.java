@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -31,9 +30,7 @@ class ReplicaDigestTest {
   @Test
   void replicasAndARestartHoldWhatThePrimaryHeld() throws IOException {
     ClusterOptions options =
-        ClusterOptions.plain()
-            .withoutClusterMode()
-            .withEnvironment(Map.of("ENGRAM_ENABLE_DEBUG_COMMAND", "yes"));
+        ClusterOptions.plain().withoutClusterMode().with("--set", "enable-debug-command=yes");
     try (Cluster cluster = Cluster.start(options)) {
       cluster.awaitHealthy();
       load(cluster);
@@ -80,7 +77,11 @@ class ReplicaDigestTest {
 
   private static String digest(Cluster cluster, int port) throws IOException {
     try (RespClient client = cluster.connect(port)) {
-      return client.call("DEBUG", "DIGEST").text();
+      String digest = client.call("DEBUG", "DIGEST").text();
+      if (!digest.matches("[0-9a-f]{40}")) {
+        throw new IOException("no digest: " + digest);
+      }
+      return digest;
     }
   }
 }

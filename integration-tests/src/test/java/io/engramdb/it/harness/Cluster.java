@@ -269,6 +269,23 @@ public final class Cluster implements AutoCloseable {
     awaitHealthy();
   }
 
+  /** The primary's port, found without a write, which a full node would refuse. */
+  public int awaitPrimary() {
+    return Await.value(
+        "a node is the primary",
+        HEAL_LIMIT,
+        () -> dataPorts().stream().filter(this::isPrimary).findFirst());
+  }
+
+  private boolean isPrimary(int port) {
+    try (RespClient client = connect(port, PROBE_LIMIT)) {
+      Reply role = client.call("ROLE");
+      return !role.isError() && role.items().getFirst().text().equals("master");
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   private boolean isCaughtUpReplica(int port) {
     try (RespClient client = connect(port, PROBE_LIMIT)) {
       Reply role = client.call("ROLE");

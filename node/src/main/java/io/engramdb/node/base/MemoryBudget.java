@@ -37,7 +37,7 @@ public final class MemoryBudget {
     EFFECTS(true),
     /** Replies and messages that have not been passed to a socket. */
     REPLIES(true),
-    /** Buffers of the running snapshot, and the old values that only it keeps alive. */
+    /** Buffers of tasks that write or read snapshots, and old values that only they keep alive. */
     SNAPSHOT(true),
     /** Direct buffers in sockets, bounded by {@link #socketLimitBytes}. */
     SOCKETS(false),

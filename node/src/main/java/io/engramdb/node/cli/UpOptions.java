@@ -153,7 +153,8 @@ final class UpOptions {
       names = "--set",
       paramLabel = "NAME=VALUE",
       description =
-          "another directive of data nodes that begins with snapshot- or archive, for example"
+          "another directive of data nodes that begins with snapshot-, archive or maxmemory,"
+              + " or enable-debug-command, for example"
               + " snapshot-window=\"01:00-02:00\"; may be given several times")
   Map<String, String> directives = new TreeMap<>();
 
@@ -199,9 +200,10 @@ final class UpOptions {
         null);
     for (Map.Entry<String, String> each : directives.entrySet()) {
       require(
-          each.getKey().matches("(snapshot-|archive)[a-z-]*")
+          each.getKey().matches("(snapshot-|archive|maxmemory)[a-z-]*|enable-debug-command")
               && !each.getKey().equals(SNAPSHOT_STORE),
-          "--set takes directives that begin with snapshot- or archive",
+          "--set takes directives that begin with snapshot-, archive or maxmemory,"
+              + " and enable-debug-command",
           each.getKey());
       require(
           each.getValue().chars().allMatch(c -> c >= ' '),

@@ -1,5 +1,7 @@
 package io.engramdb.node.command;
 
+import io.engramdb.node.base.MemoryBudget;
+
 /**
  * Port: facts about this process, for INFO. Implemented by the wiring. Any thread; costs may be a
  * few system calls, so only commands that people and exporters send ask here.
@@ -34,6 +36,9 @@ public interface ProcessStatus {
 
   /** Limit of the heap, bytes. */
   long heapMaxBytes();
+
+  /** The memory ledger; its usage may be read on the shard thread only. */
+  MemoryBudget budget();
 
   /** Memory outside the heap that network and log buffers hold, bytes. */
   long directBytes();

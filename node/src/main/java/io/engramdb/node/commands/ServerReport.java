@@ -1,5 +1,6 @@
 package io.engramdb.node.commands;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.ArchiveStatus;
 import io.engramdb.node.command.AttachedReplica;
 import io.engramdb.node.command.BlockingStatus;
@@ -228,6 +229,13 @@ final class ServerReport {
     // The collector frees memory, without a queue.
     line("lazyfree_pending_objects", 0);
     line("lazyfreed_objects", keyspaces.stats().lazilyFreed);
+    MemoryBudget budget = process.budget();
+    line("mem_budget_capacity", budget.capacityBytes());
+    line("mem_budget_available", budget.availableBytes());
+    line("mem_budget_data_limit", budget.dataLimitBytes());
+    for (MemoryBudget.Use use : MemoryBudget.Use.values()) {
+      line("mem_budget_" + use.label(), budget.usedBytes(use));
+    }
   }
 
   /** One interpreter runs scripts and functions: its memory stands in the first line of both. */

@@ -71,7 +71,7 @@ public final class ArchiveFeed {
   private static final int GENESIS_WITHIN = 64;
 
   /** What it asks of the node. */
-  public interface Member {
+  public interface Member extends ReadingMemory {
     /** How things are; asks the shard's thread. */
     Standing standing();
 
@@ -442,11 +442,13 @@ public final class ArchiveFeed {
   /** An archive is worth nothing without a state to begin with. */
   private void bring(SnapshotStore store, SnapshotManifest base) throws IOException {
     Path link = directory.root().resolve("archive-" + UUID.randomUUID() + ".tmp");
+    Runnable release = member.reserveForReading();
     try {
       Files.createLink(link, directory.file(base));
       StoredSnapshot stored = store.publish(SnapshotSeries.AUTOMATIC, base, link);
       LOG.info("the archive begins behind snapshot {}", stored.path());
     } finally {
+      release.run();
       Files.deleteIfExists(link);
     }
   }

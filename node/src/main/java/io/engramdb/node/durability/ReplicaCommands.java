@@ -39,10 +39,17 @@ final class ReplicaCommands {
   /** The first id in an effect XNACK. */
   private static final int FIRST_RELEASED = 6;
 
+  private static final int PIECE_BYTES = 64 << 10;
   private static final byte[] END = {'\r', '\n'};
 
   private final ValueLimits limits = new ValueLimits();
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+  /** What precedes {@link #out}; large arguments are pieces of their own and are not copied. */
+  private final List<byte[]> pieces = new ArrayList<>();
+
+  private long piecesBytes;
+
   private final boolean fieldsExpire;
   private final boolean ofThisMake;
   private int database = -1;
@@ -61,15 +68,27 @@ final class ReplicaCommands {
   }
 
   /** Bytes that wait to be taken. */
-  int sizeBytes() {
-    return out.size();
+  long sizeBytes() {
+    return piecesBytes + out.size();
   }
 
   /** Takes what was said so far. */
-  byte[] take() {
-    byte[] bytes = out.toByteArray();
+  List<byte[]> take() {
+    endPiece();
+    List<byte[]> all = List.copyOf(pieces);
+    pieces.clear();
+    piecesBytes = 0;
+    return all;
+  }
+
+  private void endPiece() {
+    addPiece(out.toByteArray());
     out.reset();
-    return bytes;
+  }
+
+  private void addPiece(byte[] piece) {
+    pieces.add(piece);
+    piecesBytes += piece.length;
   }
 
   /** Says that nothing has happened. */
@@ -243,7 +262,12 @@ final class ReplicaCommands {
     for (byte[] each : words) {
       out.writeBytes(word("$" + each.length));
       out.writeBytes(END);
-      out.writeBytes(each);
+      if (out.size() + each.length > PIECE_BYTES) {
+        endPiece();
+        addPiece(each);
+      } else {
+        out.writeBytes(each);
+      }
       out.writeBytes(END);
     }
   }

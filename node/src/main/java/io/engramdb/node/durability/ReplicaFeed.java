@@ -65,6 +65,12 @@ public final class ReplicaFeed {
 
     /** How long nothing may happen before the replica is told so. */
     long pingMs();
+
+    /** Sets this feed's share of the memory budget; waits for room, and fails if none comes. */
+    void reserve(long bytes) throws IOException;
+
+    /** As {@link #reserve}, with what reading that snapshot and writing it again needs. */
+    void reserveToConvert(SnapshotManifest snapshot) throws IOException;
   }
 
   /** The connection. */
@@ -146,6 +152,8 @@ public final class ReplicaFeed {
   /** The one for which an offset was remembered last. */
   private long markedIndex;
 
+  private long reservedBytes;
+
   private volatile boolean asked;
 
   /**
@@ -168,6 +176,7 @@ public final class ReplicaFeed {
    */
   public void run() throws IOException, InterruptedException {
     long next = sendSnapshot() + 1;
+    member.reserve(0);
     awaitLoaded();
     long saidNs = System.nanoTime();
     while (true) {
@@ -195,11 +204,13 @@ public final class ReplicaFeed {
         sayWhereItIs();
       }
       if (commands.sizeBytes() > PIECE_BYTES || (commands.sizeBytes() > 0 && next > committed)) {
-        byte[] said = commands.take();
-        sendPieces(said, 0, said.length);
-        offset += said.length;
+        for (byte[] said : commands.take()) {
+          sendPieces(said, 0, said.length);
+          offset += said.length;
+        }
         saidNs = System.nanoTime();
       }
+      reserveForOpenRun();
       if (commands.sizeBytes() == 0) {
         peer.sent(next - 1);
       }
@@ -258,6 +269,15 @@ public final class ReplicaFeed {
     }
   }
 
+  /** A large run is held as parts and joined, then joined and as arguments. */
+  private void reserveForOpenRun() throws IOException {
+    long bytes = 2L * effects.openRunBytes();
+    if (bytes != reservedBytes) {
+      member.reserve(bytes);
+      reservedBytes = bytes;
+    }
+  }
+
   private void say(long term, long index, RecordKind kind, byte[] payload) {
     if (kind == RecordKind.DATA) {
       effects.read(term, payload).forEach(commands::say);
@@ -273,6 +293,7 @@ public final class ReplicaFeed {
     Opened opened = open();
     SnapshotManifest snapshot = opened.snapshot;
     try (FileChannel file = opened.file) {
+      member.reserveToConvert(snapshot);
       // Another shard takes whatever there is: then the answer, for which a file may have to be
       // read,
       // does not matter.

@@ -51,7 +51,7 @@ public final class SnapshotDay {
   private static final long MAX_STAGGER_MS = 300_000;
 
   /** What it asks of the node. */
-  public interface Member {
+  public interface Member extends ReadingMemory {
     /** Which of the shard's histories this is; null before that is known. */
     @Nullable UUID incarnation();
 
@@ -245,6 +245,7 @@ public final class SnapshotDay {
       throws IOException {
     // A second name: the node deletes its older snapshots whenever it likes.
     Path file = directory.root().resolve("upload-" + UUID.randomUUID() + ".tmp");
+    Runnable release = member.reserveForReading();
     status = status.uploading(true);
     try {
       Files.createLink(file, directory.file(own));
@@ -256,6 +257,7 @@ public final class SnapshotDay {
       plan.text().forEach(line -> LOG.info("retention: {}", line));
       plan.run(store);
     } finally {
+      release.run();
       status = status.uploading(false);
       Files.deleteIfExists(file);
     }

@@ -1,6 +1,7 @@
 package io.engramdb.node.durability;
 
 import io.engramdb.node.durability.SnapshotMessage.Piece;
+import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.snapshot.store.SnapshotUpload;
@@ -33,6 +34,7 @@ final class SnapshotFetch {
   private final ShardScheduler scheduler;
   private final SnapshotSettings settings;
   private final SnapshotPeers peers;
+  private final Shard shard;
 
   private @Nullable String from;
   private @Nullable SnapshotManifest what;
@@ -49,7 +51,9 @@ final class SnapshotFetch {
   private long fetched;
   private long fetchedBytes;
 
-  SnapshotFetch(ShardScheduler scheduler, SnapshotSettings settings, SnapshotPeers peers) {
+  SnapshotFetch(
+      ShardScheduler scheduler, SnapshotSettings settings, SnapshotPeers peers, Shard shard) {
+    this.shard = shard;
     this.scheduler = scheduler;
     this.settings = settings;
     this.peers = peers;
@@ -174,7 +178,15 @@ final class SnapshotFetch {
       }
       return;
     }
-    settings.writer().execute(() -> publish(wanted, complete));
+    BackgroundMemory memory = new BackgroundMemory(shard);
+    memory.holdForReading();
+    settings
+        .writer()
+        .execute(
+            () -> {
+              publish(wanted, complete);
+              scheduler.execute(memory::release);
+            });
   }
 
   /** Until the bytes so far are no more than was allowed for the time so far. */

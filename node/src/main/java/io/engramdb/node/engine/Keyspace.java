@@ -410,7 +410,7 @@ public final class Keyspace {
     Entry entry = keys.create(hash, key, offset, length, value);
     entry.setMark(owner.mark);
     entry.setAccess(owner.access().created(owner.nowMs()));
-    objectBytes += entry.objectBytes();
+    objectBytes += owner.largest().note(entry, entry.objectBytes());
     countSlot(entry, 1);
     indexFields(entry);
     meet(value);
@@ -548,7 +548,7 @@ public final class Keyspace {
     }
     for (int i = 0; i < edited.size(); i++) {
       Entry changed = edited.get(i);
-      objectBytes += changed.settle();
+      objectBytes += owner.largest().note(changed, changed.settle());
       indexFields(changed);
     }
     edited.clear();

@@ -54,6 +54,8 @@ public final class Keyspaces {
   /** Some stream has, or had, what servers before Redis 8.8 know nothing of. */
   private boolean streamsOfRedis88;
 
+  private LargestValues largest = new LargestValues();
+
   private long maxBytes;
 
   /** How often keys went that nobody had named: a database was emptied, a key evicted. */
@@ -290,6 +292,10 @@ public final class Keyspaces {
     return users;
   }
 
+  public LargestValues largest() {
+    return largest;
+  }
+
   public KeyspaceStats stats() {
     return stats;
   }
@@ -347,6 +353,7 @@ public final class Keyspaces {
     Invariant.check(other.count() == count(), "%d databases, expected %d", other.count(), count());
     Invariant.check(walk == null && other.walk == null, "a snapshot runs while data are exchanged");
     mark = other.mark;
+    largest = other.largest;
     for (int i = 0; i < databases.length; i++) {
       databases[i].takeOver(other.databases[i]);
     }

@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.ProcessStatus;
 import io.engramdb.node.config.Configuration;
 import io.netty.util.internal.PlatformDependent;
@@ -28,10 +29,12 @@ final class LocalProcess implements ProcessStatus {
   private static final int SYSTEM_TICKS_AT = 12;
 
   private final Configuration configuration;
+  private final MemoryBudget budget;
   private final String runId;
   private final long startedMs;
 
-  LocalProcess(Configuration configuration) {
+  LocalProcess(Configuration configuration, MemoryBudget budget) {
+    this.budget = budget;
     this.configuration = configuration;
     byte[] random = new byte[RUN_ID_BYTES];
     new SecureRandom().nextBytes(random);
@@ -91,7 +94,12 @@ final class LocalProcess implements ProcessStatus {
 
   @Override
   public long heapMaxBytes() {
-    return Runtime.getRuntime().maxMemory();
+    return budget.heapBytes();
+  }
+
+  @Override
+  public MemoryBudget budget() {
+    return budget;
   }
 
   /**

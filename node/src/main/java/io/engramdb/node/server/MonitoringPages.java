@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.ArchiveStatus;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CompatibleVersion;
@@ -179,6 +180,16 @@ final class MonitoringPages {
         "redis_memory_max_bytes",
         "The directive maxmemory",
         services.configuration().number("maxmemory"));
+    MemoryBudget budget = services.process().budget();
+    text.gauge("engram_memory_available_bytes", "Unused memory budget", budget.availableBytes());
+    text.gauge(
+        "engram_memory_data_limit_bytes",
+        "Most data that this heap holds",
+        budget.dataLimitBytes());
+    for (MemoryBudget.Use use : MemoryBudget.Use.values()) {
+      text.gauge(
+          "engram_memory_used_bytes", "Memory by use", budget.usedBytes(use), "use", use.label());
+    }
     text.counter("redis_keyspace_hits", "Keys found", all.stats().hits);
     text.counter("redis_keyspace_misses", "Keys not found", all.stats().misses);
     text.counter("redis_expired_keys", "Keys whose time has passed", all.stats().expiredKeys);

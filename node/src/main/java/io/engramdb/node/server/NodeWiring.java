@@ -113,7 +113,7 @@ final class NodeWiring {
   private final ExecutorService snapshotWriter = thread("snapshot");
   private final ExecutorService snapshotReader = thread("snapshot-read");
   private final Runnable restart;
-  private final MemoryBudget budget = MemoryBudget.ofHeap();
+  private final MemoryBudget budget = MemoryBudget.ofHeap(); private final MemoryLimits memoryLimits;
   private final ScriptHost scripts = new ScriptHost(System::nanoTime, LocalProcess.valueBytes());
 
   /** What the server starts and stops. */
@@ -150,7 +150,7 @@ final class NodeWiring {
     log =
         new RatisTxLog(
             settings.log(), ns -> metrics.node().flushed(ns, System.currentTimeMillis()));
-    scheduler = new LoopScheduler(loop.next());
+    scheduler = new LoopScheduler(loop.next()); memoryLimits = new MemoryLimits(budget, List.of(log.messages(), log.cluster()));
     background = thread("rebuild");
     silent =
         new SilentMembers(
@@ -180,7 +180,7 @@ final class NodeWiring {
             configuration,
             picture,
             new ShardOperations(durable, sampler, progress, stopper, replicaFeeds, log, slots),
-            new LocalProcess(configuration),
+            new LocalProcess(configuration, budget),
             metrics,
             scripts,
             table,
@@ -482,7 +482,7 @@ final class NodeWiring {
         "hll-sparse-max-bytes", size -> limits.hyperLogLogSparseBytes = size);
     configuration.followNumber(
         "proto-max-bulk-len",
-        bytes -> limits.stringBytes = Math.min(bytes, LocalProcess.valueBytes()));
+        bytes -> limits.stringBytes = bytes);
     return limits;
   }
 
@@ -495,7 +495,7 @@ final class NodeWiring {
   private void followLimits() {
     configuration.followNumber(
         "maxmemory", bytes -> scheduler.execute(() -> durable.get().shard().limitMemory(bytes)));
-    followShardLimits();
+    configuration.followNumber("maxmemory", memoryLimits::report); followShardLimits();
     followClientMemory();
     configuration.followNumber(
         "busy-reply-threshold", ms -> scheduler.execute(() -> scripts.busyAfterMs(ms)));
@@ -565,7 +565,7 @@ final class NodeWiring {
   private void sample() {
     scheduler.schedule(this::sample, SAMPLE_MS);
     sessions.get().closeOverdue();
-    restoreSockets.closeIdle();
+    restoreSockets.closeIdle(); memoryLimits.sample();
     progress.refresh(sampler.newest());
     follower.get().look();
     if (clusterEnabled && !isSnapshotter()) {

@@ -92,9 +92,10 @@ final class ReplicaFeeds implements AutoCloseable {
     if (threads.size() >= MAX_FEEDS) {
       return "there are " + MAX_FEEDS + " replicas already";
     }
+    BackgroundReservation memory = new BackgroundReservation(durable.get().shard(), shard);
     ReplicaFeed feed =
         new ReplicaFeed(
-            new Node(genesis),
+            new Node(genesis, memory),
             new Connection(client.id, replica),
             new ReplicaFeed.Request(
                 replica.partial,
@@ -108,7 +109,7 @@ final class ReplicaFeeds implements AutoCloseable {
         Thread.ofPlatform()
             .daemon()
             .name("replica-" + client.id)
-            .unstarted(() -> run(feed, client));
+            .unstarted(() -> run(feed, client, memory));
     threads.add(thread);
     served.put(client, feed);
     thread.start();
@@ -148,7 +149,7 @@ final class ReplicaFeeds implements AutoCloseable {
     return HexFormat.of().formatHex(id);
   }
 
-  private void run(ReplicaFeed feed, ClientState client) {
+  private void run(ReplicaFeed feed, ClientState client, BackgroundReservation memory) {
     LOG.info("{} is a replica from now on", client.address);
     try {
       feed.run();
@@ -166,6 +167,7 @@ final class ReplicaFeeds implements AutoCloseable {
       threads.remove(Thread.currentThread());
       if (!closed) {
         scheduler.execute(() -> served.remove(client));
+        memory.release();
       }
     }
   }
@@ -255,9 +257,21 @@ final class ReplicaFeeds implements AutoCloseable {
   /** This node, asked from a feed's thread. */
   private final class Node implements ReplicaFeed.Member {
     private final Genesis genesis;
+    private final BackgroundReservation memory;
 
-    Node(Genesis genesis) {
+    Node(Genesis genesis, BackgroundReservation memory) {
       this.genesis = genesis;
+      this.memory = memory;
+    }
+
+    @Override
+    public void reserve(long bytes) throws IOException {
+      memory.resize(bytes);
+    }
+
+    @Override
+    public void reserveToConvert(SnapshotManifest snapshot) throws IOException {
+      memory.forConverting(snapshot.sizeBytes());
     }
 
     @Override

@@ -19,6 +19,11 @@ final class ShardQuestion {
     this.scheduler = scheduler;
   }
 
+  /** Runs a task on the shard thread without waiting for it. */
+  void execute(Runnable task) {
+    scheduler.execute(task);
+  }
+
   <T> T ask(Supplier<T> question) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     scheduler.execute(

@@ -136,6 +136,11 @@ final class StoreArchive implements AutoCloseable {
 
   private final class Node implements ArchiveFeed.Member {
     @Override
+    public Runnable reserveForReading() {
+      return new BackgroundReservation(durable.get().shard(), shard).forReading();
+    }
+
+    @Override
     public ArchiveFeed.Standing standing() {
       long firstIndex = log.status().firstIndex();
       return shard.ask(

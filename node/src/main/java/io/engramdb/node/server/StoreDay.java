@@ -128,6 +128,11 @@ final class StoreDay implements AutoCloseable {
   /** Asks the shard on its own thread. */
   private final class Node implements SnapshotDay.Member {
     @Override
+    public Runnable reserveForReading() {
+      return new BackgroundReservation(durable.get().shard(), shard).forReading();
+    }
+
+    @Override
     public @Nullable UUID incarnation() {
       return shard.ask(
           () -> {

@@ -51,6 +51,11 @@ public final class EffectReader {
     return effects(run.join(), 0);
   }
 
+  /** Bytes of the run that has begun and not ended. */
+  public int openRunBytes() {
+    return openRun == null ? 0 : openRun.bodyBytes();
+  }
+
   /** Whether the record that was read last belongs to a run that goes on. */
   public boolean isWithinRun() {
     return openRun != null;

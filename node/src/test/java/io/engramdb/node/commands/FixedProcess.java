@@ -1,5 +1,6 @@
 package io.engramdb.node.commands;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.ProcessStatus;
 
 /** Facts of a process that does not exist. */
@@ -47,6 +48,11 @@ final class FixedProcess implements ProcessStatus {
   @Override
   public long heapUsedBytes() {
     return 1 << 20;
+  }
+
+  @Override
+  public MemoryBudget budget() {
+    return new MemoryBudget(heapMaxBytes());
   }
 
   @Override

@@ -389,7 +389,8 @@ final class RdbInput {
     int filled = 0;
     while (filled < size) {
       if (filled == target.length) {
-        target = Arrays.copyOf(target, (int) Math.min(size, 2L * target.length));
+        // The last step is a large one, so that a huge string is not in memory twice.
+        target = Arrays.copyOf(target, target.length >= size / 8 ? size : 2 * target.length);
       }
       filled += readSome(target, filled, Math.min(size, target.length) - filled);
     }

@@ -1,0 +1,248 @@
+package io.engramdb.it.scenario;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.it.harness.Await;
+import io.engramdb.it.harness.Cluster;
+import io.engramdb.it.harness.ClusterOptions;
+import io.engramdb.it.harness.NodeProcess;
+import io.engramdb.it.harness.Reply;
+import io.engramdb.it.harness.RespClient;
+import io.engramdb.it.harness.Settings;
+import io.engramdb.it.harness.Worker;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Three nodes with small heaps under every command family, with memory near full and many clients
+ * that do not read. No process may end, no request may hang, and all nodes must hold the same data,
+ * also after a restart. The seed fixes each client's requests, not their interleaving.
+ *
+ * <p>Full run: {@code -Dengram.test.pressureSeconds=1200}.
+ */
+class PressureScenario {
+  private static final int HEAP_MB = Settings.size("pressureHeapMb", 256);
+  private static final int VALUE_LIMIT = (int) (((long) HEAP_MB << 20) / 6);
+  private static final Duration MIXED_LOAD = Duration.ofSeconds(12);
+  private static final Duration HUNG = Duration.ofSeconds(55);
+
+  /** Larger elements follow, because the digest of many millions takes minutes. */
+  private static final int TINY_BATCHES = 150;
+
+  private static final int CLIENTS = 6;
+  private static final int SLOW_READERS = 150;
+  private static final List<Integer> FILL_SIZES =
+      List.of(1, 60, 1000, 16_000, 17_000, 300_000, 700_000, 1 << 20, 2 << 20);
+
+  private final int seed = Settings.size("seed", 1);
+  private final SplittableRandom random = new SplittableRandom(seed);
+  private final Map<String, Long> outcomes = new ConcurrentSkipListMap<>();
+  private final Cluster cluster =
+      Cluster.start(
+          ClusterOptions.plain()
+              .withoutClusterMode()
+              .with("--heap", HEAP_MB + "m")
+              .with("--set", "enable-debug-command=yes"));
+
+  @AfterEach
+  void stopCluster() {
+    cluster.close();
+  }
+
+  @Test
+  void noProcessEndsAndAllNodesAgree() throws IOException {
+    long endNanos =
+        System.nanoTime() + TimeUnit.SECONDS.toNanos(Settings.size("pressureSeconds", 25));
+    int round = 0;
+    boolean last = false;
+    while (!last) {
+      String filled = fill(commands());
+      mixedLoad();
+      String digest = awaitAgreement();
+      last = System.nanoTime() > endNanos;
+      if (++round % 4 == 0 || last) {
+        cluster.killAll();
+        cluster.startMissing();
+        assertEquals(digest, awaitAgreement(), "after a restart");
+      }
+      System.out.printf("seed %d, round %d, %s: %s%n", seed, round, filled, outcomes);
+    }
+    assertTrue(outcomes.containsKey("ok") && outcomes.containsKey("OOM"), outcomes::toString);
+  }
+
+  private PressureCommands commands() {
+    return new PressureCommands(random.split(), VALUE_LIMIT);
+  }
+
+  /** Replaces the data with one value at the limit, and then as much of one kind as fits. */
+  private String fill(PressureCommands commands) throws IOException {
+    String large = commands.pick(PressureCommands.LARGE);
+    String filler = commands.pick(PressureCommands.FILLERS);
+    int size = commands.pick(FILL_SIZES);
+
+    try (Client client = new Client()) {
+      Await.until(
+          "the data are flushed",
+          HUNG,
+          () -> client.run(commands.requests("FLUSHALL")).equals("ok"));
+      large += " (" + client.run(commands.requests(large, 0, VALUE_LIMIT)) + ")";
+      String outcome = "ok";
+      for (int batch = 0; !outcome.equals("OOM"); batch++) {
+        assertTrue(batch < 100 * TINY_BATCHES, "memory never fills");
+        int bytes = batch < TINY_BATCHES ? size : Math.max(size, 1000);
+        outcome =
+            client.run(commands.requests(filler, Math.clamp((1 << 20) / bytes, 1, 5000), bytes));
+      }
+    }
+    return large + " and " + filler + " with " + size + " B";
+  }
+
+  private void mixedLoad() {
+    List<PressureCommands> sources = Stream.generate(this::commands).limit(CLIENTS).toList();
+    List<Client> clients = Stream.generate(Client::new).limit(CLIENTS).toList();
+    PressureCommands slowSource = commands();
+    ArrayDeque<RespClient> slow = new ArrayDeque<>();
+    try (Worker load =
+            Worker.start("pressure", CLIENTS, i -> step(clients.get(i), sources.get(i), i));
+        Worker readers = Worker.start("slow", 1, i -> addSlowReader(slow, slowSource))) {
+      Await.passes(MIXED_LOAD);
+      readers.stop();
+      load.stop();
+    } finally {
+      slow.forEach(RespClient::close);
+      clients.forEach(Client::close);
+    }
+  }
+
+  private static void step(Client client, PressureCommands commands, int index) {
+    if (index == 1) {
+      // Keeps memory near its limit, whatever the others delete.
+      client.run(commands.requests("RPUSH ballast [ $f ]", 8, 250_000));
+      Await.passes(Duration.ofMillis(100));
+      return;
+    }
+    List<String> templates = index == 0 ? PressureCommands.READS : PressureCommands.WRITES;
+    String outcome = client.run(commands.requests(commands.pick(templates)));
+    if (outcome.equals("OOM") && commands.upTo(1000) < 10) {
+      // Above the limit, most writes would not run at all.
+      client.run(commands.requests(commands.pick(PressureCommands.REMOVALS)));
+    }
+  }
+
+  private void addSlowReader(ArrayDeque<RespClient> slow, PressureCommands commands) {
+    if (slow.size() == SLOW_READERS) {
+      slow.removeFirst().close();
+    }
+    List<String> templates =
+        commands.pick(
+            List.of(PressureCommands.READS, PressureCommands.READS, PressureCommands.STATES));
+    String template = (commands.upTo(100_000) == 1 ? "BGSAVE ; " : "") + commands.pick(templates);
+    try {
+      RespClient reader = cluster.connect(commands.pick(cluster.dataPorts()), HUNG);
+      slow.add(reader);
+      send(reader, commands.requests(template));
+      count("slow readers");
+    } catch (IOException closed) {
+      count("closed");
+    }
+    Await.passes(Duration.ofMillis(40));
+  }
+
+  private static void send(RespClient client, List<List<byte[]>> requests) throws IOException {
+    for (List<byte[]> request : requests) {
+      client.send(request);
+    }
+    client.flush();
+  }
+
+  private void count(String outcome) {
+    outcomes.merge(outcome, 1L, Long::sum);
+  }
+
+  private void assertAlive() {
+    for (NodeProcess process : cluster.processes()) {
+      assertTrue(process.isAlive(), () -> process + " has ended; seed " + seed);
+    }
+  }
+
+  /** The digest that all nodes have once the last short-lived keys have expired. */
+  private String awaitAgreement() {
+    assertAlive();
+    cluster.awaitPrimary();
+    Await.passes(Duration.ofMillis(500));
+    TreeSet<String> digests = new TreeSet<>();
+    return Await.value(
+        () -> "the digests agree: " + digests,
+        HUNG,
+        () -> {
+          assertAlive();
+          digests.clear();
+          for (int port : cluster.dataPorts()) {
+            try (RespClient client = cluster.connect(port, HUNG)) {
+              digests.add(client.call("DEBUG", "DIGEST").toString());
+            }
+          }
+          return digests.stream()
+              .filter(digest -> digests.size() == 1 && digest.startsWith("+"))
+              .findFirst();
+        });
+  }
+
+  /** A client that reconnects to the primary, as an application would. */
+  private final class Client implements AutoCloseable {
+    private RespClient connection;
+
+    /** Returns "ok", "closed", or the code of the last error. */
+    String run(List<List<byte[]>> requests) {
+      String outcome = "ok";
+      try {
+        if (connection == null) {
+          assertAlive();
+          connection = cluster.connect(cluster.awaitPrimary(), HUNG);
+        }
+        send(connection, requests);
+        for (int i = 0; i < requests.size(); i++) {
+          Reply reply = connection.receive();
+          if (reply.isError()) {
+            assertFalse(
+                reply.text().matches("ERR (internal|syntax|unknown|wrong number).*"), reply::text);
+            outcome = reply.text().split(" ", 2)[0];
+          }
+        }
+      } catch (SocketTimeoutException hung) {
+        throw new AssertionError(
+            new String(requests.getFirst().getFirst(), StandardCharsets.US_ASCII) + " hangs", hung);
+      } catch (IOException closed) {
+        outcome = "closed";
+      }
+      if (Set.of("closed", "READONLY", "LOADING").contains(outcome)) {
+        close();
+      }
+      count(outcome);
+      return outcome;
+    }
+
+    @Override
+    public void close() {
+      if (connection != null) {
+        connection.close();
+        connection = null;
+      }
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.engramdb.node.durability;
+
+import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.shard.Shard;
+
+/**
+ * The share of the memory budget that one background task holds while it reads a snapshot or the
+ * log. Shard thread only; the task's own thread asks through the scheduler.
+ */
+public final class BackgroundMemory {
+  private final Shard shard;
+  private final MemoryBudget budget;
+  private long heldBytes;
+
+  public BackgroundMemory(Shard shard) {
+    this.shard = shard;
+    budget = shard.memory().budget();
+  }
+
+  /** Holds what a reader of a snapshot needs, one element at a time, taking it from others. */
+  public void holdForReading() {
+    release();
+    long bytes = elementBytes();
+    shard.memory().force(bytes);
+    hold(bytes);
+  }
+
+  /** What converting a snapshot of that size needs; the writer keeps each stream whole. */
+  public long convertingBytes(long fileBytes) {
+    return Math.max(elementBytes(), Math.min(fileBytes, shard.keyspaces().largest().streamBytes()));
+  }
+
+  private long elementBytes() {
+    long bound = Math.min(shard.keyspaces().largest().valueBytes(), budget.valueLimitBytes());
+    return Math.clamp(budget.workingBytes(), 0, bound);
+  }
+
+  /** Holds that much in total, if it is available now. */
+  public boolean tryHold(long bytes) {
+    boolean fits =
+        bytes <= heldBytes
+            || bytes - heldBytes <= budget.availableBytes() + budget.overdraftBytes() / 2;
+    if (fits) {
+      hold(bytes);
+    }
+    return fits;
+  }
+
+  public void release() {
+    hold(0);
+  }
+
+  private void hold(long bytes) {
+    budget.charge(MemoryBudget.Use.SNAPSHOT, bytes - heldBytes);
+    heldBytes = bytes;
+  }
+}
