@@ -84,7 +84,7 @@ final class DownCommand implements Callable<Integer> {
       }
       try (SnapshotStore store = SnapshotStore.open(StoreUrl.parse(url))) {
         // Before the node does its work: a store that does not answer is said at once.
-        store.objects().unfinished();
+        store.objects().ping();
         wanted.make(member);
         output.progress(wanted.publish(member, store).path() + " is in " + store.description());
       }
@@ -93,12 +93,18 @@ final class DownCommand implements Callable<Integer> {
     }
   }
 
-  private int stop(ClusterDirectory files, ClusterFile cluster) throws CliException {
+  private int stop(ClusterDirectory files, ClusterFile cluster)
+      throws CliException, InterruptedException {
     Map<String, ProcessHandle> running = new LinkedHashMap<>();
     for (ClusterMember member : cluster.members()) {
       new MemberProcess(files, member)
           .find()
           .ifPresent(process -> running.put(member.name(), process));
+    }
+    if (!running.isEmpty() && ClusterArchiver.isEnabled(cluster)) {
+      // While there is still a quorum. Each node archives any later writes as it stops.
+      ClusterArchiver.archive(files, cluster, waitSeconds)
+          .forEach(failure -> output.progress("warning: " + failure));
     }
     running.values().forEach(ProcessHandle::destroy);
     Result result = await(running);

@@ -15,6 +15,7 @@ import picocli.CommandLine.Spec;
       SnapshotInspectCommand.class,
       SnapshotVerifyCommand.class,
       SnapshotCreateCommand.class,
+      SnapshotArchiveCommand.class,
       SnapshotCopyCommand.class,
       SnapshotExportCommand.class,
       SnapshotDeleteCommand.class
@@ -28,6 +29,6 @@ final class SnapshotCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "say what to do: list, inspect, verify, create, copy, export or delete");
+        "say what to do: list, inspect, verify, create, archive, copy, export or delete");
   }
 }

@@ -164,6 +164,11 @@ public interface ShardControl {
     return CompletableFuture.failedFuture(new IllegalStateException("this node has no others"));
   }
 
+  /** Archives every write acknowledged so far. Only on the primary; any thread completes it. */
+  default CompletableFuture<Void> archiveLog() {
+    return CompletableFuture.failedFuture(new IllegalStateException("archiving is off"));
+  }
+
   /** Whether a shutdown is running. */
   boolean shuttingDown();
 }

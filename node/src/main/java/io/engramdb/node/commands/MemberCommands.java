@@ -20,10 +20,12 @@ import io.engramdb.node.command.ShardMember;
 import io.engramdb.node.command.ShardStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
- * ENGRAM: the members of the shard, and how one that is lost is replaced. Redis has no such
- * command; its own for this, CLUSTER MEET and FORGET, are about a cluster without a common log.
+ * ENGRAM: the members of the shard, how one that is lost is replaced, and archiving on demand.
+ * Redis has no such command; its own for this, CLUSTER MEET and FORGET, are about a cluster without
+ * a common log.
  */
 final class MemberCommands implements CommandFamily {
 
@@ -32,6 +34,8 @@ final class MemberCommands implements CommandFamily {
 
   private static final List<String> HELP =
       List.of(
+          "ARCHIVE",
+          "    Archives every acknowledged write now, then answers. Only on the primary.",
           "MEMBERS",
           "    Who belongs to the shard, and who asks to join. The primary also tells who is"
               + " silent.",
@@ -54,6 +58,7 @@ final class MemberCommands implements CommandFamily {
     table.within(table.container("engram", SINCE, -2).add());
     table.other("members", SINCE, 2, this::members).flags(ADMIN, NOSCRIPT, LOADING, STALE).add();
     table.other("replace", SINCE, 4, this::replace).flags(ADMIN, NOSCRIPT, NO_MULTI).add();
+    table.other("archive", SINCE, 2, this::archive).flags(ADMIN, NOSCRIPT, NO_MULTI).add();
     HelpReply.row(table, SINCE, "ENGRAM", HELP);
     table.topLevel();
   }
@@ -99,6 +104,16 @@ final class MemberCommands implements CommandFamily {
 
   /** {@code ENGRAM REPLACE lost new}; reply: OK when the members are changed; O(log). */
   private void replace(ExecutionContext context, Args args, ReplyWriter reply) {
+    awaitOnPrimary(context, reply, () -> control.replaceMember(args.text(2), args.text(3)));
+  }
+
+  /** {@code ENGRAM ARCHIVE}; reply: OK when the log is in the store; O(log not yet archived). */
+  private void archive(ExecutionContext context, Args args, ReplyWriter reply) {
+    awaitOnPrimary(context, reply, control::archiveLog);
+  }
+
+  private void awaitOnPrimary(
+      ExecutionContext context, ReplyWriter reply, Supplier<CompletableFuture<Void>> operation) {
     if (!status.isPrimary()) {
       ShardMember primary = status.primary();
       throw CommandError.err(
@@ -108,13 +123,13 @@ final class MemberCommands implements CommandFamily {
     if (!context.mayDefer()) {
       throw CommandError.NOT_IN_TRANSACTION;
     }
-    Exchange exchange = new Exchange(control.replaceMember(args.text(2), args.text(3)));
+    Exchange exchange = new Exchange(operation.get());
     if (!exchange.tryComplete(reply, false)) {
       context.defer(exchange);
     }
   }
 
-  /** Waits until the members are changed. */
+  /** Waits until the operation has ended. */
   private record Exchange(CompletableFuture<Void> change) implements DeferredReply {
     @Override
     public boolean tryComplete(ReplyWriter reply, boolean expired) {

@@ -170,7 +170,7 @@ public final class ArchiveFeed {
       note(now, nowMs);
       tell(lagBytes(now));
       if (isDue(nowMs) && nowMs >= nextTryMs) {
-        work(now, nowMs);
+        work(now, nowMs, false);
         lastError = "";
       }
       tell(lagBytes(now));
@@ -179,6 +179,35 @@ public final class ArchiveFeed {
       if (!Thread.currentThread().isInterrupted()) {
         failed(nowMs, e);
       }
+    }
+  }
+
+  /**
+   * Archives everything that this node has applied, without waiting for the interval or its turn.
+   *
+   * @return the newest index in the archive
+   */
+  public long flush(long nowMs) throws IOException {
+    try {
+      Standing now = member.standing();
+      if (now.genesis() != null) {
+        note(now, nowMs);
+        long before = Long.MIN_VALUE;
+        while (archivedIndex() < now.heardIndex()) {
+          if (archivedIndex() == before) {
+            throw new ArchiveException("the store does not list the segment after index " + before);
+          }
+          before = archivedIndex();
+          work(now, nowMs, true);
+        }
+        lastError = "";
+        tell(lagBytes(now));
+      }
+      return archivedIndex();
+    } catch (IOException | RuntimeException e) {
+      Invariant.passOn(e);
+      failed(nowMs, e);
+      throw e;
     }
   }
 
@@ -274,7 +303,7 @@ public final class ArchiveFeed {
     return due;
   }
 
-  private void work(Standing now, long nowMs) throws IOException {
+  private void work(Standing now, long nowMs, boolean forced) throws IOException {
     try (SnapshotStore store = opener.open()) {
       LogArchive archive = store.archive();
       boolean first = !looked;
@@ -286,12 +315,12 @@ public final class ArchiveFeed {
       isNow(found);
       lookForGap(archive);
       // A node that has just started does not know how old what it finds is.
-      if (now.rank() < 0 || (!first && !isDue(nowMs))) {
+      if (!forced && (now.rank() < 0 || (!first && !isDue(nowMs)))) {
         nextTryMs = nowMs + retryMs();
         return;
       }
       long stagger = settings.staggerMs() * now.rank();
-      if (nowMs - dueSinceMs < stagger) {
+      if (!forced && nowMs - dueSinceMs < stagger) {
         nextTryMs = dueSinceMs + stagger;
         return;
       }

@@ -159,16 +159,19 @@ final class NodeServer {
     NodeWiring.Parts built = parts;
     parts = null;
     if (built != null) {
-      closeAll(built);
+      closeAll(built, false);
       built.release().run();
     }
   }
 
-  private void closeAll(NodeWiring.Parts built) {
+  private void closeAll(NodeWiring.Parts built, boolean archiveTail) {
     closeMonitoring();
     built.ports().close();
     built.watchdog().close();
     built.storeDay().close();
+    if (archiveTail) {
+      built.storeArchive().flushBeforeStop();
+    }
     built.storeArchive().close();
     built.diskWatch().close();
     built.pauses().close();
@@ -192,6 +195,7 @@ final class NodeServer {
     LOG.info("Stopping");
     NodeWiring.Parts built = parts;
     if (built != null) {
+      built.storeArchive().markBeforeStop();
       if (handOver) {
         handOver(built);
         if (aborted) {
@@ -205,7 +209,7 @@ final class NodeServer {
       Thread limit = new Thread(this::haltIfLate, "shutdown-limit");
       limit.setDaemon(true);
       limit.start();
-      closeAll(built);
+      closeAll(built, true);
       closed.countDown();
     }
     // What operators' scripts look for in the log of Redis.

@@ -179,7 +179,8 @@ final class NodeWiring {
         new ShardServices(
             configuration,
             picture,
-            new ShardOperations(durable, sampler, progress, stopper, replicaFeeds, log, slots),
+            new ShardOperations(
+                durable, sampler, progress, stopper, replicaFeeds, log, slots, storeArchive),
             new LocalProcess(configuration, budget),
             metrics,
             scripts,

@@ -29,6 +29,7 @@ final class ShardOperations implements ShardControl {
   private final Supplier<ReplicaFeeds> replicas;
   private final RatisTxLog log;
   private final Supplier<SlotMover> slots;
+  private final Supplier<StoreArchive> archive;
 
   /** The last exchange of a member that was asked for. */
   private @Nullable Exchange exchange;
@@ -54,7 +55,8 @@ final class ShardOperations implements ShardControl {
       Stopper stopper,
       Supplier<ReplicaFeeds> replicas,
       RatisTxLog log,
-      Supplier<SlotMover> slots) {
+      Supplier<SlotMover> slots,
+      Supplier<StoreArchive> archive) {
     this.durable = durable;
     this.sampler = sampler;
     this.progress = progress;
@@ -62,6 +64,7 @@ final class ShardOperations implements ShardControl {
     this.replicas = replicas;
     this.log = log;
     this.slots = slots;
+    this.archive = archive;
   }
 
   @Override
@@ -234,5 +237,10 @@ final class ShardOperations implements ShardControl {
   @Override
   public boolean shuttingDown() {
     return stopper.isRunning();
+  }
+
+  @Override
+  public CompletableFuture<Void> archiveLog() {
+    return archive.get().flush();
   }
 }

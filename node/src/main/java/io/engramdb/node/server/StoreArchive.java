@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.ArchiveStatus;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
@@ -7,6 +8,7 @@ import io.engramdb.node.durability.ArchiveFeed;
 import io.engramdb.node.durability.ArchiveHold;
 import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.durability.SnapshotSettings;
+import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.snapshot.objects.StoreUrl;
@@ -14,9 +16,16 @@ import io.engramdb.snapshot.store.SnapshotStore;
 import io.engramdb.txlog.api.TxLog;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +41,17 @@ final class StoreArchive implements AutoCloseable {
 
   /** Signs of life of an idle primary within an interval. */
   private static final long MARKS_PER_INTERVAL = 2;
+
+  /** How long a time mark may take to commit, on demand and during a stop. */
+  private static final long MARK_MS = 10_000;
+
+  private static final long STOP_MARK_MS = 500;
+
+  /** How long a stop waits for the store. */
+  private static final long STOP_FLUSH_MS = 5000;
+
+  /** The flush that has not started yet; all requests until then share it. */
+  private final AtomicReference<@Nullable CompletableFuture<Void>> queued = new AtomicReference<>();
 
   private final Late<DurableShard> durable;
   private final TxLog log;
@@ -104,6 +124,92 @@ final class StoreArchive implements AutoCloseable {
           tickMs,
           tickMs,
           TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /** Archives everything that was acknowledged before this call. Primary only; does not block. */
+  CompletableFuture<Void> flush() {
+    ArchiveFeed present = feed;
+    if (present == null) {
+      return CompletableFuture.failedFuture(
+          new IOException(
+              "archiving is off: see snapshot-store, archive and snapshot-retention-days"));
+    }
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    CompletableFuture<Void> waiting = queued.compareAndExchange(null, done);
+    if (waiting != null) {
+      return waiting;
+    }
+    thread.execute(ProcessEnd.guarded("the archive's thread failed", () -> flush(present, done)));
+    return done;
+  }
+
+  private void flush(ArchiveFeed present, CompletableFuture<Void> done) {
+    queued.set(null);
+    try {
+      if (!commitTimeMark(MARK_MS)) {
+        throw new IOException("this node has no quorum or is no longer the primary");
+      }
+      present.flush(System.currentTimeMillis());
+      done.complete(null);
+    } catch (IOException | RuntimeException e) {
+      Invariant.passOn(e);
+      done.completeExceptionally(e);
+    }
+  }
+
+  /** Logs the current time, which proves to a restore that an idle shard's archive reaches it. */
+  private boolean commitTimeMark(long limitMs) {
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
+    record Mark(long epoch, long sequence) {}
+    Shard own = durable.get().shard();
+    Mark mark =
+        shard.ask(
+            () -> {
+              own.submitTime();
+              return new Mark(own.pipeline().epoch(), own.readPoint().newest());
+            });
+    Supplier<Boolean> leads =
+        () -> own.state() == ShardState.LEADING && own.pipeline().epoch() == mark.epoch;
+    while (System.nanoTime() < deadlineNanos && shard.ask(leads)) {
+      if (shard.ask(() -> leads.get() && own.pipeline().committedSequence() >= mark.sequence)) {
+        return true;
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+    }
+    return false;
+  }
+
+  /** The first step of a clean stop, while this node may still be the primary. */
+  void markBeforeStop() {
+    if (feed != null) {
+      // Asynchronous, because a busy shard thread must not prolong the stop.
+      CompletableFuture.supplyAsync(() -> commitTimeMark(STOP_MARK_MS))
+          .orTimeout(STOP_MARK_MS, TimeUnit.MILLISECONDS)
+          .exceptionally(late -> false)
+          .join();
+    }
+  }
+
+  /** Archives the tail of the log, once this node acknowledges no more writes. */
+  void flushBeforeStop() {
+    ArchiveFeed present = feed;
+    if (present == null) {
+      return;
+    }
+    try {
+      long index =
+          thread
+              .submit(() -> present.flush(System.currentTimeMillis()))
+              .get(STOP_FLUSH_MS, TimeUnit.MILLISECONDS);
+      LOG.info("The log is archived up to index {}", index);
+    } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
+      LOG.error(
+          "Stopping with the log after index {} only on disk, not archived: {}",
+          status().index(),
+          e.toString());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

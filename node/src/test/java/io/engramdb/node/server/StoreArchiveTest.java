@@ -146,4 +146,19 @@ class StoreArchiveTest {
         "*3\r\n$3\r\nSET\r\n$4\r\nkey" + number % 4 + "\r\n$1000000\r\n" + value + "\r\n");
     assertEquals("+OK|", node.client.reply());
   }
+
+  @Test
+  void theArchiveCommandAnswersOnceTheTailIsStoredOrSaysWhyNot() throws Exception {
+    Path blocked = Files.createFile(directory.resolve("blocked"));
+    try (LoneNode node =
+        new LoneNode(directory.resolve("node"), "--snapshot-store", "file:" + blocked + "/store")) {
+      assertEquals("+OK|", node.client.ask("SET key value"));
+      long written = node.number("raft", "raft_applied_index");
+      String refusal = node.client.ask("ENGRAM ARCHIVE");
+      assertTrue(refusal.startsWith("-ERR") && refusal.contains("blocked"), refusal);
+      Files.delete(blocked);
+      assertEquals("+OK|", node.client.ask("ENGRAM ARCHIVE"));
+      assertTrue(node.number("persistence", "archive_index") > written);
+    }
+  }
 }
