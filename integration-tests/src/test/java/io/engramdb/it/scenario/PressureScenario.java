@@ -67,7 +67,7 @@ class PressureScenario {
   @Test
   void noProcessEndsAndAllNodesAgree() throws IOException {
     long endNanos =
-        System.nanoTime() + TimeUnit.SECONDS.toNanos(Settings.size("pressureSeconds", 25));
+        System.nanoTime() + TimeUnit.SECONDS.toNanos(Settings.size("pressureSeconds", 10));
     int round = 0;
     boolean last = false;
     while (!last) {

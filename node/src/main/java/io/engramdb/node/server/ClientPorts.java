@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.net.ConnectionLimits;
@@ -76,7 +77,7 @@ final class ClientPorts implements AutoCloseable {
         configuration.number("maxclients"),
         configuration.number("timeout"),
         (int) configuration.number("tcp-keepalive"),
-        LocalProcess.valueBytes() + REQUEST_EXTRA_BYTES,
+        MemoryBudget.ofHeap().valueLimitBytes() + REQUEST_EXTRA_BYTES,
         new RespLimits(
             configuration.number("proto-max-bulk-len"),
             configuration.number("client-query-buffer-limit")));

@@ -113,8 +113,9 @@ final class NodeWiring {
   private final ExecutorService snapshotWriter = thread("snapshot");
   private final ExecutorService snapshotReader = thread("snapshot-read");
   private final Runnable restart;
-  private final MemoryBudget budget = MemoryBudget.ofHeap(); private final MemoryLimits memoryLimits;
-  private final ScriptHost scripts = new ScriptHost(System::nanoTime, LocalProcess.valueBytes());
+  private final MemoryBudget budget = MemoryBudget.ofHeap();
+  private final MemoryLimits memoryLimits;
+  private final ScriptHost scripts = new ScriptHost(System::nanoTime, budget.valueLimitBytes());
 
   /** What the server starts and stops. */
   record Parts(
@@ -150,7 +151,8 @@ final class NodeWiring {
     log =
         new RatisTxLog(
             settings.log(), ns -> metrics.node().flushed(ns, System.currentTimeMillis()));
-    scheduler = new LoopScheduler(loop.next()); memoryLimits = new MemoryLimits(budget, List.of(log.messages(), log.cluster()));
+    scheduler = new LoopScheduler(loop.next());
+    memoryLimits = new MemoryLimits(budget, List.of(log.messages(), log.cluster()));
     background = thread("rebuild");
     silent =
         new SilentMembers(
@@ -481,9 +483,7 @@ final class NodeWiring {
     configuration.followNumber("stream-node-max-entries", n -> limits.streamBlockEntries = n);
     configuration.followNumber(
         "hll-sparse-max-bytes", size -> limits.hyperLogLogSparseBytes = size);
-    configuration.followNumber(
-        "proto-max-bulk-len",
-        bytes -> limits.stringBytes = bytes);
+    configuration.followNumber("proto-max-bulk-len", bytes -> limits.stringBytes = bytes);
     return limits;
   }
 
@@ -496,7 +496,8 @@ final class NodeWiring {
   private void followLimits() {
     configuration.followNumber(
         "maxmemory", bytes -> scheduler.execute(() -> durable.get().shard().limitMemory(bytes)));
-    configuration.followNumber("maxmemory", memoryLimits::report); followShardLimits();
+    configuration.followNumber("maxmemory", memoryLimits::report);
+    followShardLimits();
     followClientMemory();
     configuration.followNumber(
         "busy-reply-threshold", ms -> scheduler.execute(() -> scripts.busyAfterMs(ms)));
@@ -566,7 +567,8 @@ final class NodeWiring {
   private void sample() {
     scheduler.schedule(this::sample, SAMPLE_MS);
     sessions.get().closeOverdue();
-    restoreSockets.closeIdle(); memoryLimits.sample();
+    restoreSockets.closeIdle();
+    memoryLimits.sample();
     progress.refresh(sampler.newest());
     follower.get().look();
     if (clusterEnabled && !isSnapshotter()) {
