@@ -176,7 +176,7 @@ class PressureScenario {
 
   private void assertAlive() {
     for (NodeProcess process : cluster.processes()) {
-      assertTrue(process.isAlive(), () -> process + " has ended; seed " + seed);
+      assertTrue(process.isAlive(), "a node has ended; seed " + seed);
     }
   }
 

@@ -75,8 +75,9 @@ final class StallWatchdog implements AutoCloseable {
   }
 
   void addMetrics(MetricsText text) {
-    text.counter("engram_stalls", "Times that the shard thread was stuck", stalls.get());
-    text.counter("engram_stall_failovers", "Failovers that the watchdog started", failovers.get());
+    text.counter("engram_stalls", "Times that the shard thread was stuck", (double) stalls.get());
+    text.counter(
+        "engram_stall_failovers", "Failovers that the watchdog started", (double) failovers.get());
   }
 
   @Override
