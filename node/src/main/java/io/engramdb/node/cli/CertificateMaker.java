@@ -1,11 +1,13 @@
 package io.engramdb.node.cli;
 
+import io.engramdb.snapshot.objects.DurableDirectories;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -82,14 +84,14 @@ final class CertificateMaker {
    */
   void ensure(List<String> names, Set<String> addresses) throws CliException {
     try {
-      Files.createDirectories(directory);
+      DurableDirectories.create(directory);
       Authority authority = authority();
       for (String name : names) {
         Path file = certificateFile(directory, name);
         if (!Files.exists(file)) {
           KeyPair pair = newKeys();
           ClusterDirectory.writePrivate(keyFile(directory, name), pem(pair.getPrivate()));
-          Files.writeString(file, pem(sign(authority, name, pair, addresses)));
+          writeCertificate(file, pem(sign(authority, name, pair, addresses)));
         }
       }
     } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
@@ -122,7 +124,7 @@ final class CertificateMaker {
             identifiers.createSubjectKeyIdentifier(pair.getPublic()));
     X509Certificate certificate = finish(builder, pair.getPrivate());
     ClusterDirectory.writePrivate(keyFile, pem(pair.getPrivate()));
-    Files.writeString(file, pem(certificate));
+    writeCertificate(file, pem(certificate));
     return new Authority(certificate, pair.getPrivate());
   }
 
@@ -231,5 +233,10 @@ final class CertificateMaker {
       }
       throw new IOException(file + " holds no private key");
     }
+  }
+
+  private static void writeCertificate(Path file, String pem) throws IOException {
+    Files.writeString(file, pem, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+    DurableDirectories.sync(file.getParent());
   }
 }

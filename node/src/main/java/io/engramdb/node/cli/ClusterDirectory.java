@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.engramdb.node.replication.ServerAddress;
+import io.engramdb.snapshot.objects.DurableDirectories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -159,7 +160,7 @@ final class ClusterDirectory {
    * @param content whole new content
    */
   static void writePrivate(Path file, String content) throws IOException {
-    Files.createDirectories(file.getParent());
+    DurableDirectories.create(file.getParent());
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(fresh);
     if (POSIX) {
@@ -174,12 +175,13 @@ final class ClusterDirectory {
       channel.force(true);
     }
     Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    DurableDirectories.sync(file.getParent());
   }
 
   /** Takes the directory for one command; creates it if needed. */
   Lock lock() throws CliException {
     try {
-      Files.createDirectories(root);
+      DurableDirectories.create(root);
       FileChannel channel =
           FileChannel.open(
               root.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);

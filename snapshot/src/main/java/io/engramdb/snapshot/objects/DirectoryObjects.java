@@ -66,7 +66,7 @@ public final class DirectoryObjects implements ObjectStore {
         "put",
         name,
         () -> {
-          Files.createDirectories(file.getParent());
+          DurableDirectories.create(file.getParent());
           Path temporary =
               file.resolveSibling(
                   file.getFileName() + "." + UUID.randomUUID() + ObjectNames.TEMPORARY);
@@ -110,9 +110,7 @@ public final class DirectoryObjects implements ObjectStore {
   /** New directories are entries of those above them. */
   private void forceDirectories(Path lowest) throws IOException {
     for (Path each = lowest; ; each = each.getParent()) {
-      try (FileChannel directory = FileChannel.open(each, StandardOpenOption.READ)) {
-        directory.force(true);
-      }
+      DurableDirectories.sync(each);
       if (each.equals(root)) {
         return;
       }
@@ -285,10 +283,7 @@ public final class DirectoryObjects implements ObjectStore {
         name,
         () -> {
           if (Files.deleteIfExists(file)) {
-            try (FileChannel directory =
-                FileChannel.open(file.getParent(), StandardOpenOption.READ)) {
-              directory.force(true);
-            }
+            DurableDirectories.sync(file.getParent());
           }
           return name;
         });

@@ -1,5 +1,6 @@
 package io.engramdb.snapshot.store;
 
+import io.engramdb.snapshot.objects.DurableDirectories;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbDigest;
 import io.engramdb.snapshot.rdb.RdbLimits;
@@ -54,7 +55,7 @@ public final class SnapshotDirectory {
 
   /** Opens a directory, makes it if need be, and removes what was left unfinished. */
   public static SnapshotDirectory open(Path root) throws IOException {
-    Files.createDirectories(root);
+    DurableDirectories.create(root);
     try (Stream<Path> files = Files.list(root)) {
       for (Path file : (Iterable<Path>) files::iterator) {
         if (file.toString().endsWith(TEMPORARY)) {
@@ -175,7 +176,7 @@ public final class SnapshotDirectory {
   /** Makes a complete, verified file a snapshot. On disk when this returns. */
   public void publish(SnapshotUpload upload, SnapshotManifest manifest) throws IOException {
     Files.move(upload.file(), file(manifest), StandardCopyOption.ATOMIC_MOVE);
-    forceDirectory();
+    DurableDirectories.sync(root);
     rejected.remove(manifest.name());
     Path temporary = root.resolve(UUID.randomUUID() + TEMPORARY);
     try (FileChannel channel =
@@ -187,7 +188,7 @@ public final class SnapshotDirectory {
       channel.force(true);
     }
     Files.move(temporary, manifestFile(manifest), StandardCopyOption.ATOMIC_MOVE);
-    forceDirectory();
+    DurableDirectories.sync(root);
   }
 
   /** Part of a snapshot's file; fewer bytes only at its end. Any thread. */
@@ -241,17 +242,11 @@ public final class SnapshotDirectory {
         }
       } else if (!pinned.containsKey(each.name())) {
         Files.deleteIfExists(manifestFile(each));
-        forceDirectory();
+        DurableDirectories.sync(root);
         Files.deleteIfExists(file(each));
         LOG.info("snapshot {} is deleted", each.name());
       }
     }
     return kept;
-  }
-
-  private void forceDirectory() throws IOException {
-    try (FileChannel directory = FileChannel.open(root, StandardOpenOption.READ)) {
-      directory.force(true);
-    }
   }
 }

@@ -17,6 +17,8 @@ import java.util.UUID;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.SizeInBytes;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A member's directory, opened by one process: makes a new one, or makes sure that an old one is
@@ -27,6 +29,8 @@ import org.apache.ratis.util.SizeInBytes;
  */
 final class MemberDirectory implements Closeable {
   static final String MARKER = "identity";
+
+  private static final Logger LOG = LoggerFactory.getLogger(MemberDirectory.class);
 
   private final Path root;
   private final UUID shard;
@@ -113,6 +117,19 @@ final class MemberDirectory implements Closeable {
     Path above = root.toAbsolutePath().getParent();
     if (above != null) {
       ChecksummedFile.force(above);
+      syncAncestors(above);
+    }
+  }
+
+  /** The directories further up may be new too, even if this process did not create them. */
+  private static void syncAncestors(Path directory) {
+    for (Path each = directory.getParent(); each != null; each = each.getParent()) {
+      try {
+        ChecksummedFile.force(each);
+      } catch (IOException e) {
+        // Unreadable, or on a read-only file system: this process created nothing in it.
+        LOG.debug("Cannot sync {}", each, e);
+      }
     }
   }
 
