@@ -12,6 +12,7 @@ import io.engramdb.txlog.wire.WireLoop;
 import io.engramdb.txlog.wire.WireTls;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -195,6 +196,20 @@ final class MemberRpc implements RaftServerRpc {
     }
     bridge.storage().requireVote();
     bridge.storage().syncVote(request);
+    try {
+      return sendVoteRequest(request);
+    } catch (IOException e) {
+      if (!(e.getCause() instanceof ConnectException)) {
+        throw e;
+      }
+      // An idle connection to a rebooted host fails at its first use. The request is idempotent,
+      // and losing it would cost an election timeout.
+      return sendVoteRequest(request);
+    }
+  }
+
+  private RequestVoteReplyProto sendVoteRequest(RequestVoteRequestProto request)
+      throws IOException {
     return ask(
         request.getServerRequest(),
         WireMessage.VOTE,

@@ -271,6 +271,8 @@ public final class WireLink implements FrameListener {
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    TcpTimeouts.probeWhenIdle(channel);
+                    TcpTimeouts.limitRetransmission(channel, hello.lane());
                     if (tls != null) {
                       String name = certificateName == null ? host : certificateName;
                       channel.pipeline().addLast(tls.towards(channel.alloc(), name, at.getPort()));

@@ -84,6 +84,7 @@ public final class WireListener implements AutoCloseable {
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    TcpTimeouts.probeWhenIdle(channel);
                     accepted(channel);
                   }
                 })

@@ -21,7 +21,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -165,6 +170,28 @@ class BrokenNetworkTest {
       assertTrue(most > 0 && most <= bound, most + " bytes wait, at most " + bound);
       deaf.hold(0);
       shard.cluster.awaitCommittedEverywhere(last);
+    }
+  }
+
+  @Test
+  void aVoteRequestReachesAHostThatHasRebooted() throws Exception {
+    try (Relayed shard = new Relayed()) {
+      String candidate = shard.cluster.other(shard.leader);
+      String voter = shard.cluster.other(shard.leader, candidate);
+      var header =
+          RaftRpcRequestProto.newBuilder()
+              .setRequestorId(RaftPeerId.valueOf(candidate).toByteString())
+              .setReplyId(RaftPeerId.valueOf(voter).toByteString())
+              .setRaftGroupId(
+                  ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.valueOf(shard.cluster.shardId)));
+      var preVote =
+          RequestVoteRequestProto.newBuilder().setServerRequest(header).setPreVote(true).build();
+      MemberRpc rpc = rpc(shard.cluster, candidate);
+      long term = rpc.requestVote(preVote).getTerm();
+
+      shard.relays.get(voter).forgetConnections();
+
+      assertTrue(rpc.requestVote(preVote).getTerm() >= term);
     }
   }
 

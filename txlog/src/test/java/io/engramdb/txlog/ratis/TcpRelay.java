@@ -27,6 +27,7 @@ final class TcpRelay implements Closeable {
   private final Set<Socket> open = ConcurrentHashMap.newKeySet();
   private final AtomicLong cutAfterBytes = new AtomicLong(Long.MAX_VALUE);
   private final AtomicLong cuts = new AtomicLong();
+  private final AtomicLong reboots = new AtomicLong();
 
   /** Lane of which nothing is passed on towards the member; 0: none. */
   private volatile int heldLane;
@@ -52,6 +53,11 @@ final class TcpRelay implements Closeable {
   void cutNow() {
     cuts.incrementAndGet();
     open.forEach(TcpRelay::end);
+  }
+
+  /** As after a reboot of the member's host: each open connection fails at its next use. */
+  void forgetConnections() {
+    reboots.incrementAndGet();
   }
 
   long cutCount() {
@@ -94,12 +100,13 @@ final class TcpRelay implements Closeable {
 
   private void forward(InputStream in, OutputStream out, int lane) throws IOException {
     byte[] chunk = new byte[CHUNK_BYTES];
+    long boot = reboots.get();
     while (true) {
       while (heldLane == lane && !closed) {
         LockSupport.parkNanos(POLL_NS);
       }
       int count = in.read(chunk);
-      if (count < 0) {
+      if (count < 0 || boot != reboots.get()) {
         return;
       }
       while (heldLane == lane && !closed) {
