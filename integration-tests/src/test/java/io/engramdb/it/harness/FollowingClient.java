@@ -59,7 +59,7 @@ public final class FollowingClient implements AutoCloseable {
     }
     try {
       Reply reply = open.call(command);
-      if (reply.isError() && NOT_EXECUTED.contains(reply.text().split(" ")[0])) {
+      if (isRefusal(reply)) {
         return elsewhere(reply.text());
       }
       return new Outcome.Answered(reply);
@@ -67,6 +67,11 @@ public final class FollowingClient implements AutoCloseable {
       elsewhere("");
       return new Outcome.Unknown(port() + ": " + broken);
     }
+  }
+
+  /** Returns whether the reply says that the command was not executed. */
+  public static boolean isRefusal(Reply reply) {
+    return reply.isError() && NOT_EXECUTED.contains(reply.text().split(" ")[0]);
   }
 
   private Outcome elsewhere(String why) {

@@ -1,0 +1,21 @@
+package io.engramdb.it.soak;
+
+/** The kinds of fault; {@link FaultInjector} defines them. */
+enum Fault {
+  KILL,
+  MISSED_COMPACTION,
+  PAUSE,
+  ISOLATED_PRIMARY,
+  FULL_PARTITION,
+  ONE_WAY_PARTITION,
+  PARTIAL_PARTITION,
+  DELAY,
+  CLOCK_JUMP,
+  DISK_WRITE_ERROR,
+  DISK_SYNC_ERROR,
+  DISK_STALL,
+  POWER_LOSS_OF_ONE,
+  POWER_LOSS_OF_ALL,
+  POWER_LOSS_IN_ELECTION,
+  POWER_LOSS_IN_COMPACTION
+}

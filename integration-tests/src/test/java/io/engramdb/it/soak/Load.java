@@ -1,0 +1,183 @@
+package io.engramdb.it.soak;
+
+import io.engramdb.it.harness.Await;
+import io.engramdb.it.harness.FollowingClient.Outcome;
+import io.engramdb.it.harness.Reply;
+import io.engramdb.it.harness.Worker;
+import io.engramdb.it.history.HistoryRecorder;
+import io.engramdb.it.history.Operation;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The recorded load of one round. Every node has its own clients, so a deposed primary is still
+ * asked, and a new one is found without waiting for a client's timeout.
+ */
+final class Load {
+  static final int REGISTERS = 6;
+
+  private static final Duration PACE = Duration.ofMillis(8);
+  private static final Duration BALLAST_PACE = Duration.ofMillis(200);
+  private static final int BALLAST_KEYS = 16;
+  private static final int MAX_BALLAST_BYTES = 256 << 10;
+
+  private enum Job {
+    READ,
+    WRITE,
+    READ_AND_WRITE,
+    APPEND,
+    /** Large values that cause new segments, snapshots and compaction. Digests check them. */
+    BALLAST
+  }
+
+  private record Client(int id, Job job, PinnedClient connection, Random random) {}
+
+  private record Acknowledgement(Host host, long invokedNs) {}
+
+  private final Testbed testbed;
+  private final int round;
+  private final HistoryRecorder history = new HistoryRecorder();
+  private final List<Client> clients = new ArrayList<>();
+  private final AtomicLong sequence = new AtomicLong();
+  private final AtomicLong burstBytes = new AtomicLong();
+  private final Worker worker;
+  private volatile @Nullable Acknowledgement newest;
+
+  Load(Testbed testbed, int round, Random random) {
+    this.testbed = testbed;
+    this.round = round;
+    for (Host host : testbed.hosts()) {
+      for (Job job : Job.values()) {
+        clients.add(
+            new Client(clients.size(), job, new PinnedClient(host), new Random(random.nextLong())));
+      }
+    }
+    worker = Worker.start("load", clients.size(), index -> step(clients.get(index)));
+  }
+
+  static String list(int round) {
+    return "list:" + round;
+  }
+
+  String register(int number) {
+    return "register:" + round + ":" + number;
+  }
+
+  long nowNs() {
+    return history.nowNs();
+  }
+
+  /** Waits until a write that begins from now on is acknowledged, and returns the primary. */
+  Host awaitWrite() {
+    long sinceNs = nowNs();
+    return testbed.await(
+        "writes resume",
+        () -> {
+          worker.checkHealthy();
+          return Optional.ofNullable(newest)
+              .filter(write -> write.invokedNs() > sinceNs)
+              .map(Acknowledgement::host);
+        });
+  }
+
+  /** Writes this much ballast at the pace of the other clients. */
+  void burst(int megabytes) {
+    burstBytes.set((long) megabytes << 20);
+  }
+
+  boolean isBursting() {
+    return burstBytes.get() > 0;
+  }
+
+  /** Records a GET that was sent on another connection. */
+  void recordRead(int register, Reply reply, long invokedNs) {
+    recordRead(clients.size(), register(register), reply, invokedNs);
+  }
+
+  private void recordRead(int client, String key, Reply reply, long invokedNs) {
+    history.read(client, key, reply.isNil() ? null : reply.text(), invokedNs);
+  }
+
+  /** Stops the clients, reads and removes the registers, and returns the history. */
+  List<Operation> finish() {
+    worker.stop();
+    clients.forEach(client -> client.connection().close());
+    for (int i = 0; i < REGISTERS; i++) {
+      long invokedNs = nowNs();
+      recordRead(i, testbed.onPrimary("GET", register(i)), invokedNs);
+      testbed.onPrimary("DEL", register(i));
+    }
+    return history.all();
+  }
+
+  private void step(Client client) {
+    String key = register(client.random().nextInt(REGISTERS));
+    switch (client.job()) {
+      case READ -> read(client, key);
+      case WRITE -> write(client, key);
+      case READ_AND_WRITE -> {
+        write(client, key);
+        read(client, key);
+      }
+      case APPEND -> append(client);
+      case BALLAST -> writeBallast(client);
+    }
+    Await.pause((client.job() == Job.BALLAST && !isBursting() ? BALLAST_PACE : PACE).toNanos());
+  }
+
+  private void read(Client client, String key) {
+    long invokedNs = nowNs();
+    if (client.connection().call("GET", key) instanceof Outcome.Answered(Reply reply)) {
+      recordRead(client.id(), key, reply, invokedNs);
+    }
+  }
+
+  private void write(Client client, String key) {
+    String value = "v" + sequence.incrementAndGet();
+    long invokedNs = nowNs();
+    switch (client.connection().call("SET", key, value)) {
+      case Outcome.Answered _ -> {
+        history.write(client.id(), key, value, invokedNs);
+        newest = new Acknowledgement(client.connection().host(), invokedNs);
+      }
+      case Outcome.Unknown _ -> history.unknownWrite(client.id(), key, value, invokedNs);
+      case Outcome.Refused _ -> {}
+    }
+  }
+
+  private void append(Client client) {
+    String key = list(round);
+    String token = "t" + sequence.incrementAndGet();
+    long invokedNs = nowNs();
+    switch (client.connection().call("RPUSH", key, token)) {
+      case Outcome.Answered(Reply reply) ->
+          history.add(client.id(), key, token, reply.number(), invokedNs);
+      case Outcome.Unknown _ -> history.unknownAdd(client.id(), key, token, invokedNs);
+      case Outcome.Refused _ -> {}
+    }
+  }
+
+  private void writeBallast(Client client) {
+    Acknowledgement last = newest;
+    if (last == null || !last.host().equals(client.connection().host())) {
+      return;
+    }
+    Random random = client.random();
+    byte[] bytes = new byte[MAX_BALLAST_BYTES >> (isBursting() ? 0 : random.nextInt(10))];
+    // Zeros resemble the holes of a torn write.
+    if (random.nextBoolean()) {
+      random.nextBytes(bytes);
+    }
+    String key = "ballast:" + random.nextInt(BALLAST_KEYS);
+    String value = new String(bytes, StandardCharsets.ISO_8859_1);
+    if (client.connection().call("SET", key, value, "EX", "10") instanceof Outcome.Answered) {
+      burstBytes.addAndGet(-bytes.length);
+    }
+  }
+}

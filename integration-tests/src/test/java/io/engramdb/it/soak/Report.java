@@ -1,0 +1,52 @@
+package io.engramdb.it.soak;
+
+import io.engramdb.it.history.HistoryMetrics;
+import io.engramdb.it.history.Operation;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/** The totals of a soak test. */
+final class Report {
+  private final Map<Fault, List<Long>> outagesMs = new EnumMap<>(Fault.class);
+  private long operations;
+  private long unknownWrites;
+  private long lostWrites;
+  private long staleReads;
+
+  /** Adds a round and returns its summary. */
+  String addRound(Fault fault, List<Operation> history) {
+    long outageMs = HistoryMetrics.longestOutage(history).toMillis();
+    outagesMs.computeIfAbsent(fault, _ -> new ArrayList<>()).add(outageMs);
+    operations += history.size();
+    unknownWrites += history.stream().filter(op -> !op.isKnown()).count();
+    staleReads += HistoryMetrics.staleReads(history);
+    return "%5d operations, outage %5d ms".formatted(history.size(), outageMs);
+  }
+
+  void addLostWrites(long count) {
+    lostWrites += count;
+  }
+
+  void print() {
+    System.out.printf(
+        "%n%-26s %5s %16s %16s%n", "fault", "count", "median outage", "longest outage");
+    outagesMs.forEach(
+        (fault, outages) -> {
+          List<Long> sorted = outages.stream().sorted().toList();
+          System.out.printf(
+              "%-26s %5d %13d ms %13d ms%n",
+              SoakOptions.label(fault),
+              sorted.size(),
+              sorted.get(sorted.size() / 2),
+              sorted.getLast());
+        });
+    long longestMs = outagesMs.values().stream().flatMap(List::stream).reduce(0L, Math::max);
+    System.out.printf(
+        "%noperations checked: %d (%d of unknown outcome)%n", operations, unknownWrites);
+    System.out.printf(
+        "lost writes: %d%nstale reads: %d%nlongest outage: %d ms%n",
+        lostWrites, staleReads, longestMs);
+  }
+}

@@ -1,0 +1,76 @@
+package io.engramdb.it.soak;
+
+import io.engramdb.it.history.AddChecks;
+import io.engramdb.it.history.HistoryMetrics;
+import io.engramdb.it.history.LinearizabilityChecker;
+import io.engramdb.it.history.Operation;
+import io.engramdb.it.history.Operation.Kind;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeMap;
+
+/** Runs rounds of load, one fault, recovery and checks, until the time is over or a check fails. */
+final class Soak {
+  /** A round's list is checked again after this many further faults, and then removed. */
+  private static final int RETAINED_ROUNDS = 32;
+
+  private final Testbed testbed;
+  private final Report report;
+  private final TreeMap<Integer, List<Operation>> appendsByRound = new TreeMap<>();
+
+  Soak(Testbed testbed, Report report) {
+    this.testbed = testbed;
+    this.report = report;
+  }
+
+  void run(SoakOptions options) throws IOException {
+    testbed.heal();
+    Random random = new Random(options.seed());
+    List<Fault> pending = new ArrayList<>();
+    long endNs = System.nanoTime() + Duration.ofMinutes(options.minutes()).toNanos();
+    for (int round = 1; System.nanoTime() < endNs; round++) {
+      if (pending.isEmpty()) {
+        pending.addAll(options.faults());
+        Collections.shuffle(pending, random);
+      }
+      runRound(round, pending.removeLast(), new Random(random.nextLong()));
+      if (appendsByRound.size() > RETAINED_ROUNDS) {
+        checkList(appendsByRound.firstKey());
+        testbed.onPrimary("DEL", Load.list(appendsByRound.pollFirstEntry().getKey()));
+      }
+    }
+    appendsByRound.keySet().forEach(this::checkList);
+  }
+
+  private void runRound(int round, Fault fault, Random random) throws IOException {
+    System.out.printf(
+        "%s %4d %-26s",
+        Instant.now().truncatedTo(ChronoUnit.SECONDS), round, SoakOptions.label(fault));
+    Load load = new Load(testbed, round, random);
+    new FaultInjector(testbed, load, random).inject(fault);
+    testbed.heal();
+    load.awaitWrite();
+    List<Operation> history = load.finish();
+    System.out.println(report.addRound(fault, history));
+
+    appendsByRound.put(round, history.stream().filter(op -> op.kind() == Kind.ADD).toList());
+    checkList(round);
+    new LinearizabilityChecker()
+        .check(history.stream().filter(op -> op.kind() != Kind.ADD).toList());
+    testbed.awaitEqualDigests();
+  }
+
+  private void checkList(int round) {
+    List<String> tokens = testbed.onPrimary("LRANGE", Load.list(round), "0", "-1").texts();
+    List<Operation> appends = appendsByRound.get(round);
+    report.addLostWrites(HistoryMetrics.lostWrites(appends, new HashSet<>(tokens)));
+    AddChecks.checkAppendList(appends, tokens);
+  }
+}

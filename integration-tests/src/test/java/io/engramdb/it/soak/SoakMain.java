@@ -1,0 +1,59 @@
+package io.engramdb.it.soak;
+
+import io.engramdb.it.harness.Settings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The entry point of {@code integration-tests/soak}, which provides the private namespaces. */
+public final class SoakMain {
+  private static final int PASSED = 0;
+  private static final int FAILED = 1;
+  private static final int WRONG_USAGE = 2;
+  private static final int COULD_NOT_RUN = 3;
+
+  private SoakMain() {}
+
+  public static void main(String[] arguments) throws IOException {
+    Thread.setDefaultUncaughtExceptionHandler(
+        (_, error) -> {
+          error.printStackTrace();
+          Runtime.getRuntime().halt(COULD_NOT_RUN);
+        });
+    System.exit(run(List.of(arguments)));
+  }
+
+  private static int run(List<String> arguments) throws IOException {
+    if (arguments.contains("--help") || arguments.contains("-h")) {
+      System.out.print(SoakOptions.USAGE);
+      return PASSED;
+    }
+    SoakOptions options;
+    try {
+      options = SoakOptions.parse(arguments);
+    } catch (IllegalArgumentException e) {
+      System.err.println("soak: " + e.getMessage() + "; see --help");
+      return WRONG_USAGE;
+    }
+    if (ProcessHandle.current().pid() != 1) {
+      System.err.println("soak: not in private namespaces; run integration-tests/soak");
+      return COULD_NOT_RUN;
+    }
+    Path directory = Files.createTempDirectory(Settings.target(), "seed-" + options.seed() + "-");
+    System.out.printf("seed %d; the nodes' logs are in %s%n", options.seed(), directory);
+    Mutation mutation = options.mutation();
+    Testbed testbed = new Testbed(directory, mutation == null ? "" : mutation.install(directory));
+    Report report = new Report();
+    try {
+      new Soak(testbed, report).run(options);
+    } catch (AssertionError | IOException failure) {
+      report.print();
+      System.out.println("FAILED: " + failure.getMessage());
+      return FAILED;
+    }
+    report.print();
+    System.out.println("PASSED");
+    return PASSED;
+  }
+}

@@ -1,0 +1,78 @@
+package io.engramdb.it.soak;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The command line of the soak test. */
+record SoakOptions(int minutes, long seed, List<Fault> faults, @Nullable Mutation mutation) {
+  static final String USAGE =
+      """
+      Usage: integration-tests/soak [--minutes N] [--seed S] [--faults KIND,...] [--mutation NAME]
+      Checks that three nodes lose no write and serve no stale read under faults.
+
+        --minutes N        begin new rounds for this long (default: 10)
+        --seed S           repeat the faults of an earlier run (default: random)
+        --faults KIND,...  only these kinds (default: all)
+        --mutation NAME    remove a safeguard, so that the test must fail: %s
+
+      Kinds: %s
+      Exit codes: 0 passed, 1 failed, 2 wrong usage, 3 could not run.
+      """
+          .formatted(labels(Mutation.values()), labels(Fault.values()));
+
+  static SoakOptions parse(List<String> arguments) {
+    int minutes = 10;
+    long seed = new Random().nextInt(1_000_000);
+    List<Fault> faults = List.of(Fault.values());
+    Mutation mutation = null;
+    Iterator<String> words =
+        arguments.stream().flatMap(each -> Stream.of(each.split("=", 2))).iterator();
+    while (words.hasNext()) {
+      String name = words.next();
+      String value = words.hasNext() ? words.next() : "";
+      switch (name) {
+        case "--minutes" ->
+            minutes =
+                Integer.parseInt(
+                    matching(value, "[1-9][0-9]{0,5}", name + " needs a positive integer"));
+        case "--seed" ->
+            seed = Long.parseLong(matching(value, "-?[0-9]{1,18}", name + " needs an integer"));
+        case "--faults" ->
+            faults =
+                Stream.of(value.split(",", -1)).map(each -> choose(each, Fault.values())).toList();
+        case "--mutation" -> mutation = choose(value, Mutation.values());
+        default -> throw new IllegalArgumentException("unknown option '" + name + "'");
+      }
+    }
+    return new SoakOptions(minutes, seed, faults, mutation);
+  }
+
+  static String label(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  private static String labels(Enum<?>[] constants) {
+    return Stream.of(constants).map(SoakOptions::label).collect(Collectors.joining(", "));
+  }
+
+  private static <E extends Enum<E>> E choose(String label, E[] constants) {
+    return Stream.of(constants)
+        .filter(each -> label(each).equals(label))
+        .findAny()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException("'" + label + "' is not one of " + labels(constants)));
+  }
+
+  private static String matching(String value, String pattern, String error) {
+    if (!value.matches(pattern)) {
+      throw new IllegalArgumentException(error);
+    }
+    return value;
+  }
+}
