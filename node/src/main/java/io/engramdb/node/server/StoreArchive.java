@@ -158,26 +158,43 @@ final class StoreArchive implements AutoCloseable {
     }
   }
 
-  /** Logs the current time, which proves to a restore that an idle shard's archive reaches it. */
+  /**
+   * Logs the current time, which proves to a restore that an idle shard's archive reaches it. A
+   * primary learns of a commit before the log delivers the record, and only delivered records can
+   * be archived, so this waits for both.
+   */
   private boolean commitTimeMark(long limitMs) {
-    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
-    record Mark(long epoch, long sequence) {}
+    record Mark(boolean submitted, long epoch, long sequence) {}
     Shard own = durable.get().shard();
     Mark mark =
         shard.ask(
             () -> {
               own.submitTime();
-              return new Mark(own.pipeline().epoch(), own.readPoint().newest());
+              return new Mark(
+                  own.state() == ShardState.LEADING,
+                  own.pipeline().epoch(),
+                  own.readPoint().newest());
             });
-    Supplier<Boolean> leads =
-        () -> own.state() == ShardState.LEADING && own.pipeline().epoch() == mark.epoch;
-    while (System.nanoTime() < deadlineNanos && shard.ask(leads)) {
-      if (shard.ask(() -> leads.get() && own.pipeline().committedSequence() >= mark.sequence)) {
-        return true;
+    Supplier<Boolean> delivered =
+        () ->
+            own.pipeline().epoch() == mark.epoch
+                && own.pipeline().committedSequence() >= mark.sequence
+                && durable.get().appliedInOrder() >= own.pipeline().indexOf(mark.sequence);
+    return mark.submitted
+        && await(() -> delivered.get() || !own.state().leads(), limitMs)
+        && shard.ask(delivered);
+  }
+
+  /** Polls a condition on the shard thread; returns whether it held in time. */
+  private boolean await(Supplier<Boolean> condition, long limitMs) {
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
+    while (!shard.ask(condition)) {
+      if (System.nanoTime() - deadlineNanos >= 0) {
+        return false;
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
     }
-    return false;
+    return true;
   }
 
   /** The first step of a clean stop, while this node may still be the primary. */
@@ -199,9 +216,7 @@ final class StoreArchive implements AutoCloseable {
     }
     try {
       long index =
-          thread
-              .submit(() -> present.flush(System.currentTimeMillis()))
-              .get(STOP_FLUSH_MS, TimeUnit.MILLISECONDS);
+          thread.submit(() -> flushAcknowledged(present)).get(STOP_FLUSH_MS, TimeUnit.MILLISECONDS);
       LOG.info("The log is archived up to index {}", index);
     } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
       LOG.error(
@@ -211,6 +226,17 @@ final class StoreArchive implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private long flushAcknowledged(ArchiveFeed present) throws IOException {
+    DurableShard own = durable.get();
+    long acknowledged = shard.ask(own::appliedIndex);
+    boolean delivered = await(() -> own.appliedInOrder() >= acknowledged, STOP_FLUSH_MS / 2);
+    long archived = present.flush(System.currentTimeMillis());
+    if (!delivered && archived < acknowledged) {
+      throw new IOException("the log has not delivered index " + acknowledged);
+    }
+    return archived;
   }
 
   ArchiveStatus status() {

@@ -817,7 +817,7 @@ public final class Shard {
    * record.
    */
   public void submitTime() {
-    if (state == ShardState.LEADING && mayRenew()) {
+    if (state == ShardState.LEADING) {
       beginTurn();
       submitControl(Kind.LEASE_RENEWAL, ByteBuffer.allocate(Long.BYTES).putLong(nowMs).array());
     }

@@ -83,6 +83,10 @@ final class LoneNode implements AutoCloseable {
     return server.parts().finalSnapshot();
   }
 
+  StoreArchive archive() {
+    return server.parts().storeArchive();
+  }
+
   /** The fields of a section of INFO. */
   Map<String, String> info(String section) throws IOException {
     Map<String, String> fields = new HashMap<>();

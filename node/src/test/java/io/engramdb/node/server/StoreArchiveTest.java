@@ -161,4 +161,28 @@ class StoreArchiveTest {
       assertTrue(node.number("persistence", "archive_index") > written);
     }
   }
+
+  /** Repeated, because the log delivers a record only milliseconds after it is acknowledged. */
+  @Test
+  void theCommandAndAStopArchiveWhatWasAcknowledgedJustBefore() throws Exception {
+    String url = "file:" + directory.resolve("store");
+    try (LoneNode node = new LoneNode(directory.resolve("node"), "--snapshot-store", url);
+        SnapshotStore store = SnapshotStore.open(StoreUrl.parse(url))) {
+      for (int round = 1; round <= 40; round++) {
+        node.client.ask("INCR n");
+        long askedMs = System.currentTimeMillis();
+        assertEquals("+OK|", node.client.ask("ENGRAM ARCHIVE"));
+        assertTrue(end(store).coveredMs() >= askedMs, "round " + round);
+        node.client.ask("INCR n");
+        node.client.ask("INCR n");
+        node.archive().flushBeforeStop();
+        assertEquals(3L * round, end(store).recordsAfter());
+      }
+    }
+  }
+
+  private static SegmentHead end(SnapshotStore store) throws Exception {
+    LogArchive.History history = store.archive().histories().getFirst();
+    return store.archive().newest(history.shard(), history.incarnation(), 0);
+  }
 }
