@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
@@ -37,7 +38,9 @@ final class ClusterSeed {
   void restore(RestoreOptions options, List<StoreUrl> sources) throws CliException {
     Path directory = files.root().resolve("restore-" + UUID.randomUUID());
     try {
-      Files.createDirectory(directory);
+      Files.createDirectory(
+          directory,
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       plant(options.fetch(sources, directory, output));
     } catch (IOException e) {
       throw new CliException("can't restore: " + e.getMessage(), e);

@@ -29,7 +29,12 @@ final class SeedSlots {
 
   private SlotSet missing = SlotSet.NONE;
 
-  private record Head(ShardSlots slots, long timeMs) {
+  private record Head(ShardSlots slots, long timeMs, boolean hasKeys) {
+    /** A new shard that has logged nothing yet covers no slot. */
+    private boolean hasKnownSlots() {
+      return slots.owned() != null || (timeMs == 0 && !hasKeys);
+    }
+
     /** Whether it has the keys of a slot, all of them. */
     private boolean has(int slot) {
       SlotSet owned = slots.owned();
@@ -83,7 +88,8 @@ final class SeedSlots {
     }
     SeedSlots slots = new SeedSlots(heads);
     SlotSet missing = slots.decide();
-    if (heads.stream().allMatch(head -> head != null && head.slots.owned() != null)) {
+    if (heads.stream().allMatch(head -> head != null && head.hasKnownSlots())
+        && heads.stream().anyMatch(head -> head != null && head.slots.owned() != null)) {
       slots.missing = missing;
     }
     if (files.size() > 1 && !slots.missing.isEmpty()) {
@@ -91,17 +97,18 @@ final class SeedSlots {
           "slots "
               + missing
               + " are in none of these snapshots: a shard is missing, or they moved between"
-              + " shards in between; then restore a later moment");
+              + " shards in between; then restore another moment with --to-time");
     }
     return slots;
   }
 
   private static @Nullable Head head(Path file) throws IOException {
     Remarks remarks = new Remarks();
+    boolean hasKeys = false;
     try (RdbReader reader = RdbReader.open(file, RdbLimits.DEFAULT, ModulePolicy.SKIP)) {
       reader.read(remarks);
     } catch (Enough behindTheRemarks) {
-      // The first key.
+      hasKeys = true;
     } catch (RdbException e) {
       throw new IOException(file + ": " + e.getMessage(), e);
     }
@@ -110,8 +117,8 @@ final class SeedSlots {
       return null;
     }
     ShardSlots slots = new ShardSlots();
-    slots.load(remarks.reader.slots());
-    return new Head(slots, timeMs);
+    slots.load(remarks.reader.coveredSlots());
+    return new Head(slots, timeMs, hasKeys);
   }
 
   /** Answers the slots that are in no file. */
@@ -148,7 +155,7 @@ final class SeedSlots {
   /** Whether the keys of a slot are to be taken from that file. */
   boolean has(int file, int slot) {
     Head head = heads.get(file);
-    // A seed, or a shard that never moved slots, records none and so can't displace another file.
+    // A file that records no slots, such as that of a lone shard, can't displace another one.
     return head == null
         || fileOfSlot[slot] == file
         || (head.slots.owned() == null && fileOfSlot[slot] == NOBODY);

@@ -1,5 +1,6 @@
 package io.engramdb.node.durability;
 
+import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.rdb.DataSize;
 import io.engramdb.node.rdb.RdbTee;
 import io.engramdb.snapshot.rdb.RdbDigest;
@@ -50,6 +51,9 @@ final class SeedWriter {
   RdbVisitor begin() throws IOException {
     writer.header(writer.version());
     head.say(writer);
+    if (target.slots().size() < SlotSet.COUNT) {
+      SnapshotHead.writeSeedSlots(target.slots(), writer);
+    }
     return new RdbTee(writer, new RdbTee(digest, size, (_, _) -> {}), (_, _) -> {});
   }
 

@@ -43,11 +43,16 @@ public final class ShardSeed {
    *
    * @param keys keys of each shard
    * @param expiredKeys keys left out because their time has passed
+   * @param droppedKeys keys left out because their file does not own their slot
    * @param functions function libraries in it
    * @param moduleKeys keys left out because only a module understands them, by its name
    */
   public record Report(
-      List<Long> keys, long expiredKeys, long functions, Map<String, Long> moduleKeys) {}
+      List<Long> keys,
+      long expiredKeys,
+      long droppedKeys,
+      long functions,
+      Map<String, Long> moduleKeys) {}
 
   /**
    * What must hold, and who hears how far it is.
@@ -102,7 +107,12 @@ public final class ShardSeed {
       for (SeedWriter writer : writers) {
         keys.add(writer.publish(nowMs));
       }
-      return new Report(keys, filter.expiredKeys(), filter.functions(), filter.moduleKeys());
+      return new Report(
+          keys,
+          filter.expiredKeys(),
+          filter.droppedKeys(),
+          filter.functions(),
+          filter.moduleKeys());
     } finally {
       writers.forEach(SeedWriter::discard);
     }

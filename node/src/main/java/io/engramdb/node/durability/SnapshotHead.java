@@ -1,6 +1,7 @@
 package io.engramdb.node.durability;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.engine.ReplicationSource;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.StoredScripts;
@@ -37,6 +38,7 @@ public record SnapshotHead(
   private static final String SCRIPT = "script";
   private static final String SOURCE = "source";
   private static final String SLOTS = "slots";
+  private static final String SEED_SLOTS = "seed-slots";
   private static final String TIME = "time-ms";
   private static final int SOURCE_WORDS = 5;
   private static final int SHA_CHARS = 40;
@@ -126,6 +128,11 @@ public record SnapshotHead(
     }
   }
 
+  /** Records which slots a seed covers. Only a restore reads this; a node logs its own slots. */
+  static void writeSeedSlots(SlotSet slots, RdbVisitor to) throws IOException {
+    remark(to, SEED_SLOTS, String.join(" ", ShardSlots.words(slots, null, null, false)));
+  }
+
   private static void remark(RdbVisitor to, String name, String value) throws IOException {
     to.aux(
         (PREFIX + name).getBytes(StandardCharsets.US_ASCII),
@@ -166,6 +173,12 @@ public record SnapshotHead(
     List<String> slots() {
       String words = remarks.get(SLOTS);
       return words == null ? List.of() : List.of(words.split(" "));
+    }
+
+    /** As {@link #slots}, but also for a seed. */
+    List<String> coveredSlots() {
+      String words = remarks.get(SEED_SLOTS);
+      return words == null ? slots() : List.of(words.split(" "));
     }
 
     /** What {@link #sayUsers} said. */

@@ -39,6 +39,7 @@ public final class SeedFilter implements RdbVisitor {
   private long keys;
   private boolean skips;
   private long expiredKeys;
+  private long droppedKeys;
 
   /**
    * A filter.
@@ -83,6 +84,11 @@ public final class SeedFilter implements RdbVisitor {
     return expiredKeys;
   }
 
+  /** Keys that were routed to no shard. */
+  public long droppedKeys() {
+    return droppedKeys;
+  }
+
   /** Function libraries. */
   public long functions() {
     return libraries.size();
@@ -118,6 +124,7 @@ public final class SeedFilter implements RdbVisitor {
     int shard = shardOf.applyAsInt(key);
     if (shard < 0 || neededDatabases > databases) {
       skips = true;
+      droppedKeys++;
       return false;
     }
     to = shards.get(shard);

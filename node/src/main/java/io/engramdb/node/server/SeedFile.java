@@ -77,6 +77,9 @@ public final class SeedFile {
     }
     words +=
         report.expiredKeys() == 0 ? "" : ", " + report.expiredKeys() + " expired ones left out";
+    if (report.droppedKeys() > 0) {
+      words += ", " + report.droppedKeys() + " left out because another shard owns their slots";
+    }
     words += report.functions() == 0 ? "" : ", " + report.functions() + " function libraries";
     return report.moduleKeys().isEmpty()
         ? words

@@ -178,12 +178,34 @@ class RestoreCompletenessTest {
   }
 
   @Test
-  void aMissingLastShardIsNamed() throws Exception {
+  void aSeedDoesNotCoverSlotsThatMovedToItsShardLater() throws Exception {
+    storeOfSeeds("");
+    Files.move(temp.resolve("store/shard-1"), temp.resolve("aside"));
+    publishFirstShard(SlotSet.of(0, 8000));
+    assertContains("slots 8001-8191 are in none", refusal(url("store")));
+  }
+
+  @Test
+  void keysThatANewerOwnerOfTheirSlotsSupersedesAreCounted() throws Exception {
+    storeOfSeeds("");
+    Files.move(temp.resolve("store/shard-1"), temp.resolve("aside"));
+    publishFirstShard(SlotSet.ALL);
+    assertContains("6 left out because another shard owns", restore(url("store")));
+  }
+
+  @Test
+  void aMissingLastSeedIsNamed() throws Exception {
+    storeOfSeeds("");
+    Files.move(temp.resolve("store/shard-2"), temp.resolve("aside"));
+    assertContains("no shard with slots 8192-16383", refusal(url("store")));
+  }
+
+  private void publishFirstShard(SlotSet owned) throws IOException {
     Path file = temp.resolve("half.rdb");
     try (OutputStream out = Files.newOutputStream(file)) {
       RdbWriter writer = new RdbWriter(out, RdbVersion.REDIS_7_2, true);
       writer.header(writer.version());
-      String slots = String.join(" ", ShardSlots.words(SlotSet.of(0, 8191), null, null, false));
+      String slots = String.join(" ", ShardSlots.words(owned, null, null, false));
       writer.aux(utf8("engram-time-ms"), utf8("1"));
       writer.aux(utf8("engram-slots"), utf8(slots));
       writer.end();
@@ -210,6 +232,11 @@ class RestoreCompletenessTest {
     try (SnapshotStore store = SnapshotStore.open(StoreUrl.parse(url("store/shard-1")))) {
       store.publish(SnapshotSeries.MANUAL, manifest, file);
     }
+  }
+
+  @Test
+  void aMissingLastShardIsNamed() throws Exception {
+    publishFirstShard(SlotSet.of(0, 8191));
     assertContains("no shard with slots 8192-16383", refusal(url("store")));
     assertContains("their keys are not restored", restore(url("store/shard-1")));
   }

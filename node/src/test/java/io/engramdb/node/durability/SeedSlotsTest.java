@@ -108,4 +108,20 @@ class SeedSlotsTest {
     assertTrue(slots.isTaken());
     assertEquals(16381, slots.kept().size());
   }
+
+  @Test
+  void aNewShardThatHasLoggedNothingDoesNotCoverTheSlotsItTookLater() throws IOException {
+    Path source = file("source.rdb", 2000, state(LOW, null, null, false));
+    Path target = temp.resolve("target.rdb");
+    try (OutputStream out = Files.newOutputStream(target)) {
+      RdbWriter writer = new RdbWriter(out, RdbVersion.REDIS_7_2, true);
+      writer.header(writer.version());
+      SnapshotHead.sayTime(0, writer);
+      writer.end();
+    }
+    String refusal =
+        assertThrows(IOException.class, () -> SeedSlots.of(List.of(source, target))).getMessage();
+    assertTrue(refusal.startsWith("slots 8192-16383 are in none"), refusal);
+    assertEquals(SlotSet.NONE, SeedSlots.of(List.of(target, target)).missing());
+  }
 }
