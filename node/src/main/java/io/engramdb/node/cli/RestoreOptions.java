@@ -159,7 +159,7 @@ final class RestoreOptions {
     List<StoreUrl> files = files(from, lines::add);
     files.forEach(each -> lines.add("load the file " + each));
     if (files.isEmpty()) {
-      try (RestoreSource source = RestoreSource.open(stores(from.getFirst()))) {
+      try (RestoreSource source = RestoreSource.open(stores(from.getFirst(), lines::add))) {
         plans(source, lines::add).forEach(each -> lines.addAll(each.plan().text()));
       }
     }
@@ -167,8 +167,9 @@ final class RestoreOptions {
   }
 
   /** One of each shard. */
-  private List<StoreUrl> stores(StoreUrl from) throws IOException, CliException {
-    List<StoreUrl> stores = ShardStores.of(from);
+  private List<StoreUrl> stores(StoreUrl from, Consumer<String> notes)
+      throws IOException, CliException {
+    List<StoreUrl> stores = StoreRoot.storesToRestore(from, isMoment(), notes);
     if (stores.size() > 1 && (snapshot != null || history != null || toPosition != null)) {
       throw new CliException(
           from
@@ -214,7 +215,7 @@ final class RestoreOptions {
       return RestoreFiles.fetch(files, directory, output);
     }
     List<Path> restored = new ArrayList<>();
-    List<StoreUrl> stores = stores(from.getFirst());
+    List<StoreUrl> stores = stores(from.getFirst(), output::progress);
     try (RestoreSource source = RestoreSource.open(stores)) {
       for (ClusterPlanner.ShardPlan each : plans(source, output::progress)) {
         Path to = directory.resolve("restored-" + (restored.size() + 1) + ".rdb");

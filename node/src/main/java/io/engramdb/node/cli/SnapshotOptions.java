@@ -37,7 +37,7 @@ final class SnapshotOptions {
 
   /** Runs it; a store's failure is one line. */
   int run(Work work) throws CliException {
-    List<StoreUrl> shards = shards();
+    List<StoreUrl> shards = stores(false);
     if (shards.size() > 1) {
       throw new CliException(
           "%s is the store of %d shards; name one of them: %s"
@@ -49,7 +49,7 @@ final class SnapshotOptions {
   /** The same for each shard, if it is the store of several; the worst exit code counts. */
   int runEach(Work work) throws CliException {
     int worst = ExitCode.OK;
-    for (StoreUrl each : shards()) {
+    for (StoreUrl each : stores(true)) {
       worst = Math.max(worst, run(each, work));
     }
     return worst;
@@ -61,9 +61,10 @@ final class SnapshotOptions {
     return run(folder == null ? url : url.child(folder), work);
   }
 
-  private List<StoreUrl> shards() throws CliException {
+  private List<StoreUrl> stores(boolean includingRoot) throws CliException {
     try {
-      return ShardStores.of(url(spec, store));
+      StoreUrl url = url(spec, store);
+      return includingRoot ? StoreRoot.storesToList(url) : ShardStores.of(url);
     } catch (IOException e) {
       throw new CliException(String.valueOf(e.getMessage()), e);
     }
