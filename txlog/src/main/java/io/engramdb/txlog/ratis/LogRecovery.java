@@ -75,6 +75,7 @@ final class LogRecovery {
     if (!hasPeers && (log.isDamaged() || suspension.isActive())) {
       throw refusal();
     }
+    recoverTerm(hasPeers && config.selfMember().votes());
     if (log.isDamaged() || (hasPeers && membership.isLost() && log.membership() == null)) {
       LOG.error(
           "The log in {} is damaged: {}",
@@ -92,6 +93,22 @@ final class LogRecovery {
           "{} does not vote until it has recovered its log from a leader that the other members"
               + " elect",
           config.self());
+    }
+  }
+
+  /** A term is durable before any entry of it is written, so a lower one is damage. */
+  private void recoverTerm(boolean votesWithPeers) throws IOException {
+    TermFile file = new TermFile(directory);
+    // A snapshot proves nothing here: it may have been fetched from another member.
+    if (file.read() >= (log.usable().isEmpty() ? 0 : log.last().term())) {
+      return;
+    }
+    LOG.error("The term stored in {} is unreadable or older than the log", directory.root());
+    if (votesWithPeers) {
+      file.requireReadable();
+      suspension.begin(log.last().term());
+    } else {
+      file.write(Math.max(0, log.last().term()));
     }
   }
 

@@ -69,6 +69,9 @@ public final class LogRepair implements Closeable {
     LogRecovery recovery = new LogRecovery(directory, snapshot);
     LogInspection log = recovery.log();
     List<String> voters = recovery.otherVoters(identity.member()).orElse(List.of());
+    if (identity.votes() && !voters.isEmpty()) {
+      new TermFile(directory).requireReadable();
+    }
     long kept = log.last().index();
     if (!log.isDamaged()) {
       Verdict intact = log.problem().isEmpty() ? Verdict.OK : Verdict.TORN;

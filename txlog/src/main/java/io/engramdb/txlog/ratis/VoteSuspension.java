@@ -1,12 +1,9 @@
 package io.engramdb.txlog.ratis;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Properties;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,13 +27,13 @@ final class VoteSuspension {
 
   private final MemberDirectory directory;
   private final Path file;
-  private final Path termFile;
+  private final TermFile termFile;
   private volatile long damagedTerm;
 
   VoteSuspension(MemberDirectory directory) throws IOException {
     this.directory = directory;
     file = directory.root().resolve("recovering");
-    termFile = directory.segments().resolve("raft-meta");
+    termFile = new TermFile(directory);
     damagedTerm = Files.exists(file) ? ChecksummedFile.read(file, MAGIC).getLong() : NONE;
   }
 
@@ -51,11 +48,10 @@ final class VoteSuspension {
 
   /** Suspends the vote; call before Ratis starts and before any evidence of damage is removed. */
   void begin(long lastTerm) throws IOException {
-    long term = Math.max(lastTerm, storedTerm());
+    long term = Math.max(lastTerm, termFile.read());
     ChecksummedFile.write(file, MAGIC, ByteBuffer.allocate(Long.BYTES).putLong(term).array());
     damagedTerm = term;
-    String metadata = "term=" + (term + 1) + "\nvotedFor=\n";
-    ChecksummedFile.replace(termFile, StandardCharsets.UTF_8.encode(metadata));
+    termFile.write(term + 1);
   }
 
   /** Restores the vote. */
@@ -73,16 +69,6 @@ final class VoteSuspension {
       end();
       LOG.warn(
           "The log in {} has recovered from its peers; this member votes again", directory.root());
-    }
-  }
-
-  private long storedTerm() throws IOException {
-    try (InputStream in = Files.newInputStream(termFile)) {
-      Properties metadata = new Properties();
-      metadata.load(in);
-      return Long.parseLong(metadata.getProperty("term", ""));
-    } catch (IllegalArgumentException e) {
-      throw new IOException(termFile + " holds no valid term; replace this member", e);
     }
   }
 }

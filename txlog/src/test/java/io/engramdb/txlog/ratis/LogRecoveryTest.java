@@ -243,6 +243,14 @@ class LogRecoveryTest {
   }
 
   @Test
+  void aLoneMemberTakesADamagedTermFromItsLog() throws IOException {
+    for (String damaged : List.of("", "term=1\nvotedFor=a\n", "term=3\nvotedGor=a\n")) {
+      Files.writeString(folder.resolve("raft-meta"), damaged);
+      assertStartsWith(15);
+    }
+  }
+
+  @Test
   void repairLosesExactlyWhatTheCheckReports() throws IOException {
     Path closed = segments.get(1).path();
     byte[] bytes = original.get(closed).clone();

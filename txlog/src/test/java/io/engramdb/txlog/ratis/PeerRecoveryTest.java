@@ -2,8 +2,10 @@ package io.engramdb.txlog.ratis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.txlog.api.LogPosition;
+import io.engramdb.txlog.api.Member;
 import io.engramdb.txlog.sim.NoticeRecorder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,6 +78,68 @@ class PeerRecoveryTest {
       }
       cluster.stop(cluster.awaitLeader());
       cluster.awaitCommittedEverywhere(cluster.write(cluster.awaitLeader(), 1));
+    }
+  }
+
+  @Test
+  void aLogOnlyVoterHealsFromALostSegmentAndFromALoweredTerm() throws IOException {
+    try (RatisLogCluster cluster = new RatisLogCluster(root, "ab").smallSegments()) {
+      cluster.members.add(RatisLogCluster.newMember("v", Member.Role.LOG_VOTER));
+      cluster.start("a", true);
+      cluster.start("b", true);
+      LogPosition last = cluster.write(cluster.awaitLeader(), RECORDS);
+      runUntilComplete(cluster, true, last);
+      Path segment = segments(cluster, "v").getFirst().path();
+      Files.delete(segment);
+      runUntilComplete(cluster, false, last);
+      assertEquals(0, segments(cluster, "v").getFirst().startIndex());
+
+      cluster.stop("a");
+      Path termFile = Files.writeString(segment.resolveSibling("raft-meta"), "garbage");
+      String refusal = assertThrows(IOException.class, () -> cluster.start("v", false)).toString();
+      assertTrue(refusal.contains("no valid term"), refusal);
+      cluster.stop("b");
+      Files.writeString(termFile, "term=0\nvotedFor=\n");
+      cluster.start("v", false);
+      assertTrue(cluster.logs.get("v").isRecovering());
+      cluster.start("a", false);
+      cluster.start("b", false);
+      RatisLogCluster.await("recovery", () -> !cluster.logs.get("v").isRecovering());
+    }
+  }
+
+  private static void runUntilComplete(RatisLogCluster cluster, boolean create, LogPosition last)
+      throws IOException {
+    cluster.start("v", create);
+    RatisTxLog voter = cluster.logs.get("v");
+    RatisLogCluster.await(
+        "the whole log",
+        () -> !voter.isRecovering() && voter.status().flushedIndex() >= last.index());
+    cluster.stop("v");
+  }
+
+  @Test
+  void repairingOneOfTwoDamagedVotersElectsTheIntactOne() throws IOException {
+    try (RatisLogCluster cluster = new RatisLogCluster(root, "abc").smallSegments().startAll()) {
+      LogPosition last = cluster.write(cluster.awaitLeader(), RECORDS);
+      cluster.awaitCommittedEverywhere(last);
+      List.of("a", "b", "c").forEach(cluster::stop);
+      for (String damaged : List.of("a", "b")) {
+        Files.delete(segments(cluster, damaged).get(1).path());
+      }
+      cluster.start("a", false);
+      cluster.stop("a");
+      try (LogRepair repair = new LogRepair(cluster.directory("a"))) {
+        LogRepair.Report report = repair.check(LogPosition.NONE, (_, _, _, _) -> {});
+        assertEquals(LogRepair.Verdict.RECOVERING, report.verdict());
+        assertEquals(List.of("b", "c"), report.otherVoters().stream().sorted().toList());
+        repair.repair(LogPosition.NONE);
+      }
+      for (String member : List.of("a", "b", "c")) {
+        cluster.start(member, false);
+      }
+      cluster.awaitCommittedEverywhere(last);
+      cluster.heard.values().forEach(notices -> assertEquals(RECORDS, notices.texts().size()));
     }
   }
 
