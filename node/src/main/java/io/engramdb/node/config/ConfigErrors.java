@@ -24,6 +24,10 @@ public final class ConfigErrors {
         line.substring(0, Math.min(line.length(), MAX_LINE_CHARS)).replaceAll("\\p{Cntrl}", "?"));
   }
 
+  boolean isEmpty() {
+    return shown.isEmpty();
+  }
+
   /** Fails with one line per error, if there is any. */
   public void throwIfAny() throws ConfigException {
     if (!shown.isEmpty()) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,21 @@ public final class ConfigSources {
   public static Configuration load(
       ConfigTable table, @Nullable Path file, Map<String, String> environment, List<String> flags)
       throws ConfigException {
+    return load(table, file, environment, flags, (_, _) -> {});
+  }
+
+  /**
+   * Reads all sources.
+   *
+   * @param laterChecks if loading fails, adds the errors that later steps of the start would find
+   */
+  public static Configuration load(
+      ConfigTable table,
+      @Nullable Path file,
+      Map<String, String> environment,
+      List<String> flags,
+      BiConsumer<Configuration, ConfigErrors> laterChecks)
+      throws ConfigException {
     Configuration configuration = new Configuration(table);
     ConfigSources sources = new ConfigSources(configuration);
     if (file != null) {
@@ -49,9 +65,13 @@ public final class ConfigSources {
     }
     sources.take(ofEnvironment(table, environment));
     sources.take(ofFlags(flags));
-    sources.errors.throwIfAny();
-    // Only now: a rejected value would cause misleading errors here.
-    sources.checkTogether();
+    if (sources.errors.isEmpty()) {
+      // A rejected value would cause misleading errors here.
+      sources.checkTogether();
+    }
+    if (!sources.errors.isEmpty()) {
+      laterChecks.accept(configuration, sources.errors);
+    }
     sources.errors.throwIfAny();
     return configuration;
   }

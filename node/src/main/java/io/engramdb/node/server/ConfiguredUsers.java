@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.config.ConfigErrors;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
@@ -65,10 +66,25 @@ final class ConfiguredUsers {
     }
   }
 
+  /** Checks {@code user} lines except for command names, which only an assembled node knows. */
+  static void checkSyntax(Configuration configuration, ConfigErrors errors) {
+    List<String> lines =
+        configuration.lines("user").stream()
+            .map(line -> line.replaceAll("(\\s\\(?[+-])[^@\\s)][^\\s)]*", "$1@all"))
+            .toList();
+    parse(lines, new AclRules(new CommandTable.Builder().build(), new AclSettings()), errors);
+  }
+
   private static List<User> parse(List<String> lines, AclRules rules) throws ConfigException {
+    ConfigErrors errors = new ConfigErrors();
+    List<User> users = parse(lines, rules, errors);
+    errors.throwIfAny();
+    return users;
+  }
+
+  private static List<User> parse(List<String> lines, AclRules rules, ConfigErrors errors) {
     List<User> users = new ArrayList<>();
     Set<String> names = new HashSet<>();
-    ConfigErrors errors = new ConfigErrors();
     for (String line : lines) {
       try {
         User user = parse(line, rules);
@@ -81,7 +97,6 @@ final class ConfiguredUsers {
         errors.add(wrong);
       }
     }
-    errors.throwIfAny();
     return users;
   }
 

@@ -17,6 +17,7 @@ final class ServerArguments {
     boolean hasFile = !words.isEmpty() && !words.getFirst().startsWith("--");
     Path file = hasFile ? Path.of(words.getFirst()) : null;
     List<String> flags = hasFile ? words.subList(1, words.size()) : words;
-    return ConfigSources.load(ConfigTable.standard(), file, environment, flags);
+    return ConfigSources.load(
+        ConfigTable.standard(), file, environment, flags, ConfiguredUsers::checkSyntax);
   }
 }

@@ -116,4 +116,24 @@ class ConfiguredUsersTest {
     assertTrue(parse("x on nopass").anyPassword());
     assertFalse(parse("x on nopass reset").enabled());
   }
+
+  @Test
+  void badRulesAreReportedTogetherWithBadLines() throws IOException {
+    Path file =
+        Files.write(
+            temp.resolve("engram.conf"),
+            List.of(
+                "port x",
+                "user good on &news +@read -config|set (+get ~a) (~b +set)",
+                "user word on sesame",
+                "user category on +@raed"));
+    String message =
+        assertThrows(
+                ConfigException.class,
+                () -> ServerArguments.load(List.of(file.toString()), Map.of()))
+            .getMessage();
+    assertEquals(
+        List.of(file + ":1", "user word", "user category"),
+        message.lines().map(line -> line.substring(0, line.indexOf(": "))).toList());
+  }
 }
