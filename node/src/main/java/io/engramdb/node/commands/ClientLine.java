@@ -1,5 +1,6 @@
 package io.engramdb.node.commands;
 
+import io.engramdb.node.base.Excerpt;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.Subscriptions.Kind;
@@ -24,7 +25,7 @@ final class ClientLine {
     field(out, "addr", state.address);
     field(out, "laddr", state.localAddress);
     field(out, "fd", client.socketDescriptor());
-    field(out, "name", state.name.toString());
+    field(out, "name", Excerpt.of(state.name).toString());
     field(out, "age", Math.max(0, nowMs - state.createdMs) / 1000);
     field(out, "idle", Math.max(0, nowMs - state.lastCommandMs) / 1000);
     field(out, "flags", flags(client));
@@ -49,11 +50,11 @@ final class ClientLine {
     field(out, "tot-mem", client.memoryBytes() + requestBytes);
     field(out, "events", output > 0 ? "rw" : "r");
     field(out, "cmd", state.lastCommand == null ? "NULL" : state.lastCommand.fullName());
-    field(out, "user", state.user == null ? "default" : state.user);
+    field(out, "user", state.user == null ? "default" : Excerpt.of(state.user));
     field(out, "redir", state.tracking == null ? -1 : state.tracking.redirect);
     field(out, "resp", state.protocol);
-    field(out, "lib-name", state.libraryName.toString());
-    field(out, "lib-ver", state.libraryVersion.toString());
+    field(out, "lib-name", Excerpt.of(state.libraryName).toString());
+    field(out, "lib-ver", Excerpt.of(state.libraryVersion).toString());
     out.setLength(out.length() - 1);
   }
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.commands;
 
+import io.engramdb.node.base.Excerpt;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.GlobPattern;
@@ -45,7 +46,7 @@ final class ScanOptions {
    * byte, and nothing means 0.
    */
   static ScanOptions at(Args args, int cursorWord) {
-    String word = args.text(cursorWord);
+    String word = Excerpt.of(args.array(), args.offset(cursorWord), args.length(cursorWord));
     int end = word.indexOf('\0');
     String text = end < 0 ? word : word.substring(0, end);
     if (text.isEmpty()) {
@@ -79,7 +80,9 @@ final class ScanOptions {
       } else if (args.is(at, "MATCH")) {
         pattern = GlobPattern.of(args.copy(at + 1));
       } else if (args.is(at, "TYPE") && kind == Kind.KEYS) {
-        type = args.text(at + 1).toLowerCase(Locale.ROOT);
+        type =
+            Excerpt.of(args.array(), args.offset(at + 1), args.length(at + 1))
+                .toLowerCase(Locale.ROOT);
       } else {
         throw CommandError.SYNTAX;
       }

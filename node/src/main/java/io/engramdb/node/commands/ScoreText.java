@@ -23,10 +23,14 @@ final class ScoreText {
     1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15
   };
 
+  /** Parsing copies the text several times, outside the memory budget. */
+  private static final int MAX_TEXT_BYTES = 1 << 20;
+
+  // Possessive: backtracking over the leading digits would take quadratic time.
   private static final Pattern DECIMAL =
-      Pattern.compile("([0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][-+]?[0-9]+)?");
+      Pattern.compile("([0-9]++\\.?[0-9]*|\\.[0-9]+)([eE][-+]?[0-9]+)?");
   private static final Pattern HEXADECIMAL =
-      Pattern.compile("0[xX]([0-9a-fA-F]+\\.?[0-9a-fA-F]*|\\.[0-9a-fA-F]+)([pP][-+]?[0-9]+)?");
+      Pattern.compile("0[xX]([0-9a-fA-F]++\\.?[0-9a-fA-F]*|\\.[0-9a-fA-F]+)([pP][-+]?[0-9]+)?");
   private static final Pattern NON_ZERO = Pattern.compile("[1-9a-fA-F]");
 
   /** Significant digits of {@link #generalBytes}. */
@@ -106,6 +110,9 @@ final class ScoreText {
   }
 
   private static double slow(byte[] array, int offset, int length, boolean inRange) {
+    if (length > MAX_TEXT_BYTES) {
+      return Double.NaN;
+    }
     String text = new String(array, offset, length, StandardCharsets.ISO_8859_1);
     boolean signed = text.startsWith("-") || text.startsWith("+");
     String digits = signed ? text.substring(1) : text;

@@ -1,5 +1,6 @@
 package io.engramdb.node.metrics;
 
+import io.engramdb.node.base.Excerpt;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
@@ -22,7 +23,8 @@ public final class ErrorStats {
   }
 
   /** Counts one error reply. */
-  public void count(String code) {
+  public void count(String fullCode) {
+    String code = Excerpt.of(fullCode);
     total++;
     @Nullable Counter counter = counters.get(code);
     if (counter == null) {

@@ -1,6 +1,7 @@
 package io.engramdb.node.metrics;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.Excerpt;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandFlag;
@@ -58,7 +59,12 @@ public final class SlowLog {
     }
     entries.addFirst(
         new SlowCommand(
-            nextId++, nowMs / 1000, elapsedUsec, wordsOf(args), client.address, client.name));
+            nextId++,
+            nowMs / 1000,
+            elapsedUsec,
+            wordsOf(args),
+            client.address,
+            Excerpt.of(client.name)));
     trim();
   }
 

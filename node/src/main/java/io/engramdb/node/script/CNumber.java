@@ -9,8 +9,8 @@ final class CNumber {
 
   private static final Pattern FORM =
       Pattern.compile(
-          "[+-]?(?:0[xX](?:[0-9a-fA-F]+\\.?[0-9a-fA-F]*|\\.[0-9a-fA-F]+)(?:[pP][+-]?[0-9]+)?"
-              + "|(?:[0-9]+\\.?[0-9]*|\\.[0-9]+)(?:[eE][+-]?[0-9]+)?"
+          "[+-]?(?:0[xX](?:[0-9a-fA-F]++\\.?[0-9a-fA-F]*|\\.[0-9a-fA-F]+)(?:[pP][+-]?[0-9]+)?"
+              + "|(?:[0-9]++\\.?[0-9]*|\\.[0-9]+)(?:[eE][+-]?[0-9]+)?"
               + "|(?i:infinity|inf|nan))");
 
   private CNumber() {}

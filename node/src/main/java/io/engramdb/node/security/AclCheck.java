@@ -1,5 +1,6 @@
 package io.engramdb.node.security;
 
+import io.engramdb.node.base.Excerpt;
 import io.engramdb.node.command.Account;
 import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.Args;
@@ -103,7 +104,11 @@ public final class AclCheck implements AdmissionCheck {
       Account account, CommandSpec spec, Args args, ClientState client, AclLog.Context context) {
     Verdict verdict = judge.judge(((UserAccount) account).user(), spec, args);
     if (verdict != Verdict.ALLOWED) {
-      String what = verdict == Verdict.COMMAND ? spec.fullName() : args.text(judge.deniedPlace());
+      int place = judge.deniedPlace();
+      String what =
+          verdict == Verdict.COMMAND
+              ? spec.fullName()
+              : Excerpt.of(args.array(), args.offset(place), args.length(place));
       users.log().add(verdict, context, what, account.name(), client);
     }
     return verdict;

@@ -1,5 +1,6 @@
 package io.engramdb.node.security;
 
+import io.engramdb.node.base.Excerpt;
 import io.engramdb.node.command.ClientState;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -101,7 +102,15 @@ public final class AclLog {
     long nowMs = clock.getAsLong();
     Entry added =
         new Entry(
-            nextId, 1, reason, context, object, username, nowMs, nowMs, describer.apply(client));
+            nextId,
+            1,
+            reason,
+            context,
+            Excerpt.of(object),
+            Excerpt.of(username),
+            nowMs,
+            nowMs,
+            describer.apply(client));
     Iterator<Entry> newest = entries.iterator();
     for (int i = 0; i < SEARCHED && newest.hasNext(); i++) {
       Entry present = newest.next();
@@ -113,8 +122,8 @@ public final class AclLog {
                 present.count + 1,
                 reason,
                 context,
-                object,
-                username,
+                present.object,
+                present.username,
                 present.createdMs,
                 nowMs,
                 added.client);
