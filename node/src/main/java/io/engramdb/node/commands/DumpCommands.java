@@ -50,7 +50,7 @@ final class DumpCommands implements CommandFamily {
   private static final int MAX_FREQUENCY = 255;
 
   /** How many times LZF can expand its input. */
-  private static final long MAX_EXPANSION = 88;
+  static final long MAX_EXPANSION = 88;
 
   private final ValueLimits limits;
   private final ValueLimits replayLimits;

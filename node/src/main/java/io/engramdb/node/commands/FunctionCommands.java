@@ -184,6 +184,7 @@ final class FunctionCommands implements CommandFamily {
       throw HelpReply.unknownOrArity(args);
     }
     RestorePolicy policy = args.count() == 3 ? RestorePolicy.APPEND : policy(args);
+    cx.memory().require(DumpCommands.MAX_EXPANSION * args.length(2));
     List<byte[]> sources;
     try {
       sources = FunctionDump.decode(args.copy(2));
@@ -259,6 +260,7 @@ final class FunctionCommands implements CommandFamily {
 
   /** {@code FUNCTION DUMP}: payload of all libraries; no effects; O(their length). */
   private static void dump(ExecutionContext cx, Args args, ReplyWriter reply) {
+    cx.memory().require(ValueDump.encodingBytes(cx.keyspaces().scripts().libraryBytes()));
     reply.bulk(
         FunctionDump.encode(
             cx.keyspaces().scripts().lookAtLibraries().values().stream()

@@ -50,7 +50,12 @@ public final class ValueDump {
 
   /** The peak memory of {@link #encode}: compression, a growing buffer, and the result. */
   public static long encodingBytes(Value value) {
-    return 3 * value.sizeBytes();
+    return encodingBytes(value.sizeBytes());
+  }
+
+  /** The same for any payload with that much content. */
+  public static long encodingBytes(long contentBytes) {
+    return 3 * contentBytes;
   }
 
   /** As {@link #encode}, but without what only Redis 8.6 and newer know of a stream. */

@@ -113,6 +113,9 @@ public final class FunctionLibraries {
    */
   public Bytes load(ExecutionContext context, Bytes text, boolean replaces) {
     StoredScripts stored = context.keyspaces().scripts();
+    if (!context.replaying()) {
+      Shebang.checkLength(text.array());
+    }
     Bytes name = head(text).name();
     if (context.replaying()) {
       stored.putLibrary(name, text);
@@ -126,7 +129,7 @@ public final class FunctionLibraries {
       throw ScriptCache.TOO_MUCH_TEXT;
     }
     context.memory().require(ScriptCache.COMPILING_COPIES * text.length());
-    Library added = compiled(text);
+    Library added = compiled(text, LuaRuntime.MAX_LOAD_MS);
     exchange(context, List.of(added), RestorePolicy.REPLACE);
     return name;
   }
@@ -137,11 +140,14 @@ public final class FunctionLibraries {
     update(stored);
     long size = 0;
     for (byte[] text : texts) {
+      Shebang.checkLength(text);
       size += text.length;
     }
     if (!stored.hasRoomFor(size)) {
       throw ScriptCache.TOO_MUCH_TEXT;
     }
+    context.memory().keep(size);
+    context.memory().require((1 + ScriptCache.COMPILING_COPIES) * size);
     List<Library> added = new ArrayList<>();
     try {
       for (byte[] text : texts) {
@@ -149,7 +155,7 @@ public final class FunctionLibraries {
         if (added.stream().anyMatch(each -> each.name().equals(name))) {
           throw alreadyThere(name);
         }
-        added.add(compiled(Bytes.wrap(text)));
+        added.add(compiled(Bytes.wrap(text), LuaRuntime.MAX_LOAD_MS));
       }
     } catch (CommandError e) {
       added.forEach(this::release);
@@ -257,11 +263,11 @@ public final class FunctionLibraries {
     return CommandError.err("Library '" + name + "' already exists");
   }
 
-  private Library compiled(Bytes text) {
+  private Library compiled(Bytes text, long limitMs) {
     LibraryHead head = head(text);
     byte[] code = Bytes.copy(text.array(), head.codeAt(), text.length() - head.codeAt()).array();
     List<Function> registered =
-        host.runtime().load(code).stream()
+        host.runtime().load(code, limitMs).stream()
             .map(
                 each ->
                     new Function(each.name(), each.description(), each.flags(), each.callback()))
@@ -317,7 +323,7 @@ public final class FunctionLibraries {
                 known = null;
               }
               try {
-                Library library = known == null ? compiled(text) : known;
+                Library library = known == null ? compiled(text, LuaRuntime.MAX_RELOAD_MS) : known;
                 next.put(name, library);
                 nextFunctions.putAll(index(Map.of(name, library)));
               } catch (CommandError e) {

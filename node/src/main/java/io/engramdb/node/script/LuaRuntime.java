@@ -33,7 +33,10 @@ public final class LuaRuntime implements AutoCloseable {
   private static final int COMPILED_MARK = 27;
 
   /** How long a library may take to register its functions, milliseconds; as upstream. */
-  private static final long MAX_LOAD_MS = 500;
+  static final long MAX_LOAD_MS = 500;
+
+  /** The same for a library that was accepted before: a slow moment must not lose its functions. */
+  static final long MAX_RELOAD_MS = 5_000;
 
   private static final long MAX_COMPILE_MS = 5_000;
 
@@ -70,6 +73,7 @@ public final class LuaRuntime implements AutoCloseable {
   private @Nullable ScriptRun running;
   private long beganNanos;
   private boolean registering;
+  private long loadLimitMs;
   private boolean armed;
   private final long memoryLimitBytes;
   private long liveBytes;
@@ -189,7 +193,7 @@ public final class LuaRuntime implements AutoCloseable {
    * @return what it has registered; it is the caller's to release
    * @throws CommandError in a client's words; nothing is kept then
    */
-  List<LibraryRegistry.Registered> load(byte[] code) {
+  List<LibraryRegistry.Registered> load(byte[] code, long limitMs) {
     long stack = lua.main();
     try {
       lua.pushKept(stack, handler);
@@ -197,6 +201,7 @@ public final class LuaRuntime implements AutoCloseable {
       compile(code, "@user_function", COMPILING, libraryAdopter);
       beganNanos = nanoTime.getAsLong();
       registering = true;
+      loadLimitMs = limitMs;
       registry.open(true);
       if (call(1)) {
         return registry.take();
@@ -337,7 +342,7 @@ public final class LuaRuntime implements AutoCloseable {
       return words == null ? null : CommandError.err(words);
     }
     long ranMs = armed ? (nanoTime.getAsLong() - beganNanos) / NANOS_PER_MS : 0;
-    if (registering && ranMs > MAX_LOAD_MS) {
+    if (registering && ranMs > loadLimitMs) {
       return LOADS_TOO_LONG;
     }
     return ranMs > MAX_COMPILE_MS ? COMPILES_TOO_LONG : null;

@@ -19,6 +19,7 @@ record Shebang(@Nullable Set<ScriptFlag> flags, byte[] code) {
 
   private static final String MARK = "#!";
   private static final String ENGINE = "#!lua";
+  private static final int MAX_LINE_BYTES = 64 << 10;
 
   /** Reads the first line of a script. */
   static Shebang ofScript(byte[] text) {
@@ -56,6 +57,11 @@ record Shebang(@Nullable Set<ScriptFlag> flags, byte[] code) {
     }
   }
 
+  /** Refuses a first line that is too long to be split into words. */
+  static void checkLength(byte[] text) {
+    firstLine(text);
+  }
+
   /** The first line without its end if it is such a line, else null. */
   static @Nullable String firstLine(byte[] text) {
     if (text.length < MARK.length() || text[0] != '#' || text[1] != '!') {
@@ -64,6 +70,9 @@ record Shebang(@Nullable Set<ScriptFlag> flags, byte[] code) {
     int end = 0;
     while (end < text.length && text[end] != '\n') {
       end++;
+    }
+    if (end > MAX_LINE_BYTES) {
+      throw CommandError.err("the shebang line exceeds 64 KB");
     }
     return new String(text, 0, end, StandardCharsets.ISO_8859_1);
   }
