@@ -23,7 +23,7 @@ public final class MemoryBudget {
 
   /** What memory is used for. */
   public enum Use {
-    /** Keys, values, their tables, and stored scripts. */
+    /** Keys, values, their tables, stored scripts and ACL users. */
     DATA(true),
     /** Space in the key arena that is unused or awaits cleaning. */
     ARENA_SPARE(true),

@@ -87,6 +87,12 @@ public final class AclCommands implements CommandFamily {
   private static final int MAX_PASSWORD_BITS = 4096;
   private static final int DEFAULT_LOG_ENTRIES = 10;
 
+  /** Users may take this much even if the data are at their ceiling. */
+  private static final int FREE_USER_BYTES = 1 << 20;
+
+  /** Switching a user off makes its rules longer, and must work on a full node. */
+  private static final int MINOR_CHANGE_BYTES = 64;
+
   private static final CommandError NO_FILE =
       CommandError.err(
           "This Redis instance is not configured to use an ACL file. You may want to specify users"
@@ -181,8 +187,16 @@ public final class AclCommands implements CommandFamily {
     for (int i = 3; i < args.count(); i++) {
       words.add(args.text(i));
     }
-    User changed = changed(newest(context, name), name, words);
-    record(context, name, changed.rules());
+    User present = newest(context, name);
+    long before = UserRules.heapBytes(name, present == null ? null : present.rules());
+    context.memory().require(before);
+    String rules = changed(present, name, words).rules();
+    long growth = UserRules.heapBytes(name, rules) - before;
+    if (growth > MINOR_CHANGE_BYTES
+        && context.keyspaces().users().heapBytes() + growth > FREE_USER_BYTES) {
+      context.memory().grow(growth);
+    }
+    record(context, name, rules);
     reply.ok();
   }
 

@@ -263,6 +263,11 @@ public final class Keyspaces {
     return total;
   }
 
+  /** The heap of ACL users, and of stored scripts beyond their texts. */
+  public long metadataBytes() {
+    return users.heapBytes() + scripts.overheadBytes();
+  }
+
   /** Estimated bytes of keys and values alone. */
   public long dataSizeBytes() {
     long total = 0;

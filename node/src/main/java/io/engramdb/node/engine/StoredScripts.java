@@ -1,6 +1,7 @@
 package io.engramdb.node.engine;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.HeapCost;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,12 @@ public final class StoredScripts {
   /** Bytes of all texts together; a text that would exceed it is refused. */
   public static final long MAX_BYTES = 64L << 20;
 
+  /** The hash or name of a text, and its entries in the tables of stored and compiled code. */
+  private static final int ENTRY_BYTES = 320;
+
   private final Keyspaces owner;
+  private long scriptOverheadBytes;
+  private long libraryOverheadBytes;
   private Map<Bytes, Bytes> scripts = new LinkedHashMap<>();
   private long scriptBytes;
   private Map<Bytes, Bytes> libraries = new LinkedHashMap<>();
@@ -47,6 +53,7 @@ public final class StoredScripts {
     }
     changing();
     scripts.put(sha, text);
+    scriptOverheadBytes += overheadOf(text);
     scriptBytes += text.array().length;
     return true;
   }
@@ -59,6 +66,7 @@ public final class StoredScripts {
     }
     changing();
     scripts.clear();
+    scriptOverheadBytes = 0;
     scriptBytes = 0;
     return true;
   }
@@ -96,6 +104,7 @@ public final class StoredScripts {
     removeLibrary(name);
     changingLibraries();
     libraries.put(name, text);
+    libraryOverheadBytes += overheadOf(text);
     libraryBytes += text.length();
   }
 
@@ -106,6 +115,7 @@ public final class StoredScripts {
     }
     changingLibraries();
     Bytes text = libraries.remove(name);
+    libraryOverheadBytes -= text == null ? 0 : overheadOf(text);
     libraryBytes -= text == null ? 0 : text.length();
     return true;
   }
@@ -117,6 +127,7 @@ public final class StoredScripts {
     }
     changingLibraries();
     libraries.clear();
+    libraryOverheadBytes = 0;
     libraryBytes = 0;
     return true;
   }
@@ -124,6 +135,15 @@ public final class StoredScripts {
   /** Bytes of the libraries' texts. */
   public long libraryBytes() {
     return libraryBytes;
+  }
+
+  /** The heap that scripts and libraries take beyond the lengths of their texts. */
+  public long overheadBytes() {
+    return scriptOverheadBytes + libraryOverheadBytes;
+  }
+
+  private static long overheadOf(Bytes text) {
+    return ENTRY_BYTES + HeapCost.ofArray(text.length()) - text.length();
   }
 
   /** Whether a text of that size fits in beside what is kept. */
@@ -142,6 +162,8 @@ public final class StoredScripts {
   }
 
   void reset() {
+    scriptOverheadBytes = 0;
+    libraryOverheadBytes = 0;
     scripts = new LinkedHashMap<>();
     scriptBytes = 0;
     libraries = new LinkedHashMap<>();
@@ -150,6 +172,8 @@ public final class StoredScripts {
   }
 
   void takeOver(StoredScripts other) {
+    scriptOverheadBytes = other.scriptOverheadBytes;
+    libraryOverheadBytes = other.libraryOverheadBytes;
     scripts = other.scripts;
     scriptBytes = other.scriptBytes;
     libraries = other.libraries;

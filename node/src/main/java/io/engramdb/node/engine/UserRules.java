@@ -1,5 +1,6 @@
 package io.engramdb.node.engine;
 
+import io.engramdb.node.base.HeapCost;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,12 +30,36 @@ public final class UserRules {
     void changed(String name, @Nullable String rules);
   }
 
+  /** A parsed user without its rules, and one parsed rule without its text. */
+  private static final int USER_BYTES = 768;
+
+  private static final int RULE_BYTES = 128;
+
+  /** The stored text, its patterns as text and as bytes, and its line in a snapshot. */
+  private static final int TEXT_COPIES = 4;
+
   private final TreeMap<String, String> byName = new TreeMap<>();
 
   /** On a primary: what is recorded and not committed, the newest for each name. */
   private final Map<String, String> proposed = new HashMap<>();
 
   private Listener listener = (name, rules) -> {};
+  private long heapBytes;
+
+  /** The estimated heap of all users and proposals, including their parsed form. */
+  public long heapBytes() {
+    return heapBytes;
+  }
+
+  /** The share of one user in {@link #heapBytes()}; 0 for null rules. */
+  public static long heapBytes(String name, @Nullable String rules) {
+    if (rules == null) {
+      return 0;
+    }
+    return USER_BYTES
+        + RULE_BYTES * rules.chars().filter(c -> c == ' ').count()
+        + TEXT_COPIES * HeapCost.ofArray((long) name.length() + rules.length());
+  }
 
   /** Who hears of changes from now on; it is told of everything that is there already. */
   public void listen(Listener newListener) {
@@ -48,20 +73,22 @@ public final class UserRules {
    * @param rules empty: there is no such user, whatever the configuration says
    */
   public void put(String name, String rules) {
-    byName.put(name, rules);
+    heapBytes += heapBytes(name, rules) - heapBytes(name, byName.put(name, rules));
     listener.changed(name, rules);
   }
 
   /** The log says nothing of that name any more. */
   public void remove(String name) {
-    if (byName.remove(name) != null) {
+    String removed = byName.remove(name);
+    if (removed != null) {
+      heapBytes -= heapBytes(name, removed);
       listener.changed(name, null);
     }
   }
 
   /** A primary has recorded these rules; empty for none. They hold when they are committed. */
   public void propose(String name, String rules) {
-    proposed.put(name, rules);
+    heapBytes += heapBytes(name, rules) - heapBytes(name, proposed.put(name, rules));
   }
 
   /** What was proposed last for that name and is not committed; null if nothing is. */
@@ -76,7 +103,9 @@ public final class UserRules {
 
   /** The record of a proposal is committed; the change itself follows. */
   public void settled(String name, String rules) {
-    proposed.remove(name, rules);
+    if (proposed.remove(name, rules)) {
+      heapBytes -= heapBytes(name, rules);
+    }
   }
 
   /** One line for each user: its name, and its rules behind a blank; a name alone is no user. */
@@ -99,7 +128,7 @@ public final class UserRules {
   /** Takes over all users of another shard's memory. */
   void takeOver(UserRules other) {
     // Proposals went with the memory that was thrown away.
-    proposed.clear();
+    Map.copyOf(proposed).forEach(this::settled);
     for (String name : List.copyOf(byName.keySet())) {
       if (!other.byName.containsKey(name)) {
         remove(name);

@@ -1,6 +1,7 @@
 package io.engramdb.node.shard;
 
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.engine.Keyspaces;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -9,10 +10,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The command, transaction or script that is executing, and the means to abort it half way.
  *
- * <p>An aborted batch leaves nothing in the log and sends no messages. The engine has no undo, so
- * if the batch has changed memory, the shard enters {@link ShardState#ROLLING_BACK} and rebuilds
- * its data from disk. That takes as long as a restart: abort only as a last resort. Batches that
- * executed earlier commit and are answered as usual. Shard thread only.
+ * <p>An aborted batch logs none of its writes and sends none of their messages. The engine has no
+ * undo, so if the batch has changed memory, the shard enters {@link ShardState#ROLLING_BACK} and
+ * rebuilds its data from disk. That takes as long as a restart: abort only as a last resort.
+ * Batches that executed earlier commit and are answered as usual. Shard thread only.
  */
 final class AtomicBatch {
 
@@ -35,6 +36,7 @@ final class AtomicBatch {
   private int commitActionsAtStart;
   private long changesAtStart;
   private long messagesAtStart;
+  private boolean onlyReads;
   private @Nullable CommandError abortReason;
 
   AtomicBatch(CommitPipeline pipeline, Keyspaces keyspaces, Host host) {
@@ -50,6 +52,12 @@ final class AtomicBatch {
     commitActionsAtStart = pipeline.commitActionCount();
     changesAtStart = keyspaces.changeCount();
     messagesAtStart = host.outlet().mark();
+    onlyReads = true;
+  }
+
+  /** Called before the handler of each command, at any depth. */
+  void includes(CommandSpec spec) {
+    onlyReads &= spec.onlyReads() || spec.isExec() || spec.runsScript();
   }
 
   /**
@@ -83,9 +91,11 @@ final class AtomicBatch {
       return null;
     }
     abortReason = null;
-    boolean changed =
-        keyspaces.changeCount() != changesAtStart
-            || pipeline.recorder().sizeBytes() != bytesAtStart;
+    if (onlyReads && !hasChanged()) {
+      // Its effects and messages are those of lazy expiry, which is valid without the batch.
+      return reason;
+    }
+    boolean changed = hasChanged() || pipeline.recorder().sizeBytes() != bytesAtStart;
     pipeline.recorder().truncate(bytesAtStart, effectsAtStart);
     pipeline.truncateCommitActions(commitActionsAtStart);
     host.outlet().discardSince(messagesAtStart);

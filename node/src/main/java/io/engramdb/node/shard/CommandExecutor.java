@@ -72,6 +72,8 @@ public final class CommandExecutor implements TransactionPort {
   /** The running command has waited and runs again. */
   private boolean resuming;
 
+  private boolean executing;
+
   CommandExecutor(
       CommandTable table,
       List<AdmissionCheck> checks,
@@ -94,6 +96,7 @@ public final class CommandExecutor implements TransactionPort {
     this.stateCheck = new StateCheck(keyspaces, limits, memory.budget());
     this.random = random;
     this.memory = memory;
+    memory.budget().track(MemoryBudget.Use.DATA, keyspaces::metadataBytes);
     this.costs = new RequestCosts(memory);
     this.batchHasChanged = batch::hasChanged;
     this.listener = listener;
@@ -128,6 +131,11 @@ public final class CommandExecutor implements TransactionPort {
   /** What the last execution's reply depends on. */
   public Outcome outcome() {
     return outcome;
+  }
+
+  /** Whether a request is running; no other may start until it has ended. */
+  public boolean isExecuting() {
+    return executing;
   }
 
   /** The command of a request, or null. */
@@ -308,8 +316,13 @@ public final class CommandExecutor implements TransactionPort {
     int mark = reply.mark();
     batch.begin();
     memory.begin(batchHasChanged, !client.mayWaitForMemory && !spec.onlyReads());
-    run(spec, args, client, reply);
-    memory.end();
+    executing = true;
+    try {
+      run(spec, args, client, reply);
+    } finally {
+      executing = false;
+      memory.end();
+    }
     clockedRequests--;
     CommandError abortReason = batch.end();
     if (abortReason != null) {
@@ -319,13 +332,14 @@ public final class CommandExecutor implements TransactionPort {
       outcome.error = error;
       reply.rewind(mark);
       reply.error(error);
-    } else if (pipeline.recorder().endRun(effectsBefore, !spec.onlyReads())) {
+    }
+    if (pipeline.recorder().endRun(effectsBefore, !spec.onlyReads())) {
       // The reply waits for its own record, which commits after every record it may have read from.
       outcome.neededSequence = pipeline.openSequence();
       client.lastWriteSequence = pipeline.openSequence();
       client.lastWriteEpoch = pipeline.epoch();
       pipeline.endRun();
-    } else {
+    } else if (abortReason == null) {
       dependOnWhatWasSeen();
     }
   }
@@ -352,6 +366,7 @@ public final class CommandExecutor implements TransactionPort {
     try {
       requireMemory(spec, args, client);
       begun = true;
+      batch.includes(spec);
       spec.handler().execute(context, args, reply);
     } catch (MemoryBudget.Exceeded exceeded) {
       reply.rewind(mark);

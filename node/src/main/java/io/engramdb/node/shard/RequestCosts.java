@@ -25,6 +25,9 @@ final class RequestCosts {
   /** A queue of this size is never refused. */
   private static final int SMALL_QUEUE_BYTES = 256 << 10;
 
+  /** A large queue or batch reads the ledger once per this much growth. */
+  private static final int CHECK_BYTES = 64 << 10;
+
   /** Buffers that idle connections keep, for which waiting is pointless. */
   private static final int IDLE_BYTES = 1 << 20;
 
@@ -58,6 +61,7 @@ final class RequestCosts {
   private record Profile(boolean grows, int copies, int wordBytes) {}
 
   private final CommandMemory memory;
+  private long joinCheckedBytes;
 
   /** By command number, filled at first use. */
   private @Nullable Profile[] profiles = {};
@@ -115,8 +119,10 @@ final class RequestCosts {
     if (effectBytes > MAX_BATCH_BYTES) {
       throw MemoryBudget.Exceeded.permanently();
     }
-    if (effectBytes > CommitPipeline.PART_BYTES) {
+    if (effectBytes > CommitPipeline.PART_BYTES
+        && Math.abs(effectBytes - joinCheckedBytes) > CHECK_BYTES) {
       memory.require(effectBytes);
+      joinCheckedBytes = effectBytes;
     }
   }
 
@@ -126,6 +132,7 @@ final class RequestCosts {
     long total = transaction.heapBytes() + bytes;
     MemoryBudget budget = memory.budget();
     return total <= SMALL_QUEUE_BYTES
+        || total / CHECK_BYTES == transaction.heapBytes() / CHECK_BYTES
         || (total <= budget.requestLimitBytes() && bytes <= budget.availableBytes());
   }
 
@@ -165,6 +172,7 @@ final class RequestCosts {
       case "publish", "spublish" -> new Profile(false, 3, WORD_BYTES);
       case "watch", "subscribe", "psubscribe", "ssubscribe" ->
           new Profile(false, 2, REGISTRATION_BYTES);
+      case "acl|setuser" -> new Profile(false, 8, REGISTRATION_BYTES);
       case "ping", "echo" -> new Profile(false, 1, WORD_BYTES);
       // Commands without data parse their arguments as text.
       default -> new Profile(grows, spec.usesData() ? 1 : 4, WORD_BYTES);

@@ -94,11 +94,54 @@ class MemoryRefusalTest {
     }
   }
 
+  private String payload(String command) {
+    assertRefusedOnlyWithoutMemory(Args.of(command.split(" ", -1)), "-OOM");
+    String reply = run(command);
+    return reply.substring(reply.indexOf('\n') + 1, reply.length() - 2);
+  }
+
   @Test
-  void aPayloadThatExpands() {
-    String reply = run("DUMP string");
-    String payload = reply.substring(reply.indexOf('\n') + 1, reply.length() - 2);
-    assertRefusedOnlyWithoutMemory(TestShard.args(List.of("RESTORE", "new", "0", payload)), "-OOM");
+  void dumpAndRestoreOfEveryType() {
+    String digest = DatasetDigest.of(shard.keyspaces());
+    for (String key : List.of("string", "list", "set", "places", "hash", "stream")) {
+      Args restore =
+          TestShard.args(List.of("RESTORE", key, "0", payload("DUMP " + key), "REPLACE"));
+      assertRefusedOnlyWithoutMemory(restore, "-OOM");
+      assertEquals(1, shard.commit().size(), key);
+    }
+    assertEquals(digest, DatasetDigest.of(shard.keyspaces()));
+  }
+
+  @Test
+  void dumpAndRestoreOfFunctions() {
+    String code = "#!lua name=l\nredis.register_function('f', function() return 7 end) --";
+    shard.run(Args.of("FUNCTION", "LOAD", code + "x".repeat(1 << 20)));
+    Args restore = TestShard.args(List.of("FUNCTION", "RESTORE", payload("FUNCTION DUMP")));
+    run("FUNCTION FLUSH");
+    assertRefusedOnlyWithoutMemory(restore, "-OOM");
+    assertEquals(":7\r\n", run("FCALL f 0"));
+  }
+
+  @Test
+  void anAbortedReadKeepsItsExpiriesAndNeedsNoRollback() {
+    run("SET brief v PX 5");
+    shard.commit();
+    shard.advance(10);
+    shard.budget().charge(MemoryBudget.Use.CLIENTS, shard.budget().availableBytes());
+    run("MULTI");
+    run("GET brief");
+    run("SUNION set set");
+    assertTrue(run("EXEC").startsWith("-EXECABORT"));
+    assertEquals(List.of("DEL brief"), shard.commit());
+    assertEquals(":" + ELEMENTS + "\r\n", run("SCARD set"));
+  }
+
+  @Test
+  void aQueueOfSmallCommandsIsBounded() {
+    shard.budget().charge(MemoryBudget.Use.CLIENTS, shard.budget().availableBytes());
+    run("MULTI");
+    assertTrue(IntStream.range(0, 5000).anyMatch(i -> run("GET k" + i).startsWith("-OOM")));
+    assertTrue(run("EXEC").startsWith("-EXECABORT"));
   }
 
   @Test
