@@ -22,6 +22,9 @@ public final class ScriptHost implements LongScript, AutoCloseable {
   /** How long a script may run, milliseconds; what it has written by then is rolled back. */
   private static final long MAX_RUN_MS = 30_000;
 
+  /** From here on a script reports progress, so that the watchdog spares it at any threshold. */
+  private static final long REPORT_AFTER_MS = 250;
+
   private static final long DEFAULT_BUSY_AFTER_MS = 5_000;
   private static final long NANOS_PER_MS = 1_000_000;
 
@@ -136,9 +139,9 @@ public final class ScriptHost implements LongScript, AutoCloseable {
     if (ranMs > MAX_RUN_MS) {
       return TOO_LONG;
     }
-    if (ranMs >= busyAfterMs && ranMs != run.servedAtMs) {
+    if (ranMs >= Math.min(busyAfterMs, REPORT_AFTER_MS) && ranMs != run.servedAtMs) {
       run.servedAtMs = ranMs;
-      if (!run.slow) {
+      if (!run.slow && ranMs >= busyAfterMs) {
         run.slow = true;
         // Its words are in a buffer that its connection may need meanwhile.
         run.request = run.request.detached();
@@ -152,6 +155,11 @@ public final class ScriptHost implements LongScript, AutoCloseable {
       whileBusy.run();
     }
     return run.verdict;
+  }
+
+  @Override
+  public boolean isBusy() {
+    return running != null && running.slow;
   }
 
   @Override

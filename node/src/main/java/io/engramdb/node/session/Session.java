@@ -148,6 +148,12 @@ public final class Session extends ObservedSession implements ShardClient {
       release();
       return !held;
     }
+    if (executor.isExecuting()) {
+      // A slow script has released earlier replies, which ended this client's backpressure.
+      held = true;
+      shard.resumeSoon(this);
+      return false;
+    }
     paused = registry.isPaused(spec, args, client);
     boolean waits = !shard.admits(spec, client) || paused;
     if (waits) {
@@ -175,7 +181,7 @@ public final class Session extends ObservedSession implements ShardClient {
    * Connection#resume} follows.
    */
   public boolean readyForError() {
-    boolean busy = shard.busyDesk().isOpen();
+    boolean busy = shard.busyDesk().isOpen() || executor.isExecuting();
     if (busy) {
       shard.resumeSoon(this);
     }

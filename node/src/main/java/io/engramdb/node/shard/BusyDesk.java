@@ -45,6 +45,9 @@ public final class BusyDesk {
 
   /** Looks at the connections while a script waits. */
   void open(LongScript waiting, Runnable looks, long nowMs) {
+    if (!waiting.isBusy()) {
+      return;
+    }
     script = waiting;
     executor.timeIs(nowMs);
     try {

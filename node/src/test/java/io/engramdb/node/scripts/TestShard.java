@@ -24,6 +24,7 @@ import io.engramdb.node.resp.Resp2ReplyWriter;
 import io.engramdb.node.resp.Resp3ReplyWriter;
 import io.engramdb.node.resp.RespReplyWriter;
 import io.engramdb.node.script.ScriptHost;
+import io.engramdb.node.session.SessionRegistry;
 import io.engramdb.node.shard.CommandExecutor;
 import io.engramdb.node.shard.EffectLog;
 import io.engramdb.node.shard.EffectReader;
@@ -112,6 +113,20 @@ final class TestShard {
 
   Keyspaces keyspaces() {
     return keyspaces;
+  }
+
+  /** Sessions on this shard, whose slow scripts call back as on a node. */
+  SessionRegistry sessions(ScriptHost scripts, Runnable pollSockets) {
+    scripts.whileBusy(() -> shard.lookAround(scripts, pollSockets));
+    RespReplyWriter shared = new Resp2ReplyWriter();
+    return new SessionRegistry(
+        shard,
+        scheduler,
+        (protocol, target) -> {
+          shared.target(target);
+          return shared;
+        },
+        state -> state.authenticated = true);
   }
 
   MemoryBudget budget() {
