@@ -1,6 +1,7 @@
 package io.engramdb.compat.upstream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Some quick units of Redis' own test suite: each test passes unless it stands in {@code
  * upstream/expected.txt}, and none that stands there does. The suite is fetched from Debian's
- * archive; where that can't be reached one line says so, and nothing is tested.
+ * archive; where that can't be reached the test is reported as skipped, with the reason.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class UpstreamSuiteTest {
@@ -52,8 +53,7 @@ class UpstreamSuiteTest {
   void quickUnitsPassButForWhatIsListed() throws Exception {
     Path output = directory.resolve("output");
     if (run(output, FETCH_LIMIT_S, "--fetch") != 0) {
-      System.out.println("left out: the test suite of Redis. " + text(output));
-      return;
+      abort("the test suite of Redis could not be fetched: " + text(output));
     }
     int status = run(output, RUN_LIMIT_S, "--cheap", "-v");
     System.out.println(text(output));

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * behaviour: Redis 7.2 {@code server.c}, {@code replication.c}, {@code db.c}.
  *
  * <p>Differences: offsets are log indexes; WAIT and WAITAOF count voters, log-only ones too, that
- * have the client's last write on disk; FAILOVER works in cluster mode too; SHUTDOWN hands the role
- * of primary over first.
+ * have the client's last write on disk, and for WAIT a data replica must also have applied it;
+ * FAILOVER works in cluster mode too; SHUTDOWN hands the role of primary over first.
  */
 public final class ServerCommands implements CommandFamily {
 

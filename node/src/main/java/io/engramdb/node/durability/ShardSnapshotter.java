@@ -9,6 +9,7 @@ import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.txlog.api.LogPosition;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -470,7 +471,9 @@ final class ShardSnapshotter {
       List<SnapshotManifest> kept = settings.directory().retain(manifest.incarnation(), KEPT);
       scheduler.execute(() -> published(complete, manifest, kept));
     } catch (IOException | RuntimeException e) {
-      LOG.error("a snapshot could not be written, or did not hold", e);
+      if (!(e instanceof CancellationException)) {
+        LOG.error("a snapshot could not be written, or did not hold", e);
+      }
       scheduler.execute(() -> drop(complete, String.valueOf(e.getMessage())));
     }
   }

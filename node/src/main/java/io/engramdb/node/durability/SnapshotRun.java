@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -311,7 +312,7 @@ final class SnapshotRun {
     stream.handOver();
     while (!images.isEmpty()) {
       if (cancelled) {
-        throw new IOException("its memory is needed");
+        throw new CancellationException("its memory is needed");
       }
       images.removeFirst().say(keys);
     }
