@@ -10,7 +10,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * The memory ledger of a process, and the source of every limit that depends on the heap size.
+ * The memory ledger of a shard, and the source of every limit that depends on the heap size.
  *
  * <p>A fixed reserve of the heap belongs to the JVM, the collector and the replicated log. The rest
  * is the <em>capacity</em>, which all {@linkplain Use uses} share. A component reports memory that

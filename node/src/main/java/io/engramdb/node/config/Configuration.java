@@ -22,6 +22,7 @@ public final class Configuration {
 
   private final ConfigTable table;
   private final Map<Parameter, String> values = new ConcurrentHashMap<>();
+  private final Map<Parameter, String> startValues = new ConcurrentHashMap<>();
 
   /** Parameters that CONFIG SET has changed since the start; only these a rewrite stores. */
   private final Set<Parameter> changed = ConcurrentHashMap.newKeySet();
@@ -91,6 +92,12 @@ public final class Configuration {
     return value(require(name));
   }
 
+  /** The value that the process started with, regardless of CONFIG SET. */
+  public String textAtStart(String name) {
+    Parameter parameter = require(name);
+    return startValues.getOrDefault(parameter, parameter.initial());
+  }
+
   /** A number; sizes in bytes, times in the unit that the name says. */
   public long number(String name) {
     return Long.parseLong(text(name));
@@ -126,6 +133,7 @@ public final class Configuration {
   /** The value as the sources of the start have it; listeners are not told. */
   void initialize(Parameter parameter, String canonical) {
     values.put(parameter, canonical);
+    startValues.put(parameter, canonical);
   }
 
   /** Whether CONFIG SET has changed this parameter since the start. */
@@ -235,16 +243,14 @@ public final class Configuration {
     registrations.add(new Registration(parameters, listener));
   }
 
+  synchronized void removeListeners(List<ConfigListener> listeners) {
+    registrations.removeIf(registration -> listeners.contains(registration.listener));
+  }
+
   /** Tells a number now and at each change. */
   public void followNumber(String name, LongConsumer consumer) {
     listen(configuration -> consumer.accept(configuration.number(name)), name);
     consumer.accept(number(name));
-  }
-
-  /** Tells a yes or no now and at each change. */
-  public void followFlag(String name, Consumer<Boolean> consumer) {
-    listen(configuration -> consumer.accept(configuration.flag(name)), name);
-    consumer.accept(flag(name));
   }
 
   /** Tells a value now and at each change. */

@@ -2,15 +2,12 @@ package io.engramdb.node.durability;
 
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
-import io.engramdb.node.command.AdmissionCheck;
-import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.command.ShardControl.Reload;
 import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.command.SnapshotTraffic;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.metrics.NodeMetrics;
-import io.engramdb.node.shard.ExecutionListener;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
@@ -38,15 +35,12 @@ public final class DurableShard {
 
   /** What a durable shard is made of. */
   public record Parts(
-      CommandTable table,
-      List<AdmissionCheck> checks,
       Supplier<Keyspaces> emptyKeyspaces,
       TxLog log,
       ShardScheduler scheduler,
       Executor background,
       RandomGenerator random,
       Supplier<UUID> newIncarnation,
-      ExecutionListener executionListener,
       NodeMetrics metrics,
       DurabilitySettings settings,
       @Nullable SnapshotSettings snapshots,
@@ -105,13 +99,10 @@ public final class DurableShard {
     shard =
         new Shard(
             new Shard.Parts(
-                parts.table(),
-                parts.checks(),
                 parts.emptyKeyspaces().get(),
                 new TxLogEffectLog(log, parts.metrics()),
                 scheduler,
                 parts.random(),
-                parts.executionListener(),
                 parts.metrics(),
                 parts.settings().leaseDurationMs(),
                 parts.budget()));
@@ -132,7 +123,7 @@ public final class DurableShard {
     ReplayedMemory.Source disk =
         new ReplayedMemory.Source(
             log,
-            parts.table(),
+            shard::commandTable,
             parts.emptyKeyspaces(),
             snapshots == null ? null : snapshots.restorer());
     rebuilder =
@@ -160,7 +151,8 @@ public final class DurableShard {
 
   /**
    * Loads this node's newest snapshot, if there is one, and starts the log behind it; notices
-   * arrive on the shard's thread from now on. Not for the shard's thread.
+   * arrive on the shard's thread from now on. Not for the shard's thread. Call {@link Shard#start}
+   * first.
    *
    * @throws IOException if the member's directory is not what it must be
    */
@@ -423,7 +415,7 @@ public final class DurableShard {
 
   private void rebuilt() {
     if (shard.state() == ShardState.ROLLING_BACK) {
-      shard.endRollback();
+      shard.rollback().finish();
       return;
     }
     shard.enter(ShardState.FOLLOWING);

@@ -18,7 +18,7 @@ final class ReplayedMemory {
   /** What it takes to make one. */
   record Source(
       TxLog log,
-      CommandTable table,
+      Supplier<CommandTable> table,
       Supplier<Keyspaces> emptyKeyspaces,
       @Nullable ShardRestorer restorer) {
 
@@ -34,7 +34,7 @@ final class ReplayedMemory {
         throw new IOException("memory began with a snapshot, and none holds any more");
       }
       Keyspaces fresh = base == null ? emptyKeyspaces.get() : base.keyspaces();
-      ReplayExecutor replay = new ReplayExecutor(table, fresh);
+      ReplayExecutor replay = new ReplayExecutor(table.get(), fresh);
       if (base == null) {
         return new ReplayedMemory(log, fresh, replay, firstIndex);
       }

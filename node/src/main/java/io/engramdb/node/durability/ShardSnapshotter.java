@@ -2,6 +2,7 @@ package io.engramdb.node.durability;
 
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.SnapshotStatus;
+import io.engramdb.node.shard.MemoryPosition;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
@@ -328,7 +329,9 @@ final class ShardSnapshotter {
       shard.whenSent(this::beginWanted);
       return null;
     }
-    return shard.standing() == null ? "A snapshot can't be made inside a transaction" : begin();
+    return MemoryPosition.of(shard) == null
+        ? "A snapshot can't be made inside a transaction"
+        : begin();
   }
 
   /** As {@link #start}, but one that runs is followed by another, with what is written by then. */
@@ -348,7 +351,7 @@ final class ShardSnapshotter {
   }
 
   private @Nullable String begin() {
-    Shard.Standing standing = shard.standing();
+    MemoryPosition standing = MemoryPosition.of(shard);
     Genesis born = genesis.get();
     if (standing == null || born == null) {
       noted("the shard is " + shard.state());

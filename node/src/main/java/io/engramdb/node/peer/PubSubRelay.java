@@ -3,7 +3,6 @@ package io.engramdb.node.peer;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.pubsub.MessageHub;
 import io.engramdb.node.pubsub.MessageRelay;
-import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.txlog.api.ClusterMessages;
 import io.engramdb.txlog.api.MemberMessages;
 import java.nio.ByteBuffer;
@@ -11,8 +10,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries published messages to the other data nodes of the shard, over the connections that the
@@ -22,11 +19,9 @@ import org.slf4j.LoggerFactory;
  * <p>A message: one byte (0: a channel, 1: a shard channel), the length of the channel's name in
  * four bytes, big-endian, the name, the payload.
  *
- * <p>{@link #send} belongs to the shard's thread, messages come in on another.
+ * <p>Shard thread only, except for {@link #takes}.
  */
 public final class PubSubRelay implements MessageRelay {
-
-  private static final Logger LOG = LoggerFactory.getLogger(PubSubRelay.class);
 
   private static final int HEADER_BYTES = 5;
   private static final byte CHANNEL = 0;
@@ -36,29 +31,22 @@ public final class PubSubRelay implements MessageRelay {
   private final Supplier<List<String>> others;
   private final ClusterMessages cluster;
   private final Supplier<Set<String>> otherShards;
-  private final ShardScheduler scheduler;
-  private final Supplier<MessageHub> hub;
 
   /**
-   * Whoever takes messages from {@code messages} passes them to {@link #received}.
+   * Whoever takes messages from {@code messages} passes them to {@link #deliver}.
    *
    * @param others names of the other data members, as they are now
    * @param otherShards addresses of all data members of the other shards, as they are now
-   * @param hub of this node; asked on the shard's thread
    */
   public PubSubRelay(
       MemberMessages messages,
       Supplier<List<String>> others,
       ClusterMessages cluster,
-      Supplier<Set<String>> otherShards,
-      ShardScheduler scheduler,
-      Supplier<MessageHub> hub) {
+      Supplier<Set<String>> otherShards) {
     this.messages = messages;
     this.others = others;
     this.cluster = cluster;
     this.otherShards = otherShards;
-    this.scheduler = scheduler;
-    this.hub = hub;
   }
 
   @Override
@@ -86,21 +74,8 @@ public final class PubSubRelay implements MessageRelay {
         .array();
   }
 
-  /** A message of another node; on the thread of messages. */
-  public void received(String from, byte[] message, Runnable done) {
-    if (!isWhole(message)) {
-      LOG.warn("{} sent {} bytes that are no message", from, message.length);
-      done.run();
-      return;
-    }
-    scheduler.execute(
-        () -> {
-          deliver(message);
-          done.run();
-        });
-  }
-
-  private static boolean isWhole(byte[] message) {
+  /** Whether the bytes are a well-formed published message. */
+  public static boolean takes(byte[] message) {
     if (message.length < HEADER_BYTES || message[0] < CHANNEL || message[0] > SHARD_CHANNEL) {
       return false;
     }
@@ -108,12 +83,12 @@ public final class PubSubRelay implements MessageRelay {
     return nameBytes >= 0 && nameBytes <= message.length - HEADER_BYTES;
   }
 
-  private void deliver(byte[] message) {
+  /** Passes a message that {@link #takes} accepted to the local subscribers. */
+  public static void deliver(byte[] message, MessageHub hub) {
     int nameEnd = HEADER_BYTES + ByteBuffer.wrap(message).getInt(1);
-    hub.get()
-        .received(
-            message[0] == SHARD_CHANNEL,
-            Bytes.copy(message, HEADER_BYTES, nameEnd - HEADER_BYTES),
-            Arrays.copyOfRange(message, nameEnd, message.length));
+    hub.received(
+        message[0] == SHARD_CHANNEL,
+        Bytes.copy(message, HEADER_BYTES, nameEnd - HEADER_BYTES),
+        Arrays.copyOfRange(message, nameEnd, message.length));
   }
 }

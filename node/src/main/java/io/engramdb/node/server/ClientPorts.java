@@ -2,18 +2,17 @@ package io.engramdb.node.server;
 
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.config.ConfigException;
+import io.engramdb.node.config.ConfigScope;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.net.ConnectionLimits;
 import io.engramdb.node.net.ListeningSocket;
 import io.engramdb.node.net.RespServer;
 import io.engramdb.node.net.TlsContexts;
-import io.engramdb.node.net.TlsSettings;
 import io.engramdb.node.resp.RespLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,13 +25,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The addresses at which clients connect, as the configuration says: binds them at the start and
- * follows changes of addresses, ports, limits and certificates.
+ * follows changes of addresses, ports and limits.
  */
 final class ClientPorts implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClientPorts.class);
-
-  /** How often the certificate files are looked at, milliseconds. */
-  private static final long CERTIFICATE_WATCH_MS = 5000;
 
   /** What a request with one value of the largest size has beside it, bytes. */
   private static final int REQUEST_EXTRA_BYTES = 64 * 1024;
@@ -41,7 +37,9 @@ final class ClientPorts implements AutoCloseable {
   private record Address(String host, int port, boolean secure, boolean optional) {}
 
   private final Configuration configuration;
+  private final ConfigScope scope;
   private final RespServer server;
+  private final ClientTls tls;
 
   /** Changed at the start and by CONFIG SET, read when the node ends. */
   private final Map<Address, ListeningSocket> listening = new ConcurrentHashMap<>();
@@ -49,35 +47,27 @@ final class ClientPorts implements AutoCloseable {
   private List<Long> startPorts = List.of();
   private @Nullable ListeningSocket fileSocket;
   private @Nullable Path file;
-  private volatile @Nullable TlsContexts tls;
 
-  ClientPorts(Configuration configuration, RespServer server) {
-    this.configuration = configuration;
+  ClientPorts(ConfigScope scope, MemoryBudget budget, RespServer server, ClientTls tls) {
+    this.configuration = scope.configuration();
+    this.scope = scope;
+    this.tls = tls;
     this.server = server;
-    configuration.listen(
-        changed -> server.limits(limits(changed)),
+    scope.listen(
+        changed -> server.limits(limits(changed, budget)),
         "maxclients",
         "timeout",
         "tcp-keepalive",
         "proto-max-bulk-len",
         "client-query-buffer-limit");
-    configuration.listen(
-        changed -> followCertificates(),
-        "tls-cert-file",
-        "tls-key-file",
-        "tls-key-file-pass",
-        "tls-ca-cert-file",
-        "tls-auth-clients",
-        "tls-protocols",
-        "tls-ciphersuites");
   }
 
-  static ConnectionLimits limits(Configuration configuration) {
+  static ConnectionLimits limits(Configuration configuration, MemoryBudget budget) {
     return new ConnectionLimits(
         configuration.number("maxclients"),
         configuration.number("timeout"),
         (int) configuration.number("tcp-keepalive"),
-        MemoryBudget.ofHeap().valueLimitBytes() + REQUEST_EXTRA_BYTES,
+        budget.valueLimitBytes() + REQUEST_EXTRA_BYTES,
         new RespLimits(
             configuration.number("proto-max-bulk-len"),
             configuration.number("client-query-buffer-limit")));
@@ -92,8 +82,8 @@ final class ClientPorts implements AutoCloseable {
     listen();
     bindFile();
     startPorts = ports();
-    configuration.listen(changed -> follow("Failed to bind to specified addresses."), "bind");
-    configuration.listen(changed -> followPorts(), "port", "tls-port");
+    scope.listen(changed -> follow("Failed to bind to specified addresses."), "bind");
+    scope.listen(changed -> followPorts(), "port", "tls-port");
   }
 
   private List<Long> ports() {
@@ -150,7 +140,7 @@ final class ClientPorts implements AutoCloseable {
   }
 
   private void listen(Address address) throws IOException {
-    TlsContexts contexts = address.secure ? contexts() : null;
+    TlsContexts contexts = address.secure ? tls.contexts() : null;
     try {
       listening.put(address, server.bind(address.host, address.port, backlog(), contexts));
     } catch (IOException failed) {
@@ -190,59 +180,12 @@ final class ClientPorts implements AutoCloseable {
     }
   }
 
-  private TlsContexts contexts() throws IOException {
-    TlsContexts contexts = tls;
-    if (contexts == null) {
-      contexts = new TlsContexts(tlsSettings(configuration));
-      contexts.watch(CERTIFICATE_WATCH_MS);
-      tls = contexts;
-    }
-    return contexts;
-  }
-
-  private void followCertificates() throws ConfigException {
-    TlsContexts contexts = tls;
-    if (contexts == null) {
-      return;
-    }
-    try {
-      contexts.configure(tlsSettings(configuration));
-    } catch (IOException e) {
-      throw new ConfigException("Unable to update TLS configuration: " + e.getMessage());
-    }
-  }
-
-  /** When the certificate that clients get expires; null without TLS. */
-  @Nullable Instant certificateExpiry() {
-    TlsContexts contexts = tls;
-    return contexts == null ? null : contexts.expiry();
-  }
-
-  static TlsSettings tlsSettings(Configuration configuration) {
-    String password = configuration.text("tls-key-file-pass");
-    String authorities = configuration.text("tls-ca-cert-file");
-    return new TlsSettings(
-        Path.of(configuration.text("tls-cert-file")),
-        Path.of(configuration.text("tls-key-file")),
-        password.isEmpty() ? null : password,
-        authorities.isEmpty() ? null : Path.of(authorities),
-        TlsSettings.ClientCertificate.of(configuration.text("tls-auth-clients")),
-        configuration.words("tls-protocols"),
-        List.of(configuration.text("tls-ciphersuites").split("[:\\s]+")).stream()
-            .filter(name -> !name.isEmpty())
-            .toList());
-  }
-
   /** Closes ports and connections. */
   @Override
   public void close() {
     listening.values().forEach(ListeningSocket::close);
     closeFile();
     server.close();
-    TlsContexts contexts = tls;
-    if (contexts != null) {
-      contexts.close();
-    }
   }
 
   private void closeFile() {

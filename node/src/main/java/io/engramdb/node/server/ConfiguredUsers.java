@@ -3,6 +3,7 @@ package io.engramdb.node.server;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.config.ConfigErrors;
 import io.engramdb.node.config.ConfigException;
+import io.engramdb.node.config.ConfigScope;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.security.AclFile;
 import io.engramdb.node.security.AclRules;
@@ -30,11 +31,12 @@ final class ConfiguredUsers {
    * @param registry knows the commands already
    * @throws ConfigException if a rule is not understood
    */
-  static void read(Configuration configuration, UserRegistry registry) throws ConfigException {
+  static void read(ConfigScope scope, UserRegistry registry) throws ConfigException {
+    Configuration configuration = scope.configuration();
     AclSettings settings = registry.settings();
-    configuration.followText(
-        "acl-pubsub-default", value -> settings.everyChannel = value.equals("allchannels"));
-    configuration.followNumber(
+    // A shard restart parses the users again; a changed default must not widen their permissions.
+    settings.everyChannel = configuration.textAtStart("acl-pubsub-default").equals("allchannels");
+    scope.followNumber(
         "acllog-max-len",
         count -> settings.maxLogEntries = (int) Math.min(Integer.MAX_VALUE, count));
     // As in Redis, which works in that directory.
@@ -50,12 +52,13 @@ final class ConfiguredUsers {
         settings.file.isEmpty()
             ? parse(lines, registry.rules())
             : load(Path.of(settings.file), registry.rules()));
+    scope.followText(
+        "acl-pubsub-default", value -> settings.everyChannel = value.equals("allchannels"));
     String password = configuration.text("requirepass");
     if (!password.isEmpty()) {
       registry.requirePassword(password);
     }
-    configuration.listen(
-        changed -> registry.requirePassword(changed.text("requirepass")), "requirepass");
+    scope.listen(changed -> registry.requirePassword(changed.text("requirepass")), "requirepass");
   }
 
   private static List<User> load(Path file, AclRules rules) throws ConfigException {

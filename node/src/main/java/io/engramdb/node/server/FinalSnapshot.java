@@ -32,13 +32,13 @@ final class FinalSnapshot {
 
   private final Configuration configuration;
   private final SnapshotDirectory directory;
-  private final Late<DurableShard> durable;
+  private final DurableShard durable;
   private final ShardQuestion shard;
 
   FinalSnapshot(
       Configuration configuration,
       SnapshotSettings snapshots,
-      Late<DurableShard> durable,
+      DurableShard durable,
       ShardScheduler scheduler) {
     this.configuration = configuration;
     this.directory = snapshots.directory();
@@ -48,7 +48,7 @@ final class FinalSnapshot {
 
   /** Makes it; returns when it is complete, everywhere. */
   void make() throws IOException {
-    String refusal = shard.ask(() -> durable.get().startNextSnapshot());
+    String refusal = shard.ask(() -> durable.startNextSnapshot());
     if (refusal != null) {
       throw new IOException(refusal);
     }
@@ -67,11 +67,11 @@ final class FinalSnapshot {
   }
 
   private SnapshotStatus status() {
-    return shard.ask(() -> durable.get().snapshotStatus());
+    return shard.ask(() -> durable.snapshotStatus());
   }
 
   private void bring(StoreUrl url) throws IOException {
-    Genesis born = shard.ask(() -> durable.get().genesis());
+    Genesis born = shard.ask(() -> durable.genesis());
     List<SnapshotManifest> kept = born == null ? List.of() : directory.kept(born.incarnation(), 1);
     if (kept.isEmpty()) {
       throw new IOException("there is none to bring into the store");

@@ -30,6 +30,9 @@ record LogSettings(MemberSetting self, List<MemberSetting> members, TxLogConfig 
   /** Directory of the log within {@code dir}. */
   static final String LOG_DIRECTORY = "log";
 
+  /** Directory of the node's own snapshots within {@code dir}. */
+  static final String SNAPSHOT_DIRECTORY = "snapshots";
+
   private static final String LONE_NAME = "node";
   private static final int LONE_LOG_PORT_DISTANCE = 10_000;
   private static final int MAX_PORT = 65_535;

@@ -47,7 +47,7 @@ public final class LogVoterMain {
       StartupSecurity.apply(configuration);
       LogSettings settings = LogSettings.of(configuration);
       if (settings.self().role() != MemberSetting.Role.LOG_VOTER) {
-        throw new ConfigException(NodeServer.otherCommand(settings.self()));
+        throw new ConfigException(NodeRuntime.otherCommand(settings.self()));
       }
       LogVoterServer voter =
           new LogVoterServer(

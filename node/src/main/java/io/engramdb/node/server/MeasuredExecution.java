@@ -11,22 +11,20 @@ import io.engramdb.node.pubsub.MessageHub;
 import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.shard.ExecutionListener;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Counts every command of a shard. Shard thread only. */
 final class MeasuredExecution implements ExecutionListener {
   private final ShardMetrics metrics;
   private final LongSupplier nowMs;
-  private final Supplier<MessageHub> hub;
+  private final MessageHub hub;
   private final ScriptHost scripts;
 
   /**
    * @param nowMs shard time, Unix milliseconds
    * @param scripts tells whether a script runs, and of each one that begins
    */
-  MeasuredExecution(
-      ShardMetrics metrics, LongSupplier nowMs, Supplier<MessageHub> hub, ScriptHost scripts) {
+  MeasuredExecution(ShardMetrics metrics, LongSupplier nowMs, MessageHub hub, ScriptHost scripts) {
     this.scripts = scripts;
     scripts.announce(this::scriptBegins);
     this.metrics = metrics;
@@ -56,8 +54,8 @@ final class MeasuredExecution implements ExecutionListener {
 
   @Override
   public void dispatched(CommandSpec spec, Args args, ClientState client) {
-    if (hub.get().isMonitored() && !isHidden(spec)) {
-      hub.get().ran(args, client, scripts.isRunning());
+    if (hub.isMonitored() && !isHidden(spec)) {
+      hub.ran(args, client, scripts.isRunning());
     }
   }
 
@@ -69,8 +67,8 @@ final class MeasuredExecution implements ExecutionListener {
 
   /** Those who look on see a script before the commands that it calls. */
   private void scriptBegins(Args args, ClientState client) {
-    if (hub.get().isMonitored()) {
-      hub.get().ran(args, client, false);
+    if (hub.isMonitored()) {
+      hub.ran(args, client, false);
     }
   }
 

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The gauges for certificate expiry and log recovery, which need no access to the shard thread. */
 @NullMarked
-record MemberGauges(RatisTxLog log, ClientPorts ports) {
+record MemberGauges(RatisTxLog log, ClientTls tls) {
   void addTo(MetricsText text) {
     text.gauge(
         "engram_log_recovering",
         "Whether the member abstains from voting because its log was damaged",
         log.isRecovering() ? 1 : 0);
-    addExpiry(text, "client", ports.certificateExpiry());
+    addExpiry(text, "client", tls.certificateExpiry());
     addExpiry(text, "log", log.certificateExpiry());
   }
 

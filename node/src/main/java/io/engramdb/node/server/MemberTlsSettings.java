@@ -1,6 +1,7 @@
 package io.engramdb.node.server;
 
 import io.engramdb.node.config.ConfigException;
+import io.engramdb.node.config.ConfigScope;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.net.TlsSettings;
 import io.engramdb.txlog.api.TlsOptions;
@@ -20,7 +21,7 @@ final class MemberTlsSettings {
   private MemberTlsSettings() {}
 
   static TxLogConfig.Tls of(Configuration configuration) throws ConfigException {
-    TlsSettings shared = ClientPorts.tlsSettings(configuration);
+    TlsSettings shared = ClientTls.settings(configuration);
     boolean membersOnly = !configuration.text(MEMBER_AUTHORITY).isEmpty();
     List<String> clusterHosts =
         configuration.words("cluster-peers").stream()
@@ -40,11 +41,11 @@ final class MemberTlsSettings {
   }
 
   /** Applies CONFIG SET to the log port from now on. */
-  static void follow(Configuration configuration, RatisTxLog log) {
-    if (!configuration.flag("tls-cluster")) {
+  static void follow(ConfigScope scope, RatisTxLog log) {
+    if (!scope.configuration().flag("tls-cluster")) {
       return;
     }
-    configuration.listen(
+    scope.listen(
         changed -> {
           try {
             log.configureTls(of(changed));

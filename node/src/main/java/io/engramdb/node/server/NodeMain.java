@@ -6,7 +6,6 @@ import io.engramdb.node.config.MemberSetting;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,17 +33,12 @@ public final class NodeMain {
   private static int run(List<String> words, MemberSetting.Role role) {
     ProcessEnd.onUncaught();
     try {
-      AtomicReference<NodeServer> current = new AtomicReference<>(prepare(words, role));
-      Runtime.getRuntime()
-          .addShutdownHook(new Thread(() -> current.get().stopAndHalt(), "shutdown"));
-      current.get().start();
+      NodeRuntime node = prepare(words, role);
+      Runtime.getRuntime().addShutdownHook(new Thread(node::stopAndHalt, "shutdown"));
+      node.start();
       while (true) {
-        current.get().awaitNewBeginning();
-        LOG.warn("The node begins anew");
-        current.get().close();
-        // From scratch, as a new process would: the configuration too.
-        current.set(prepare(words, role));
-        current.get().start();
+        node.awaitRestartRequest();
+        node.restartShard();
       }
     } catch (ConfigException | IOException refused) {
       ProcessEnd.notStarted(refused);
@@ -55,12 +49,12 @@ public final class NodeMain {
     }
   }
 
-  private static NodeServer prepare(List<String> words, MemberSetting.Role role)
+  private static NodeRuntime prepare(List<String> words, MemberSetting.Role role)
       throws ConfigException, IOException {
     Configuration configuration = ServerArguments.load(words, System.getenv());
     LogOutput.follow(configuration);
     StartupSecurity.apply(configuration);
-    return new NodeServer(configuration, role);
+    return new NodeRuntime(configuration, role);
   }
 
   /** What a rehearsal does with the nodes that run. */
@@ -78,16 +72,16 @@ public final class NodeMain {
    */
   public static void rehearse(List<List<String>> nodes, Rehearsal rehearsal)
       throws ConfigException, IOException, InterruptedException {
-    List<NodeServer> servers = new ArrayList<>();
+    List<NodeRuntime> servers = new ArrayList<>();
     try {
       for (List<String> words : nodes) {
-        NodeServer server = new NodeServer(ServerArguments.load(words, System.getenv()));
+        NodeRuntime server = new NodeRuntime(ServerArguments.load(words, System.getenv()));
         servers.add(server);
         server.start();
       }
       rehearsal.run();
     } finally {
-      servers.forEach(NodeServer::close);
+      servers.forEach(NodeRuntime::close);
     }
   }
 }

@@ -65,7 +65,8 @@ public final class OfflineLog implements Closeable {
     try {
       snapshot =
           startPosition(
-              log, root.toAbsolutePath().normalize().resolveSibling(NodeWiring.SNAPSHOT_DIRECTORY));
+              log,
+              root.toAbsolutePath().normalize().resolveSibling(LogSettings.SNAPSHOT_DIRECTORY));
     } catch (IOException e) {
       log.close();
       throw e;

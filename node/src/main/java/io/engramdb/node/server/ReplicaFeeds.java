@@ -28,7 +28,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,8 +52,8 @@ final class ReplicaFeeds implements AutoCloseable {
 
   private final Configuration configuration;
   private final SnapshotSettings snapshots;
-  private final Supplier<DurableShard> durable;
-  private final Supplier<SessionRegistry> sessions;
+  private final DurableShard durable;
+  private final SessionRegistry sessions;
   private final TxLog log;
   private final ShardScheduler scheduler;
   private final ShardQuestion shard;
@@ -69,8 +68,8 @@ final class ReplicaFeeds implements AutoCloseable {
   ReplicaFeeds(
       Configuration configuration,
       SnapshotSettings snapshots,
-      Supplier<DurableShard> durable,
-      Supplier<SessionRegistry> sessions,
+      DurableShard durable,
+      SessionRegistry sessions,
       TxLog log,
       ShardScheduler scheduler) {
     this.configuration = configuration;
@@ -85,14 +84,14 @@ final class ReplicaFeeds implements AutoCloseable {
   /** Begins to serve a client; null, or why it can't be. */
   @Nullable String attach(ClientState client) {
     ReplicaState replica = client.replica;
-    Genesis genesis = durable.get().genesis();
-    if (replica == null || genesis == null || !durable.get().shard().state().showsData()) {
+    Genesis genesis = durable.genesis();
+    if (replica == null || genesis == null || !durable.shard().state().showsData()) {
       return "this node can't serve a replica just now";
     }
     if (threads.size() >= MAX_FEEDS) {
       return "there are " + MAX_FEEDS + " replicas already";
     }
-    BackgroundReservation memory = new BackgroundReservation(durable.get().shard(), shard);
+    BackgroundReservation memory = new BackgroundReservation(durable.shard(), shard);
     ReplicaFeed feed =
         new ReplicaFeed(
             new Node(genesis, memory),
@@ -118,7 +117,7 @@ final class ReplicaFeeds implements AutoCloseable {
 
   /** Ends the connections of all who replicate from here. Shard thread only. */
   void leave() {
-    sessions.get().kill(each -> served.containsKey(each.state()));
+    sessions.kill(each -> served.containsKey(each.state()));
   }
 
   /**
@@ -162,7 +161,7 @@ final class ReplicaFeeds implements AutoCloseable {
         return;
       }
       LOG.info("the replica {} is served no more: {}", client.address, e.toString());
-      scheduler.execute(() -> sessions.get().kill(each -> each.state() == client));
+      scheduler.execute(() -> sessions.kill(each -> each.state() == client));
     } finally {
       threads.remove(Thread.currentThread());
       if (!closed) {
@@ -227,7 +226,7 @@ final class ReplicaFeeds implements AutoCloseable {
       return shard
           .ask(
               () -> {
-                ConnectedClient client = sessions.get().find(clientId);
+                ConnectedClient client = sessions.find(clientId);
                 ReplicaState replica = client == null ? null : client.state().replica;
                 return Optional.ofNullable(replica).map(state -> state.acknowledgedMs > 0);
               })
@@ -235,7 +234,7 @@ final class ReplicaFeeds implements AutoCloseable {
     }
 
     private void deliver(Piece piece, CompletableFuture<Boolean> done) {
-      ConnectedClient client = sessions.get().find(clientId);
+      ConnectedClient client = sessions.find(clientId);
       if (client != null) {
         client.push(piece, 0);
       }
@@ -243,7 +242,7 @@ final class ReplicaFeeds implements AutoCloseable {
     }
 
     private void awaitRoom(CompletableFuture<Boolean> done) {
-      ConnectedClient client = sessions.get().find(clientId);
+      ConnectedClient client = sessions.find(clientId);
       if (client == null) {
         done.complete(false);
       } else if (client.outputBytes() <= HIGH_WATER_BYTES) {
@@ -276,7 +275,7 @@ final class ReplicaFeeds implements AutoCloseable {
 
     @Override
     public long appliedIndex() {
-      return shard.ask(() -> durable.get().appliedIndex());
+      return shard.ask(() -> durable.appliedIndex());
     }
 
     @Override
@@ -292,12 +291,12 @@ final class ReplicaFeeds implements AutoCloseable {
 
     @Override
     public SnapshotStatus snapshots() {
-      return shard.ask(() -> durable.get().snapshotStatus());
+      return shard.ask(() -> durable.snapshotStatus());
     }
 
     @Override
     public @Nullable String startSnapshot() {
-      return shard.ask(() -> durable.get().startSnapshot());
+      return shard.ask(() -> durable.startSnapshot());
     }
 
     @Override

@@ -59,7 +59,7 @@ public final class SeedFile {
   private static ShardSeed.Target target(Shard shard) {
     List<Path> directories =
         shard.nodeDirectories().stream()
-            .map(each -> each.resolve(NodeWiring.SNAPSHOT_DIRECTORY))
+            .map(each -> each.resolve(LogSettings.SNAPSHOT_DIRECTORY))
             .toList();
     return new ShardSeed.Target(
         LogSettings.uuidOf(shard.id()), UUID.randomUUID(), shard.slots(), directories);

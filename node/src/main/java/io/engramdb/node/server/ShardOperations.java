@@ -14,7 +14,6 @@ import io.engramdb.txlog.api.LogStatus;
 import io.engramdb.txlog.ratis.RatisTxLog;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What administrators' commands do to the shard and its process. Shard thread only. */
@@ -22,14 +21,14 @@ final class ShardOperations implements ShardControl {
   /** A hand-over without a time limit of its own, milliseconds. */
   private static final long DEFAULT_HAND_OVER_MS = 10_000;
 
-  private final Supplier<DurableShard> durable;
+  private final DurableShard durable;
   private final LogSampler sampler;
   private final ReplicaProgress progress;
   private final Stopper stopper;
-  private final Supplier<ReplicaFeeds> replicas;
+  private final ReplicaFeeds replicas;
   private final RatisTxLog log;
-  private final Supplier<SlotMover> slots;
-  private final Supplier<StoreArchive> archive;
+  private final SlotMover slots;
+  private final StoreArchive archive;
 
   /** The last exchange of a member that was asked for. */
   private @Nullable Exchange exchange;
@@ -49,14 +48,14 @@ final class ShardOperations implements ShardControl {
   }
 
   ShardOperations(
-      Supplier<DurableShard> durable,
+      DurableShard durable,
       LogSampler sampler,
       ReplicaProgress progress,
       Stopper stopper,
-      Supplier<ReplicaFeeds> replicas,
+      ReplicaFeeds replicas,
       RatisTxLog log,
-      Supplier<SlotMover> slots,
-      Supplier<StoreArchive> archive) {
+      SlotMover slots,
+      StoreArchive archive) {
     this.durable = durable;
     this.sampler = sampler;
     this.progress = progress;
@@ -69,7 +68,7 @@ final class ShardOperations implements ShardControl {
 
   @Override
   public SlotMoves slotMoves() {
-    return slots.get();
+    return slots;
   }
 
   @Override
@@ -109,42 +108,42 @@ final class ShardOperations implements ShardControl {
   @Override
   public int foreignCopies(long epoch, long sequence) {
     long index = index(epoch, sequence);
-    return index < 0 ? 0 : replicas.get().copies(index);
+    return index < 0 ? 0 : replicas.copies(index);
   }
 
   @Override
   public @Nullable String startSnapshot() {
-    return durable.get().startSnapshot();
+    return durable.startSnapshot();
   }
 
   @Override
   public @Nullable String startNextSnapshot() {
-    return durable.get().startNextSnapshot();
+    return durable.startNextSnapshot();
   }
 
   @Override
   public @Nullable String replicateTo(ClientState client) {
-    return replicas.get().attach(client);
+    return replicas.attach(client);
   }
 
   @Override
   public void expireInBackground(boolean on) {
-    durable.get().shard().limits().backgroundExpiry = on;
+    durable.shard().limits().backgroundExpiry = on;
   }
 
   @Override
   public void pauseBackground(boolean paused) {
-    durable.get().shard().limits().backgroundPaused = paused;
+    durable.shard().limits().backgroundPaused = paused;
   }
 
   @Override
   public void allowAllInScripts(boolean on) {
-    durable.get().shard().limits().scriptsMayAll = on;
+    durable.shard().limits().scriptsMayAll = on;
   }
 
   @Override
   public Reload reload() {
-    return durable.get().reload();
+    return durable.reload();
   }
 
   @Override
@@ -162,7 +161,7 @@ final class ShardOperations implements ShardControl {
 
   /** Index of a record of ours; -1 if it was lost with its epoch or has none yet. */
   private long index(long epoch, long sequence) {
-    CommitPipeline pipeline = durable.get().shard().pipeline();
+    CommitPipeline pipeline = durable.shard().pipeline();
     if (sequence == 0) {
       // Nothing was written: every voter has that.
       return 0;
@@ -173,12 +172,12 @@ final class ShardOperations implements ShardControl {
   @Override
   public void startFailover(@Nullable ShardMember target, long timeoutMs, boolean force) {
     long limitMs = timeoutMs > 0 ? timeoutMs : DEFAULT_HAND_OVER_MS;
-    durable.get().handOver(target == null ? null : target.name(), limitMs, handedOver -> {});
+    durable.handOver(target == null ? null : target.name(), limitMs, handedOver -> {});
   }
 
   @Override
   public boolean abortFailover() {
-    return durable.get().abortHandOver();
+    return durable.abortHandOver();
   }
 
   @Override
@@ -193,27 +192,27 @@ final class ShardOperations implements ShardControl {
 
   @Override
   public long turnNanos() {
-    return durable.get().shard().turnNanos();
+    return durable.shard().turnNanos();
   }
 
   @Override
   public ReadPoint readPoint() {
-    return durable.get().shard().readPoint();
+    return durable.shard().readPoint();
   }
 
   @Override
   public boolean mayTell(ReadPoint point) {
-    return durable.get().shard().mayTell(point);
+    return durable.shard().mayTell(point);
   }
 
   @Override
   public void holdKeys(int database, List<Bytes> keys) {
-    durable.get().shard().heldKeys().hold(database, keys);
+    durable.shard().heldKeys().hold(database, keys);
   }
 
   @Override
   public void releaseKeys(int database, List<Bytes> keys) {
-    Shard shard = durable.get().shard();
+    Shard shard = durable.shard();
     shard.heldKeys().release(database, keys);
     // Later: whoever releases may be in the middle of its reply.
     shard.resumeHeldSoon();
@@ -241,6 +240,6 @@ final class ShardOperations implements ShardControl {
 
   @Override
   public CompletableFuture<Void> archiveLog() {
-    return archive.get().flush();
+    return archive.flush();
   }
 }

@@ -19,7 +19,6 @@ import io.engramdb.node.command.SourceStatus;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.MemberSetting;
 import io.engramdb.node.durability.DurableShard;
-import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.peer.ClusterNews;
 import io.engramdb.node.peer.SilentMembers;
 import io.engramdb.node.replication.Follower;
@@ -32,26 +31,22 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Where the shard stands, drawn from shard and log for those who show it to clients: INFO, ROLE,
  * CLUSTER and the redirects. Shard thread only.
  */
 final class ShardPicture implements ShardStatus {
-  private static final Logger LOG = LoggerFactory.getLogger(ShardPicture.class);
   private static final long NANOS_PER_MS = 1_000_000;
 
-  private final Supplier<DurableShard> durable;
-  private final Supplier<SessionRegistry> sessions;
+  private final DurableShard durable;
+  private final SessionRegistry sessions;
   private final LogSampler sampler;
   private final SilentMembers silent;
-  private final Late<StoreDay> store;
-  private final Late<StoreArchive> archive;
-  private final Supplier<Follower> follower;
+  private final StoreDay store;
+  private final StoreArchive archive;
+  private final Follower follower;
   private final Configuration configuration;
   private final ShardMembers present;
   private final ClusterNews news;
@@ -79,13 +74,13 @@ final class ShardPicture implements ShardStatus {
       List<ShardDescriptor> others) {}
 
   ShardPicture(
-      Supplier<DurableShard> durable,
-      Supplier<SessionRegistry> sessions,
+      DurableShard durable,
+      SessionRegistry sessions,
       LogSampler sampler,
       SilentMembers silent,
-      Late<StoreDay> store,
-      Late<StoreArchive> archive,
-      Supplier<Follower> follower,
+      StoreDay store,
+      StoreArchive archive,
+      Follower follower,
       Configuration configuration,
       ShardMembers present,
       ClusterNews news) {
@@ -123,29 +118,29 @@ final class ShardPicture implements ShardStatus {
   }
 
   private Shard shard() {
-    return durable.get().shard();
+    return durable.shard();
   }
 
   // --- ShardStatus
 
   @Override
   public SnapshotStoreStatus snapshotStore() {
-    return store.get().status();
+    return store.status();
   }
 
   @Override
   public ArchiveStatus archive() {
-    return archive.get().status();
+    return archive.status();
   }
 
   @Override
   public SnapshotStatus snapshots() {
-    return durable.get().snapshotStatus();
+    return durable.snapshotStatus();
   }
 
   @Override
   public SnapshotTraffic snapshotTraffic() {
-    return durable.get().snapshotTraffic();
+    return durable.snapshotTraffic();
   }
 
   @Override
@@ -193,7 +188,7 @@ final class ShardPicture implements ShardStatus {
     if (shard().state().elected()) {
       return self;
     }
-    ShardMember leader = find(durable.get().leader());
+    ShardMember leader = find(durable.leader());
     // A log-only voter that leads for a moment is no primary.
     return leader != null && leader.holdsData() ? leader : null;
   }
@@ -218,22 +213,22 @@ final class ShardPicture implements ShardStatus {
 
   @Override
   public long term() {
-    return Math.max(sampler.newest().term(), durable.get().leaderTerm());
+    return Math.max(sampler.newest().term(), durable.leaderTerm());
   }
 
   @Override
   public long epoch() {
-    return Math.max(shard().pipeline().epoch(), durable.get().leaderTerm());
+    return Math.max(shard().pipeline().epoch(), durable.leaderTerm());
   }
 
   @Override
   public long commitIndex() {
-    return Math.max(durable.get().heardIndex(), sampler.newest().commitIndex());
+    return Math.max(durable.heardIndex(), sampler.newest().commitIndex());
   }
 
   @Override
   public long appliedIndex() {
-    return durable.get().appliedIndex();
+    return durable.appliedIndex();
   }
 
   @Override
@@ -277,12 +272,12 @@ final class ShardPicture implements ShardStatus {
 
   @Override
   public List<ConnectedClient> clients() {
-    return sessions.get().clients();
+    return sessions.clients();
   }
 
   @Override
   public int parkedReplies() {
-    return sessions.get().parkedCount();
+    return sessions.parkedCount();
   }
 
   @Override
@@ -323,7 +318,7 @@ final class ShardPicture implements ShardStatus {
   @Override
   public List<AttachedReplica> attachedReplicas() {
     List<AttachedReplica> attached = new ArrayList<>();
-    for (ConnectedClient client : sessions.get().clients()) {
+    for (ConnectedClient client : sessions.clients()) {
       ReplicaState replica = client.state().replica;
       if (replica != null && replica.attached) {
         String address = client.state().address;
@@ -359,15 +354,15 @@ final class ShardPicture implements ShardStatus {
 
   @Override
   public Failover failover() {
-    if (!durable.get().isHandingOver()) {
+    if (!durable.isHandingOver()) {
       return Failover.NONE;
     }
-    return durable.get().isTransferring() ? Failover.IN_PROGRESS : Failover.WAITING_FOR_SYNC;
+    return durable.isTransferring() ? Failover.IN_PROGRESS : Failover.WAITING_FOR_SYNC;
   }
 
   @Override
   public @Nullable SourceStatus source() {
-    return follower.get().status();
+    return follower.status();
   }
 
   // --- the cluster as its clients see it
@@ -380,7 +375,7 @@ final class ShardPicture implements ShardStatus {
             present.now(),
             primary(),
             epoch(),
-            silent.names(sampler.newest().leading(), durable.get().leader()),
+            silent.names(sampler.newest().leading(), durable.leader()),
             configuration.text("cluster-preferred-endpoint-type"),
             slots(),
             news.others());
@@ -396,27 +391,6 @@ final class ShardPicture implements ShardStatus {
   /** The slots of this shard. */
   private SlotSet slots() {
     return Objects.requireNonNullElse(shard().keyspaces().slots().owned(), slotsAtBirth);
-  }
-
-  /**
-   * Logs which slots the shard was born with, on the primary: from then on the configuration says
-   * nothing of that any more.
-   */
-  void settleSlots() {
-    if (shard().state() != ShardState.LEADING || shard().keyspaces().slots().owned() != null) {
-      return;
-    }
-    SlotSet slots = slotsAtBirth;
-    long foreign = shard().keyspaces().database(0).countBeyond(slots);
-    if (foreign > 0) {
-      LOG.error(
-          "{} keys are not in the slots {} of cluster-slots: the shard keeps all slots",
-          foreign,
-          slots);
-      slots = SlotSet.ALL;
-    }
-    shard().beginTurn();
-    shard().replicated().decideSlots(ShardSlots.words(slots, null, null, false));
   }
 
   /** What the other shards are to know of this one. */

@@ -13,7 +13,6 @@ import io.engramdb.node.session.SessionRegistry;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What this node is to whoever moves slots. */
@@ -21,8 +20,8 @@ record SlotNode(
     ClusterNews news,
     ShardPicture picture,
     SourceSettings settings,
-    Supplier<MessageHub> hub,
-    Supplier<SessionRegistry> sessions)
+    MessageHub hub,
+    SessionRegistry sessions)
     implements SlotMover.Node {
 
   @Override
@@ -37,16 +36,16 @@ record SlotNode(
 
   @Override
   public void slotsLeave() {
-    hub.get().slotsLeave();
+    hub.slotsLeave();
   }
 
   /** They connect again, and find the right node as they did the first time. */
   @Override
   public void dismissListeners(SlotSet slots) {
     Set<ConnectedClient> listeners =
-        hub.get().listenersOf(name -> slots.contains(CommandKeys.slotOf(name.array())));
+        hub.listenersOf(name -> slots.contains(CommandKeys.slotOf(name.array())));
     if (!listeners.isEmpty()) {
-      sessions.get().kill(listeners::contains);
+      sessions.kill(listeners::contains);
     }
   }
 

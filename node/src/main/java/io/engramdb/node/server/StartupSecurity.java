@@ -33,7 +33,7 @@ final class StartupSecurity {
     }
     // The launcher's umask covers new files. These may come from a restore or an earlier release.
     Path log = Path.of(configuration.text("dir"), LogSettings.LOG_DIRECTORY);
-    Path snapshots = log.resolveSibling(NodeWiring.SNAPSHOT_DIRECTORY);
+    Path snapshots = log.resolveSibling(LogSettings.SNAPSHOT_DIRECTORY);
     if (LogRepair.isLog(log)) {
       makePrivate(log, Integer.MAX_VALUE);
     }

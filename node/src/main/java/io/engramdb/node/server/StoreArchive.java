@@ -53,7 +53,7 @@ final class StoreArchive implements AutoCloseable {
   /** The flush that has not started yet; all requests until then share it. */
   private final AtomicReference<@Nullable CompletableFuture<Void>> queued = new AtomicReference<>();
 
-  private final Late<DurableShard> durable;
+  private final DurableShard durable;
   private final TxLog log;
   private final ShardQuestion shard;
   private final String self;
@@ -69,7 +69,7 @@ final class StoreArchive implements AutoCloseable {
       Configuration configuration,
       LogSettings settings,
       SnapshotSettings snapshots,
-      Late<DurableShard> durable,
+      DurableShard durable,
       TxLog log,
       ShardScheduler scheduler)
       throws ConfigException {
@@ -165,7 +165,7 @@ final class StoreArchive implements AutoCloseable {
    */
   private boolean commitTimeMark(long limitMs) {
     record Mark(boolean submitted, long epoch, long sequence) {}
-    Shard own = durable.get().shard();
+    Shard own = durable.shard();
     Mark mark =
         shard.ask(
             () -> {
@@ -179,7 +179,7 @@ final class StoreArchive implements AutoCloseable {
         () ->
             own.pipeline().epoch() == mark.epoch
                 && own.pipeline().committedSequence() >= mark.sequence
-                && durable.get().appliedInOrder() >= own.pipeline().indexOf(mark.sequence);
+                && durable.appliedInOrder() >= own.pipeline().indexOf(mark.sequence);
     return mark.submitted
         && await(() -> delivered.get() || !own.state().leads(), limitMs)
         && shard.ask(delivered);
@@ -229,7 +229,7 @@ final class StoreArchive implements AutoCloseable {
   }
 
   private long flushAcknowledged(ArchiveFeed present) throws IOException {
-    DurableShard own = durable.get();
+    DurableShard own = durable;
     long acknowledged = shard.ask(own::appliedIndex);
     boolean delivered = await(() -> own.appliedInOrder() >= acknowledged, STOP_FLUSH_MS / 2);
     long archived = present.flush(System.currentTimeMillis());
@@ -269,7 +269,7 @@ final class StoreArchive implements AutoCloseable {
   private final class Node implements ArchiveFeed.Member {
     @Override
     public Runnable reserveForReading() {
-      return new BackgroundReservation(durable.get().shard(), shard).forReading();
+      return new BackgroundReservation(durable.shard(), shard).forReading();
     }
 
     @Override
@@ -277,7 +277,7 @@ final class StoreArchive implements AutoCloseable {
       long firstIndex = log.status().firstIndex();
       return shard.ask(
           () -> {
-            DurableShard present = durable.get();
+            DurableShard present = durable;
             return new ArchiveFeed.Standing(
                 present.genesis(),
                 present.appliedInOrder(),

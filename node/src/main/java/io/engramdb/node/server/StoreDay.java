@@ -42,7 +42,7 @@ final class StoreDay implements AutoCloseable {
   /** Looks; a member that is not caught up by then has another turn. */
   private static final int LOOKS = 100;
 
-  private final Late<DurableShard> durable;
+  private final DurableShard durable;
   private final ShardQuestion shard;
   private final boolean othersHoldData;
   private final long shiftMs;
@@ -55,7 +55,7 @@ final class StoreDay implements AutoCloseable {
       Configuration configuration,
       LogSettings settings,
       SnapshotSettings snapshots,
-      Late<DurableShard> durable,
+      DurableShard durable,
       ShardScheduler scheduler)
       throws ConfigException {
     this.durable = durable;
@@ -129,21 +129,21 @@ final class StoreDay implements AutoCloseable {
   private final class Node implements SnapshotDay.Member {
     @Override
     public Runnable reserveForReading() {
-      return new BackgroundReservation(durable.get().shard(), shard).forReading();
+      return new BackgroundReservation(durable.shard(), shard).forReading();
     }
 
     @Override
     public @Nullable UUID incarnation() {
       return shard.ask(
           () -> {
-            Genesis genesis = durable.get().genesis();
+            Genesis genesis = durable.genesis();
             return genesis == null ? null : genesis.incarnation();
           });
     }
 
     @Override
     public boolean isItsTurn() {
-      ShardState state = shard.ask(() -> durable.get().shard().state());
+      ShardState state = shard.ask(() -> durable.shard().state());
       return state == ShardState.LEADING
           ? !othersHoldData
           : state == ShardState.FOLLOWING && isCaughtUp();
@@ -151,9 +151,9 @@ final class StoreDay implements AutoCloseable {
 
     /** A member that has just come back may follow and still be hours behind. */
     private boolean isCaughtUp() {
-      long askedMs = shard.ask(() -> durable.get().askPrimary());
+      long askedMs = shard.ask(() -> durable.askPrimary());
       for (int i = 0; i < LOOKS; i++) {
-        if (shard.ask(() -> durable.get().hasWhatPrimaryHad(askedMs))) {
+        if (shard.ask(() -> durable.hasWhatPrimaryHad(askedMs))) {
           return true;
         }
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MS));
@@ -163,12 +163,12 @@ final class StoreDay implements AutoCloseable {
 
     @Override
     public @Nullable String begin() {
-      return shard.ask(() -> durable.get().startSnapshot());
+      return shard.ask(() -> durable.startSnapshot());
     }
 
     @Override
     public SnapshotStatus snapshots() {
-      return shard.ask(() -> durable.get().snapshotStatus());
+      return shard.ask(() -> durable.snapshotStatus());
     }
   }
 }

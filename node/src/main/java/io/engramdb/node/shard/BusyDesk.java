@@ -1,16 +1,12 @@
 package io.engramdb.node.shard;
 
-import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.LongScript;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,14 +24,12 @@ public final class BusyDesk {
   private final CommandExecutor executor;
   private @Nullable LongScript script;
 
-  /**
-   * @param makesExecutor an executor with these checks
-   */
-  BusyDesk(
-      List<AdmissionCheck> checks, Function<List<AdmissionCheck>, CommandExecutor> makesExecutor) {
-    List<AdmissionCheck> all = new ArrayList<>(checks);
-    all.add(this::refuse);
-    executor = makesExecutor.apply(all);
+  BusyDesk(CommandExecutor executor) {
+    this.executor = executor;
+  }
+
+  void install(CommandSet commands) {
+    executor.install(commands.withCheck(this::refuse));
   }
 
   /** Whether the thread is in the middle of a script. */

@@ -41,8 +41,6 @@ public final class CommandExecutor implements TransactionPort {
   private static final Logger LOG = LoggerFactory.getLogger(CommandExecutor.class);
   private static final byte[] QUEUED = {'Q', 'U', 'E', 'U', 'E', 'D'};
 
-  private final CommandTable table;
-  private final List<AdmissionCheck> checks;
   private final Keyspaces keyspaces;
   private final AccessTracker tracker;
   private final CommitPipeline pipeline;
@@ -50,14 +48,18 @@ public final class CommandExecutor implements TransactionPort {
   private final WatchedKeys watched;
   private final StateCheck stateCheck;
   private final RandomGenerator random;
-  private final ExecutionListener listener;
-  private final RequestPreview preview;
   private final CommandMemory memory;
   private final RequestCosts costs;
   private final BooleanSupplier batchHasChanged;
   private final Context context = new Context();
-  private final ScriptCalls scriptCalls;
   private final Outcome outcome = new Outcome();
+
+  // Derived from the installed commands.
+  private CommandTable table;
+  private List<AdmissionCheck> checks;
+  private ExecutionListener listener;
+  private RequestPreview preview;
+  private ScriptCalls scriptCalls;
 
   /** Requests of a previewed pipeline that have not run; each begins when the last one ended. */
   private int clockedRequests;
@@ -75,8 +77,6 @@ public final class CommandExecutor implements TransactionPort {
   private boolean executing;
 
   CommandExecutor(
-      CommandTable table,
-      List<AdmissionCheck> checks,
       Keyspaces keyspaces,
       AccessTracker tracker,
       CommitPipeline pipeline,
@@ -84,10 +84,7 @@ public final class CommandExecutor implements TransactionPort {
       WatchedKeys watched,
       ShardLimits limits,
       CommandMemory memory,
-      RandomGenerator random,
-      ExecutionListener listener) {
-    this.table = table.forClients();
-    this.checks = List.copyOf(checks);
+      RandomGenerator random) {
     this.keyspaces = keyspaces;
     this.tracker = tracker;
     this.pipeline = pipeline;
@@ -96,21 +93,19 @@ public final class CommandExecutor implements TransactionPort {
     this.stateCheck = new StateCheck(keyspaces, limits, memory.budget());
     this.random = random;
     this.memory = memory;
-    memory.budget().track(MemoryBudget.Use.DATA, keyspaces::metadataBytes);
     this.costs = new RequestCosts(memory);
     this.batchHasChanged = batch::hasChanged;
-    this.listener = listener;
-    this.scriptCalls =
+    install(CommandSet.EMPTY);
+  }
+
+  void install(CommandSet commands) {
+    table = commands.table().forClients();
+    checks = commands.checks();
+    listener = commands.listener();
+    scriptCalls =
         new ScriptCalls(
-            this.table,
-            checks,
-            stateCheck,
-            pipeline,
-            batch,
-            listener,
-            context::client,
-            context::nested);
-    this.preview = new RequestPreview(this.table, keyspaces, tracker);
+            table, checks, stateCheck, pipeline, batch, listener, context::client, context::nested);
+    preview = new RequestPreview(table, keyspaces, tracker);
   }
 
   /** Who hears of commands that run from now on; null for nobody. */

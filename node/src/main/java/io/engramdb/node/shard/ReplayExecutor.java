@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplayExecutor implements ExecutionContext {
 
-  private final CommandTable table;
   private final Keyspaces keyspaces;
   private final CommandMemory memory;
   private final RequestCosts costs;
@@ -41,6 +40,7 @@ public final class ReplayExecutor implements ExecutionContext {
   private Args args = new Args();
   private final RandomGenerator random = new SplittableRandom(0);
 
+  private CommandTable table;
   private @Nullable KeyChangeListener changes;
   private int runningChecksum;
   private long lastStampMs;
@@ -61,6 +61,10 @@ public final class ReplayExecutor implements ExecutionContext {
     this.table = table;
     this.keyspaces = keyspaces;
     client.authenticated = true;
+  }
+
+  void install(CommandSet commands) {
+    table = commands.table();
   }
 
   /** Who hears of effects that are applied from now on; null for nobody. */

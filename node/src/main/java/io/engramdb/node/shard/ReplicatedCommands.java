@@ -41,16 +41,16 @@ public final class ReplicatedCommands implements ExecutionContext {
   /** What Redis before 7.0 replicates although it writes nothing. */
   private static final Set<String> OF_OLD_SOURCES = Set.of("script|load", "script|flush");
 
-  private final CommandTable table;
   private final Keyspaces keyspaces;
   private final CommandMemory memory;
   private final RequestCosts costs;
   private final RandomGenerator random;
-  private final ExecutionListener listener;
   private final CommitPipeline pipeline;
   private final TransactionPort transactions;
   private final DiscardingReplyWriter reply = new DiscardingReplyWriter();
   private final ClientState source = new ClientState(0, "", "", 0);
+  private CommandTable table = CommandSet.EMPTY.table();
+  private ExecutionListener listener = ExecutionListener.NONE;
   private @Nullable KeyChangeListener changes;
   private long nowMs;
 
@@ -61,13 +61,16 @@ public final class ReplicatedCommands implements ExecutionContext {
       CommandMemory memory) {
     this.memory = memory;
     costs = new RequestCosts(memory);
-    table = parts.table();
     keyspaces = parts.keyspaces();
     random = parts.random();
-    listener = parts.executionListener();
     this.pipeline = pipeline;
     this.transactions = transactions;
     source.authenticated = true;
+  }
+
+  void install(CommandSet commands) {
+    table = commands.table();
+    listener = commands.listener();
   }
 
   /** Who hears of commands that run from now on; null for nobody. */

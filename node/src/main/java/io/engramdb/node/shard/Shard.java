@@ -3,7 +3,6 @@ package io.engramdb.node.shard;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
-import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -13,18 +12,11 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.command.LongScript;
 import io.engramdb.node.command.ShardControl;
-import io.engramdb.node.engine.ExpiryMode;
-import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.metrics.NodeMetrics;
 import io.engramdb.node.shard.EffectLog.Kind;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -34,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A turn is everything that clients ask between two looks at the log: commands execute, then
  * {@link #endTurn} submits one record for all of them, checks the lease once, and lets the clients
  * send what may leave. Everything here runs on the shard's thread.
+ *
+ * <p>A new shard is idle and has no commands, because command handlers depend on the shard. Its
+ * owner builds them next and passes them to {@link #start}.
  */
 public final class Shard {
-
-  /** Keys that active expiry removes before it lets clients run again. */
-  private static final int EXPIRED_PER_SLICE = 200;
 
   /** Clients that wait for keys and are asked before others run again. */
   private static final int SERVED_PER_SLICE = 1024;
@@ -51,13 +43,10 @@ public final class Shard {
 
   /** Everything a shard is made of that others make. */
   public record Parts(
-      CommandTable table,
-      List<AdmissionCheck> checks,
       Keyspaces keyspaces,
       EffectLog log,
       ShardScheduler scheduler,
       RandomGenerator random,
-      ExecutionListener executionListener,
       NodeMetrics metrics,
       long leaseDurationMs,
       MemoryBudget budget) {}
@@ -88,30 +77,24 @@ public final class Shard {
   private final CommandMemory memory;
   private final ReplayExecutor replay;
   private final ReplicatedCommands replicated;
-  private final Set<ShardClient> clients = new LinkedHashSet<>();
-  private final LinkedHashSet<ShardClient> stalled = new LinkedHashSet<>();
+  private final ClientScheduler clients = new ClientScheduler();
+  private final ScriptScheduler scripts;
+  private final ActiveExpiry expiry;
+  private final Rollback rollback;
   private final Deferrals deferrals;
   private final BlockedClients blocked;
   private final HeldKeys heldKeys;
   private final NodeMetrics metrics;
   private final Runnable endTurnTask = this::endTurn;
 
-  private final LinkedHashSet<ShardClient> leaseless = new LinkedHashSet<>();
-
-  private ArrayList<ShardClient> active = new ArrayList<>();
-  private ArrayList<ShardClient> ending = new ArrayList<>();
+  private CommandSet commands = CommandSet.EMPTY;
   private Listener listener = new IgnoringListener();
   private MessageOutlet outlet = MessageOutlet.NONE;
   private ShardState state = ShardState.LOADING;
   private boolean inTurn;
-
-  /** Who may run a script in the task that runs now, or null. */
-  private @Nullable ShardClient scriptClient;
-
   private boolean leaseWanted;
   private long nowMs;
   private long turnStartNanos;
-  private long parkedBytes;
   private long turnCount;
   private boolean stopped;
 
@@ -127,8 +110,7 @@ public final class Shard {
     clock = new ShardClock(scheduler);
     keyspaces = parts.keyspaces();
     memory = new CommandMemory(parts.budget());
-    parts.budget().track(MemoryBudget.Use.DATA, this::dataBytes);
-    parts.budget().track(MemoryBudget.Use.ARENA_SPARE, keyspaces::spareBytes);
+    DataGauge.register(parts.budget(), keyspaces, this::state);
     lease = new Lease(parts.leaseDurationMs());
     DirtyKeys dirty = new DirtyKeys(keyspaces.count());
     blocked = new BlockedClients(keyspaces, scheduler, new WaitHost(), parts.budget());
@@ -136,33 +118,40 @@ public final class Shard {
     tracker = new AccessTracker(keyspaces, dirty, watched, blocked);
     keyspaces.observe(tracker);
     pipeline = new CommitPipeline(parts.log(), scheduler, clock, memory, new PipelineEvents());
-    replay = new ReplayExecutor(parts.table(), keyspaces, memory);
+    replay = new ReplayExecutor(commands.table(), keyspaces, memory);
     deferrals = new Deferrals(scheduler, new DeferralHost());
-    executor = executor(parts, parts.checks(), tracker, memory);
+    expiry = new ActiveExpiry(this, scheduler);
+    rollback = new Rollback(this);
+    executor = executor(parts, tracker, memory);
     heldKeys = new HeldKeys(keyspaces);
     replicated = new ReplicatedCommands(parts, pipeline, executor, memory);
     AccessTracker unused = new AccessTracker(keyspaces, dirty, watched, blocked);
-    busyDesk =
-        new BusyDesk(
-            parts.checks(), checks -> executor(parts, checks, unused, CommandMemory.detached()));
+    busyDesk = new BusyDesk(executor(parts, unused, CommandMemory.detached()));
+    scripts = new ScriptScheduler(scheduler, clients, busyDesk);
     nowMs = clock.readMs();
+  }
+
+  /** Installs the commands and starts the periodic tick. Call once, before any client or record. */
+  public void start(CommandSet newCommands) {
+    Invariant.check(commands == CommandSet.EMPTY, "the shard was started twice");
+    commands = newCommands;
+    executor.install(commands);
+    busyDesk.install(commands);
+    replicated.install(commands);
+    replay.install(commands);
     scheduler.schedule(this::tick, TICK_MS);
   }
 
-  private CommandExecutor executor(
-      Parts parts, List<AdmissionCheck> checks, AccessTracker itsTracker, CommandMemory itsMemory) {
+  private CommandExecutor executor(Parts parts, AccessTracker itsTracker, CommandMemory itsMemory) {
     return new CommandExecutor(
-        parts.table(),
-        checks,
         keyspaces,
         itsTracker,
         pipeline,
-        new AtomicBatch(pipeline, keyspaces, new BatchHost()),
+        new AtomicBatch(pipeline, keyspaces, rollback),
         watched,
         limits,
         itsMemory,
-        parts.random(),
-        parts.executionListener());
+        parts.random());
   }
 
   /** Who hears of the shard; set once, before anything runs. */
@@ -195,19 +184,19 @@ public final class Shard {
     eviction.makeRoom();
   }
 
-  /**
-   * A rebuild fills other keyspaces on another thread; it counts as the most that data may take.
-   */
-  private long dataBytes() {
-    if (state == ShardState.TAINTED || state == ShardState.ROLLING_BACK) {
-      return memory.budget().dataCeilingBytes();
-    }
-    return keyspaces.usedBytes()
-        + keyspaces.scripts().scriptBytes()
-        + keyspaces.scripts().libraryBytes();
+  // --- what it is made of
+
+  public CommandTable commandTable() {
+    return commands.table();
   }
 
-  // --- what it is made of
+  public Rollback rollback() {
+    return rollback;
+  }
+
+  MessageOutlet outlet() {
+    return outlet;
+  }
 
   public CommandExecutor executor() {
     return executor;
@@ -230,7 +219,7 @@ public final class Shard {
     return replicated;
   }
 
-  /** Grants memory to the running command, and leads to the budget of the process. */
+  /** Grants memory to the running command, and leads to the shard's budget. */
   public CommandMemory memory() {
     return memory;
   }
@@ -269,10 +258,6 @@ public final class Shard {
     return state;
   }
 
-  public Collection<ShardClient> clients() {
-    return clients;
-  }
-
   /** Shard time, Unix milliseconds, as of this turn. */
   public long nowMs() {
     return nowMs;
@@ -291,9 +276,7 @@ public final class Shard {
 
   public void leave(ShardClient client) {
     clients.remove(client);
-    stalled.remove(client);
     heldKeys.forget(client);
-    leaseless.remove(client);
     deferrals.forget(client);
     blocked.forget(client);
   }
@@ -345,35 +328,10 @@ public final class Shard {
 
   // --- scripts
 
-  /**
-   * Scripts run in a task behind the look at the sockets that has read them: only there the sockets
-   * can be looked at again in the middle of one.
-   *
-   * @return whether this is a script and no such task; the client resumes in one
-   */
+  /** Whether the command runs a script and must wait for a task of its own. */
   public boolean postponesScript(
       @Nullable CommandSpec spec, ClientState client, ShardClient session) {
-    if (scriptClient != null || spec == null || !runsScript(spec, client)) {
-      return false;
-    }
-    client.scriptPostponed = true;
-    scheduler.execute(
-        () -> {
-          client.scriptPostponed = false;
-          scriptClient = session;
-          try {
-            session.resume();
-          } finally {
-            scriptClient = null;
-          }
-        });
-    return true;
-  }
-
-  private static boolean runsScript(CommandSpec spec, ClientState client) {
-    return client.transaction.open
-        ? spec.isExec() && client.transaction.runsScripts()
-        : spec.runsScript();
+    return scripts.postpones(spec, client, session);
   }
 
   /** These requests will be submitted next, one by one. */
@@ -390,26 +348,8 @@ public final class Shard {
    * @param looks serves what they have sent; nothing of this shard but {@link #busyDesk} answers
    */
   public void lookAround(LongScript script, Runnable looks) {
-    if (scriptClient != null && !busyDesk.isOpen()) {
-      releaseReads();
-      busyDesk.open(script, looks, nowMs);
-    }
-  }
-
-  /** What others have asked in the script's turn before it need not wait for its end. */
-  private void releaseReads() {
     boolean leaseValid = !state.leads() || lease.isValid(scheduler.nanoTime());
-    for (int i = 0; i < active.size(); i++) {
-      ShardClient client = active.get(i);
-      if (client == scriptClient) {
-        continue;
-      }
-      if (leaseValid) {
-        client.leaseRegained();
-      } else {
-        client.recordCommitted();
-      }
-    }
+    scripts.serveOthers(script, looks, leaseValid, nowMs);
   }
 
   /** Who answers in the middle of a script. */
@@ -419,24 +359,22 @@ public final class Shard {
 
   /** Whether effects and replies that wait leave room for more. */
   public boolean hasBudget() {
-    return pipeline.waitingBytes() + parkedBytes < CommitPipeline.MAX_WAITING_BYTES;
+    return pipeline.waitingBytes() + clients.parkedBytes() < CommitPipeline.MAX_WAITING_BYTES;
   }
 
   /** The client tries again when budget is freed or the state has changed. */
   public void stall(ShardClient client) {
-    stalled.add(client);
+    clients.stall(client);
   }
 
   /** Clients whose next command may not run yet. */
   public int stalledCount() {
-    return stalled.size() + heldKeys.waitingCount();
+    return clients.stalledCount() + heldKeys.waitingCount();
   }
 
   /** Lets every client that waits try again, in the order in which they came. */
   public void resumeStalled() {
-    for (int left = stalled.size(); left > 0 && !stalled.isEmpty(); left--) {
-      stalled.removeFirst().resume();
-    }
+    clients.resumeStalled();
   }
 
   /** Lets those try again who wait for keys that are held, after what the thread does now. */
@@ -446,12 +384,12 @@ public final class Shard {
 
   /** Bytes of replies that wait for records have grown or shrunk. */
   public void parked(long changeBytes) {
-    parkedBytes += changeBytes;
+    clients.addParkedBytes(changeBytes);
   }
 
   /** Bytes of replies that wait for records. */
   public long parkedBytes() {
-    return parkedBytes;
+    return clients.parkedBytes();
   }
 
   // --- turns
@@ -519,7 +457,7 @@ public final class Shard {
 
   /** This client ran a command in this turn. */
   public void activate(ShardClient client) {
-    active.add(client);
+    clients.activate(client);
   }
 
   /** A reply of this turn depends on the lease. */
@@ -532,17 +470,12 @@ public final class Shard {
    * lease back long before that record is there, when a huge run stands before it.
    */
   public void awaitLease(ShardClient client) {
-    leaseless.add(client);
+    clients.awaitLease(client);
   }
 
   private void releaseLeaseless() {
-    if (leaseless.isEmpty() || !state.leads() || !lease.isValid(scheduler.nanoTime())) {
-      return;
-    }
-    List<ShardClient> waiting = List.copyOf(leaseless);
-    leaseless.clear();
-    for (ShardClient client : waiting) {
-      client.leaseRegained();
+    if (clients.anyAwaitsLease() && state.leads() && lease.isValid(scheduler.nanoTime())) {
+      clients.leaseRegained();
     }
   }
 
@@ -563,13 +496,7 @@ public final class Shard {
       renewIfNeeded(leaseValid, nowNanos);
     }
     leaseWanted = false;
-    ArrayList<ShardClient> finished = active;
-    active = ending;
-    ending = finished;
-    for (int i = 0; i < finished.size(); i++) {
-      finished.get(i).endTurn(leaseValid);
-    }
-    finished.clear();
+    clients.endTurn(leaseValid);
     sendAwaited();
     metrics.turnEnded(scheduler.nanoTime() - turnStartNanos, nowMs);
   }
@@ -612,45 +539,12 @@ public final class Shard {
     }
     scheduler.schedule(this::tick, TICK_MS);
     beginTurn();
-    if (state == ShardState.LEADING) {
-      expireDue();
-    }
+    expiry.run();
     for (int i = 0; i < keyspaces.count() && !limits.backgroundPaused; i++) {
       keyspaces.database(i).rehash(REHASHED_PER_TICK);
     }
     deferrals.poll();
     listener.tick(nowMs);
-  }
-
-  /** Removes keys whose time has passed, a slice at a time, as logged effects. */
-  private void expireDue() {
-    boolean stopped =
-        limits.backgroundPaused
-            || limits.dataStill
-            || !limits.backgroundExpiry
-            || limits.slotsArrive
-            || keyspaces.source().exists();
-    if (state != ShardState.LEADING || stopped || !hasBudget()) {
-      return;
-    }
-    beginTurn();
-    long startNanos = scheduler.nanoTime();
-    keyspaces.beginCommand(nowMs, ExpiryMode.PRIMARY, false);
-    boolean more = false;
-    for (int i = 0; i < keyspaces.count(); i++) {
-      Keyspace database = keyspaces.database(i);
-      if (database.nextExpiryMs() <= nowMs) {
-        more |= database.expireDue(EXPIRED_PER_SLICE) == EXPIRED_PER_SLICE;
-      }
-    }
-    keyspaces.endCommand();
-    runEnded();
-    pipeline.endRun();
-    serveBlocked();
-    metrics.expireCycleEnded(scheduler.nanoTime() - startNanos, nowMs);
-    if (more) {
-      scheduler.execute(this::expireDue);
-    }
   }
 
   /** Nothing is scheduled any more; the shard is not used after this. */
@@ -662,6 +556,7 @@ public final class Shard {
 
   /** Changes the state where nothing else has to happen. */
   public void enter(ShardState newState) {
+    state.checkTransitionTo(newState);
     Invariant.check(
         newState != ShardState.LEADING || pipeline.epoch() > 0, "LEADING without epoch");
     state = newState;
@@ -707,13 +602,8 @@ public final class Shard {
     lease.drop();
     watched.breakAll();
     pipeline.forgetWaiters();
-    leaseless.clear();
-    active.clear();
-    for (ShardClient client : List.copyOf(clients)) {
-      client.leadershipLost();
-    }
-    deferrals.cancelAll(CommandError.UNBLOCKED);
-    blocked.endAll();
+    clients.leadershipLost();
+    endWaits();
     if (unsent) {
       taint();
     } else {
@@ -735,45 +625,6 @@ public final class Shard {
     keyspaces.takeOver(rebuilt);
     replay.continueFrom(rebuiltBy);
     watched.breakAll();
-  }
-
-  /**
-   * Where memory stands in the log. On a primary the newest record may not be committed yet.
-   *
-   * @param inFlight whether the newest record is not committed yet
-   * @param term of the newest record of this epoch; 0 if there is none, then of what is applied
-   * @param index of the same
-   * @param checksum running checksum up to there
-   * @param timeMs newest stamp up to there
-   * @param records DATA records up to there
-   */
-  public record Standing(
-      boolean inFlight, long term, long index, int checksum, long timeMs, long records) {}
-
-  /** Where memory stands; null if it holds what no appended record, or no whole run, does. */
-  public @Nullable Standing standing() {
-    if (!state.showsData() || pipeline.hasUnsent() || (!state.leads() && replay.hasOpenRun())) {
-      return null;
-    }
-    PendingRecord newest = pipeline.inFlight().peekLast();
-    // Of another epoch it would say nothing: memory may have been built anew since.
-    long committed = state.leads() ? pipeline.committedIndex() : 0;
-    return newest == null
-        ? new Standing(
-            false,
-            committed == 0 ? 0 : pipeline.epoch(),
-            committed,
-            replay.runningChecksum(),
-            replay.lastStampMs(),
-            replay.appliedRecords())
-        : new Standing(
-            true,
-            newest.term,
-            newest.index,
-            newest.checksum,
-            newest.stampMs,
-            replay.appliedRecords()
-                + pipeline.inFlight().stream().filter(each -> each.kind == Kind.DATA).count());
   }
 
   /** Another server says from now on what the data are: nobody may wait for a change of them. */
@@ -844,7 +695,7 @@ public final class Shard {
       pipeline.submit();
       runIfSent();
       sendAwaited();
-      if (!stalled.isEmpty() && state == ShardState.LEADING && hasBudget()) {
+      if (clients.stalledCount() > 0 && state == ShardState.LEADING && hasBudget()) {
         resumeStalled();
       }
       deferrals.poll();
@@ -883,27 +734,23 @@ public final class Shard {
     return pipeline.inFlightFrom(firstRemovedIndex);
   }
 
-  /** Memory is rebuilt after an aborted batch: the shard serves again, in the same epoch. */
-  public void endRollback() {
-    takeBack();
-    for (int i = 0; i < keyspaces.count(); i++) {
-      blocked.signalAll(i);
-    }
-    serveBlocked();
+  /** Submits the release record of a hand-over; from here on there is no lease. */
+  public void releaseLease() {
+    Invariant.check(isDrained(), "a release behind uncommitted records");
+    lease.drop();
+    releaseSequence = pipeline.openSequence();
+    submitControl(Kind.LEASE_RELEASED);
   }
 
-  private final class BatchHost implements AtomicBatch.Host {
-    @Override
-    public MessageOutlet outlet() {
-      return outlet;
-    }
+  /** Whether everything recorded is committed. */
+  public boolean isDrained() {
+    return pipeline.isIdle();
+  }
 
-    @Override
-    public void rollBack() {
-      Invariant.check(state == ShardState.LEADING, "data changed in state " + state);
-      enter(ShardState.ROLLING_BACK);
-      keyspaces.resetKeys();
-    }
+  /** The hand-over failed: records submitted from now on may renew the lease again. */
+  public void takeBack() {
+    enter(ShardState.LEADING);
+    sendAwaited();
   }
 
   private final class EvictionTurn implements EvictionCycle.Turn {
@@ -981,25 +828,6 @@ public final class Shard {
     public void refused() {
       listener.appendRefused();
     }
-  }
-
-  /** Submits the release record of a hand-over; from here on there is no lease. */
-  public void releaseLease() {
-    Invariant.check(isDrained(), "a release behind uncommitted records");
-    lease.drop();
-    releaseSequence = pipeline.openSequence();
-    submitControl(Kind.LEASE_RELEASED);
-  }
-
-  /** Whether everything recorded is committed. */
-  public boolean isDrained() {
-    return pipeline.isIdle();
-  }
-
-  /** The hand-over failed: records submitted from now on may renew the lease again. */
-  public void takeBack() {
-    enter(ShardState.LEADING);
-    sendAwaited();
   }
 
   private static final class IgnoringListener implements Listener {

@@ -1,15 +1,13 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.Invariant;
+
 /**
  * What a shard's memory is worth and who may see it.
  *
- * <pre>
- * LOADING ─▶ FOLLOWING ─elected─▶ CATCHING_UP ─ready─▶ WAITING_OUT ─▶ LEADING ◀─▶ HANDING_OVER
- *    ▲         ▲   ▲                                                    │             │
- *    │         │   └────────── nothing in flight ◀── leadership lost ───┴─────────────┘
- *    │         └─ all committed ◀─ RESOLVING ◀─ records in flight ◀─────┤
- *    └─ rebuild ◀─ TAINTED ◀─ one contradicted ◀─┘   effects unsent ◀───┘
- * </pre>
+ * <p>Promotion goes through CATCHING_UP and WAITING_OUT to LEADING. Demotion ends in FOLLOWING:
+ * directly, through RESOLVING if records are in flight, or through TAINTED if effects are unsent or
+ * lost. {@link #canTransitionTo} is the full table.
  */
 public enum ShardState {
   /** Memory is being filled from the log; nothing is shown. */
@@ -33,6 +31,29 @@ public enum ShardState {
   RESOLVING,
   /** Memory holds something that the log does not; it is thrown away and rebuilt. */
   TAINTED;
+
+  /** The transition table. */
+  boolean canTransitionTo(ShardState next) {
+    if (next == TAINTED) {
+      // The log can report a lost record at any time, and discarding memory is always safe.
+      return true;
+    }
+    return switch (this) {
+      case LOADING -> next == FOLLOWING || next == CATCHING_UP;
+      case FOLLOWING -> next == CATCHING_UP;
+      case CATCHING_UP -> next == WAITING_OUT || next == FOLLOWING || next == LOADING;
+      case WAITING_OUT -> next == LEADING || next == FOLLOWING;
+      case LEADING ->
+          next == HANDING_OVER || next == ROLLING_BACK || next == FOLLOWING || next == RESOLVING;
+      case HANDING_OVER -> next == LEADING || next == FOLLOWING || next == RESOLVING;
+      case ROLLING_BACK -> next == LEADING;
+      case RESOLVING, TAINTED -> next == FOLLOWING;
+    };
+  }
+
+  void checkTransitionTo(ShardState next) {
+    Invariant.check(canTransitionTo(next), "illegal shard transition " + this + " -> " + next);
+  }
 
   /** Whether clients may see the data: the primary's, or a replica's committed prefix. */
   public boolean showsData() {

@@ -18,9 +18,11 @@ import io.engramdb.node.security.AuthCheck;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.session.RightsWatch;
 import io.engramdb.node.session.SessionRegistry;
+import io.engramdb.node.shard.CommandSet;
 import io.engramdb.node.shard.ExecutionListener;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
+import io.engramdb.node.shard.ShardState;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoEventLoopGroup;
 import java.io.IOException;
@@ -112,17 +114,13 @@ final class LocalServer implements AutoCloseable {
     shard =
         new Shard(
             new Shard.Parts(
-                built,
-                List.of(new AuthCheck(users), new AclCheck(users)),
-                new Keyspaces(16, null),
-                log,
-                scheduler,
-                new Random(1),
-                ExecutionListener.NONE,
-                metrics,
-                250,
-                budget));
+                new Keyspaces(16, null), log, scheduler, new Random(1), metrics, 250, budget));
     log.serve(shard);
+    shard.start(
+        new CommandSet(
+            built, List.of(new AuthCheck(users), new AclCheck(users)), ExecutionListener.NONE));
+    shard.enter(ShardState.CATCHING_UP);
+    shard.enter(ShardState.WAITING_OUT);
     shard.lead(1, null);
     hub = new MessageHub(shard, id -> sessions.find(id), MessageRelay.NONE, metrics);
     sessions = new SessionRegistry(shard, scheduler, new RespWriters(), users::greet);

@@ -26,12 +26,13 @@ import io.engramdb.node.resp.RespReplyWriter;
 import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.session.SessionRegistry;
 import io.engramdb.node.shard.CommandExecutor;
+import io.engramdb.node.shard.CommandSet;
 import io.engramdb.node.shard.EffectLog;
 import io.engramdb.node.shard.EffectReader;
 import io.engramdb.node.shard.EffectReader.Effect;
-import io.engramdb.node.shard.ExecutionListener;
 import io.engramdb.node.shard.ReplayExecutor;
 import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardState;
 import io.engramdb.node.sim.ManualScheduler;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -83,16 +84,16 @@ final class TestShard {
     shard =
         new Shard(
             new Shard.Parts(
-                table,
-                List.of(),
                 keyspaces,
                 log,
                 scheduler,
                 new SplittableRandom(seed),
-                ExecutionListener.NONE,
                 metrics,
                 1000,
                 MemoryBudget.ofHeap()));
+    shard.start(CommandSet.of(table));
+    shard.enter(ShardState.CATCHING_UP);
+    shard.enter(ShardState.WAITING_OUT);
     shard.lead(EPOCH, null);
   }
 

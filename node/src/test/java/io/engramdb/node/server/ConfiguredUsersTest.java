@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.commands.AllCommands;
 import io.engramdb.node.config.ConfigException;
+import io.engramdb.node.config.ConfigScope;
 import io.engramdb.node.config.ConfigSources;
 import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.engine.value.ValueLimits;
@@ -36,7 +37,8 @@ class ConfiguredUsersTest {
     UserRegistry registry = UserRegistry.open();
     registry.speakOf(commands());
     ConfiguredUsers.read(
-        ConfigSources.load(ConfigTable.standard(), file, Map.of(), List.of()), registry);
+        new ConfigScope(ConfigSources.load(ConfigTable.standard(), file, Map.of(), List.of())),
+        registry);
     return registry;
   }
 

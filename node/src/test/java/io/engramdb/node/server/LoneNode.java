@@ -24,7 +24,7 @@ final class LoneNode implements AutoCloseable {
   private static final int LOG_PORT_DISTANCE = 10_000;
   private static final int METRICS_PORT_DISTANCE = 1;
 
-  private final NodeServer server;
+  private final NodeRuntime server;
   final int port;
   final int metricsPort;
   final RespSocket client;
@@ -37,7 +37,7 @@ final class LoneNode implements AutoCloseable {
     words.addAll(List.of("--dir", directory.toString()));
     words.addAll(List.of(more));
     words.replaceAll(word -> word.equals("METRICS_PORT") ? "" + metricsPort : word);
-    server = new NodeServer(ServerArguments.load(words, Map.of()));
+    server = new NodeRuntime(ServerArguments.load(words, Map.of()));
     server.start();
     client = new RespSocket(port);
     await("raft", facts -> facts.get("raft_state").equals("leading"));
@@ -66,7 +66,7 @@ final class LoneNode implements AutoCloseable {
   /** Occupies the shard's thread until that is done. */
   void onShard(CountDownLatch done) {
     server
-        .parts()
+        .shard()
         .scheduler()
         .execute(
             () -> {
@@ -78,13 +78,17 @@ final class LoneNode implements AutoCloseable {
             });
   }
 
+  NodeRuntime runtime() {
+    return server;
+  }
+
   /** What SHUTDOWN SAVE does before the end. */
   FinalSnapshot finalSnapshot() {
-    return server.parts().finalSnapshot();
+    return server.shard().backups().finalSnapshot();
   }
 
   StoreArchive archive() {
-    return server.parts().storeArchive();
+    return server.shard().backups().archive();
   }
 
   /** The fields of a section of INFO. */

@@ -8,10 +8,11 @@ import io.engramdb.node.command.ReplyBuffer;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.metrics.NodeMetrics;
 import io.engramdb.node.resp.Resp2ReplyWriter;
+import io.engramdb.node.shard.CommandSet;
 import io.engramdb.node.shard.EffectLog;
-import io.engramdb.node.shard.ExecutionListener;
 import io.engramdb.node.shard.ReplayExecutor;
 import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -46,16 +47,16 @@ final class ReplayRun {
     shard =
         new Shard(
             new Shard.Parts(
-                table,
-                List.of(),
                 keyspaces,
                 log,
                 scheduler,
                 new SplittableRandom(seed),
-                ExecutionListener.NONE,
                 new NodeMetrics(),
                 250,
                 MemoryBudget.ofHeap()));
+    shard.start(CommandSet.of(table));
+    shard.enter(ShardState.CATCHING_UP);
+    shard.enter(ShardState.WAITING_OUT);
     shard.lead(EPOCH, null);
   }
 

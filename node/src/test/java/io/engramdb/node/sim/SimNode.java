@@ -16,7 +16,7 @@ import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.session.Session;
 import io.engramdb.node.session.SessionRegistry;
-import io.engramdb.node.shard.ExecutionListener;
+import io.engramdb.node.shard.CommandSet;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.txlog.api.TxLog;
 import java.io.IOException;
@@ -123,8 +123,6 @@ final class SimNode {
     durable =
         new DurableShard(
             new DurableShard.Parts(
-                world.table(),
-                List.of(),
                 () -> new Keyspaces(DATABASES, null),
                 log,
                 mine,
@@ -135,12 +133,12 @@ final class SimNode {
                             random.nextLong(MAX_REBUILD_PAUSE_NANOS), () -> mine.execute(task)),
                 new SplittableRandom(random.nextLong()),
                 () -> new UUID(random.nextLong(), random.nextLong()),
-                ExecutionListener.NONE,
                 new NodeMetrics(),
                 settings,
                 snapshots == null ? null : snapshots.settings(this, mine, random),
                 cause -> world.fatal(this, cause),
                 MemoryBudget.ofHeap()));
+    durable.shard().start(CommandSet.of(world.table()));
     Resp2ReplyWriter writer = new Resp2ReplyWriter();
     sessions =
         new SessionRegistry(

@@ -245,6 +245,44 @@ class LayeringTest {
     assertEquals(Set.of(), violations);
   }
 
+  /** Keeps the construction of a node free of cycles. */
+  @Test
+  void assembliesUseOnlyEarlierOnesAndComponentsUseNone() throws IOException {
+    List<String> order =
+        List.of(
+            "ShardContext",
+            "StorageAssembly",
+            "PeerAssembly",
+            "ClientAssembly",
+            "BackupAssembly",
+            "ReplicationAssembly",
+            "SlotAssembly",
+            "CommandAssembly",
+            "MonitoringAssembly",
+            "ConfigBindings",
+            "ShardRuntime",
+            "NodeShutdown",
+            "NodeRuntime",
+            "NodeMain",
+            "LogVoterMain");
+    String server = "io/engramdb/node/server/";
+    Path compiled = SourceTree.root().resolve("node/target/classes").resolve(server);
+    order.forEach(name -> assertTrue(Files.exists(compiled.resolve(name + ".class")), name));
+    Set<String> violations = new TreeSet<>();
+    try (Stream<Path> files = Files.list(compiled)) {
+      for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
+        String self = file.getFileName().toString().replaceFirst("[$.].*", "");
+        Set<String> used = referencedTypes(ClassFile.of().parse(file));
+        for (String later : order.subList(order.indexOf(self) + 1, order.size())) {
+          if (used.contains(server + later)) {
+            violations.add(self + " must not use " + later);
+          }
+        }
+      }
+    }
+    assertEquals(Set.of(), violations);
+  }
+
   private static void check(Path file, Set<String> violations) throws IOException {
     ClassModel model = ClassFile.of().parse(file);
     String self = packageOf(model.thisClass().asInternalName());

@@ -1,0 +1,101 @@
+package io.engramdb.node.server;
+
+import io.engramdb.node.cluster.SlotCheck;
+import io.engramdb.node.command.AdmissionCheck;
+import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.ShardControl;
+import io.engramdb.node.commands.AllCommands;
+import io.engramdb.node.commands.MigrateCommands;
+import io.engramdb.node.commands.ShardServices;
+import io.engramdb.node.commands.TransactionCommands;
+import io.engramdb.node.config.ConfigException;
+import io.engramdb.node.config.Configuration;
+import io.engramdb.node.net.RestoreSockets;
+import io.engramdb.node.security.AclCheck;
+import io.engramdb.node.security.AuthCheck;
+import io.engramdb.node.security.UserRegistry;
+import io.engramdb.node.shard.CommandSet;
+import io.engramdb.node.shard.Shard;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Builds a shard's command table and admission checks from the components that they act on. */
+record CommandAssembly(ShardServices services, CommandSet commands) {
+
+  static CommandAssembly create(
+      ShardContext context,
+      StorageAssembly storage,
+      ClientAssembly clients,
+      RestoreSockets restoreSockets,
+      ShardPicture status,
+      ShardControl control)
+      throws ConfigException {
+    Configuration configuration = context.configuration();
+    boolean cluster = context.clusterEnabled();
+    Shard shard = storage.shard();
+    UserRegistry users = clients.users();
+    ShardServices services =
+        new ShardServices(
+            configuration,
+            status,
+            control,
+            new LocalProcess(configuration, context.budget()),
+            context.metrics(),
+            clients.scripts(),
+            shard::commandTable,
+            cluster ? status::view : null);
+
+    List<CommandFamily> families = new ArrayList<>(AllCommands.dataFamilies(storage.valueLimits()));
+    families.add(new MigrateCommands(restoreSockets, control, cluster));
+    families.add(new TransactionCommands());
+    families.addAll(AllCommands.scriptFamilies(clients.scripts()));
+    families.addAll(
+        AllCommands.connectionFamilies(users, status, cluster, clients::sessions, clients::hub));
+    families.addAll(AllCommands.serverFamilies(services));
+    CommandTable.Builder builder = new CommandTable.Builder();
+    families.forEach(family -> family.register(builder));
+    CommandTable table = renamed(builder.build(), configuration);
+
+    // ACL rules name commands, so they cannot be parsed earlier.
+    users.speakOf(table);
+    ConfiguredUsers.read(context.scope(), users);
+    MeasuredExecution listener =
+        new MeasuredExecution(context.metrics(), shard::nowMs, clients.hub(), clients.scripts());
+    return new CommandAssembly(
+        services, new CommandSet(table, checks(context, shard, users, status), listener));
+  }
+
+  private static CommandTable renamed(CommandTable original, Configuration configuration)
+      throws ConfigException {
+    Map<String, String> newNames = new HashMap<>();
+    for (String line : configuration.text("rename-command").lines().toList()) {
+      int blank = line.indexOf(' ');
+      newNames.put(
+          blank < 0 ? line : line.substring(0, blank), blank < 0 ? "" : line.substring(blank + 1));
+    }
+    try {
+      return original.renamed(newNames);
+    } catch (IllegalArgumentException wrong) {
+      throw new ConfigException("rename-command: " + wrong.getMessage());
+    }
+  }
+
+  private static List<AdmissionCheck> checks(
+      ShardContext context, Shard shard, UserRegistry users, ShardPicture status) {
+    List<AdmissionCheck> checks = new ArrayList<>();
+    checks.add(new AuthCheck(users));
+    checks.add(new AclCheck(users));
+    if (context.clusterEnabled()) {
+      checks.add(new SlotCheck(status::view));
+    } else {
+      checks.add(new RedirectCheck(status, () -> shard.keyspaces().source()));
+    }
+    if (context.isSnapshotter()) {
+      checks.add(new SnapshotterRefusal());
+    }
+    return checks;
+  }
+}

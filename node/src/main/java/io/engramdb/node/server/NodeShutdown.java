@@ -1,0 +1,197 @@
+package io.engramdb.node.server;
+
+import io.engramdb.node.command.ShardControl;
+import io.engramdb.node.durability.DurableShard;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The orderly exit after SIGTERM or SHUTDOWN: an optional snapshot, the leadership transfer, then
+ * closing client connections and the log.
+ */
+final class NodeShutdown implements ShardOperations.Stopper {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeShutdown.class);
+
+  /** How long a hand-over may take at the end of a primary, milliseconds. */
+  private static final long HAND_OVER_MS = 3000;
+
+  /** How long a deposed primary stays to help its successor, milliseconds. */
+  private static final long SUCCESSOR_MS = 2000;
+
+  private static final long SUCCESSOR_POLL_MS = 5;
+
+  /** Beyond this an orderly end is given up and the process just ends, milliseconds. */
+  private static final long STOP_LIMIT_MS = 10_000;
+
+  private static final Object PAST_SNAPSHOT = new Object();
+
+  private final Supplier<@Nullable ShardRuntime> currentShard;
+  private final Runnable closeMonitoring;
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final AtomicBoolean stopping = new AtomicBoolean();
+
+  /** The stop that waits for its snapshot; {@link #PAST_SNAPSHOT} once it has it, null if none. */
+  private final AtomicReference<@Nullable Object> saving = new AtomicReference<>();
+
+  /** SHUTDOWN ABORT came while the hand-over ran. */
+  private volatile boolean aborted;
+
+  /** From here on a stop can't be taken back. */
+  private volatile boolean pastHandOver;
+
+  NodeShutdown(Supplier<@Nullable ShardRuntime> currentShard, Runnable closeMonitoring) {
+    this.currentShard = currentShard;
+    this.closeMonitoring = closeMonitoring;
+  }
+
+  @Override
+  public void begin(ShardControl.ShutdownMode mode) {
+    if (!mode.save()) {
+      // Set before the thread starts, because the caller checks isRunning() next.
+      if (stopping.compareAndSet(false, true)) {
+        new Thread(() -> stop(!mode.now()), "shutdown").start();
+      }
+      return;
+    }
+    Object token = new Object();
+    if (saving.compareAndSet(null, token)) {
+      new Thread(() -> saveAndStop(token, mode), "shutdown").start();
+    }
+  }
+
+  @Override
+  public boolean isRunning() {
+    return stopping.get() || saving.get() != null;
+  }
+
+  @Override
+  public boolean abort() {
+    Object waiting = saving.get();
+    if (waiting != null && !waiting.equals(PAST_SNAPSHOT) && saving.compareAndSet(waiting, null)) {
+      return true;
+    }
+    ShardRuntime shard = currentShard.get();
+    if (shard == null || !stopping.get() || pastHandOver || !shard.durable().abortHandOver()) {
+      return false;
+    }
+    aborted = true;
+    return true;
+  }
+
+  void stopAndHalt(boolean handOver) {
+    if (stopping.compareAndSet(false, true)) {
+      stop(handOver);
+    }
+  }
+
+  private void stop(boolean handOver) {
+    aborted = false;
+    LOG.info("Stopping");
+    ShardRuntime shard = currentShard.get();
+    if (shard != null) {
+      shard.backups().archive().markBeforeStop();
+      if (handOver) {
+        handOver(shard);
+        if (aborted) {
+          stopping.set(false);
+          LOG.info("Going on: the stop was taken back");
+          return;
+        }
+        awaitSuccessor(shard.durable());
+      }
+      pastHandOver = true;
+      Thread limit = new Thread(this::haltIfLate, "shutdown-limit");
+      limit.setDaemon(true);
+      limit.start();
+      closeMonitoring.run();
+      shard.stop(true);
+      closed.countDown();
+    }
+    // Operators' scripts search the log for this Redis message.
+    LOG.info("Engram is now ready to exit, bye bye...");
+    ProcessEnd.halt(ProcessEnd.STOPPED);
+  }
+
+  /** Stops once there is a snapshot. A SIGTERM meanwhile does not wait for it. */
+  private void saveAndStop(Object token, ShardControl.ShutdownMode mode) {
+    try {
+      Objects.requireNonNull(currentShard.get(), "the shard is restarting")
+          .backups()
+          .finalSnapshot()
+          .make();
+      LOG.info("The snapshot before the end is complete");
+    } catch (IOException | RuntimeException e) {
+      LOG.error("No snapshot before the end: {}", e.getMessage(), e);
+      if (!mode.force()) {
+        saving.compareAndSet(token, null);
+        return;
+      }
+    }
+    if (saving.compareAndSet(token, PAST_SNAPSHOT)) {
+      stopAndHalt(!mode.now());
+      saving.set(null);
+    }
+  }
+
+  private void haltIfLate() {
+    try {
+      if (!closed.await(STOP_LIMIT_MS, TimeUnit.MILLISECONDS)) {
+        LOG.warn("not stopped within {} ms, ending all the same", STOP_LIMIT_MS);
+        ProcessEnd.halt(ProcessEnd.STOPPED);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Waits until the leadership transfer has succeeded or failed. */
+  private static void handOver(ShardRuntime shard) {
+    CountDownLatch ended = new CountDownLatch(1);
+    DurableShard durable = shard.durable();
+    shard
+        .scheduler()
+        .execute(
+            () -> {
+              boolean begun =
+                  durable.handOver(
+                      null,
+                      HAND_OVER_MS,
+                      handedOver -> {
+                        LOG.info(handedOver ? "handed over" : "could not hand over");
+                        ended.countDown();
+                      });
+              if (!begun) {
+                ended.countDown();
+              }
+            });
+    try {
+      if (!ended.await(2 * HAND_OVER_MS, TimeUnit.MILLISECONDS)) {
+        LOG.warn("the hand-over did not end in time");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * The successor needs a majority for its first entry, and this member is a quick part of it: it
+   * stays until that entry is committed. It also goes on telling clients where to go.
+   */
+  private static void awaitSuccessor(DurableShard durable) {
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SUCCESSOR_MS);
+    while (durable.hasHandedOver()
+        && !durable.successorLeads()
+        && System.nanoTime() < deadlineNanos) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SUCCESSOR_POLL_MS));
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.engramdb.node.server;
+
+import io.engramdb.node.durability.DurableShard;
+import io.engramdb.node.durability.ReplicaProgress;
+import io.engramdb.node.peer.ClusterNews;
+import io.engramdb.node.peer.MessageRouter;
+import io.engramdb.node.peer.SilentMembers;
+import io.engramdb.txlog.api.MemberMessages;
+import io.engramdb.txlog.ratis.RatisTxLog;
+import java.util.List;
+
+/**
+ * Messaging with other nodes, and what this node knows about them.
+ *
+ * @param memberMessages where to register handlers for messages from members of this shard
+ * @param clusterMessages where to register handlers for messages from other shards
+ */
+record PeerAssembly(
+    MessageRouter memberMessages,
+    MessageRouter clusterMessages,
+    SilentMembers silent,
+    LogSampler sampler,
+    ReplicaProgress progress,
+    ClusterNews news) {
+
+  static PeerAssembly create(ShardContext context, StorageAssembly storage) {
+    RatisTxLog log = storage.log();
+    ShardMembers members = storage.members();
+    DurableShard durable = storage.durable();
+    SilentMembers silent =
+        new SilentMembers(
+            log.messages(),
+            members::otherKeepers,
+            2L * context.settings().log().electionTimeoutMaxMs(),
+            System::nanoTime);
+    LogSampler sampler =
+        new LogSampler(
+            log,
+            status -> {
+              members.follow(log.members(), log.newcomers());
+              silent.look(status);
+            });
+    ReplicaProgress progress =
+        new ReplicaProgress(
+            log.messages(),
+            context.scheduler(),
+            members::otherDataMembers,
+            () -> durable.shard().state().showsData() ? durable.appliedIndex() : -1);
+    context.tasks().add(() -> progress.refresh(sampler.newest()));
+    ClusterNews news =
+        new ClusterNews(
+            log.cluster(), context.configuration().words("cluster-peers"), System::nanoTime);
+
+    MemoryLimits memory =
+        new MemoryLimits(context.budget(), List.of(log.messages(), log.cluster()));
+    context.tasks().add(memory::sample);
+    context.scope().followNumber("maxmemory", memory::report);
+
+    MessageRouter memberMessages = router(context, log.messages());
+    memberMessages.onMessagingThread(SilentMembers::takes, silent::received);
+    // Progress queries are encoded as snapshot messages, so their route must come first.
+    memberMessages.onShardThread(ReplicaProgress::takes, progress::received);
+    memberMessages.onShardThread(DurableShard::takes, durable::received);
+    return new PeerAssembly(
+        memberMessages, router(context, log.cluster()), silent, sampler, progress, news);
+  }
+
+  private static MessageRouter router(ShardContext context, MemberMessages messages) {
+    MessageRouter router = new MessageRouter(context.scheduler()::execute);
+    messages.receive(router);
+    return router;
+  }
+}

@@ -1,0 +1,51 @@
+package io.engramdb.node.server;
+
+import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.config.ConfigScope;
+import io.engramdb.node.config.Configuration;
+import io.engramdb.node.config.MemberSetting;
+import io.engramdb.node.metrics.ShardMetrics;
+import io.engramdb.node.shard.ShardScheduler;
+
+/**
+ * What all assemblies of one {@link ShardRuntime} share.
+ *
+ * @param scope where to subscribe to configuration changes, so that a restart unsubscribes
+ * @param tasks where to register periodic work
+ */
+record ShardContext(
+    ConfigScope scope,
+    LogSettings settings,
+    MemoryBudget budget,
+    ShardThreads threads,
+    PeriodicTasks tasks,
+    ShardMetrics metrics) {
+
+  static ShardContext create(
+      Configuration configuration, LogSettings settings, MemoryBudget budget) {
+    ShardThreads threads = ShardThreads.create();
+    return new ShardContext(
+        new ConfigScope(configuration),
+        settings,
+        budget,
+        threads,
+        new PeriodicTasks(threads.scheduler()),
+        new ShardMetrics());
+  }
+
+  Configuration configuration() {
+    return scope.configuration();
+  }
+
+  ShardScheduler scheduler() {
+    return threads.scheduler();
+  }
+
+  boolean clusterEnabled() {
+    return configuration().flag("cluster-enabled");
+  }
+
+  boolean isSnapshotter() {
+    return settings.self().role() == MemberSetting.Role.SNAPSHOTTER;
+  }
+}

@@ -1,0 +1,49 @@
+package io.engramdb.node.server;
+
+import io.engramdb.node.net.PollingLoop;
+import io.engramdb.node.net.TransportChoice;
+import io.engramdb.node.shard.ShardScheduler;
+import io.netty.channel.IoEventLoopGroup;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+/** The event loop and the background threads of one shard. Each starts with its first task. */
+record ShardThreads(
+    TransportChoice transport,
+    IoEventLoopGroup loop,
+    ShardScheduler scheduler,
+    ExecutorService rebuilder,
+    ExecutorService snapshotWriter,
+    ExecutorService snapshotReader) {
+  private static final long LOOP_SHUTDOWN_MS = 1000;
+
+  static ShardThreads create() {
+    TransportChoice transport = TransportChoice.best();
+    IoEventLoopGroup loop = transport.newLoop("shard");
+    return new ShardThreads(
+        transport,
+        loop,
+        new LoopScheduler(loop.next()),
+        thread("rebuild"),
+        thread("snapshot"),
+        thread("snapshot-read"));
+  }
+
+  private static ExecutorService thread(String name) {
+    return Executors.newSingleThreadExecutor(Thread.ofPlatform().name(name).daemon().factory());
+  }
+
+  /** Serves the sockets from within a long task. Shard thread only. */
+  void pollSockets() {
+    ((PollingLoop) loop.next()).lookAround();
+  }
+
+  /** Stops the threads and waits for the event loop. Must not be called on one of them. */
+  void close() {
+    rebuilder.shutdownNow();
+    snapshotWriter.shutdownNow();
+    snapshotReader.shutdownNow();
+    loop.shutdownGracefully(0, LOOP_SHUTDOWN_MS, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+  }
+}

@@ -1,0 +1,42 @@
+package io.engramdb.node.server;
+
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.peer.ClusterNews;
+import io.engramdb.node.resharding.InitialSlots;
+import io.engramdb.node.resharding.SlotMover;
+import io.engramdb.node.shard.Shard;
+
+/** Slot ownership, slot moves and the exchange of topology with other shards. */
+record SlotAssembly(SlotMover mover) {
+
+  static SlotAssembly create(
+      ShardContext context,
+      Shard shard,
+      PeerAssembly peers,
+      ClientAssembly clients,
+      SourceSettings sources,
+      ShardPicture status) {
+    ClusterNews news = peers.news();
+    SlotMover mover =
+        new SlotMover(
+            shard,
+            context.scheduler(),
+            new SlotNode(news, status, sources, clients.hub(), clients.sessions()));
+    peers
+        .clusterMessages()
+        .onShardThread(
+            ClusterNews::takes,
+            (_, message) -> {
+              news.received(status.shardId(), message);
+              mover.look();
+            });
+    if (context.clusterEnabled() && !context.isSnapshotter()) {
+      SlotSet configured = SlotSet.parseOrNone(context.configuration().text("cluster-slots"));
+      PeriodicTasks tasks = context.tasks();
+      tasks.add(() -> InitialSlots.logIfAbsent(shard, configured));
+      tasks.add(mover::look);
+      tasks.add(() -> news.look(status.report(), status.isPrimary() && mover.isSettled()));
+    }
+    return new SlotAssembly(mover);
+  }
+}

@@ -1,0 +1,107 @@
+package io.engramdb.node.server;
+
+import io.engramdb.node.cluster.SlotHash;
+import io.engramdb.node.config.Configuration;
+import io.engramdb.node.durability.DurabilitySettings;
+import io.engramdb.node.durability.DurableShard;
+import io.engramdb.node.durability.ShardRestorer;
+import io.engramdb.node.durability.SnapshotPeers;
+import io.engramdb.node.durability.SnapshotSettings;
+import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.metrics.NodeMetrics;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.snapshot.store.SnapshotDirectory;
+import io.engramdb.txlog.api.TxLogConfig;
+import io.engramdb.txlog.ratis.RatisTxLog;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.SplittableRandom;
+import java.util.UUID;
+
+/** A shard's data with its replicated log and its local snapshots. */
+record StorageAssembly(
+    RatisTxLog log,
+    ShardMembers members,
+    ValueLimits valueLimits,
+    SnapshotSettings snapshots,
+    DurableShard durable,
+    DiskWatch diskWatch) {
+  private static final int CLUSTER_DATABASES = 1;
+
+  static StorageAssembly create(ShardContext context, Runnable requestRestart) throws IOException {
+    Configuration configuration = context.configuration();
+    LogSettings settings = context.settings();
+    NodeMetrics metrics = context.metrics().node();
+    RatisTxLog log =
+        new RatisTxLog(settings.log(), ns -> metrics.flushed(ns, System.currentTimeMillis()));
+    MemberTlsSettings.follow(context.scope(), log);
+    ShardMembers members = new ShardMembers(settings);
+    ValueLimits limits = new ValueLimits();
+    SnapshotPeers peers =
+        new SnapshotPeers(
+            log.messages(),
+            members::otherHolders,
+            settings.members().size() == 1,
+            !context.isSnapshotter(),
+            context.isSnapshotter() || settings.log().joining(),
+            context.threads().snapshotReader(),
+            () -> configuration.number("snapshot-fetch-rate"),
+            requestRestart);
+    SnapshotSettings snapshots = snapshotSettings(context, limits, peers);
+    DurableShard durable =
+        new DurableShard(
+            new DurableShard.Parts(
+                () -> emptyKeyspaces(context),
+                log,
+                context.scheduler(),
+                context.threads().rebuilder(),
+                new SplittableRandom(new SecureRandom().nextLong()),
+                UUID::randomUUID,
+                metrics,
+                durabilitySettings(context, members),
+                snapshots,
+                failure -> ProcessEnd.logFailed(ProcessEnd.INVARIANT, failure),
+                context.budget()));
+    DiskWatch diskWatch =
+        new DiskWatch(
+            settings.log().directory(),
+            () -> configuration.number("log-disk-reserve"),
+            low -> context.scheduler().execute(() -> durable.shard().limits().logDiskLow = low));
+    return new StorageAssembly(log, members, limits, snapshots, durable, diskWatch);
+  }
+
+  Shard shard() {
+    return durable.shard();
+  }
+
+  private static Keyspaces emptyKeyspaces(ShardContext context) {
+    return context.clusterEnabled()
+        ? new Keyspaces(CLUSTER_DATABASES, SlotHash::slotOf)
+        : new Keyspaces((int) context.configuration().number("databases"), null);
+  }
+
+  private static SnapshotSettings snapshotSettings(
+      ShardContext context, ValueLimits limits, SnapshotPeers peers) throws IOException {
+    TxLogConfig log = context.settings().log();
+    SnapshotDirectory directory =
+        SnapshotDirectory.open(log.directory().resolveSibling(LogSettings.SNAPSHOT_DIRECTORY));
+    return new SnapshotSettings(
+        directory,
+        context.threads().snapshotWriter(),
+        new ShardRestorer(directory, log.shardId(), () -> emptyKeyspaces(context), limits),
+        log.shardId(),
+        () -> context.configuration().number("snapshot-log-size"),
+        peers);
+  }
+
+  private static DurabilitySettings durabilitySettings(ShardContext context, ShardMembers members) {
+    return new DurabilitySettings(
+        context.configuration().number("lease-duration-ms"),
+        context.configuration().number("watchdog-timeout-ms"),
+        DurabilitySettings.DEFAULT_READY_WITHIN_MS,
+        DurabilitySettings.DEFAULT_STEP_DOWN_WITHIN_MS,
+        context.settings().isSoleVoter(),
+        members::otherDataMembers);
+  }
+}
