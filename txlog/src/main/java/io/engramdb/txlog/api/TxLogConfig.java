@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param clusterId identity that the directory must carry
  * @param shardId identity of the shard within the cluster; also names its Raft group
  * @param self name of this member
- * @param members all members, this one included, at the birth of the shard
+ * @param members all members, this one included, at the birth of the shard. Their addresses
+ *     override those stored in the log
  * @param directory where log and identity live
  * @param create true only for a member that has never run; the directory must be absent or empty
  * @param joining with {@code create}: the member is no part of the shard's birth; it waits, without

@@ -46,6 +46,7 @@ final class ControlInbox implements FrameListener, AutoCloseable {
   private final RaftServer server;
   private final MemberGate gate;
   private final MemberAuthenticator authenticator;
+  private final MemberAddresses addresses;
   private final ThreadPoolExecutor requests;
   private final LeaderWatch watch;
 
@@ -54,10 +55,12 @@ final class ControlInbox implements FrameListener, AutoCloseable {
       WireLoop loop,
       RaftServer server,
       MemberGate gate,
-      MemberAuthenticator authenticator) {
+      MemberAuthenticator authenticator,
+      MemberAddresses addresses) {
     this.loop = loop;
     this.server = server;
     this.gate = gate;
+    this.addresses = addresses;
     this.authenticator = authenticator;
     this.requests =
         new ThreadPoolExecutor(
@@ -67,7 +70,7 @@ final class ControlInbox implements FrameListener, AutoCloseable {
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(MAX_WAITING),
             Thread.ofPlatform().name("log-requests-" + self).daemon().factory());
-    this.watch = new LeaderWatch(loop, requests, server);
+    this.watch = new LeaderWatch(loop, requests, server, addresses);
   }
 
   @Override
@@ -95,6 +98,7 @@ final class ControlInbox implements FrameListener, AutoCloseable {
       switch (type) {
         case WireMessage.MEMBERS ->
             reply(from, WireMessage.MEMBERS_REPLY, callId, authenticator.knownMembers());
+        case WireMessage.ADDRESS -> moved(from, body);
         case WireMessage.APPEND -> heartbeat(from, callId, body);
         case WireMessage.VOTE -> {
           var request = WireMessage.parse(RequestVoteRequestProto.parser(), body);
@@ -139,6 +143,21 @@ final class ControlInbox implements FrameListener, AutoCloseable {
       from.closeAsBroken("no message: " + e.getMessage());
     } catch (IOException | RuntimeException e) {
       failed(from, callId, e);
+    }
+  }
+
+  private void moved(WireConnection from, byte[] body) throws IOException {
+    Member moved =
+        Membership.member(ProtoUtils.toRaftPeer(WireMessage.parse(RaftPeerProto.parser(), body)));
+    Member member = MemberGate.find(gate.members(), moved.name());
+    if (!moved.name().equals(from.hello().from()) || moved.name().equals(from.hello().to())) {
+      from.closeAsBroken("the address of another member");
+    } else if (!moved.host().matches("\\p{Graph}{1,255}")
+        || moved.port() < 1
+        || moved.port() > 65_535) {
+      from.closeAsBroken("an invalid address");
+    } else if (member != null) {
+      loop.execute(() -> addresses.announced(member, moved));
     }
   }
 

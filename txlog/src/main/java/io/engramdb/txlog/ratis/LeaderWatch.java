@@ -38,16 +38,18 @@ final class LeaderWatch {
   private final WireLoop control;
   private final Executor requests;
   private final RaftServer server;
+  private final MemberAddresses addresses;
 
   /**
    * Watches over the leaders of the server's groups.
    *
    * @param requests where Ratis may keep its caller waiting
    */
-  LeaderWatch(WireLoop control, Executor requests, RaftServer server) {
+  LeaderWatch(WireLoop control, Executor requests, RaftServer server, MemberAddresses addresses) {
     this.control = control;
     this.requests = requests;
     this.server = server;
+    this.addresses = addresses;
   }
 
   /** A connection that this member had made to us has ended. */
@@ -83,7 +85,7 @@ final class LeaderWatch {
     long term = division.getInfo().getCurrentTerm();
     WireProbe.ifRefused(
         control,
-        gone.getAddress(),
+        addresses.of(Membership.member(gone)),
         () -> {
           LOG.info("{} is gone: its port refuses connections", leader);
           control.schedule(

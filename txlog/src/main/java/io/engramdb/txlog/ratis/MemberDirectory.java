@@ -251,6 +251,11 @@ final class MemberDirectory implements Closeable {
     return root.resolve("let-in");
   }
 
+  /** Exists once this member has run at another address than the one it joined at. */
+  Path movedFile() {
+    return root.resolve("moved");
+  }
+
   private Path directoryIdFile() {
     return group().resolve("directory-id");
   }

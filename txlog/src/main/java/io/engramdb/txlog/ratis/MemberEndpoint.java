@@ -1,13 +1,17 @@
 package io.engramdb.txlog.ratis;
 
+import io.engramdb.txlog.api.Member;
 import io.engramdb.txlog.api.TxLogConfig;
 import io.engramdb.txlog.wire.Hello;
+import io.engramdb.txlog.wire.HostResolver;
 import io.engramdb.txlog.wire.Lane;
 import io.engramdb.txlog.wire.WireTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param host name that its certificate must carry, whatever address it is bound to
  * @param letIn false of a member that joins and may not yet listen to a leader, see {@link
  *     Admission}
+ * @param configured the members that its configuration names
  */
 record MemberEndpoint(
     UUID clusterId,
@@ -26,13 +31,14 @@ record MemberEndpoint(
     @Nullable InetAddress address,
     int port,
     @Nullable WireTls tls,
-    boolean letIn) {
+    boolean letIn,
+    List<Member> configured) {
 
   static MemberEndpoint of(TxLogConfig config, boolean letIn) throws IOException {
     // A local cluster listens on loopback only. Where the member's name stands for an address that
     // this machine does not have (behind a translation), all its addresses are listened on.
     String host = config.selfMember().host();
-    InetAddress address = InetAddress.getByName(host);
+    InetAddress address = resolve(host);
     TxLogConfig.Tls files = config.tls();
     return new MemberEndpoint(
         config.clusterId(),
@@ -42,7 +48,16 @@ record MemberEndpoint(
         isLocal(host, address) ? address : null,
         config.selfMember().port(),
         files == null ? null : new WireTls(files, config.selfMember()),
-        letIn);
+        letIn,
+        config.members());
+  }
+
+  private static InetAddress resolve(String host) throws IOException {
+    try {
+      return HostResolver.SYSTEM.resolve(host).join();
+    } catch (CompletionException e) {
+      throw new IOException("this member's host name " + host + " does not resolve", e.getCause());
+    }
   }
 
   private static boolean isLocal(String host, InetAddress address) throws IOException {

@@ -67,6 +67,7 @@ final class MemberRpc implements RaftServerRpc {
   private final MessageLanes messages;
   private final MemberGate gate;
   private final MemberAuthenticator authenticator;
+  private final MemberAddresses addresses;
   private final Map<RaftPeerId, PeerLinks> peers = new ConcurrentHashMap<>();
 
   MemberRpc(
@@ -88,7 +89,9 @@ final class MemberRpc implements RaftServerRpc {
     this.messages = unlogged.members();
     this.gate = new MemberGate(endpoint, server, messages);
     this.authenticator = new MemberAuthenticator(endpoint, control);
-    this.controlInbox = new ControlInbox(endpoint.self(), control, server, gate, authenticator);
+    this.addresses = new MemberAddresses(endpoint, control, this::route);
+    this.controlInbox =
+        new ControlInbox(endpoint.self(), control, server, gate, authenticator, addresses);
     this.listener =
         new WireListener(
             endpoint.tls(),
@@ -139,14 +142,27 @@ final class MemberRpc implements RaftServerRpc {
   }
 
   @Override
-  public void addRaftPeers(Collection<RaftPeer> members) {
+  public synchronized void addRaftPeers(Collection<RaftPeer> members) {
     for (RaftPeer member : members) {
       authenticator.add(Membership.member(member));
       if (!member.getId().toString().equals(endpoint.self())) {
-        links(member).address(member.getAddress());
-        messages.add(member.getId().toString(), member.getAddress(), endpoint);
+        route(member.getId().toString(), addresses.of(Membership.member(member)));
       }
     }
+  }
+
+  /** Points all lanes to a member at an address, from their next connection attempt on. */
+  private synchronized void route(String name, String address) {
+    peers.computeIfAbsent(RaftPeerId.valueOf(name), _ -> newLinks(name, address)).address(address);
+    messages.add(name, address, endpoint);
+  }
+
+  MemberAddresses addresses() {
+    return addresses;
+  }
+
+  AddressAnnouncer newAnnouncer() {
+    return new AddressAnnouncer(endpoint, control, gate, addresses);
   }
 
   /** Who belongs to the log and who may speak to this member. */
@@ -160,7 +176,8 @@ final class MemberRpc implements RaftServerRpc {
   }
 
   private PeerLinks links(RaftPeer peer) {
-    return peers.computeIfAbsent(peer.getId(), id -> newLinks(id.toString(), peer.getAddress()));
+    return peers.computeIfAbsent(
+        peer.getId(), id -> newLinks(id.toString(), addresses.of(Membership.member(peer))));
   }
 
   private PeerLinks newLinks(String name, String address) {

@@ -76,6 +76,7 @@ public final class RatisTxLog implements TxLog {
       DirectSubmission submission,
       Membership membership,
       MemberGate gate,
+      MemberAddresses addresses,
       LogDisk disk) {}
 
   /** A member that is not started yet; nothing is touched. */
@@ -114,6 +115,10 @@ public final class RatisTxLog implements TxLog {
       running = start(directory, listener);
       GuardProbe.run(server(), appendGuard);
       join(directory, listener);
+      if (!config.create()) {
+        MemberRpc rpc = (MemberRpc) server().getServerRpc();
+        rpc.newAnnouncer().startIfMoved(config.selfMember(), directory.movedFile());
+      }
       started = true;
     } finally {
       if (!started) {
@@ -205,6 +210,7 @@ public final class RatisTxLog implements TxLog {
             new DirectSubmission(division),
             new Membership(server, division, commits, gate),
             gate,
+            rpc.addresses(),
             new LogDisk(directory, division, bridge, floor));
     termSource = division;
     commits.begin(division);
@@ -340,12 +346,12 @@ public final class RatisTxLog implements TxLog {
   }
 
   /**
-   * Who belongs to the log by its newest membership, this member included; the same list as long as
-   * that does not change. Empty while the log is closed.
+   * Who belongs to the log by its newest membership, this member included, at their current
+   * addresses; the same list as long as that does not change. Empty while the log is closed.
    */
   public List<Member> members() {
     Running now = running;
-    return now == null || !serverStarted ? List.of() : now.gate.members();
+    return now == null || !serverStarted ? List.of() : now.addresses.locate(now.gate.members());
   }
 
   /** Those that ask to join, as far as this member has heard of them. */

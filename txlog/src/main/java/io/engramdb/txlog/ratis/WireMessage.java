@@ -32,6 +32,9 @@ record WireMessage(MessageLite message) implements Payload {
 
   static final byte MEMBERS_REPLY = 12;
 
+  /** The log address of the sender, without a reply; see {@link AddressAnnouncer}. */
+  static final byte ADDRESS = 13;
+
   @Override
   public int sizeBytes() {
     return message.getSerializedSize();

@@ -38,6 +38,7 @@
  * <tr><td>flushed</td><td>see {@link io.engramdb.txlog.ratis.FlushMark}</td></tr>
  * <tr><td>members</td><td>see {@link io.engramdb.txlog.ratis.StoredMembership}</td></tr>
  * <tr><td>recovering</td><td>see {@link io.engramdb.txlog.ratis.VoteSuspension}</td></tr>
+ * <tr><td>moved</td><td>see {@link io.engramdb.txlog.ratis.AddressAnnouncer}</td></tr>
  * <tr><td>set-aside</td><td>see {@link io.engramdb.txlog.ratis.SegmentTrimmer}</td></tr>
  * <tr><td>let-in</td><td>of a member that joined: its name was new, see {@link
  *     io.engramdb.txlog.ratis.Admission}</td></tr>

@@ -7,9 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -110,6 +108,7 @@ public final class WireLink implements FrameListener {
   private @Nullable Future<?> deadline;
   private long pauseMs = FIRST_PAUSE_MS;
   private boolean outageSaid;
+  private boolean quiet;
   private boolean wantedInPause;
   private long lastCallId;
   private final Map<Long, Call> calls = new LinkedHashMap<>();
@@ -136,6 +135,11 @@ public final class WireLink implements FrameListener {
   /** The name that the other member's certificate must carry; before the link is used. */
   public void certificateName(String name) {
     certificateName = name;
+  }
+
+  /** Keeps outages of this link out of the server log; before the link is used. */
+  public void quiet() {
+    quiet = true;
   }
 
   /** Whether calls may be made. */
@@ -229,21 +233,11 @@ public final class WireLink implements FrameListener {
     int colon = target.lastIndexOf(':');
     String host = target.substring(0, colon);
     int port = Integer.parseInt(target.substring(colon + 1));
-    try {
-      // An address needs no resolver, and a name's resolver may take its time: never on the loop.
-      connect(host, new InetSocketAddress(InetAddress.ofLiteral(host), port));
-    } catch (IllegalArgumentException notAnAddress) {
-      Thread.ofVirtual()
-          .name("log-resolve-" + host)
-          .start(
-              () -> {
-                try {
-                  InetSocketAddress at = new InetSocketAddress(InetAddress.getByName(host), port);
-                  loop.execute(() -> resolved(host, at));
-                } catch (UnknownHostException e) {
-                  loop.execute(() -> resolved(host, null));
-                }
-              });
+    var lookup = HostResolver.SYSTEM.resolve(host).thenApply(ip -> new InetSocketAddress(ip, port));
+    if (lookup.state() == Future.State.SUCCESS) {
+      connect(host, lookup.resultNow());
+    } else {
+      lookup.whenComplete((at, _) -> loop.execute(() -> resolved(host, at)));
     }
   }
 
@@ -376,7 +370,7 @@ public final class WireLink implements FrameListener {
 
   /** Once per outage. */
   private void sayOutage(String why) {
-    if (!outageSaid) {
+    if (!outageSaid && !quiet) {
       outageSaid = true;
       LOG.warn("{}: no connection with {} at {}: {}", hello.lane(), hello.to(), address, why);
     }

@@ -8,7 +8,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import java.net.ConnectException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
@@ -34,7 +33,7 @@ public final class WireProbe {
 
   /**
    * Runs an action on the loop if the machine is there and refuses connections to the port. If
-   * somebody listens, or nobody answers, or the name is not an address, nothing happens.
+   * somebody listens, or nobody answers, or the name is unknown, nothing happens.
    *
    * <p>The kernel closes the sockets of a process that ends one after the other, and the port may
    * be the last. So whoever takes the connection and hangs up is asked again.
@@ -43,15 +42,11 @@ public final class WireProbe {
    */
   public static void ifRefused(WireLoop loop, String address, Runnable action) {
     int colon = address.lastIndexOf(':');
-    InetSocketAddress at;
-    try {
-      // Only a literal: a resolver may take its time.
-      InetAddress host = InetAddress.ofLiteral(address.substring(0, colon));
-      at = new InetSocketAddress(host, Integer.parseInt(address.substring(colon + 1)));
-    } catch (IllegalArgumentException e) {
-      return;
-    }
-    new WireProbe(loop, at, action).ask();
+    int port = Integer.parseInt(address.substring(colon + 1));
+    HostResolver.SYSTEM
+        .resolve(address.substring(0, colon))
+        .thenAcceptAsync(
+            host -> new WireProbe(loop, new InetSocketAddress(host, port), action).ask(), loop);
   }
 
   private void ask() {
