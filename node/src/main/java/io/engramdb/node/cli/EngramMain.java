@@ -1,5 +1,6 @@
 package io.engramdb.node.cli;
 
+import io.engramdb.node.server.HostNames;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,7 @@ public final class EngramMain implements Runnable {
 
   /** Runs a command and ends the process with its exit code. */
   public static void main(String[] arguments) {
+    HostNames.shortenCache();
     String[] words = withoutRestore(arguments);
     CommandLine commandLine = commandLine(words.length == 0 ? "" : words[0]);
     System.exit(commandLine.execute(words));

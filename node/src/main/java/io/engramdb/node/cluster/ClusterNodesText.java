@@ -33,7 +33,11 @@ public final class ClusterNodesText {
     boolean primary = shard.isPrimary(node);
     boolean healthy = shard.isHealthy(node);
     text.append(node.id()).append(' ');
-    text.append(node.ip()).append(':').append(node.port()).append('@').append(node.busPort());
+    text.append(node.announced().host())
+        .append(':')
+        .append(node.announced().port())
+        .append('@')
+        .append(node.busPort());
     if (!node.hostname().isEmpty()) {
       text.append(',').append(node.hostname());
     }

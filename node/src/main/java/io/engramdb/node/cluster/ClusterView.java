@@ -103,7 +103,7 @@ public record ClusterView(
   /** The address that clients shall use, or null if they shall go on with the one they know. */
   public @Nullable String endpointOf(ClusterNode node) {
     return switch (endpoints) {
-      case IP -> node.ip();
+      case IP -> node.announced().host();
       // Redis shows a question mark where a host name is preferred and none is announced.
       case HOSTNAME -> node.hostname().isEmpty() ? "?" : node.hostname();
       case UNKNOWN_ENDPOINT -> null;
@@ -114,6 +114,6 @@ public record ClusterView(
   CommandError moved(int slot, ClusterNode node) {
     String endpoint = endpointOf(node);
     return new CommandError(
-        "MOVED", slot + " " + (endpoint == null ? "" : endpoint) + ':' + node.port());
+        "MOVED", slot + " " + (endpoint == null ? "" : endpoint) + ':' + node.announced().port());
   }
 }

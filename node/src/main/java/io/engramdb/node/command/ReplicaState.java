@@ -6,6 +6,9 @@ public final class ReplicaState {
   /** Port on which it says that it serves; 0 if it has not. */
   public int listeningPort;
 
+  /** Host from REPLCONF IP-ADDRESS; empty if it sent none. */
+  public String announcedHost = "";
+
   /** It takes a snapshot whose length is not known before. */
   public boolean takesEndMark;
 

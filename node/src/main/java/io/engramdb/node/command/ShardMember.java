@@ -1,5 +1,7 @@
 package io.engramdb.node.command;
 
+import io.engramdb.node.base.Endpoint;
+
 /**
  * One member of a shard, as configured. Immutable.
  *
@@ -7,8 +9,8 @@ package io.engramdb.node.command;
  * @param nodeId 40 hexadecimal digits, the identity that cluster clients see
  * @param zone availability zone, empty if none is configured
  * @param role what it does
- * @param host address that clients are told
- * @param port port that clients are told; 0 for a log-only voter
+ * @param host internal host; clients are told {@link ShardStatus#announced}
+ * @param port internal client port; 0 for a log-only voter
  */
 public record ShardMember(
     String name, String nodeId, String zone, Role role, String host, int port) {
@@ -32,6 +34,11 @@ public record ShardMember(
     public String word() {
       return word;
     }
+  }
+
+  /** The internal client address. */
+  public Endpoint endpoint() {
+    return new Endpoint(host, port);
   }
 
   /** Whether clients find data there. */

@@ -1,5 +1,6 @@
 package io.engramdb.node.command;
 
+import io.engramdb.node.base.Endpoint;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,16 @@ public interface ShardStatus {
 
   /** All members, this node and log-only voters included, in configured order. */
   List<ShardMember> members();
+
+  /** The address of a member that clients are told. */
+  default Endpoint announced(ShardMember member) {
+    return member.endpoint();
+  }
+
+  /** The address of a member in the replica lists of INFO and ROLE. */
+  default Endpoint announcedAsReplica(ShardMember member) {
+    return member.endpoint();
+  }
 
   /** Those that ask to join. */
   default List<ShardMember> newcomers() {

@@ -319,12 +319,12 @@ public final class ClusterCommands implements CommandFamily {
         view.endpoints() != ClusterView.Endpoints.HOSTNAME && !node.hostname().isEmpty();
     reply.array(4);
     writeEndpointName(view, node, reply);
-    reply.integer(node.port());
+    reply.integer(node.announced().port());
     reply.bulk(node.id());
     reply.map((showsIp ? 1 : 0) + (showsHost ? 1 : 0));
     if (showsIp) {
       reply.bulk("ip");
-      reply.bulk(node.ip());
+      reply.bulk(node.announced().host());
     }
     if (showsHost) {
       reply.bulk("hostname");
@@ -367,9 +367,9 @@ public final class ClusterCommands implements CommandFamily {
     reply.bulk("id");
     reply.bulk(node.id());
     reply.bulk(view.tls() ? "tls-port" : "port");
-    reply.integer(node.port());
+    reply.integer(node.announced().port());
     reply.bulk("ip");
-    reply.bulk(node.ip());
+    reply.bulk(node.announced().host());
     reply.bulk("endpoint");
     writeEndpointName(view, node, reply);
     if (named) {

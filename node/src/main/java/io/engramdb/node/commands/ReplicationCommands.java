@@ -8,6 +8,7 @@ import static io.engramdb.node.command.CommandFlag.NO_ASYNC_LOADING;
 import static io.engramdb.node.command.CommandFlag.NO_MULTI;
 import static io.engramdb.node.command.CommandFlag.STALE;
 
+import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -246,7 +247,13 @@ final class ReplicationCommands implements CommandFamily {
         }
         replica.functionsOnly |= !word.isEmpty();
       }
-    } else if (!args.is(place, "IP-ADDRESS") && !args.is(place, "RDB-ONLY")) {
+    } else if (args.is(place, "IP-ADDRESS")) {
+      String host = args.text(place + 1);
+      if (!host.isEmpty() && !Endpoint.HOST.matcher(host).matches()) {
+        throw CommandError.err("REPLCONF ip-address must be an IP address or a host name");
+      }
+      replica.announcedHost = host;
+    } else if (!args.is(place, "RDB-ONLY")) {
       throw CommandError.err("Unrecognized REPLCONF option: " + args.text(place));
     }
   }

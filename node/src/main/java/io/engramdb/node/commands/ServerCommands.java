@@ -9,6 +9,7 @@ import static io.engramdb.node.command.CommandFlag.NO_ASYNC_LOADING;
 import static io.engramdb.node.command.CommandFlag.NO_MULTI;
 import static io.engramdb.node.command.CommandFlag.STALE;
 
+import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.command.AclCategory;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.AttachedReplica;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,7 +184,8 @@ public final class ServerCommands implements CommandFamily {
       List<AttachedReplica> attached = status.attachedReplicas();
       reply.array(replicas.size() + attached.size());
       for (PeerPosition replica : replicas) {
-        role(reply, replica.member().host(), replica.member().port(), replica.matchIndex());
+        Endpoint address = status.announcedAsReplica(replica.member());
+        role(reply, address.host(), address.port(), replica.matchIndex());
       }
       for (AttachedReplica replica : attached) {
         role(reply, replica.host(), replica.port(), replica.sentIndex());
@@ -192,8 +195,8 @@ public final class ServerCommands implements CommandFamily {
     ShardMember primary = status.primary();
     reply.array(5);
     reply.bulk("slave");
-    reply.bulk(primary == null ? "" : primary.host());
-    reply.integer(primary == null ? 0 : primary.port());
+    reply.bulk(primary == null ? "" : status.announced(primary).host());
+    reply.integer(primary == null ? 0 : status.announced(primary).port());
     reply.bulk(linkState(status));
     reply.integer(offset(status));
   }
@@ -292,9 +295,10 @@ public final class ServerCommands implements CommandFamily {
     }
     for (PeerPosition peer : status.peers()) {
       ShardMember member = peer.member();
-      if (member.holdsData()
-          && member.host().equals(request.host)
-          && member.port() == request.port) {
+      boolean named =
+          Stream.of(member.endpoint(), status.announced(member), status.announcedAsReplica(member))
+              .anyMatch(each -> each.host().equals(request.host) && each.port() == request.port);
+      if (member.holdsData() && named) {
         if (!peer.online()) {
           throw CommandError.err("FAILOVER target replica is not online.");
         }

@@ -1,5 +1,6 @@
 package io.engramdb.node.commands;
 
+import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.ArchiveStatus;
 import io.engramdb.node.command.AttachedReplica;
@@ -397,7 +398,7 @@ final class ServerReport {
     line("connected_slaves", replicas.size() + attached.size());
     int number = 0;
     for (PeerPosition each : replicas) {
-      ShardMember member = each.member();
+      Endpoint member = status.announcedAsReplica(each.member());
       replica(
           number++, member.host(), member.port(), true, each.matchIndex(), each.lastContactMs());
     }
@@ -431,8 +432,8 @@ final class ServerReport {
 
   private void primaryLink() {
     ShardMember primary = status.primary();
-    line("master_host", primary == null ? "" : primary.host());
-    line("master_port", primary == null ? 0 : primary.port());
+    line("master_host", primary == null ? "" : status.announced(primary).host());
+    line("master_port", primary == null ? 0 : status.announced(primary).port());
     line("master_link_status", primary == null ? "down" : "up");
     line(
         "master_last_io_seconds_ago",

@@ -71,7 +71,8 @@ final class NewerParameters {
   }
 
   private static void unsupported(ConfigTable.Builder t) {
-    String announced = "set the address for clients in shard-member: client=HOST:PORT";
+    String announced =
+        "use cluster-announce-ip, cluster-announce-port or cluster-announce-tls-port";
     t.text("cluster-announce-client-ipv4", "").fixed(announced);
     t.text("cluster-announce-client-ipv6", "").fixed(announced);
     t.integer("cluster-announce-client-port", 0, 0, 65535).fixed(announced);

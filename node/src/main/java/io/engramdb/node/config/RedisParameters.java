@@ -1,5 +1,7 @@
 package io.engramdb.node.config;
 
+import io.engramdb.node.base.Endpoint;
+
 /**
  * The directives of redis.conf 7.2. Tools read many of them; those that tune a mechanism which this
  * server does not have are accepted without effect, and those that would promise less durability or
@@ -10,8 +12,9 @@ final class RedisParameters {
   private static final long INT = Integer.MAX_VALUE;
   private static final long LONG = Long.MAX_VALUE;
 
-  private static final String ANNOUNCED =
-      "clients are told what shard-member says: client=HOST:PORT";
+  private static final ParameterType ANNOUNCED_HOST =
+      ParameterType.pattern(
+          Endpoint.HOST.pattern(), "host", "argument must be an IP address or a host name");
 
   private RedisParameters() {}
 
@@ -160,8 +163,8 @@ final class RedisParameters {
     t.bool("replica-read-only", true).alias("slave-read-only");
     t.bool("replica-serve-stale-data", true).alias("slave-serve-stale-data");
     t.integer("replica-priority", 100, 0, INT).alias("slave-priority").withoutEffect();
-    t.text("replica-announce-ip", "").alias("slave-announce-ip").withoutEffect();
-    t.integer("replica-announce-port", 0, 0, 65535).alias("slave-announce-port").withoutEffect();
+    t.row("replica-announce-ip", ANNOUNCED_HOST, "").alias("slave-announce-ip");
+    t.integer("replica-announce-port", 0, 0, 65535).alias("slave-announce-port");
     t.bool("replica-announced", true).withoutEffect();
     t.bool("replica-ignore-maxmemory", true).alias("slave-ignore-maxmemory").withoutEffect();
     t.bool("replica-ignore-disk-write-errors", false)
@@ -271,9 +274,9 @@ final class RedisParameters {
     t.bool("cluster-enabled", false).atStart();
     t.text("cluster-config-file", "nodes.conf").withoutEffect();
     t.integer("cluster-node-timeout", 15000, 0, INT).withoutEffect();
-    t.text("cluster-announce-ip", "").atStart();
-    t.integer("cluster-announce-port", 0, 0, 65535).fixed(ANNOUNCED);
-    t.integer("cluster-announce-tls-port", 0, 0, 65535).fixed(ANNOUNCED);
+    t.row("cluster-announce-ip", ANNOUNCED_HOST, "");
+    t.integer("cluster-announce-port", 0, 0, 65535);
+    t.integer("cluster-announce-tls-port", 0, 0, 65535);
     t.integer("cluster-announce-bus-port", 0, 0, 65535).withoutEffect();
     t.row(
         "cluster-announce-hostname",

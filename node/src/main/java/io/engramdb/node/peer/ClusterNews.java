@@ -1,5 +1,6 @@
 package io.engramdb.node.peer;
 
+import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ShardDescriptor;
@@ -55,6 +56,8 @@ public final class ClusterNews {
 
   private final Map<String, Heard> heard = new TreeMap<>();
   private Set<String> reached = Set.of();
+  private Set<String> publishTargets = Set.of();
+  private boolean allSlotsSeen;
   private volatile List<ShardDescriptor> others = List.of();
   private @Nullable Report told;
   private long toldNanos;
@@ -114,6 +117,14 @@ public final class ClusterNews {
   }
 
   /**
+   * Where to send published messages. Omits the configured addresses once shards have reported all
+   * slots: one may be another name of a reported node, which would get each message twice.
+   */
+  public Set<String> publishTargets() {
+    return publishTargets;
+  }
+
+  /**
    * Forgets what is too old and tells the others if it is time for that; to be called again and
    * again.
    *
@@ -139,9 +150,18 @@ public final class ClusterNews {
   }
 
   private void reach(Report own) {
+    Set<String> reported = new TreeSet<>();
+    heard.values().forEach(each -> reported.addAll(each.report.logs));
     Set<String> wanted = new TreeSet<>(configured);
-    heard.values().forEach(each -> wanted.addAll(each.report.logs));
+    wanted.addAll(reported);
     own.logs.forEach(wanted::remove);
+    own.logs.forEach(reported::remove);
+    if (!allSlotsSeen && !others.isEmpty()) {
+      SlotSet seen =
+          others.stream().map(ShardDescriptor::slots).reduce(own.shard.slots(), SlotSet::plus);
+      allSlotsSeen = seen.size() == SlotSet.COUNT;
+    }
+    publishTargets = allSlotsSeen ? reported : wanted;
     if (!wanted.equals(reached)) {
       reached = Set.copyOf(wanted);
       messages.reach(reached);
@@ -241,6 +261,10 @@ public final class ClusterNews {
         out.writeUTF(leaving.shard());
         out.writeUTF(leaving.id());
       }
+      // Earlier releases stop reading here, and move slots over the addresses above.
+      for (ClusterNode node : shard.nodes()) {
+        node.announced().writeTo(out);
+      }
     } catch (IOException impossible) {
       throw new IllegalStateException(impossible);
     }
@@ -257,7 +281,6 @@ public final class ClusterNews {
       long epoch = in.readLong();
       long commitIndex = in.readLong();
       List<ClusterNode> nodes = new ArrayList<>();
-      ClusterNode primary = null;
       for (int left = in.readUnsignedShort(); left > 0; left--) {
         ClusterNode node =
             new ClusterNode(
@@ -269,7 +292,6 @@ public final class ClusterNews {
                 in.readUTF(),
                 in.readBoolean());
         nodes.add(node);
-        primary = node.id().equals(primaryId) ? node : primary;
       }
       List<String> logs = new ArrayList<>();
       for (int left = in.readUnsignedShort(); left > 0; left--) {
@@ -279,6 +301,13 @@ public final class ClusterNews {
           in.readBoolean()
               ? new Move(SlotSet.parseOrNone(in.readUTF()), in.readUTF(), in.readUTF())
               : null;
+      if (in.available() > 0) {
+        for (int i = 0; i < nodes.size(); i++) {
+          nodes.set(i, nodes.get(i).announcing(Endpoint.readFrom(in)));
+        }
+      }
+      ClusterNode primary =
+          nodes.stream().filter(node -> node.id().equals(primaryId)).findFirst().orElse(null);
       return new Report(
           new ShardDescriptor(
               id, slots, nodes, primary, live && primary != null, epoch, commitIndex),

@@ -1,5 +1,6 @@
 package io.engramdb.node.replication;
 
+import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.command.SourceStatus;
 import io.engramdb.node.engine.ReplicationSource;
 import io.engramdb.node.shard.Shard;
@@ -20,8 +21,8 @@ public final class Follower implements AutoCloseable {
     /** How to log in there, as configured now. Any thread. */
     ServerAddress address(String host, int port);
 
-    /** The port on which this node serves clients. */
-    int port();
+    /** The address to report to the source; the host may be empty. Any thread. */
+    Endpoint announced();
 
     /**
      * Leaves those who replicate from here: they begin anew once the data here are whole again. Two
@@ -84,7 +85,7 @@ public final class Follower implements AutoCloseable {
         new SourceReader(
             address,
             () -> node.address(address.host(), address.port()),
-            node.port(),
+            node::announced,
             source.offset(),
             runner,
             new ShardTarget(address, shard.keyspaces().count(), runner, scheduler),

@@ -67,6 +67,18 @@ public final class SourceLink implements AutoCloseable {
     }
   }
 
+  /** Tells the source which host to list for this replica, unless the host is empty. */
+  void announceHost(String host) throws IOException {
+    if (host.isEmpty()) {
+      return;
+    }
+    try {
+      client.call("REPLCONF", "ip-address", host);
+    } catch (RespClient.ErrorReply unsupported) {
+      // The source then lists the peer address; replication does not depend on it.
+    }
+  }
+
   /** A refusal for good, or one that may be over when it is asked again. */
   private static IOException refusal(String what, String error) {
     return FOR_NOW.stream().anyMatch(error::startsWith)

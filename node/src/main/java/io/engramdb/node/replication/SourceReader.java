@@ -1,5 +1,6 @@
 package io.engramdb.node.replication;
 
+import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.command.SourceStatus;
 import io.engramdb.node.command.SourceStatus.Link;
 import io.engramdb.node.replication.BatchRunner.Position;
@@ -40,7 +41,7 @@ final class SourceReader implements Runnable {
 
   private final ServerAddress source;
   private final Supplier<ServerAddress> login;
-  private final int port;
+  private final Supplier<Endpoint> announced;
   private final BatchRunner runner;
   private final ShardTarget target;
   private final InstantSource clock;
@@ -64,20 +65,20 @@ final class SourceReader implements Runnable {
    * A reader.
    *
    * @param login asked before each attempt: a missing password may be set meanwhile
-   * @param port on which this node serves clients
+   * @param announced the address to report to the source
    * @param offset of the source, which the data here are of; -1: of none
    */
   SourceReader(
       ServerAddress source,
       Supplier<ServerAddress> login,
-      int port,
+      Supplier<Endpoint> announced,
       long offset,
       BatchRunner runner,
       ShardTarget target,
       InstantSource clock) {
     this.source = source;
     this.login = login;
-    this.port = port;
+    this.announced = announced;
     this.runner = runner;
     this.target = target;
     this.clock = clock;
@@ -146,8 +147,9 @@ final class SourceReader implements Runnable {
   private void follow() throws IOException {
     state = Link.CONNECTING;
     target.reset();
-    try (SourceLink connected = SourceLink.open(login.get(), port)) {
+    try (SourceLink connected = SourceLink.open(login.get(), announced.get().port())) {
       link = connected;
+      connected.announceHost(announced.get().host());
       heardMs = clock.millis();
       state = Link.SYNC;
       target.settle();

@@ -33,7 +33,7 @@ record ClientAssembly(
             storage.log().messages(),
             storage.members()::otherDataMembers,
             storage.log().cluster(),
-            peers.news()::addresses);
+            peers.news()::publishTargets);
     MessageHub hub = new MessageHub(shard, sessions::find, relay, metrics);
     sessions.onEnd(hub::forget);
     BiConsumer<String, byte[]> deliver = (_, message) -> PubSubRelay.deliver(message, hub);

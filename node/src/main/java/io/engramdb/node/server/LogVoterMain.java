@@ -45,6 +45,7 @@ public final class LogVoterMain {
       Configuration configuration = ServerArguments.load(words, System.getenv());
       LogOutput.follow(configuration);
       StartupSecurity.apply(configuration);
+      HostNames.awaitOwn(configuration);
       LogSettings settings = LogSettings.of(configuration);
       if (settings.self().role() != MemberSetting.Role.LOG_VOTER) {
         throw new ConfigException(NodeRuntime.otherCommand(settings.self()));

@@ -54,6 +54,7 @@ public final class NodeMain {
     Configuration configuration = ServerArguments.load(words, System.getenv());
     LogOutput.follow(configuration);
     StartupSecurity.apply(configuration);
+    HostNames.awaitOwn(configuration);
     return new NodeRuntime(configuration, role);
   }
 

@@ -1,8 +1,10 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.config.MemberSetting;
 import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.durability.ReplicaProgress;
 import io.engramdb.node.peer.ClusterNews;
+import io.engramdb.node.peer.EndpointExchange;
 import io.engramdb.node.peer.MessageRouter;
 import io.engramdb.node.peer.SilentMembers;
 import io.engramdb.txlog.api.MemberMessages;
@@ -19,6 +21,7 @@ record PeerAssembly(
     MessageRouter memberMessages,
     MessageRouter clusterMessages,
     SilentMembers silent,
+    EndpointExchange endpoints,
     LogSampler sampler,
     ReplicaProgress progress,
     ClusterNews news) {
@@ -33,11 +36,17 @@ record PeerAssembly(
             members::otherKeepers,
             2L * context.settings().log().electionTimeoutMaxMs(),
             System::nanoTime);
+    MemberSetting self = context.settings().self();
+    EndpointExchange endpoints =
+        new EndpointExchange(log.messages(), self.name(), members::otherKeepers, System::nanoTime);
+    AnnounceSettings.follow(context.scope(), self, endpoints::declare);
     LogSampler sampler =
         new LogSampler(
             log,
             status -> {
+              members.declared(endpoints.known());
               members.follow(log.members(), log.newcomers());
+              endpoints.sendIfDue();
               silent.look(status);
             });
     ReplicaProgress progress =
@@ -58,11 +67,12 @@ record PeerAssembly(
 
     MessageRouter memberMessages = router(context, log.messages());
     memberMessages.onMessagingThread(SilentMembers::takes, silent::received);
-    // Progress queries are encoded as snapshot messages, so their route must come first.
+    // Endpoints and progress queries are encoded as snapshot messages, so their routes come first.
+    memberMessages.onMessagingThread(EndpointExchange::takes, endpoints::received);
     memberMessages.onShardThread(ReplicaProgress::takes, progress::received);
     memberMessages.onShardThread(DurableShard::takes, durable::received);
     return new PeerAssembly(
-        memberMessages, router(context, log.cluster()), silent, sampler, progress, news);
+        memberMessages, router(context, log.cluster()), silent, endpoints, sampler, progress, news);
   }
 
   private static MessageRouter router(ShardContext context, MemberMessages messages) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
@@ -41,7 +42,8 @@ final class RedirectCheck implements AdmissionCheck {
       // The client relies on never reading from a replica, so it must retry after the election.
       return new CommandError("MASTERDOWN", "The shard has no primary to redirect to");
     }
-    return redirect(primary.host(), primary.port());
+    Endpoint address = status.announced(primary);
+    return redirect(address.host(), address.port());
   }
 
   private static boolean needsPrimary(CommandSpec spec, Args args, ClientState client) {

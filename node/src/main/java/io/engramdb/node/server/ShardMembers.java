@@ -2,20 +2,23 @@ package io.engramdb.node.server;
 
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.MemberSetting;
+import io.engramdb.node.config.MemberSetting.HostPort;
 import io.engramdb.node.durability.SnapshotPeers;
+import io.engramdb.node.peer.NodeEndpoints;
 import io.engramdb.txlog.api.Member;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Who is in the shard just now. The log alone decides that: the configuration names the members
- * with which the shard began, and says where clients find each of them. A member that came later
- * says so itself; its line of the configuration travels with the membership.
+ * with which the shard began, and the line of a later member travels with the membership. The log's
+ * current address of a member, and the client address that the member declares, override its line.
  *
  * <p>Until the log has said something, the members are those of the configuration. {@link #follow}
  * belongs to one thread, all else to any.
@@ -26,6 +29,7 @@ final class ShardMembers {
   private final LogSettings configured;
   private List<Member> followed = List.of();
   private List<Member> asked = List.of();
+  private Map<String, NodeEndpoints> declared = Map.of();
   private volatile LogSettings now;
   private volatile List<MemberSetting> newcomers = List.of();
 
@@ -48,6 +52,14 @@ final class ShardMembers {
   /** Those that ask to join. */
   List<MemberSetting> newcomers() {
     return newcomers;
+  }
+
+  /** Sets the endpoints that members declare; the next {@link #follow} applies them. */
+  void declared(Map<String, NodeEndpoints> endpoints) {
+    if (!endpoints.equals(declared)) {
+      declared = endpoints;
+      followed = List.of();
+    }
   }
 
   /**
@@ -82,11 +94,25 @@ final class ShardMembers {
         add(members, each);
       }
     }
+    members.replaceAll(this::located);
     if (!members.equals(now.members())) {
       LOG.info("Members of the shard: {}", members.stream().map(MemberSetting::name).toList());
       now = configured.with(members);
       derive();
     }
+  }
+
+  private MemberSetting located(MemberSetting line) {
+    HostPort log =
+        followed.stream()
+            .filter(member -> member.name().equals(line.name()))
+            .map(member -> new HostPort(member.host(), member.port()))
+            .findFirst()
+            .orElse(line.log());
+    NodeEndpoints own = declared.get(line.name());
+    HostPort client =
+        own == null ? line.client() : new HostPort(own.internal().host(), own.internal().port());
+    return new MemberSetting(line.name(), line.zone(), line.role(), log, client, line.nodeId());
   }
 
   private static void add(List<MemberSetting> members, Member member) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ClusterView;
@@ -20,6 +21,8 @@ import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.MemberSetting;
 import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.peer.ClusterNews;
+import io.engramdb.node.peer.EndpointExchange;
+import io.engramdb.node.peer.NodeEndpoints;
 import io.engramdb.node.peer.SilentMembers;
 import io.engramdb.node.replication.Follower;
 import io.engramdb.node.session.SessionRegistry;
@@ -29,6 +32,7 @@ import io.engramdb.txlog.api.LogStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +48,7 @@ final class ShardPicture implements ShardStatus {
   private final SessionRegistry sessions;
   private final LogSampler sampler;
   private final SilentMembers silent;
+  private final EndpointExchange exchange;
   private final StoreDay store;
   private final StoreArchive archive;
   private final Follower follower;
@@ -58,7 +63,7 @@ final class ShardPicture implements ShardStatus {
   private List<ShardMember> members = List.of();
 
   private long leaderSeenMs;
-  private @Nullable ShardMember lastPrimary;
+  private @Nullable String lastPrimary;
   private @Nullable ViewKey viewKey;
   private @Nullable ClusterView view;
 
@@ -70,6 +75,7 @@ final class ShardPicture implements ShardStatus {
       long epoch,
       Set<String> silent,
       String endpoint,
+      Map<String, NodeEndpoints> declared,
       SlotSet slots,
       List<ShardDescriptor> others) {}
 
@@ -78,6 +84,7 @@ final class ShardPicture implements ShardStatus {
       SessionRegistry sessions,
       LogSampler sampler,
       SilentMembers silent,
+      EndpointExchange exchange,
       StoreDay store,
       StoreArchive archive,
       Follower follower,
@@ -88,6 +95,7 @@ final class ShardPicture implements ShardStatus {
     this.sessions = sessions;
     this.sampler = sampler;
     this.silent = silent;
+    this.exchange = exchange;
     this.store = store;
     this.archive = archive;
     this.follower = follower;
@@ -167,6 +175,18 @@ final class ShardPicture implements ShardStatus {
   @Override
   public List<ShardMember> newcomers() {
     return present.newcomers().stream().map(ShardPicture::member).toList();
+  }
+
+  @Override
+  public Endpoint announced(ShardMember member) {
+    NodeEndpoints declared = exchange.known().get(member.name());
+    return declared == null ? member.endpoint() : declared.announced();
+  }
+
+  @Override
+  public Endpoint announcedAsReplica(ShardMember member) {
+    NodeEndpoints declared = exchange.known().get(member.name());
+    return declared == null ? member.endpoint() : declared.asReplica();
   }
 
   private static ShardMember same(List<ShardMember> members, ShardMember member) {
@@ -324,7 +344,9 @@ final class ShardPicture implements ShardStatus {
         String address = client.state().address;
         attached.add(
             new AttachedReplica(
-                address.substring(0, address.lastIndexOf(':')),
+                replica.announcedHost.isEmpty()
+                    ? address.substring(0, address.lastIndexOf(':'))
+                    : replica.announcedHost,
                 replica.listeningPort,
                 replica.sentIndex,
                 replica.acknowledgedMs));
@@ -377,6 +399,7 @@ final class ShardPicture implements ShardStatus {
             epoch(),
             silent.names(sampler.newest().leading(), durable.leader()),
             configuration.text("cluster-preferred-endpoint-type"),
+            exchange.known(),
             slots(),
             news.others());
     ClusterView present = view;
@@ -410,7 +433,7 @@ final class ShardPicture implements ShardStatus {
     ClusterNode primaryNode = null;
     ShardMember leader = key.primary();
     if (leader != null) {
-      lastPrimary = leader;
+      lastPrimary = leader.name();
     }
     List<ShardMember> all = members();
     for (int i = 0; i < all.size(); i++) {
@@ -419,14 +442,14 @@ final class ShardPicture implements ShardStatus {
         continue;
       }
       ClusterNode node =
-          node(member, Objects.requireNonNull(drawn).members().get(i).log().port(), key.silent());
+          node(member, Objects.requireNonNull(drawn).members().get(i).log().port(), key);
       ownNode = member == self ? node : ownNode;
       if (!member.holdsData()) {
         // Clients go to whatever is listed, also if they asked the snapshotter.
         continue;
       }
       nodes.add(node);
-      primaryNode = member == lastPrimary ? node : primaryNode;
+      primaryNode = member.name().equals(lastPrimary) ? node : primaryNode;
     }
     ShardDescriptor shard =
         new ShardDescriptor(
@@ -448,11 +471,18 @@ final class ShardPicture implements ShardStatus {
     return configured.isEmpty() ? self.nodeId() : configured;
   }
 
-  private ClusterNode node(ShardMember member, int logPort, Set<String> silentNames) {
-    boolean online = member == self || !silentNames.contains(member.name());
-    String hostname = member == self ? configuration.text("cluster-announce-hostname") : "";
+  private ClusterNode node(ShardMember member, int logPort, ViewKey key) {
+    boolean online = member == self || !key.silent().contains(member.name());
+    NodeEndpoints declared = key.declared().get(member.name());
     return new ClusterNode(
-        member.nodeId(), member.host(), hostname, member.port(), logPort, member.zone(), online);
+        member.nodeId(),
+        member.host(),
+        declared == null ? "" : declared.hostname(),
+        member.port(),
+        logPort,
+        member.zone(),
+        online,
+        declared == null ? member.endpoint() : declared.announced());
   }
 
   private static ClusterView.Endpoints endpoints(String configured) {

@@ -52,6 +52,7 @@ final class ShardRuntime {
             clients.sessions(),
             peers.sampler(),
             peers.silent(),
+            peers.endpoints(),
             backups.daily(),
             backups.archive(),
             replication.follower(),

@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.replication.Follower;
 import io.engramdb.node.replication.ServerAddress;
@@ -42,8 +43,9 @@ record SourceSettings(Configuration configuration, ReplicaFeeds replicas) implem
   }
 
   @Override
-  public int port() {
-    return (int) configuration.number("port");
+  public Endpoint announced() {
+    return AnnounceSettings.asReplica(
+        configuration, new Endpoint("", (int) configuration.number("port")));
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ShardDescriptor;
@@ -86,8 +87,28 @@ class ClusterNewsTest {
     assertEquals(2, news.others().getFirst().epoch());
   }
 
+  @Test
+  void theFieldsOfEarlierReleasesHoldTheInternalAddress() {
+    byte[] message = ClusterNews.encode(report(TWO, 2, 7, "c:17001"));
+    int announcedBytes = "nat".length() + "10.0.0.2".length() + 4 * Short.BYTES;
+    Report earlier = ClusterNews.decode(Arrays.copyOf(message, message.length - announcedBytes));
+    assertEquals(new Endpoint("10.0.0.1", 7000), earlier.shard().primary().announced());
+  }
+
+  @Test
+  void configuredAddressesGetPublishedMessagesOnlyUntilAllSlotsAreReported() {
+    news.received(ONE, ClusterNews.encode(report(TWO, 1, 1, "c:17001")));
+    news.look(report(ONE, 1, 1, "a:17001"), false);
+    assertEquals(Set.of("b1:17001", "b2:17001", "c:17001"), news.publishTargets());
+    var rest = new ShardDescriptor(ONE, SlotSet.of(100, 16383), List.of(), null, false, 1, 1);
+    news.look(new Report(rest, List.of("a:17001"), null), false);
+    assertEquals(Set.of("c:17001"), news.publishTargets());
+  }
+
   private static Report report(String shard, long epoch, long commitIndex, String log) {
-    ClusterNode node = new ClusterNode(shard, "10.0.0.1", "h", 7000, 17000, "a", true);
+    ClusterNode node =
+        new ClusterNode(shard, "10.0.0.1", "h", 7000, 17000, "a", true)
+            .announcing(new Endpoint("nat", 30000));
     ClusterNode other = new ClusterNode("f".repeat(40), "10.0.0.2", "", 65535, 1, "", false);
     return new Report(
         new ShardDescriptor(
