@@ -5,6 +5,7 @@ import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.config.Parameter;
 import io.engramdb.snapshot.objects.StoreUrl;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -153,8 +154,7 @@ final class UpOptions {
       names = "--set",
       paramLabel = "NAME=VALUE",
       description =
-          "another directive of data nodes that begins with snapshot-, archive or maxmemory,"
-              + " or enable-debug-command, for example"
+          "any directive of data nodes that has no option of its own, for example"
               + " snapshot-window=\"01:00-02:00\"; may be given several times")
   Map<String, String> directives = new TreeMap<>();
 
@@ -199,12 +199,10 @@ final class UpOptions {
         "--password is a text without control characters",
         null);
     for (Map.Entry<String, String> each : directives.entrySet()) {
-      require(
-          each.getKey().matches("(snapshot-|archive|maxmemory)[a-z-]*|enable-debug-command")
-              && !each.getKey().equals(SNAPSHOT_STORE),
-          "--set takes directives that begin with snapshot-, archive or maxmemory,"
-              + " and enable-debug-command",
-          each.getKey());
+      String name = each.getKey().toLowerCase(Locale.ROOT);
+      String refusal = ManagedDirectives.refusal(name);
+      require(refusal == null, "--set " + name + ": " + refusal, null);
+      require(user == null || !name.equals("aclfile"), "--set aclfile excludes --user", null);
       require(
           each.getValue().chars().allMatch(c -> c >= ' '),
           "--set: a value is a text without control characters",

@@ -40,6 +40,8 @@ class CommandLineTest {
     "--cluster-enabled, maybe, maybe",
     "--user, somebody, --password",
     "--log-port, 7001, overlap",
+    "--set, PORT=1, use --port",
+    "--set, notify-keyspace-events=?, notify-keyspace-events",
     "--set, snapshot-windw=03:00-04:00, snapshot-windw",
     "--set, snapshot-retention-days=36, snapshot-retention-days"
   })
