@@ -2,9 +2,11 @@ package io.engramdb.node.cli;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -13,6 +15,9 @@ import java.util.List;
 final class MemberConfig {
   // Of a heap so much may be data: the rest is for structures, replies, log and collector.
   private static final int DATA_PERCENT_OF_HEAP = 50;
+
+  private static final String SECRET_FILE = "cluster.secret";
+  private static final int SECRET_BYTES = 32;
 
   private final ClusterDirectory directory;
   private final ClusterFile cluster;
@@ -33,9 +38,21 @@ final class MemberConfig {
       throws CliException {
     Path file = directory.configFile(member);
     try {
-      ClusterDirectory.writePrivate(file, new MemberConfig(directory, cluster, member).text());
+      if (cluster.settings().tls()) {
+        createSecret(directory);
+      }
+      MemberConfigFile.write(file, new MemberConfig(directory, cluster, member).text());
     } catch (IOException e) {
       throw new CliException("can't write " + file + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static void createSecret(ClusterDirectory directory) throws IOException {
+    Path file = directory.tls().resolve(SECRET_FILE);
+    if (Files.notExists(file)) {
+      byte[] secret = new byte[SECRET_BYTES];
+      new SecureRandom().nextBytes(secret);
+      ClusterDirectory.writePrivate(file, HexFormat.of().formatHex(secret) + "\n");
     }
   }
 
@@ -92,6 +109,7 @@ final class MemberConfig {
     add("tls-ca-cert-file", quoted(CertificateMaker.authorityFile(directory.tls())));
     add("tls-auth-clients", "no");
     add("tls-cluster", "yes");
+    add("cluster-secret-file", quoted(directory.tls().resolve(SECRET_FILE)));
   }
 
   /** A snapshotter has the same: whatever comes in the log has to fit there as well. */
@@ -103,7 +121,6 @@ final class MemberConfig {
     add("metrics-bind", settings.host());
     add("metrics-port", settings.metricsPort(member));
     add("maxmemory", maxDataBytes(settings));
-    cluster.directives(member.shard()).forEach((name, value) -> add(name, quoted(value)));
     // Who may connect is decided by the address that it listens on.
     add("protected-mode", "no");
     if (settings.user() != null && settings.password() != null) {
@@ -117,6 +134,8 @@ final class MemberConfig {
       add("masteruser", settings.user() == null ? quoted("") : settings.user());
       add("masterauth", quoted(settings.password()));
     }
+    // Last, so that they override the defaults above.
+    cluster.directives(member.shard()).forEach((name, value) -> add(name, quoted(value)));
   }
 
   /** How much memory the data of a node may take. */

@@ -4,6 +4,7 @@ import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** What a handler sees of the world. */
 public interface ExecutionContext {
@@ -33,6 +34,25 @@ public interface ExecutionContext {
    */
   default void whenCommitted(Runnable change) {
     throw new IllegalStateException("nothing commits here");
+  }
+
+  /** The catalog; null on a node that belongs to no cluster. */
+  default @Nullable CatalogPort catalog() {
+    return null;
+  }
+
+  /** Whether users and cluster-wide parameters must be changed by {@link #changeCatalog}. */
+  default boolean usesCatalog() {
+    CatalogPort catalog = catalog();
+    return catalog != null && catalog.handlesChanges();
+  }
+
+  /**
+   * Submits a change once the command or transaction has ended. The handler writes nothing: the
+   * catalog's reply is inserted at the writer's current position, and the client waits until then.
+   */
+  default void changeCatalog(CatalogChange change, ReplyWriter reply) {
+    throw new IllegalStateException("there is no catalog here");
   }
 
   /** Whether committed effects are executed again, with nobody to answer. */

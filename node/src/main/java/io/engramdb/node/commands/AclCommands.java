@@ -7,6 +7,7 @@ import static io.engramdb.node.command.CommandFlag.STALE;
 
 import io.engramdb.node.command.AclCategory;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CatalogChange;
 import io.engramdb.node.command.ClientDirectory;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -46,7 +47,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A change is logged as the whole user that results, its passwords as hashes, and made when that
  * is committed, on every node alike; the connection runs nothing until then. Inside a transaction
- * the commands behind it still run with the rights from before.
+ * the commands behind it still run with the rights from before. In a cluster the catalog makes the
+ * change, on every shard.
  */
 public final class AclCommands implements CommandFamily {
 
@@ -92,6 +94,9 @@ public final class AclCommands implements CommandFamily {
 
   /** Switching a user off makes its rules longer, and must work on a full node. */
   private static final int MINOR_CHANGE_BYTES = 64;
+
+  /** The catalog keeps a user's rules twice more: as an entry and as its stored row. */
+  private static final int CATALOG_COPIES = 3;
 
   private static final CommandError NO_FILE =
       CommandError.err(
@@ -190,27 +195,42 @@ public final class AclCommands implements CommandFamily {
     User present = newest(context, name);
     long before = UserRules.heapBytes(name, present == null ? null : present.rules());
     context.memory().require(before);
-    String rules = changed(present, name, words).rules();
-    long growth = UserRules.heapBytes(name, rules) - before;
-    if (growth > MINOR_CHANGE_BYTES
-        && context.keyspaces().users().heapBytes() + growth > FREE_USER_BYTES) {
-      context.memory().grow(growth);
+    if (context.usesCatalog()) {
+      List<String> modifiers = merged(words);
+      String added = String.join(" ", modifiers);
+      if (present == null || added.length() > MINOR_CHANGE_BYTES) {
+        charge(context, CATALOG_COPIES * UserRules.heapBytes(name, added));
+      }
+      context.changeCatalog(new CatalogChange.SetUser(name, modifiers), reply);
+      return;
     }
+    String rules = changed(present, name, words).rules();
+    charge(context, UserRules.heapBytes(name, rules) - before);
     record(context, name, rules);
     reply.ok();
   }
 
-  private User changed(@Nullable User present, String name, List<String> words) {
-    List<String> merged;
+  private static void charge(ExecutionContext context, long growth) {
+    if (growth > MINOR_CHANGE_BYTES
+        && context.keyspaces().users().heapBytes() + growth > FREE_USER_BYTES) {
+      context.memory().grow(growth);
+    }
+  }
+
+  private static List<String> merged(List<String> words) {
     try {
-      merged = AclRules.merge(words);
+      return AclRules.merge(words);
     } catch (RuleException e) {
       throw CommandError.err(e.getMessage());
     }
+  }
+
+  private User changed(@Nullable User present, String name, List<String> words) {
+    List<String> merged = merged(words);
     try {
       return users.rules().apply(present == null ? users.rules().fresh(name) : present, merged);
     } catch (RuleException e) {
-      throw CommandError.err("Error in ACL SETUSER modifier '" + e.rule() + "': " + e.getMessage());
+      throw e.asSetUserError();
     }
   }
 
@@ -269,6 +289,18 @@ public final class AclCommands implements CommandFamily {
     if (names.contains(User.DEFAULT_NAME)) {
       throw DEFAULT_STAYS;
     }
+    names.removeIf(AclRules::hasBlanks);
+    if (context.usesCatalog()) {
+      // An unknown name gets a tombstone too, because another shard may have the user.
+      charge(
+          context,
+          names.stream()
+              .filter(name -> users.find(name) == null)
+              .mapToLong(name -> CATALOG_COPIES * UserRules.heapBytes(name, ""))
+              .sum());
+      context.changeCatalog(new CatalogChange.DeleteUsers(names), reply);
+      return;
+    }
     names.removeIf(name -> newest(context, name) == null);
     names.forEach(name -> record(context, name, ""));
     reply.integer(names.size());
@@ -282,10 +314,19 @@ public final class AclCommands implements CommandFamily {
     wanted.put(User.DEFAULT_NAME, User.openDefault());
     try {
       for (User user : AclFile.read(file(), users.rules())) {
+        if (AclRules.hasBlanks(user.name())) {
+          throw BLANKS;
+        }
         wanted.put(user.name(), user);
       }
     } catch (AclFile.BadFileException e) {
       throw CommandError.err(e.getMessage());
+    }
+    if (context.usesCatalog()) {
+      Map<String, String> rules = new HashMap<>();
+      wanted.forEach((name, user) -> rules.put(name, user.rules()));
+      context.changeCatalog(new CatalogChange.LoadUsers(rules), reply);
+      return;
     }
     TreeSet<String> names = new TreeSet<>(context.keyspaces().users().proposedNames());
     users.all().forEach(user -> names.add(user.name()));

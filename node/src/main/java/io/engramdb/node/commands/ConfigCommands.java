@@ -6,6 +6,7 @@ import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.STALE;
 
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CatalogChange;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -14,6 +15,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.GlobPattern;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.config.ClusterParameters;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.ConfigFile;
 import io.engramdb.node.config.Configuration;
@@ -26,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -105,7 +108,8 @@ public final class ConfigCommands implements CommandFamily {
   /**
    * {@code CONFIG SET directive value …}
    *
-   * <p>Reply: OK. Changes nothing if one of the values is refused.
+   * <p>Reply: OK. Changes nothing if one of the values is refused. Cluster-wide parameters hold
+   * here at once, so that the rest of a transaction sees them; the reply waits for the other nodes.
    */
   private void set(ExecutionContext context, Args args, ReplyWriter reply) {
     if (args.count() % 2 != 0) {
@@ -129,7 +133,12 @@ public final class ConfigCommands implements CommandFamily {
     } catch (RefusedChange refused) {
       throw failed(args.textToZero(2 + 2 * refused.index()), refused.getMessage());
     }
-    reply.ok();
+    Map<String, String> shared = ClusterParameters.valuesOf(assignments, services.configuration());
+    if (!shared.isEmpty() && context.usesCatalog()) {
+      context.changeCatalog(new CatalogChange.SetParameters(shared), reply);
+    } else {
+      reply.ok();
+    }
   }
 
   /** What a directive that is yes, no or local says about this client. */

@@ -5,6 +5,7 @@ import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.ArchiveStatus;
 import io.engramdb.node.command.AttachedReplica;
 import io.engramdb.node.command.BlockingStatus;
+import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CompatibleVersion;
 import io.engramdb.node.command.ConnectedClient;
@@ -32,6 +33,7 @@ import io.engramdb.node.script.ScriptHost;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The text of INFO. Field names are those that monitoring tools read; a field that this server has
@@ -62,6 +64,7 @@ final class ServerReport {
   private final ProcessStatus process;
   private final NodeMetrics metrics;
   private final Keyspaces keyspaces;
+  private final @Nullable CatalogPort catalog;
   private final long nowMs;
   private final StringBuilder text = new StringBuilder(4096);
 
@@ -71,6 +74,7 @@ final class ServerReport {
     this.process = services.process();
     this.metrics = services.metrics().node();
     this.keyspaces = context.keyspaces();
+    this.catalog = context.catalog();
     this.nowMs = context.nowMs();
   }
 
@@ -95,6 +99,9 @@ final class ServerReport {
     section(wanted, "cluster", "Cluster", this::cluster);
     section(wanted, "keyspace", "Keyspace", this::keyspace);
     section(wanted, "raft", "Raft", this::raft);
+    if (catalog != null) {
+      section(wanted, "catalog", "Catalog", () -> catalog.info().forEach(this::line));
+    }
     return text.toString();
   }
 

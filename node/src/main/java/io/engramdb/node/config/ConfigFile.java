@@ -35,7 +35,8 @@ public final class ConfigFile {
   /** Files that may include one another in a row. */
   private static final int MAX_INCLUDE_DEPTH = 16;
 
-  private static final String GENERATED = "# Written by CONFIG REWRITE";
+  /** The comment after which CONFIG REWRITE appends directives. */
+  public static final String GENERATED = "# Written by CONFIG REWRITE";
 
   private ConfigFile() {}
 

@@ -36,6 +36,7 @@ final class EngramParameters {
     t.bool("log-join", false).atStart();
     t.integer("host-name-wait-ms", 60_000, 0, 3_600_000).atStart();
     t.text("tls-cluster-ca-cert-file", "");
+    t.text("cluster-secret-file", "").atStart();
   }
 
   private static ParameterType identifier() {

@@ -38,6 +38,9 @@ public final class UserRules {
   /** The stored text, its patterns as text and as bytes, and its line in a snapshot. */
   private static final int TEXT_COPIES = 4;
 
+  /** A new state of one name; {@code rules} as in {@link Listener#changed}. */
+  public record Change(String name, @Nullable String rules) {}
+
   private final TreeMap<String, String> byName = new TreeMap<>();
 
   /** On a primary: what is recorded and not committed, the newest for each name. */
@@ -61,10 +64,25 @@ public final class UserRules {
         + TEXT_COPIES * HeapCost.ofArray((long) name.length() + rules.length());
   }
 
-  /** Who hears of changes from now on; it is told of everything that is there already. */
-  public void listen(Listener newListener) {
-    listener = newListener;
-    byName.forEach(listener::changed);
+  /** Adds a listener and notifies it of the users that are there already. */
+  public void listen(Listener added) {
+    Listener earlier = listener;
+    listener =
+        (name, rules) -> {
+          earlier.changed(name, rules);
+          added.changed(name, rules);
+        };
+    byName.forEach(added::changed);
+  }
+
+  /** Returns the committed rules: empty for a deleted user, null for an unknown name. */
+  public @Nullable String find(String name) {
+    return byName.get(name);
+  }
+
+  /** Returns all committed names, including deleted users and the rows of the catalog. */
+  public List<String> names() {
+    return List.copyOf(byName.keySet());
   }
 
   /**

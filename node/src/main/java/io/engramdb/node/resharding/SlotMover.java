@@ -2,6 +2,7 @@ package io.engramdb.node.resharding;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ShardDescriptor;
+import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.SlotMoves;
 import io.engramdb.node.engine.Keyspace;
@@ -310,6 +311,11 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     return ask(
         task,
         () -> {
+          CatalogPort catalog = shard.limits().catalog;
+          if (catalog != null && catalog.awaitsFirstCopy()) {
+            // No key may arrive before the users that protect it.
+            return false;
+          }
           SlotSet others = SlotSet.ALL.minus(task.move().slots());
           return shard.keyspaces().database(0).countBeyond(others) == 0;
         });

@@ -4,8 +4,10 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.security.User.Payloads;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +59,23 @@ public final class AclRules {
   }
 
   /**
+   * As {@link #apply}, but a repetition changes nothing: equal selectors are kept once.
+   *
+   * @param retiredPasswords hashes of former passwords, whose removal is no error
+   */
+  public User applyRepeatable(User base, List<String> words, List<String> retiredPasswords)
+      throws RuleException {
+    Draft draft = new Draft(base);
+    draft.retiredPasswords = List.copyOf(retiredPasswords);
+    for (String word : words) {
+      draft.apply(word);
+    }
+    Set<String> seen = new HashSet<>();
+    draft.others.removeIf(selector -> !seen.add(selector.text()));
+    return draft.build();
+  }
+
+  /**
    * The user that a text of rules describes, from nothing.
    *
    * @throws RuleException if one is not understood
@@ -75,7 +94,7 @@ public final class AclRules {
    * As {@link #parse} for rules that were understood when they were logged, by a node whose table
    * may know more: what this one does not know is left out, because it has nothing of that name.
    */
-  User parseLogged(String name, String rules) {
+  public User parseLogged(String name, String rules) {
     Draft draft = new Draft(fresh(name));
     draft.lenient = true;
     try {
@@ -153,6 +172,7 @@ public final class AclRules {
     private final List<Selector> others;
     private SelectorDraft root;
     private boolean lenient;
+    private List<String> retiredPasswords = List.of();
 
     Draft(User base) {
       name = base.name();
@@ -211,7 +231,8 @@ public final class AclRules {
           anyPassword = false;
         }
         case '<', '!' -> {
-          if (!passwords.remove(password(rule, rule.charAt(0) == '<'))) {
+          PasswordHash password = password(rule, rule.charAt(0) == '<');
+          if (!passwords.remove(password) && !retiredPasswords.contains(password.hex())) {
             throw new RuleException(rule, NO_SUCH_PASSWORD);
           }
         }

@@ -1,5 +1,7 @@
 package io.engramdb.node.security;
 
+import java.util.function.BooleanSupplier;
+
 /** What the configuration says about users and their rights. Any thread. */
 public final class AclSettings {
 
@@ -11,4 +13,7 @@ public final class AclSettings {
 
   /** The directive {@code aclfile}; empty for none. */
   public volatile String file = "";
+
+  /** Whether CONFIG SET requirepass changes the default user through the catalog. */
+  public volatile BooleanSupplier catalogSetsPassword = () -> false;
 }

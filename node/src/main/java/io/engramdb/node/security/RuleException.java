@@ -1,5 +1,7 @@
 package io.engramdb.node.security;
 
+import io.engramdb.node.command.CommandError;
+
 /** A rule of a user that is not understood, with the reason in Redis' words. */
 public final class RuleException extends Exception {
 
@@ -15,5 +17,10 @@ public final class RuleException extends Exception {
   /** The rule as it was given; may hold a password. */
   public String rule() {
     return rule;
+  }
+
+  /** Returns the reply of ACL SETUSER. */
+  public CommandError asSetUserError() {
+    return CommandError.err("Error in ACL SETUSER modifier '" + rule + "': " + getMessage());
   }
 }

@@ -97,9 +97,14 @@ public final class UserRegistry {
     return log;
   }
 
-  /** Who hears of changes; set once, before the first client. */
-  public void listen(Listener newListener) {
-    listener = newListener;
+  /** Adds a listener; call before the first client connects. */
+  public void listen(Listener added) {
+    Listener earlier = listener;
+    listener =
+        (account, before, after) -> {
+          earlier.changed(account, before, after);
+          added.changed(account, before, after);
+        };
   }
 
   // --- changes

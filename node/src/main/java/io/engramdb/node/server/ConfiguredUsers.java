@@ -58,7 +58,13 @@ final class ConfiguredUsers {
     if (!password.isEmpty()) {
       registry.requirePassword(password);
     }
-    scope.listen(changed -> registry.requirePassword(changed.text("requirepass")), "requirepass");
+    scope.listen(
+        changed -> {
+          if (!settings.catalogSetsPassword.getAsBoolean()) {
+            registry.requirePassword(changed.text("requirepass"));
+          }
+        },
+        "requirepass");
   }
 
   private static List<User> load(Path file, AclRules rules) throws ConfigException {

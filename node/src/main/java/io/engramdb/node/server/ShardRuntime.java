@@ -63,6 +63,7 @@ final class ShardRuntime {
     slots =
         SlotAssembly.create(
             context, storage.shard(), peers, clients, replication.sources(), status);
+    CatalogAssembly.install(context, storage, peers, clients, status.shardId());
     ShardOperations control =
         new ShardOperations(
             storage.durable(),

@@ -14,6 +14,7 @@ import io.engramdb.node.command.ReplyPages;
 final class ReplyQueue {
 
   private static final int INITIAL_SEGMENTS = 4;
+  private static final long NOT_HELD = Long.MAX_VALUE;
 
   /** Longs per segment: start position, needed record, record that replaces the lease. */
   private static final int FIELDS = 3;
@@ -25,6 +26,9 @@ final class ReplyQueue {
 
   /** Bytes that have left; positions count from the connection's beginning. */
   private long takenBytes;
+
+  /** The position from which nothing leaves because a reply is missing. */
+  private long heldFrom = NOT_HELD;
 
   ReplyQueue(ReplyPages pages) {
     buffer = new ReplyBuffer(pages);
@@ -40,7 +44,29 @@ final class ReplyQueue {
   }
 
   boolean isEmpty() {
-    return buffer.sizeBytes() == 0;
+    return buffer.sizeBytes() == 0 && !isHeld();
+  }
+
+  void holdFrom(long position) {
+    heldFrom = position;
+  }
+
+  void endHold() {
+    heldFrom = NOT_HELD;
+  }
+
+  boolean isHeld() {
+    return heldFrom != NOT_HELD;
+  }
+
+  /** Inserts a reply into the held output. */
+  void insert(long position, byte[] reply) {
+    buffer.replace((int) (position - takenBytes), 0, reply, reply.length);
+    for (int i = 0; i < count; i++) {
+      if (segments[at(i)] > position) {
+        segments[at(i)] += reply.length;
+      }
+    }
   }
 
   /** Where the next reply will begin. */
@@ -99,12 +125,12 @@ final class ReplyQueue {
     while (count > 0) {
       int head = at(0);
       if (segments[head + 1] > committedSequence || segments[head + 2] > committedSequence) {
-        return (int) (segments[head] - takenBytes);
+        return (int) (Math.min(segments[head], heldFrom) - takenBytes);
       }
       first = (first + 1) % (segments.length / FIELDS);
       count--;
     }
-    return buffer.sizeBytes();
+    return (int) Math.min(buffer.sizeBytes(), heldFrom - takenBytes);
   }
 
   /** The record that the oldest waiting reply needs next; only if something waits. */
@@ -129,6 +155,7 @@ final class ReplyQueue {
   void clear() {
     takenBytes += buffer.sizeBytes();
     buffer.release();
+    endHold();
     count = 0;
     first = 0;
   }

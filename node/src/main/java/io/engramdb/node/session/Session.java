@@ -1,6 +1,7 @@
 package io.engramdb.node.session;
 
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
@@ -13,6 +14,8 @@ import io.engramdb.node.shard.Outcome;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardClient;
 import io.engramdb.node.shard.ShardState;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,7 +84,12 @@ public final class Session extends ObservedSession implements ShardClient {
 
   /** Whether {@code timeout} spares this client: it only listens, or it waits for the server. */
   public boolean exemptFromTimeout() {
-    return deferring || held || isParked() || client.monitoring || kind() != Kind.NORMAL;
+    return deferring
+        || held
+        || client.settling
+        || isParked()
+        || client.monitoring
+        || kind() != Kind.NORMAL;
   }
 
   /** Bytes of a request have arrived that is not complete yet. */
@@ -269,8 +277,12 @@ public final class Session extends ObservedSession implements ShardClient {
   /** Closes the reply of what the executor ran last. */
   private void close(long start, ReplyWriter writer, int mark) {
     Outcome outcome = executor.outcome();
-    if (client.silencesReply() && !client.pushed) {
+    boolean silenced = client.silencesReply() && !client.pushed;
+    if (silenced) {
       writer.rewind(mark);
+    }
+    if (outcome.catalogCalls != null) {
+      awaitCatalog(new CatalogReplies(replies, start, mark, outcome.catalogCalls), silenced);
     }
     client.pushed = false;
     long barrier = 0;
@@ -293,6 +305,20 @@ public final class Session extends ObservedSession implements ShardClient {
     if (closeAfterRedirect && outcome.error != null && outcome.error.isRedirect()) {
       client.closeAfterReply = true;
     }
+  }
+
+  private void awaitCatalog(CatalogReplies gaps, boolean silenced) {
+    client.settling = true;
+    CatalogPort catalog = Objects.requireNonNull(shard.limits().catalog);
+    catalog.submit(
+        client,
+        gaps.changes(),
+        results -> {
+          if (!closed && !doomed) {
+            gaps.fill(silenced ? List.of() : results, writers, client.protocol);
+            release();
+          }
+        });
   }
 
   /** The record for the reply of PUBLISH: its count holds once the message has left. */
@@ -513,7 +539,7 @@ public final class Session extends ObservedSession implements ShardClient {
       shard.pipeline().await(replies.awaited(committed), this);
     }
     countParked(replies.sizeBytes());
-    if (client.settling && !replies.isWaiting()) {
+    if (client.settling && !replies.isWaiting() && !replies.isHeld()) {
       client.settling = false;
       shard.resumeSoon(this);
     }

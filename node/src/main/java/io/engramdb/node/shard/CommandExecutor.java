@@ -6,6 +6,8 @@ import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CatalogChange;
+import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
@@ -564,6 +566,16 @@ public final class CommandExecutor implements TransactionPort {
     public void whenCommitted(Runnable change) {
       pipeline.whenCommitted(change);
       outcome.changesWhenCommitted = true;
+    }
+
+    @Override
+    public @Nullable CatalogPort catalog() {
+      return stateCheck.limits().catalog;
+    }
+
+    @Override
+    public void changeCatalog(CatalogChange change, ReplyWriter reply) {
+      outcome.addCatalogCall(change, reply.mark());
     }
 
     @Override

@@ -1,8 +1,11 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.command.CatalogChange;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.KeyWait;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +40,21 @@ public final class Outcome {
   /** The command did not fit, has done nothing and is to be submitted again; 0 otherwise. */
   public long missingBytes;
 
+  /** A change for the catalog, and the reply writer's mark at which its reply belongs. */
+  public record CatalogCall(CatalogChange change, int replyMark) {}
+
+  /** The changes that the session must submit to the catalog; null if there are none. */
+  public @Nullable List<CatalogCall> catalogCalls;
+
+  void addCatalogCall(CatalogChange change, int replyMark) {
+    if (catalogCalls == null) {
+      catalogCalls = new ArrayList<>();
+    }
+    catalogCalls.add(new CatalogCall(change, replyMark));
+  }
+
   void clear() {
+    catalogCalls = null;
     missingBytes = 0;
     neededSequence = 0;
     needsLease = false;

@@ -20,6 +20,7 @@ import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.ReplicationSource;
 import io.engramdb.node.engine.ShardSlots;
+import io.engramdb.node.engine.UserRules;
 import io.engramdb.node.shard.EffectReader.Effect;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -115,6 +116,30 @@ public final class ReplicatedCommands implements ExecutionContext {
     pipeline.recorder().record(0, ShardSlots.COMMAND, ShardSlots.encoded(words));
     pipeline.recorder().endRun(effectsBefore, true);
     pipeline.endRun();
+  }
+
+  /** Logs users as one atomic batch, within a turn. They change when it is committed. */
+  public void changeUsers(List<UserRules.Change> changed) {
+    int effectsBefore = pipeline.recorder().effectCount();
+    for (UserRules.Change change : changed) {
+      String name = change.name();
+      String rules = change.rules();
+      if (rules == null) {
+        pipeline.recorder().record(0, latin1("acl"), latin1("DELUSER"), latin1(name));
+        pipeline.whenCommitted(() -> keyspaces.users().remove(name));
+      } else {
+        pipeline
+            .recorder()
+            .record(0, latin1("acl"), latin1("SETUSER"), latin1(name), latin1(rules));
+        pipeline.whenCommitted(() -> keyspaces.users().put(name, rules));
+      }
+    }
+    pipeline.recorder().endRun(effectsBefore, true);
+    pipeline.endRun();
+  }
+
+  private static byte[] latin1(String text) {
+    return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 
   /** A source says what its data are: no other command of it runs, or gets into the log. */

@@ -283,6 +283,9 @@ public final class Shard {
 
   /** Whether this command may run just now; otherwise the client waits for {@code resume}. */
   public boolean admits(@Nullable CommandSpec spec, ClientState client) {
+    if (spec != null && limits.catalog != null && limits.catalog.delays(spec)) {
+      return false;
+    }
     if (spec == null || !CommandExecutor.usesData(spec, client)) {
       // Stored scripts may still show what an aborted batch did to them.
       return state != ShardState.ROLLING_BACK

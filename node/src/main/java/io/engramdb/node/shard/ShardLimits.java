@@ -1,10 +1,15 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.command.CatalogPort;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Limits that change while the shard runs. Shard thread only. */
 public final class ShardLimits {
+
+  /** The catalog; null on a node that belongs to no cluster. Set before the shard starts. */
+  public @Nullable CatalogPort catalog;
 
   /**
    * Bytes of data above which keys are given up, or commands that grow it are refused; with 0 they

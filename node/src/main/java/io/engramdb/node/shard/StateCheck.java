@@ -67,7 +67,26 @@ final class StateCheck {
     if (writes && lacksReplicas()) {
       return CommandError.NO_REPLICAS;
     }
-    return writes && state != ShardState.LEADING ? CommandError.READ_ONLY : null;
+    return writes && state != ShardState.LEADING && !writesOnlyCatalog(spec, client)
+        ? CommandError.READ_ONLY
+        : null;
+  }
+
+  /** A replica accepts changes of users, because the catalog forwards them. */
+  private boolean writesOnlyCatalog(CommandSpec spec, ClientState client) {
+    if (limits.catalog == null || !limits.catalog.handlesChanges()) {
+      return false;
+    }
+    if (!spec.isExec()) {
+      return isAcl(spec);
+    }
+    return !client.transaction.changesData()
+        && client.transaction.queue().stream()
+            .allMatch(queued -> !queued.spec().isLogged() || isAcl(queued.spec()));
+  }
+
+  private static boolean isAcl(CommandSpec spec) {
+    return spec.fullName().startsWith("acl|");
   }
 
   /** Whether this is a primary that has the data of another server, which says when they change. */

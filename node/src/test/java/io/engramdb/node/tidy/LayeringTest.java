@@ -117,6 +117,16 @@ class LayeringTest {
                   "node.replication",
                   "node.shard",
                   "snapshot.rdb")),
+          Map.entry(
+              "node.catalog",
+              List.of(
+                  "node.engine",
+                  "node.command",
+                  "node.cluster",
+                  "node.config",
+                  "node.security",
+                  "node.shard",
+                  "txlog.api")),
           Map.entry("node.resp", List.of("node.command")),
           Map.entry(
               "node.net",
@@ -193,6 +203,7 @@ class LayeringTest {
     return with(
         engine(),
         "node.command",
+        "node.catalog",
         "node.commands",
         "node.config",
         "node.metrics",
@@ -257,6 +268,7 @@ class LayeringTest {
             "BackupAssembly",
             "ReplicationAssembly",
             "SlotAssembly",
+            "CatalogAssembly",
             "CommandAssembly",
             "MonitoringAssembly",
             "ConfigBindings",

@@ -1,0 +1,192 @@
+package io.engramdb.node.catalog;
+
+import io.engramdb.node.base.Invariant;
+import io.engramdb.node.config.ClusterParameters;
+import io.engramdb.node.config.ConfigException;
+import io.engramdb.node.config.Configuration;
+import io.engramdb.node.engine.UserRules;
+import io.engramdb.node.security.User;
+import io.engramdb.node.security.UserRegistry;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A shard's copy of the catalog: logs new versions and puts committed ones into effect. */
+final class CatalogStore {
+  private static final Logger LOG = LoggerFactory.getLogger(CatalogStore.class);
+
+  /**
+   * What is derived from all entries and users.
+   *
+   * @param conflicts users whose rules on this node differ from the catalog
+   * @param configuredUsers digest of the users that neither the log nor the catalog defines
+   */
+  record Summary(List<String> shards, List<String> conflicts, String configuredUsers) {}
+
+  private final Shard shard;
+  private final UserRules logged;
+  private final UserRegistry users;
+  private final Configuration configuration;
+  private final CatalogRows rows = new CatalogRows();
+  private @Nullable Summary summary;
+  private long writtenEpoch;
+  private long writtenVersion;
+
+  CatalogStore(Shard shard, UserRegistry users, Configuration configuration) {
+    this.shard = shard;
+    this.logged = shard.keyspaces().users();
+    this.users = users;
+    this.configuration = configuration;
+  }
+
+  /** Follows the committed state; see {@link UserRules.Listener}. */
+  void changed(String name, @Nullable String rules) {
+    summary = null;
+    if (!CatalogRows.isRow(name)) {
+      return;
+    }
+    if (rules == null) {
+      rows.remove(name);
+      return;
+    }
+    CatalogEntry entry = rows.add(name);
+    if (entry != null && entry.key().kind() == CatalogKey.Kind.PARAMETER) {
+      try {
+        ClusterParameters.apply(configuration, entry.key().name(), entry.value());
+      } catch (ConfigException refused) {
+        LOG.error("Ignoring {} in the catalog: {}", entry.key().name(), refused.getMessage());
+      }
+    }
+  }
+
+  CatalogHead head() {
+    return rows.head();
+  }
+
+  long version() {
+    return head().version();
+  }
+
+  boolean isActive() {
+    return version() > 0;
+  }
+
+  @Nullable CatalogEntry find(CatalogKey key) {
+    return rows.find(key);
+  }
+
+  List<CatalogEntry> entriesAfter(long version) {
+    return rows.entries().stream().filter(entry -> entry.version() > version).toList();
+  }
+
+  /** Names a shard for operators: its id and, if known, one of its members. */
+  String describe(String shardId) {
+    CatalogEntry entry = find(CatalogKey.shard(shardId));
+    return entry == null ? shardId : shardId + " (" + entry.value() + ")";
+  }
+
+  /** Returns the rules in effect on this node; empty if there is no such user. */
+  String localRules(String name) {
+    String rules = logged.find(name);
+    // Before the activation, requirepass can override the logged default user.
+    if (rules != null && !name.equals(User.DEFAULT_NAME)) {
+      return rules;
+    }
+    User user = users.find(name);
+    return user == null ? "" : user.rules();
+  }
+
+  List<String> loggedUsers() {
+    return logged.names().stream().filter(name -> !CatalogRows.isRow(name)).toList();
+  }
+
+  Summary summary() {
+    if (summary == null) {
+      summary = summarize();
+    }
+    return summary;
+  }
+
+  private Summary summarize() {
+    List<String> shards = new ArrayList<>();
+    Set<String> conflicts = new TreeSet<>();
+    for (CatalogEntry entry : rows.entries()) {
+      String name = entry.key().name();
+      if (entry.key().kind() == CatalogKey.Kind.SHARD) {
+        shards.add(name);
+      } else if (entry.key().isUser() && !entry.value().equals(localRules(name))) {
+        conflicts.add(name);
+      }
+    }
+    StringBuilder configured = new StringBuilder();
+    for (User user : users.all()) {
+      if (!isActive() || find(CatalogKey.user(user.name())) != null) {
+        continue;
+      }
+      if (logged.find(user.name()) != null) {
+        conflicts.add(user.name());
+      } else {
+        configured.append(user.name()).append(' ').append(user.rules()).append('\n');
+      }
+    }
+    return new Summary(shards, List.copyOf(conflicts), CatalogEntry.digest(configured.toString()));
+  }
+
+  /** Whether a version that this primary has logged is not committed yet. */
+  boolean isWriting() {
+    return shard.state().leads()
+        && writtenEpoch == shard.pipeline().epoch()
+        && writtenVersion > version();
+  }
+
+  /** Each version is computed from committed state, so only one is in flight. */
+  boolean canWrite() {
+    return shard.state() == ShardState.LEADING && !isWriting() && logged.proposedNames().isEmpty();
+  }
+
+  /**
+   * Logs a version and the users that follow from it as one atomic batch.
+   *
+   * @param newShard whether the entries also replace users that differ only by configuration
+   */
+  void write(CatalogHead head, List<CatalogEntry> entries, boolean newShard) {
+    Invariant.check(canWrite() && head.version() > version(), "a catalog write out of turn");
+    List<UserRules.Change> changes = new ArrayList<>();
+    for (CatalogEntry entry : rows.entries()) {
+      if (entry.isPrunedAt(head)) {
+        changes.add(new UserRules.Change(CatalogRows.encode(entry), null));
+      }
+    }
+    for (CatalogEntry entry : entries) {
+      CatalogEntry previous = find(entry.key());
+      if (previous != null) {
+        changes.add(new UserRules.Change(CatalogRows.encode(previous), null));
+      }
+      changes.add(new UserRules.Change(CatalogRows.encode(entry), ""));
+      String name = entry.key().name();
+      if (entry.key().isUser()
+          && ((newShard && logged.find(name) == null)
+              || entry.supersedes(localRules(name), previous, version()))) {
+        boolean forget = entry.value().isEmpty() && !entry.permanent() && !users.isConfigured(name);
+        // Repeating a user in the first version would undo a replica's own requirepass.
+        if (entry.version() > 1 || !entry.value().equals(logged.find(name))) {
+          changes.add(new UserRules.Change(name, forget ? null : entry.value()));
+        }
+      }
+    }
+    changes.add(new UserRules.Change(CatalogRows.encode(head), ""));
+    if (isActive()) {
+      changes.add(new UserRules.Change(CatalogRows.encode(head()), null));
+    }
+    writtenEpoch = shard.pipeline().epoch();
+    writtenVersion = head.version();
+    shard.beginTurn();
+    shard.replicated().changeUsers(changes);
+  }
+}

@@ -1,0 +1,77 @@
+package io.engramdb.node.catalog;
+
+import io.engramdb.txlog.api.MemberMessages;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Frames catalog messages. With TLS the cluster lane admits more peers than may write a log, so
+ * messages between shards then need a shared secret.
+ */
+public final class CatalogTransport {
+  private static final byte TYPE = 0x63;
+
+  private final MemberMessages members;
+  private final MemberMessages cluster;
+  private final @Nullable CatalogCipher cipher;
+  private final boolean crossesShards;
+
+  /**
+   * Creates the transport of one node.
+   *
+   * @param secret shared by all nodes, or empty
+   * @param trustedLane whether the cluster lane is as hard to reach as a shard's log
+   */
+  public CatalogTransport(
+      MemberMessages members, MemberMessages cluster, String secret, boolean trustedLane) {
+    this.members = members;
+    this.cluster = cluster;
+    cipher = secret.isEmpty() ? null : new CatalogCipher(secret);
+    crossesShards = trustedLane || cipher != null;
+  }
+
+  /** Returns whether a message belongs to the catalog. Any thread. */
+  public static boolean takes(byte[] message) {
+    return message.length > 0 && message[0] == TYPE;
+  }
+
+  boolean crossesShards() {
+    return crossesShards;
+  }
+
+  void sendToMembers(Collection<String> names, CatalogMessage message) {
+    byte[] frame = frame(message, null);
+    names.forEach(name -> members.send(name, frame));
+  }
+
+  void sendToCluster(Collection<String> addresses, CatalogMessage message) {
+    if (crossesShards && !addresses.isEmpty()) {
+      byte[] frame = frame(message, cipher);
+      addresses.forEach(address -> cluster.send(address, frame));
+    }
+  }
+
+  @Nullable CatalogMessage readFromMember(byte[] frame) {
+    return read(frame, null);
+  }
+
+  /** Returns null unless the message is authentic and well-formed. */
+  @Nullable CatalogMessage readFromCluster(byte[] frame) {
+    return crossesShards ? read(frame, cipher) : null;
+  }
+
+  private static byte[] frame(CatalogMessage message, @Nullable CatalogCipher cipher) {
+    Fields.Writer out = new Fields.Writer();
+    message.write(out);
+    byte[] body = cipher == null ? out.bytes() : cipher.encrypt(out.bytes());
+    return ByteBuffer.allocate(1 + body.length).put(TYPE).put(body).array();
+  }
+
+  private static @Nullable CatalogMessage read(byte[] frame, @Nullable CatalogCipher cipher) {
+    byte[] body = Arrays.copyOfRange(frame, 1, frame.length);
+    byte[] plain = cipher == null ? body : cipher.decrypt(body);
+    return plain == null ? null : CatalogMessage.decode(plain);
+  }
+}

@@ -1,0 +1,35 @@
+package io.engramdb.node.command;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** The catalog of cluster-wide users and parameters, as commands see it. Shard thread only. */
+@NullMarked
+public interface CatalogPort {
+  /** The reply to one change. */
+  @FunctionalInterface
+  interface Reply {
+    void writeTo(ReplyWriter writer);
+  }
+
+  /** Whether changes go to the catalog. Otherwise they stay on this shard or node. */
+  boolean handlesChanges();
+
+  /** Whether the command must wait because the catalog is about to become active. */
+  boolean delays(CommandSpec spec);
+
+  /** Whether this is a new shard that must copy the catalog before it imports slots. */
+  boolean awaitsFirstCopy();
+
+  /**
+   * Applies the changes of one command or transaction together.
+   *
+   * @param done receives one reply for each change, in a later task and within a bounded time
+   */
+  void submit(ClientState client, List<CatalogChange> changes, Consumer<List<Reply>> done);
+
+  /** The fields of {@code INFO catalog}. */
+  Map<String, Object> info();
+}

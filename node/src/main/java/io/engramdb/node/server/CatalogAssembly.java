@@ -1,0 +1,144 @@
+package io.engramdb.node.server;
+
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.base.TextLines;
+import io.engramdb.node.catalog.CatalogService;
+import io.engramdb.node.catalog.CatalogTopology;
+import io.engramdb.node.catalog.CatalogTransport;
+import io.engramdb.node.cluster.ShardDescriptor;
+import io.engramdb.node.command.ConnectedClient;
+import io.engramdb.node.config.ConfigException;
+import io.engramdb.node.config.Configuration;
+import io.engramdb.node.peer.ClusterNews;
+import io.engramdb.node.security.UserAccount;
+import io.engramdb.node.security.UserRegistry;
+import io.engramdb.node.session.SessionRegistry;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardScheduler;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** Connects the catalog to a shard. A node that belongs to no cluster has none. */
+@NullMarked
+final class CatalogAssembly {
+  private static final int MIN_SECRET_LENGTH = 32;
+
+  private CatalogAssembly() {}
+
+  static void install(
+      ShardContext context,
+      StorageAssembly storage,
+      PeerAssembly peers,
+      ClientAssembly clients,
+      String shardId)
+      throws ConfigException {
+    Configuration configuration = context.configuration();
+    if (configuration.text("cluster-id").isEmpty()) {
+      return;
+    }
+    // Without TLS, any peer of the cluster lane could write the log itself.
+    boolean trustedLane =
+        !configuration.flag("tls-cluster")
+            || !configuration.text("tls-cluster-ca-cert-file").isEmpty();
+    CatalogTransport transport =
+        new CatalogTransport(
+            storage.log().messages(), storage.log().cluster(), secret(configuration), trustedLane);
+    Shard shard = storage.shard();
+    SlotSet initialSlots =
+        context.clusterEnabled()
+            ? SlotSet.parseOrNone(configuration.text("cluster-slots"))
+            : SlotSet.ALL;
+    CatalogTopology topology =
+        new Topology(shardId, shard, initialSlots, storage.members(), peers.news());
+    UserRegistry users = clients.users();
+    CatalogService catalog =
+        new CatalogService(shard, context.scheduler(), users, configuration, topology, transport);
+    shard.limits().catalog = catalog;
+    users.settings().catalogSetsPassword = catalog::handlesChanges;
+    users.listen(
+        (account, before, after) -> {
+          if (catalog.invalidatesLogins(before, after)) {
+            disconnect(account, clients.sessions(), context.scheduler());
+          }
+        });
+    peers.memberMessages().onShardThread(CatalogTransport::takes, catalog::receivedFromMember);
+    peers
+        .clusterMessages()
+        .onShardThread(CatalogTransport::takes, (_, frame) -> catalog.receivedFromCluster(frame));
+    context.tasks().add(catalog::tick);
+  }
+
+  private static void disconnect(
+      UserAccount account, SessionRegistry sessions, ShardScheduler scheduler) {
+    Set<ConnectedClient> affected = new HashSet<>();
+    for (ConnectedClient client : sessions.clients()) {
+      if (client.state().authenticated && account.equals(client.state().account)) {
+        client.state().authenticated = false;
+        affected.add(client);
+      }
+    }
+    scheduler.execute(() -> sessions.kill(affected::contains));
+  }
+
+  private static String secret(Configuration configuration) throws ConfigException {
+    String name = configuration.text("cluster-secret-file");
+    if (name.isEmpty()) {
+      return "";
+    }
+    Path file = Path.of(configuration.text("dir")).resolve(name);
+    try {
+      String secret = String.join("", TextLines.read(file)).strip();
+      if (secret.length() < MIN_SECRET_LENGTH) {
+        throw new ConfigException(
+            "cluster-secret-file " + file + " needs at least " + MIN_SECRET_LENGTH + " characters");
+      }
+      return configuration.text("cluster-id") + secret;
+    } catch (IOException e) {
+      throw new ConfigException("cluster-secret-file " + file + ": " + TextLines.reason(e));
+    }
+  }
+
+  private record Topology(
+      String shardId, Shard shard, SlotSet initialSlots, ShardMembers members, ClusterNews news)
+      implements CatalogTopology {
+    @Override
+    public String memberName() {
+      return members.now().self().name();
+    }
+
+    @Override
+    public String address() {
+      return members.now().self().log().toString();
+    }
+
+    @Override
+    public boolean isDataNode() {
+      return members.now().self().holdsData();
+    }
+
+    @Override
+    public List<String> otherDataMembers() {
+      return members.otherDataMembers();
+    }
+
+    @Override
+    public SlotSet slots() {
+      return Objects.requireNonNullElse(shard.keyspaces().slots().owned(), initialSlots);
+    }
+
+    @Override
+    public List<ShardDescriptor> otherShards() {
+      return news.others();
+    }
+
+    @Override
+    public Set<String> otherAddresses() {
+      return news.addresses();
+    }
+  }
+}
