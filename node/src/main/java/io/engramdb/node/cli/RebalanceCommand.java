@@ -25,6 +25,9 @@ final class RebalanceCommand implements Callable<Integer> {
   private static final int TIMEOUT_MS = 10_000;
   private static final int POLL_MS = 50;
 
+  /** Several periods of the topology broadcast. */
+  private static final long TOPOLOGY_WAIT_NS = TimeUnit.SECONDS.toNanos(5);
+
   @Mixin DirectoryOption directory;
   @Mixin OutputOptions output;
 
@@ -46,10 +49,32 @@ final class RebalanceCommand implements Callable<Integer> {
       for (Move each : moves) {
         move(files, cluster, before, each);
       }
-      ClusterReport after = moves.isEmpty() ? before : probe.ask();
+      ClusterReport after = moves.isEmpty() ? before : awaitTopology(before, probe::ask);
       output.result(after, StatusText.render(after));
       return ExitCode.OK;
     }
+  }
+
+  /** Reports the current state of the cluster. */
+  interface Probe {
+    ClusterReport ask() throws InterruptedException;
+  }
+
+  /** Probes until the members that were up before the moves have received the new slot map. */
+  static ClusterReport awaitTopology(ClusterReport before, Probe probe)
+      throws InterruptedException {
+    long startNs = System.nanoTime();
+    ClusterReport report = probe.ask();
+    while (!upMembers(report).containsAll(upMembers(before))
+        && System.nanoTime() - startNs < TOPOLOGY_WAIT_NS) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS));
+      report = probe.ask();
+    }
+    return report;
+  }
+
+  private static List<String> upMembers(ClusterReport report) {
+    return report.members().stream().filter(MemberReport::isUp).map(MemberReport::name).toList();
   }
 
   /** The fewest moves after which no shard has more than one slot more than another. */

@@ -11,6 +11,21 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class RebalanceCommandTest {
+  private static ClusterReport report(String state) {
+    MemberReport member =
+        new MemberReport("n", "z", MemberReport.PRIMARY, state, "host", 1, 2, 3L, 1, 1, 1, null);
+    return ClusterReport.of("shard", List.of(member));
+  }
+
+  @Test
+  void theFinalReportWaitsOnlyForMembersThatWereUp() throws InterruptedException {
+    ClusterReport up = report(MemberReport.UP);
+    ClusterReport starting = report(MemberReport.STARTING);
+    List<ClusterReport> probes = List.of(starting, up);
+    assertEquals(up, RebalanceCommand.awaitTopology(up, probes.iterator()::next));
+    assertEquals(starting, RebalanceCommand.awaitTopology(starting, probes.iterator()::next));
+  }
+
   @Test
   void aNewShardGetsItsPartOfEachOther() {
     List<Move> moves =
