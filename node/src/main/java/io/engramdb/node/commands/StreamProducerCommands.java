@@ -110,7 +110,8 @@ final class StreamProducerCommands implements CommandFamily {
     int seconds = newSeconds == 0 ? presentSeconds : newSeconds;
     int maxMessages = newMaxMessages == 0 ? presentMessages : newMaxMessages;
     // This node's parameters say nothing of what the primary has decided by its own.
-    if (cx.replaying() || seconds != presentSeconds || maxMessages != presentMessages) {
+    boolean decided = cx.replaying() || (cx.keepsExpired() && present == null);
+    if (decided || seconds != presentSeconds || maxMessages != presentMessages) {
       cx.db().editUnwatched(entry);
       cx.keyspaces().meetStreamOfRedis88();
       stream.ownMessages().configure(seconds, maxMessages);
@@ -144,7 +145,7 @@ final class StreamProducerCommands implements CommandFamily {
       throw CommandError.NO_SUCH_KEY;
     }
     // Where the log says so it was there, if only until the same command trimmed it.
-    if (!cx.replaying() && !stream.contains(id)) {
+    if (!cx.keepsExpired() && !stream.contains(id)) {
       throw NO_ENTRY;
     }
     ByteRange producer = Typed.range(args, 2);

@@ -50,6 +50,20 @@ class ReplicatedCommandsTest {
   }
 
   @Test
+  void producerSettingsAndTrimmedMessagesOfTheSourceAreKept() {
+    shard.limits().idempotenceSeconds = 500;
+    List<String> effects =
+        List.of(
+            "XADD s MAXLEN = 0 1-0 f v",
+            "XCFGSET s IDMP-DURATION 500 IDMP-MAXSIZE 100",
+            "XIDMPRECORD s producer message 1-0");
+    for (String effect : effects) {
+      assertNull(shard.replicate(effect.split(" ")), effect);
+    }
+    assertEquals(effects, shard.commit());
+  }
+
+  @Test
   void clientsThatMayWriteMeetWhatHasExpired() {
     expect("SET k old PX 1", "+OK");
     expect("SET other old PX 1", "+OK");
