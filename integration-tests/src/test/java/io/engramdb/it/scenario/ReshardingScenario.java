@@ -244,6 +244,16 @@ class ReshardingScenario {
         });
   }
 
+  /** Unlike DBSIZE, this includes keys of slots that the shard does not own. */
+  private static long storedKeys(RespClient client) throws IOException {
+    List<Reply> stats = client.call("MEMORY", "STATS").items();
+    int at = 0;
+    while (!stats.get(at).text().equals("keys.count")) {
+      at += 2;
+    }
+    return stats.get(at + 1).number();
+  }
+
   /** What a shard does not have any more it removes a little later. */
   private static void awaitKeys(Cluster cluster, long wanted) {
     long[] last = {0};
@@ -254,7 +264,7 @@ class ReshardingScenario {
           last[0] = 0;
           for (int shard = 0; shard < 2; shard++) {
             try (RespClient client = cluster.connect(primary(cluster, shard))) {
-              last[0] += Long.parseLong(client.call("DBSIZE").text());
+              last[0] += storedKeys(client);
             }
           }
           return last[0] == wanted ? Optional.of(true) : Optional.empty();

@@ -1,5 +1,8 @@
 package io.engramdb.node.command;
 
+import io.engramdb.node.base.SlotSet;
+import org.jspecify.annotations.Nullable;
+
 /** What a client that is, or is about to be, a replica of another make has said of itself. */
 public final class ReplicaState {
 
@@ -17,6 +20,9 @@ public final class ReplicaState {
 
   /** It wants to know which slots the shard has. */
   public boolean takesSlots;
+
+  /** The slots that it imports; null if it wants all keys. */
+  public @Nullable SlotSet slotFilter;
 
   /** It wants the function libraries alone. */
   public boolean functionsOnly;

@@ -9,6 +9,7 @@ import static io.engramdb.node.command.CommandFlag.NO_MULTI;
 import static io.engramdb.node.command.CommandFlag.STALE;
 
 import io.engramdb.node.base.Endpoint;
+import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -39,6 +40,9 @@ final class ReplicationCommands implements CommandFamily {
   private static final CommandError ATTACHED =
       CommandError.err("this connection is a replica already");
   private static final int MAX_PORT = 65_535;
+
+  /** Enough to list every slot singly. */
+  private static final int MAX_SLOT_FILTER_BYTES = 6 * SlotSet.COUNT;
 
   /** What a node of this make asks for: offsets of its source are positions of the log. */
   private static final String LOG_INDEX = "LOG-INDEX";
@@ -232,6 +236,17 @@ final class ReplicationCommands implements CommandFamily {
     reply.ok();
   }
 
+  private static SlotSet slots(Args args, int place) {
+    if (args.length(place) > MAX_SLOT_FILTER_BYTES) {
+      throw SlotStats.INVALID_SLOT;
+    }
+    try {
+      return SlotSet.parse(args.text(place));
+    } catch (IllegalArgumentException e) {
+      throw SlotStats.INVALID_SLOT;
+    }
+  }
+
   private static void set(ReplicaState replica, Args args, int place) {
     if (args.is(place, "LISTENING-PORT")) {
       replica.listeningPort =
@@ -240,6 +255,8 @@ final class ReplicationCommands implements CommandFamily {
       replica.takesEndMark |= args.is(place + 1, "EOF");
       replica.takesLogIndex |= args.is(place + 1, LOG_INDEX);
       replica.takesSlots |= args.is(place + 1, SLOTS);
+    } else if (args.is(place, "SLOT-FILTER")) {
+      replica.slotFilter = slots(args, place + 1);
     } else if (args.is(place, "RDB-FILTER-ONLY")) {
       for (String word : args.text(place + 1).split(" +")) {
         if (!word.isEmpty() && !word.equalsIgnoreCase("functions")) {

@@ -18,7 +18,7 @@ import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.command.SnapshotStoreStatus;
 import io.engramdb.node.command.SnapshotTraffic;
 import io.engramdb.node.command.SourceStatus;
-import io.engramdb.node.engine.Keyspace;
+import io.engramdb.node.engine.KeyCounts;
 import io.engramdb.node.engine.KeyspaceStats;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.ReplicationSource;
@@ -556,16 +556,16 @@ final class ServerReport {
 
   private void keyspace() {
     for (int i = 0; i < keyspaces.count(); i++) {
-      Keyspace database = keyspaces.database(i);
-      int hashes = database.expiringHashCount();
-      if (database.size() > 0) {
+      KeyCounts counts = keyspaces.database(i).visibleCounts();
+      long hashes = counts.expiringHashes();
+      if (counts.keys() > 0) {
         line(
             "db" + i,
             "keys=%d,expires=%d,avg_ttl=%d%s"
                 .formatted(
-                    database.size(),
-                    database.expiringCount(),
-                    database.averageTimeToLiveMs(),
+                    counts.keys(),
+                    counts.expiring(),
+                    counts.averageTtlMs(),
                     hashes == 0 ? "" : ",subexpiry=" + hashes));
       }
     }

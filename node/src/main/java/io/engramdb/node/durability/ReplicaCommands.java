@@ -29,8 +29,8 @@ final class ReplicaCommands {
     }
   }
 
-  /** Each shard has its own users, loaded scripts and source. */
-  private static final Set<String> OWN = Set.of("ACL", "SCRIPT", "REPLICAOF");
+  /** Each shard has its own users and source. */
+  private static final Set<String> OWN = Set.of("ACL", "REPLICAOF");
 
   private static final String RESTORE = "RESTORE";
   private static final int FOOTER_BYTES = 10;

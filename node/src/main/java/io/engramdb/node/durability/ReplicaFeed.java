@@ -24,6 +24,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +103,7 @@ public final class ReplicaFeed {
    * @param server it serves clients itself, so it wants what is behind the snapshot
    * @param logIndex it wants to know which position of the log it has
    * @param slots it is another shard of this cluster, which takes everything as it is here
+   * @param filter restricts the feed to some slots; null for all keys
    */
   public record Request(
       boolean partial,
@@ -109,7 +111,8 @@ public final class ReplicaFeed {
       boolean functionsOnly,
       boolean server,
       boolean logIndex,
-      boolean slots) {}
+      boolean slots,
+      @Nullable SlotFilter filter) {}
 
   /** Indexes that are read at once: the largest records must fit. */
   private static final int INDEXES_PER_READ = 16;
@@ -280,7 +283,10 @@ public final class ReplicaFeed {
 
   private void say(long term, long index, RecordKind kind, byte[] payload) {
     if (kind == RecordKind.DATA) {
-      effects.read(term, payload).forEach(commands::say);
+      SlotFilter filter = request.filter;
+      for (List<EffectReader.Effect> batch : effects.read(term, payload)) {
+        commands.say(filter == null ? batch : batch.stream().filter(filter::accepts).toList());
+      }
     }
   }
 
@@ -413,9 +419,14 @@ public final class ReplicaFeed {
       int version = request.slots ? RdbVersion.NEWEST_WRITTEN : older;
       RdbWriter writer = new RdbWriter(buffered, version, false);
       writer.header(writer.version());
-      RdbVisitor wanted = request.functionsOnly ? new Functions(writer::function) : writer;
-      // Remarks of ours and hints stay behind.
-      from.read(new RdbTee(wanted, new Functions(source -> {}), (name, value) -> {}));
+      if (request.filter != null) {
+        // Without an end mark the length is announced, so nothing may depend on timing.
+        request.filter.copy(from, writer, () -> request.endMark && isTimeForAlive());
+      } else {
+        RdbVisitor wanted = request.functionsOnly ? new Functions(writer::function) : writer;
+        // Remarks of ours and hints stay behind.
+        from.read(new RdbTee(wanted, new Functions(source -> {}), (name, value) -> {}));
+      }
       writer.end();
     }
   }

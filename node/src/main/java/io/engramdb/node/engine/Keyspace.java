@@ -12,7 +12,6 @@ import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueType;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -26,11 +25,17 @@ import org.jspecify.annotations.Nullable;
  * command gets both right by using this class at all. The order for a change is: look up, {@link
  * #edit}, change the value. {@link #put}, {@link #remove} and {@link #expireAt} do the second step
  * themselves. Shard thread only.
+ *
+ * <p>During and after a slot move the database holds keys of slots that the shard does not own.
+ * They are <em>hidden</em>: the methods that count or list keys for clients skip them.
  */
 public final class Keyspace {
 
   /** How many times as large the next table is. */
   private static final int GROWTH = 2;
+
+  /** Hidden keys that {@link #random} draws before it searches for a visible one. */
+  private static final int MAX_HIDDEN_SAMPLES = 10_000;
 
   private final Keyspaces owner;
   private final int index;
@@ -41,7 +46,10 @@ public final class Keyspace {
   /** What {@link #findOne} answers. */
   private final Entry one = new Entry();
 
-  private final int @Nullable [] keysPerSlot;
+  /** Where {@link #nextVisible} last found a key. */
+  private long visibleCursor;
+
+  private SlotCounts perSlot;
   private long expirySumMs;
 
   /** Estimated bytes of values and keys that are objects; those {@link #edited} do not count. */
@@ -57,7 +65,7 @@ public final class Keyspace {
     this.owner = owner;
     this.index = index;
     this.slotOf = slotOf;
-    this.keysPerSlot = slotOf == null ? null : new int[SlotSet.COUNT];
+    this.perSlot = new SlotCounts(slotOf);
   }
 
   /** Number of this database. */
@@ -70,10 +78,19 @@ public final class Keyspace {
     return keys.size();
   }
 
-  /** As {@link #size}, as part of a command: the reply waits for uncommitted changes. */
+  /** Visible keys, as part of a command: the reply waits for uncommitted changes. */
   public int countKeys() {
     owner.observer().touchedAll(index);
-    return keys.size();
+    return (int) (keys.size() - hidden(perSlot.keys));
+  }
+
+  /** The statistics of the visible keys. */
+  public KeyCounts visibleCounts() {
+    return new KeyCounts(
+        keys.size() - hidden(perSlot.keys),
+        expiringCount() - hidden(perSlot.expiring),
+        expiringHashCount() - hidden(perSlot.expiringHashes),
+        averageTimeToLiveMs());
   }
 
   public int expiringCount() {
@@ -85,10 +102,11 @@ public final class Keyspace {
     return keys.fieldExpiries.size();
   }
 
-  /** Average time to live of expiring keys in milliseconds, 0 if none. */
+  /** Average time to live of visible expiring keys in milliseconds, 0 if none. */
   public long averageTimeToLiveMs() {
-    int count = keys.expiries.size();
-    return count == 0 ? 0 : Math.max(0, expirySumMs / count - owner.nowMs());
+    long count = expiringCount() - hidden(perSlot.expiring);
+    long sumMs = expirySumMs - hidden(perSlot.expirySumMs);
+    return count == 0 ? 0 : Math.max(0, sumMs / count - owner.nowMs());
   }
 
   // --- look up
@@ -333,6 +351,9 @@ public final class Keyspace {
     if (hash != null) {
       long nextMs = hash.nextExpiryMs();
       if (nextMs != Long.MAX_VALUE) {
+        if (!entry.fieldsExpire()) {
+          perSlot.addExpiringHash(entry, 1);
+        }
         keys.fieldExpiries.update(entry.address(), nextMs);
       } else {
         forgetFields(entry);
@@ -343,6 +364,7 @@ public final class Keyspace {
   /** To be called before a value goes. */
   private void forgetFields(Entry entry) {
     if (entry.fieldsExpire()) {
+      perSlot.addExpiringHash(entry, -1);
       keys.fieldExpiries.remove(entry.address());
     }
   }
@@ -411,7 +433,7 @@ public final class Keyspace {
     entry.setMark(owner.mark);
     entry.setAccess(owner.access().created(owner.nowMs()));
     objectBytes += owner.largest().note(entry, entry.objectBytes());
-    countSlot(entry, 1);
+    perSlot.addKey(entry, 1);
     indexFields(entry);
     meet(value);
     owner.changeCount++;
@@ -564,7 +586,7 @@ public final class Keyspace {
     objectBytes -= entry.objectBytes();
     dropExpiry(entry);
     forgetFields(entry);
-    countSlot(entry, -1);
+    perSlot.addKey(entry, -1);
     keys.remove(entry);
     heedWaste();
   }
@@ -586,10 +608,9 @@ public final class Keyspace {
     changing(entry);
     owner.observer().expirySet(index, entry);
     owner.changeCount++;
-    if (entry.expires()) {
-      expirySumMs -= expireAtMs(entry);
-    }
-    expirySumMs += expireAtMs;
+    long changeMs = entry.expires() ? expireAtMs - expireAtMs(entry) : expireAtMs;
+    expirySumMs += changeMs;
+    perSlot.addExpiry(entry, entry.expires() ? 0 : 1, changeMs);
     keys.expiries.update(entry.address(), expireAtMs);
   }
 
@@ -612,6 +633,7 @@ public final class Keyspace {
   private void dropExpiry(Entry entry) {
     if (entry.expires()) {
       expirySumMs -= expireAtMs(entry);
+      perSlot.addExpiry(entry, -1, -expireAtMs(entry));
       keys.expiries.remove(entry.address());
     }
   }
@@ -645,6 +667,7 @@ public final class Keyspace {
     owner.observer().touchedAll(index);
     ArrayList<Entry> seen = new ArrayList<>();
     long next = keys.scan(cursor, seen::add);
+    seen.removeIf(this::isHidden);
     for (Entry entry : seen) {
       if (isGone(entry)) {
         met(entry);
@@ -661,6 +684,9 @@ public final class Keyspace {
     ArrayList<Entry> past = new ArrayList<>();
     keys.forEach(
         entry -> {
+          if (isHidden(entry)) {
+            return;
+          }
           if (isGone(entry)) {
             past.add(entry);
           } else {
@@ -680,7 +706,7 @@ public final class Keyspace {
     int attempts = 100;
     Entry entry = null;
     while (attempts-- > 0) {
-      entry = keys.random(random, false);
+      entry = randomVisible(random);
       if (entry == null) {
         return null;
       }
@@ -695,10 +721,37 @@ public final class Keyspace {
     return entry;
   }
 
+  private @Nullable Entry randomVisible(RandomGenerator random) {
+    if (keys.size() == hidden(perSlot.keys)) {
+      return null;
+    }
+    for (int i = 0; i < MAX_HIDDEN_SAMPLES; i++) {
+      Entry entry = keys.random(random, false);
+      if (entry == null || !isHidden(entry)) {
+        return entry;
+      }
+    }
+    return nextVisible();
+  }
+
+  /** Searches for a visible key, which must exist. Repeating the search is cheap. */
+  private Entry nextVisible() {
+    List<Entry> found = new ArrayList<>();
+    while (true) {
+      long next = keys.scan(visibleCursor, found::add);
+      found.removeIf(this::isHidden);
+      if (!found.isEmpty()) {
+        return found.getFirst();
+      }
+      visibleCursor = next;
+    }
+  }
+
   // --- expiry in the background
 
   /**
    * Removes keys and fields whose time has passed, the longest overdue first; on a primary only.
+   * Stops at a key that is being imported, because its source may have extended its life.
    *
    * @return how many were removed, at most {@code limit}
    */
@@ -706,13 +759,19 @@ public final class Keyspace {
     Invariant.check(owner.expiryMode() == ExpiryMode.PRIMARY, "active expiry off the primary");
     int removed = 0;
     Entry entry = keys.soonestToExpire();
-    while (removed < limit && entry != null && owner.nowMs() >= keys.expiries.firstMs()) {
+    while (removed < limit
+        && entry != null
+        && owner.nowMs() >= keys.expiries.firstMs()
+        && !isImporting(entry)) {
       expire(entry);
       removed++;
       entry = keys.soonestToExpire();
     }
     entry = keys.soonestToLoseFields();
-    while (removed < limit && entry != null && owner.nowMs() >= keys.fieldExpiries.firstMs()) {
+    while (removed < limit
+        && entry != null
+        && owner.nowMs() >= keys.fieldExpiries.firstMs()
+        && !isImporting(entry)) {
       long before = owner.stats().expiredFields;
       // A hash that goes as a whole is one removal.
       boolean isLeft = expireFields(entry, limit - removed);
@@ -760,10 +819,10 @@ public final class Keyspace {
 
   // --- slots
 
-  /** Keys of a slot; only where slots are counted. */
+  /** Visible keys of a slot; only where slots are counted. */
   public int countInSlot(int slot) {
     owner.observer().touchedAll(index);
-    return keysPerSlot == null ? 0 : keysPerSlot[slot];
+    return owner.slots().visible().contains(slot) ? (int) perSlot.keys.get(slot) : 0;
   }
 
   /** The slot of a key; only where keys have slots. */
@@ -773,11 +832,7 @@ public final class Keyspace {
 
   /** How many keys are in other slots than these. */
   public long countBeyond(SlotSet slots) {
-    long count = 0;
-    for (int slot = 0; keysPerSlot != null && slot < SlotSet.COUNT; slot++) {
-      count += slots.contains(slot) ? 0 : keysPerSlot[slot];
-    }
-    return count;
+    return perSlot.keys.outside(slots);
   }
 
   /**
@@ -820,10 +875,22 @@ public final class Keyspace {
     return slotOf(key.array(), key.offset(), key.length());
   }
 
-  private void countSlot(Entry entry, int change) {
-    if (keysPerSlot != null) {
-      keysPerSlot[slotOf(entry)] += change;
-    }
+  /** Whether a key, present or not, belongs to a slot that the shard does not own. */
+  public boolean isHidden(byte[] key) {
+    return slotOf != null && !owner.slots().visible().contains(slotOf(key, 0, key.length));
+  }
+
+  private boolean isHidden(Entry entry) {
+    return hidden(perSlot.keys) > 0 && !owner.slots().visible().contains(slotOf(entry));
+  }
+
+  private long hidden(SlotCounter counter) {
+    return counter.outside(owner.slots().visible());
+  }
+
+  private boolean isImporting(Entry entry) {
+    ShardSlots.Move arriving = owner.slots().arriving();
+    return arriving != null && isHidden(entry) && arriving.slots().contains(slotOf(entry));
   }
 
   // --- housekeeping
@@ -867,9 +934,7 @@ public final class Keyspace {
     objectBytes = 0;
     keys = new KeyTable();
     expirySumMs = 0;
-    if (keysPerSlot != null) {
-      Arrays.fill(keysPerSlot, 0);
-    }
+    perSlot = new SlotCounts(slotOf);
   }
 
   private void releaseEntries() {
@@ -885,8 +950,8 @@ public final class Keyspace {
     objectBytes = other.objectBytes;
     keys = other.keys;
     expirySumMs = other.expirySumMs;
-    if (keysPerSlot != null && other.keysPerSlot != null) {
-      System.arraycopy(other.keysPerSlot, 0, keysPerSlot, 0, keysPerSlot.length);
+    if (slotOf != null && other.slotOf != null) {
+      perSlot = other.perSlot;
     }
   }
 
@@ -896,7 +961,6 @@ public final class Keyspace {
     keys.validate();
     long[] expiring = {0, 0, 0};
     long[] sizeBytes = {0};
-    int[] perSlot = new int[SlotSet.COUNT];
     keys.forEach(
         entry -> {
           entry.value().validate();
@@ -917,9 +981,6 @@ public final class Keyspace {
               entry.fieldsExpire()
                   == (entry.hashValue() instanceof HashValue hash && hash.hasExpiringFields()),
               "fields that expire unknown to the index, or the reverse");
-          if (slotOf != null) {
-            perSlot[slotOf(entry)]++;
-          }
         });
     Invariant.check(
         expiring[0] == keys.expiries.size(),
@@ -935,9 +996,7 @@ public final class Keyspace {
         expiring[1] == expirySumMs, "expiries sum to %d, accounted %d", expiring[1], expirySumMs);
     Invariant.check(
         sizeBytes[0] == objectBytes, "values weigh %d, accounted %d", sizeBytes[0], objectBytes);
-    if (keysPerSlot != null) {
-      Invariant.check(Arrays.equals(perSlot, keysPerSlot), "keys per slot are miscounted");
-    }
+    perSlot.validate(keys);
   }
 
   /** Exchanges the contents of two databases of the same shard. */
@@ -955,6 +1014,6 @@ public final class Keyspace {
     second.keys = keys;
     second.objectBytes = objectBytes;
     second.expirySumMs = expirySumMs;
-    Invariant.check(first.keysPerSlot == null, "databases of a cluster are not exchanged");
+    Invariant.check(first.slotOf == null, "databases of a cluster are not exchanged");
   }
 }

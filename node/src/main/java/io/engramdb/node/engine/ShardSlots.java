@@ -40,6 +40,7 @@ public final class ShardSlots {
   private @Nullable Move arriving;
   private boolean taken;
   private long version;
+  private SlotSet released = SlotSet.NONE;
 
   /** Those that clients are served; null if the log has said nothing. */
   public @Nullable SlotSet owned() {
@@ -66,6 +67,18 @@ public final class ShardSlots {
     SlotSet kept = owned == null ? SlotSet.ALL : owned;
     kept = leaving == null ? kept : kept.plus(leaving.slots);
     return arriving == null ? kept : kept.plus(arriving.slots);
+  }
+
+  /** Slots whose keys clients can see; all of them if the log has no ownership yet. */
+  public SlotSet visible() {
+    return owned == null ? SlotSet.ALL : owned;
+  }
+
+  /** Returns the slots released since the last call, including those that have come back. */
+  public SlotSet drainReleased() {
+    SlotSet result = released;
+    released = SlotSet.NONE;
+    return result;
   }
 
   /** Is another one after each change. */
@@ -115,6 +128,9 @@ public final class ShardSlots {
     leaving = nothing ? null : move(words.subList(1, 4));
     arriving = nothing ? null : move(words.subList(4, 7));
     taken = !nothing && words.getLast().equals(TAKEN);
+    if (leaving != null) {
+      released = released.plus(leaving.slots);
+    }
     version++;
   }
 

@@ -56,7 +56,10 @@ final class ChangeFeed implements KeyChangeListener {
   @Override
   public void changing(int database, Entry entry) {
     if (tracking.isOn()) {
-      tracking.changed(entry.key());
+      byte[] key = entry.key();
+      if (!shard.keyspaces().database(database).isHidden(key)) {
+        tracking.changed(key);
+      }
     }
     changingUnwatched(database, entry);
   }

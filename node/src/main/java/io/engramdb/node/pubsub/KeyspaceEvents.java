@@ -11,6 +11,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,10 @@ final class KeyspaceEvents {
   }
 
   private final Publisher publisher;
+
+  /** Keys that a slot move copies or cleans up; they cause no events. */
+  private final Predicate<byte[]> hidden;
+
   private final Map<Place, Changes> noted = new LinkedHashMap<>();
   private final Map<CommandSpec, Rule> rules = new IdentityHashMap<>();
   private static final Rule NO_EVENT =
@@ -64,7 +69,8 @@ final class KeyspaceEvents {
   /** The hash that is about to lose fields whose time has passed. */
   private byte @Nullable [] losingFields;
 
-  KeyspaceEvents(Publisher publisher) {
+  KeyspaceEvents(Publisher publisher, Predicate<byte[]> hidden) {
+    this.hidden = hidden;
     this.publisher = publisher;
   }
 
@@ -293,7 +299,7 @@ final class KeyspaceEvents {
   }
 
   private void tell(EventClass group, String event, int database, byte[] key) {
-    if ((classes & group.bit()) == 0) {
+    if ((classes & group.bit()) == 0 || hidden.test(key)) {
       return;
     }
     byte[] word = event.getBytes(StandardCharsets.US_ASCII);

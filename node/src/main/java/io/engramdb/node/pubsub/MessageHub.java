@@ -49,7 +49,10 @@ public final class MessageHub {
     this.metrics = metrics;
     outbox = new Outbox(shard, relay);
     shard.speakThrough(outbox, outbox);
-    events = new KeyspaceEvents((channel, payload) -> deliver(false, channel, payload));
+    events =
+        new KeyspaceEvents(
+            (channel, payload) -> deliver(false, channel, payload),
+            shard.keyspaces().database(0)::isHidden);
     tracking = new TrackingTable(outbox, clients, metrics, shard.memory().budget());
     feed = new ChangeFeed(shard, events, tracking);
     // Whoever leads next may change what is cached before this node hears of it.
@@ -147,20 +150,22 @@ public final class MessageHub {
     return receivers;
   }
 
-  /** Another shard may change keys from now on that were here: nobody hears of it from us. */
-  public void slotsLeave() {
-    tracking.invalidateAll();
+  /** Invalidates cached keys that another shard may change from now on. */
+  public void invalidateMoved(Predicate<Bytes> moved) {
+    tracking.invalidateMoved(moved);
+    shard.runEnded();
   }
 
-  /** Who listens to shard channels that are somewhere else now. */
-  public Set<ConnectedClient> listenersOf(Predicate<Bytes> moved) {
-    Set<ConnectedClient> listeners = new LinkedHashSet<>();
-    for (Bytes name : shardChannels.names()) {
-      if (moved.test(name)) {
-        listeners.addAll(shardChannels.listeners(name));
+  /** Ends the subscriptions to shard channels that another shard serves now. */
+  public void unsubscribeMoved(Predicate<Bytes> moved) {
+    for (Bytes name : shardChannels.names().stream().filter(moved).toList()) {
+      for (ConnectedClient client : List.copyOf(shardChannels.listeners(name))) {
+        unsubscribe(client, Kind.SHARD_CHANNEL, name);
+        int remaining = client.state().subscriptions.confirmed(Kind.SHARD_CHANNEL);
+        outbox.add(client, new ShardUnsubscription(name, remaining));
       }
     }
-    return listeners;
+    shard.runEnded();
   }
 
   /** Which events of keys are published: the letters of {@code notify-keyspace-events}. */

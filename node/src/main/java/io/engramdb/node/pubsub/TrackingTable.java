@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,9 @@ final class TrackingTable {
   private static final int HEAP_SHARE = 16;
 
   private static final int READER_BYTES = 48;
+
+  /** If more tracked keys move at once, clients get one flush instead of a message per key. */
+  private static final int MAX_MOVED_KEYS = 10_000;
 
   private final long maxBytes;
   private long keyBytes;
@@ -224,6 +228,26 @@ final class TrackingTable {
       boolean ownChange = byCurrent && id == currentId && state != null && state.noLoop;
       if (state != null && !state.broadcast && !ownChange) {
         send(reader, state, message);
+      }
+    }
+  }
+
+  /**
+   * Invalidates keys whose slots have left the shard. Broadcast clients get a flush, because the
+   * table does not know what they have cached.
+   */
+  void invalidateMoved(Predicate<Bytes> moved) {
+    List<Bytes> keys = readers.keySet().stream().filter(moved).limit(MAX_MOVED_KEYS + 1).toList();
+    if (keys.size() > MAX_MOVED_KEYS) {
+      invalidateAll();
+      return;
+    }
+    keys.forEach(key -> invalidateReaders(key, false));
+    Invalidation flush = new Invalidation(null);
+    for (ConnectedClient client : tracking) {
+      TrackingState state = client.state().tracking;
+      if (state != null && state.broadcast) {
+        send(client, state, flush);
       }
     }
   }

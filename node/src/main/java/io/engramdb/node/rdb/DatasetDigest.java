@@ -1,5 +1,6 @@
 package io.engramdb.node.rdb;
 
+import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.snapshot.rdb.KeyVisitor;
@@ -56,15 +57,17 @@ public final class DatasetDigest extends KeyVisitor {
         continue;
       }
       whole.mix(bigEndian(i));
-      keyspaces
-          .database(i)
-          .inspectAll(
-              entry -> {
-                one.digest = new byte[DIGEST_BYTES];
-                one.mix(entry.key());
-                one.value(entry.value(), entry.expires());
-                whole.add(one.digest);
-              });
+      Keyspace database = keyspaces.database(i);
+      database.inspectAll(
+          entry -> {
+            if (database.isHidden(entry.key())) {
+              return;
+            }
+            one.digest = new byte[DIGEST_BYTES];
+            one.mix(entry.key());
+            one.value(entry.value(), entry.expires());
+            whole.add(one.digest);
+          });
     }
     return HexFormat.of().formatHex(whole.digest);
   }

@@ -33,6 +33,7 @@ public final class SeedFilter implements RdbVisitor {
   private final Map<String, Long> moduleKeys = new TreeMap<>();
   private Counter counter = keys -> {};
   private ToIntFunction<RdbKey> shardOf = key -> 0;
+  private AuxHandler auxHandler = (name, value) -> {};
   private RdbVisitor to;
   private long neededDatabases;
   private Predicate<RdbKey> isNew = key -> true;
@@ -62,6 +63,21 @@ public final class SeedFilter implements RdbVisitor {
   /** From now on somebody counts the keys of the file, those left out included. */
   public void listen(Counter newCounter) {
     counter = newCounter;
+  }
+
+  /** Receives AUX fields. */
+  public interface AuxHandler {
+    void accept(byte[] name, byte[] value) throws IOException;
+  }
+
+  /** Sets the receiver of the file's AUX fields, which the shards do not get. */
+  public void onAux(AuxHandler handler) {
+    auxHandler = handler;
+  }
+
+  @Override
+  public void aux(byte[] name, byte[] value) throws IOException {
+    auxHandler.accept(name, value);
   }
 
   /** Sets the index of the shard that receives a key; a negative one drops the key. */

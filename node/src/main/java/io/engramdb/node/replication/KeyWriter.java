@@ -56,6 +56,11 @@ public final class KeyWriter implements RdbVisitor {
   private final AtomicBoolean stop;
   private final long offset;
   private final KeyCommands pieces;
+  private RdbVisitor largeStreams;
+  private int streamVersion = RdbVersion.REDIS_7_0;
+
+  /** Receives the current value if it is large. */
+  private RdbVisitor large;
 
   private RdbKey key = new RdbKey();
   private final List<Event> held = new ArrayList<>();
@@ -114,6 +119,18 @@ public final class KeyWriter implements RdbVisitor {
         new KeyCommands(
             (mayLeaveOut, words) ->
                 target.sendOfKey(key.name(), mayLeaveOut, database, offset, words));
+    largeStreams = pieces;
+    large = pieces;
+  }
+
+  /**
+   * Keeps the stream metadata that Redis 7.0 payloads and {@link KeyCommands} omit.
+   *
+   * @param writer receives the streams that are too large for one RESTORE
+   */
+  public void copyStreamsExactly(RdbVisitor writer) {
+    largeStreams = writer;
+    streamVersion = RdbVersion.REDIS_7_2;
   }
 
   /** Keys that were sent. */
@@ -191,6 +208,7 @@ public final class KeyWriter implements RdbVisitor {
     held.clear();
     heldBytes = 0;
     inPieces = false;
+    large = pieces;
     version = RdbVersion.REDIS_7_0;
     skips = !databases.isWanted(next.database());
     if (skips) {
@@ -247,7 +265,7 @@ public final class KeyWriter implements RdbVisitor {
       return;
     }
     if (inPieces) {
-      event.say(pieces);
+      event.say(large);
       return;
     }
     held.add(event);
@@ -255,7 +273,7 @@ public final class KeyWriter implements RdbVisitor {
     if (heldBytes > HELD_BYTES || held.size() > HELD_EVENTS) {
       inPieces = true;
       for (Event each : held) {
-        each.say(pieces);
+        each.say(large);
       }
       held.clear();
     }
@@ -313,7 +331,7 @@ public final class KeyWriter implements RdbVisitor {
   public void endKey() throws IOException {
     if (!skips) {
       if (inPieces) {
-        pieces.endKey();
+        large.endKey();
       } else {
         List<Event> events = List.copyOf(held);
         restore(
@@ -389,6 +407,8 @@ public final class KeyWriter implements RdbVisitor {
   public void beginStream(RdbKey next, long count) throws IOException {
     if (begin(next)) {
       RdbKey own = key;
+      large = largeStreams;
+      version = streamVersion;
       event(0, to -> to.beginStream(own, UNKNOWN_COUNT));
     }
   }

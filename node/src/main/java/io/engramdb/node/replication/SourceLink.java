@@ -1,10 +1,12 @@
 package io.engramdb.node.replication;
 
+import io.engramdb.node.base.SlotSet;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connection to a server from which we replicate: the handshake of a replica, its snapshot,
@@ -86,9 +88,9 @@ public final class SourceLink implements AutoCloseable {
         : new RefusedException(what + error);
   }
 
-  /** Connects as a tool that also wants to know which slots a shard of this make has. */
-  public static SourceLink openWithSlots(ServerAddress source) throws IOException {
-    return open(source, 0, true);
+  /** Connects as the importer of these slots. An older source sends the keys of all slots. */
+  public static SourceLink openWithSlots(ServerAddress source, SlotSet slots) throws IOException {
+    return open(source, 0, slots);
   }
 
   /** Connects and introduces itself as a tool, which serves nobody. */
@@ -102,17 +104,19 @@ public final class SourceLink implements AutoCloseable {
    * @param port on which it serves clients itself; 0 for none
    */
   public static SourceLink open(ServerAddress source, int port) throws IOException {
-    return open(source, port, false);
+    return open(source, port, null);
   }
 
-  private static SourceLink open(ServerAddress source, int port, boolean slots) throws IOException {
+  private static SourceLink open(ServerAddress source, int port, @Nullable SlotSet slots)
+      throws IOException {
     RespClient client = logIn(source);
     try {
       client.call("PING");
       client.call("REPLCONF", "listening-port", "" + port);
       client.call("REPLCONF", "capa", "eof", "capa", "psync2", "capa", LOG_INDEX);
-      if (slots) {
+      if (slots != null) {
         client.call("REPLCONF", "capa", "SLOTS");
+        requestFilter(client, slots);
       } else {
         announceVersion(client);
       }
@@ -123,6 +127,16 @@ public final class SourceLink implements AutoCloseable {
     } catch (IOException e) {
       client.close();
       throw e;
+    }
+  }
+
+  private static void requestFilter(RespClient client, SlotSet slots) throws IOException {
+    try {
+      client.call("REPLCONF", "slot-filter", slots.toString());
+    } catch (RespClient.ErrorReply e) {
+      if (!String.valueOf(e.getMessage()).contains("Unrecognized REPLCONF option")) {
+        throw e;
+      }
     }
   }
 

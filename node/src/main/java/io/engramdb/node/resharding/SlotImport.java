@@ -15,6 +15,7 @@ import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbReader;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -45,6 +46,9 @@ final class SlotImport implements Runnable {
   private static final long REST_NS = TimeUnit.SECONDS.toNanos(4);
 
   private static final Pattern COMMITTED = Pattern.compile("(?m)^raft_commit_index:([0-9]{1,18})");
+
+  /** The AUX field in which the source sends a loaded script. */
+  private static final byte[] SCRIPT_FIELD = SourceLink.ascii("lua");
 
   /** What is to be done. */
   enum Work {
@@ -239,19 +243,35 @@ final class SlotImport implements Runnable {
   private void copy() throws IOException {
     ServerAddress address = source();
     SlotTarget target = new SlotTarget(mover, this);
-    try (SourceLink source = SourceLink.openWithSlots(address);
+    try (SourceLink source = SourceLink.openWithSlots(address, move.slots());
         RespClient control = RespClient.connect(address, TIMEOUT_MS)) {
       source.beginFullSync();
       DatabaseMap only = new DatabaseMap(null, true);
-      KeyWriter keys = new KeyWriter(target, only, clock, false, source.offset(), stop);
+      loadSnapshot(source, target, only);
+      follow(source, control, new StreamPlayer(target, only, source.offset(), 0), target);
+    }
+  }
+
+  private void loadSnapshot(SourceLink source, SlotTarget target, DatabaseMap databases)
+      throws IOException {
+    try (CommandSpool entries = new CommandSpool(mover.node().spoolDirectory());
+        CommandSpool claims = new CommandSpool(mover.node().spoolDirectory())) {
+      KeyWriter keys = new KeyWriter(target, databases, clock, false, source.offset(), stop);
+      keys.copyStreamsExactly(new LargeStreamWriter(entries, claims, target::enqueue));
       SeedFilter filter = new SeedFilter(List.of(keys), 1, 0);
       filter.route(key -> move.slots().contains(mover.node().slotOf(key.name())) ? 0 : -1);
+      filter.onAux(
+          (name, value) -> {
+            checkWanted();
+            if (Arrays.equals(name, SCRIPT_FIELD)) {
+              target.enqueue(SourceLink.ascii("SCRIPT"), SourceLink.ascii("LOAD"), value);
+            }
+          });
       RdbReader reader = RdbReader.of(source.snapshot(), RdbLimits.DEFAULT, ModulePolicy.FAIL);
       reader.read(filter);
       target.flush();
       source.endFullSync(reader.unconsumed());
       LOG.info("slots {}: {} keys are here", slots, keys.keys());
-      follow(source, control, new StreamPlayer(target, only, source.offset(), 0), target);
     }
   }
 
@@ -276,6 +296,8 @@ final class SlotImport implements Runnable {
         askedNs = nowNs;
         if (committed(control) - toldIndex <= NEAR_RECORDS) {
           target.flush();
+          // Compiles before clients wait; the call after the release only handles late changes.
+          target.installLibraries();
           // Only what is committed here can be taken up by another primary.
           result(mover.settled(this));
           releasedNs = System.nanoTime();
@@ -288,6 +310,7 @@ final class SlotImport implements Runnable {
       }
     }
     target.flush();
+    target.installLibraries();
   }
 
   private static long committed(RespClient control) throws IOException {

@@ -1,5 +1,6 @@
 package io.engramdb.node.resharding;
 
+import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.command.CatalogPort;
@@ -15,12 +16,14 @@ import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,11 +41,17 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     /** Slots that others have given up for this shard. Shard thread only. */
     List<Move> offered();
 
-    /** Nobody must trust what he has cached any more. Shard thread only. */
-    void slotsLeave();
+    /** Invalidates these keys in client-side caches. Shard thread only. */
+    void invalidateCaches(Predicate<Bytes> keys);
 
-    /** Whoever listens to shard channels of these slots has to go elsewhere. Shard thread only. */
-    void dismissListeners(SlotSet slots);
+    /** Ends the subscriptions to these shard channels. Shard thread only. */
+    void unsubscribe(Predicate<Bytes> shardChannels);
+
+    /** Sends this primary's committed slots to the other shards. Shard thread only. */
+    void announce();
+
+    /** Where an import keeps temporary files. */
+    Path spoolDirectory();
 
     /** Id of this node's shard. */
     String shardId();
@@ -61,7 +70,12 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
   private static final long LOOK_AGAIN_MS = 5;
 
   /** How long clients are kept waiting for slots that nobody has; then they are told so. */
-  private static final long HOLD_NS = TimeUnit.SECONDS.toNanos(5);
+  static final long HOLD_MS = 5000;
+
+  private static final long HOLD_NS = TimeUnit.MILLISECONDS.toNanos(HOLD_MS);
+
+  /** The polling interval for the commit of a change of ownership, for which clients wait. */
+  private static final long COMMIT_POLL_MS = 1;
 
   /** Keys that are removed at once, and for how long they are looked for. */
   private static final int REMOVED_AT_ONCE = 256;
@@ -92,6 +106,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
   private long goneSinceNs;
   private long cursor;
   private boolean removes;
+  private boolean announcing;
 
   public SlotMover(Shard shard, ShardScheduler scheduler, Node node) {
     this.shard = shard;
@@ -183,16 +198,32 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     seenVersion = slots.version();
     changedEpoch = shard.pipeline().epoch();
     changedSequence = shard.readPoint().newest();
-    SlotSet owned = owned(slots);
-    SlotSet lost = ownedBefore.minus(owned);
+    SlotSet owned = slots.visible();
+    SlotSet lost = ownedBefore.minus(owned).plus(slots.drainReleased());
     ownedBefore = owned;
     gone = gone.plus(lost).minus(owned);
     if (!lost.isEmpty()) {
       goneSinceNs = scheduler.nanoTime();
-      if (leads) {
-        shard.watched().breakAll();
-        node.slotsLeave();
-      }
+      shard.watched().breakIf(inSlots(lost));
+      node.invalidateCaches(inSlots(lost));
+    }
+    if (leads && !announcing) {
+      announceWhenCommitted();
+    }
+  }
+
+  private Predicate<Bytes> inSlots(SlotSet slots) {
+    return name -> slots.contains(node.slotOf(name.array()));
+  }
+
+  /** The source holds clients until it receives this, so the periodic broadcast is too late. */
+  private void announceWhenCommitted() {
+    boolean leads = shard.state() == ShardState.LEADING;
+    announcing = leads && !isSettled();
+    if (announcing) {
+      scheduler.schedule(this::announceWhenCommitted, COMMIT_POLL_MS);
+    } else if (leads) {
+      node.announce();
     }
   }
 
@@ -215,7 +246,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     }
     if (!found.isEmpty()) {
       shard.blocked().askAgain(found);
-      node.dismissListeners(found);
+      node.unsubscribe(inSlots(found));
     }
   }
 
@@ -225,9 +256,13 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
    * say so until the other one has confirmed it.
    */
   private void takeUpOffer(ShardSlots slots) {
-    List<Move> offered = node.offered();
+    // An offer of slots that this shard owns is an outdated report of a completed move.
+    List<Move> offered =
+        node.offered().stream()
+            .filter(move -> move.slots().common(slots.visible()).isEmpty())
+            .toList();
     if (!offered.isEmpty()) {
-      decide(owned(slots), null, offered.getFirst(), false);
+      decide(slots.visible(), null, offered.getFirst(), false);
     }
   }
 
@@ -236,11 +271,6 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     return changedEpoch == shard.pipeline().epoch()
         && seenVersion == shard.keyspaces().slots().version()
         && shard.pipeline().committedSequence() >= changedSequence;
-  }
-
-  private static SlotSet owned(ShardSlots slots) {
-    SlotSet owned = slots.owned();
-    return owned == null ? SlotSet.ALL : owned;
   }
 
   private void decide(
@@ -375,6 +405,16 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     }
   }
 
+  /** Installs the source's function libraries. */
+  CompletableFuture<Boolean> install(SlotImport task, LibraryCopy libraries) {
+    return ask(
+        task,
+        () -> {
+          libraries.install(shard);
+          return true;
+        });
+  }
+
   /**
    * From here on the shard has the slots.
    *
@@ -389,7 +429,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
           if (shard.keyspaces().losses() != lossesBefore) {
             return false;
           }
-          decide(owned(slots).plus(task.move().slots()), null, task.move(), true);
+          decide(slots.visible().plus(task.move().slots()), null, task.move(), true);
           look();
           return true;
         });
@@ -400,13 +440,13 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     return ask(
         task,
         () -> {
-          decide(owned(shard.keyspaces().slots()), null, null, false);
+          decide(shard.keyspaces().slots().visible(), null, null, false);
           return true;
         });
   }
 
   private interface Question {
-    boolean answer();
+    boolean answer() throws IOException;
   }
 
   private CompletableFuture<Boolean> ask(SlotImport task, Question question) {
@@ -421,7 +461,11 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     } else if (shard.state() != ShardState.LEADING) {
       scheduler.schedule(() -> answer(task, question, answer), LOOK_AGAIN_MS);
     } else {
-      answer.complete(question.answer());
+      try {
+        answer.complete(question.answer());
+      } catch (IOException e) {
+        answer.completeExceptionally(e);
+      }
     }
   }
 

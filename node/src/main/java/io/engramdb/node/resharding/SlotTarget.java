@@ -18,7 +18,8 @@ import java.util.function.Function;
 
 /**
  * Brings what another shard says about keys of the slots that arrive to this one, in batches: one
- * runs while the next one is filled. What is about other keys, or none, is dropped. One thread.
+ * runs while the next one is filled. Scripts and functions are copied too. Other keys, which a
+ * source without a slot filter sends, are dropped. One thread.
  */
 final class SlotTarget implements CommandTarget {
   /** From this size on a batch is full; one command, or transaction, may exceed it. */
@@ -30,6 +31,7 @@ final class SlotTarget implements CommandTarget {
   private final SlotMover mover;
   private final SlotImport task;
   private final Function<byte[][], List<byte[]>> keysOf;
+  private final LibraryCopy libraries = new LibraryCopy();
   private List<Effect> batch = new ArrayList<>();
   private long batchBytes;
   private long sentOffset;
@@ -46,13 +48,23 @@ final class SlotTarget implements CommandTarget {
   public void sendOfKey(byte[] key, boolean mayLeaveOut, int database, long offset, byte[]... words)
       throws IOException {
     // The snapshot's other keys were left out before.
-    add(words);
+    enqueue(words);
+  }
+
+  /** Queues a command that needs no filtering. */
+  void enqueue(byte[]... command) throws IOException {
+    add(command);
     flushIfFull();
   }
 
+  /** Installs the function libraries as the source has reported them so far. */
+  void installLibraries() throws IOException {
+    SlotImport.result(mover.install(task, libraries));
+  }
+
   @Override
-  public void sendEverywhere(int database, long offset, byte[]... words) {
-    // Function libraries: each shard has its own.
+  public void sendEverywhere(int database, long offset, byte[]... words) throws IOException {
+    send(database, offset, words);
   }
 
   @Override
@@ -63,6 +75,17 @@ final class SlotTarget implements CommandTarget {
     }
     if (name.equals("CLUSTER")) {
       released |= isRelease(words);
+      return;
+    }
+    if (name.equals("FUNCTION")) {
+      libraries.apply(words);
+      return;
+    }
+    if (name.equals("SCRIPT")) {
+      // SCRIPT FLUSH would also remove this shard's own scripts.
+      if (new String(words[1], StandardCharsets.US_ASCII).equalsIgnoreCase("LOAD")) {
+        add(words);
+      }
       return;
     }
     for (byte[] key : keysOf.apply(words)) {

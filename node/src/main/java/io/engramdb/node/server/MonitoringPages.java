@@ -9,7 +9,7 @@ import io.engramdb.node.command.ProcessStatus;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.command.SnapshotStoreStatus;
 import io.engramdb.node.commands.ShardServices;
-import io.engramdb.node.engine.Keyspace;
+import io.engramdb.node.engine.KeyCounts;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.metrics.CommandStats;
 import io.engramdb.node.metrics.NodeMetrics;
@@ -195,14 +195,10 @@ final class MonitoringPages {
     text.counter("redis_expired_keys", "Keys whose time has passed", all.stats().expiredKeys);
     text.counter("redis_evicted_keys", "Keys given up for room", all.stats().evictedKeys);
     for (int i = 0; i < all.count(); i++) {
-      Keyspace database = all.database(i);
-      text.gauge("redis_db_keys", "Keys of a database", database.size(), "db", "db" + i);
+      KeyCounts counts = all.database(i).visibleCounts();
+      text.gauge("redis_db_keys", "Keys of a database", counts.keys(), "db", "db" + i);
       text.gauge(
-          "redis_db_keys_expiring",
-          "Keys that will expire",
-          database.expiringCount(),
-          "db",
-          "db" + i);
+          "redis_db_keys_expiring", "Keys that will expire", counts.expiring(), "db", "db" + i);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.PushMessage;
@@ -10,6 +11,7 @@ import io.engramdb.node.config.Configuration;
 import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.durability.Genesis;
 import io.engramdb.node.durability.ReplicaFeed;
+import io.engramdb.node.durability.SlotFilter;
 import io.engramdb.node.durability.SnapshotSettings;
 import io.engramdb.node.session.SessionRegistry;
 import io.engramdb.node.shard.ShardScheduler;
@@ -102,7 +104,8 @@ final class ReplicaFeeds implements AutoCloseable {
                 replica.functionsOnly,
                 replica.partial && replica.listeningPort > 0,
                 replica.takesLogIndex,
-                replica.takesSlots),
+                replica.takesSlots,
+                filter(replica.slotFilter)),
             newId());
     Thread thread =
         Thread.ofPlatform()
@@ -113,6 +116,12 @@ final class ReplicaFeeds implements AutoCloseable {
     served.put(client, feed);
     thread.start();
     return null;
+  }
+
+  private static @Nullable SlotFilter filter(@Nullable SlotSet slots) {
+    return slots == null
+        ? null
+        : new SlotFilter(key -> slots.contains(CommandKeys.slotOf(key)), new CommandKeys()::of);
   }
 
   /** Ends the connections of all who replicate from here. Shard thread only. */
@@ -128,6 +137,10 @@ final class ReplicaFeeds implements AutoCloseable {
     int copies = 0;
     for (Map.Entry<ClientState, ReplicaFeed> each : served.entrySet()) {
       ReplicaState said = Objects.requireNonNull(each.getKey().replica);
+      if (said.takesSlots || said.slotFilter != null) {
+        // An importing shard keeps only some of the writes.
+        continue;
+      }
       ReplicaFeed feed = each.getValue();
       if (said.acknowledgedMs > 0 && feed.indexAt(said.acknowledgedOffset) >= index) {
         copies++;

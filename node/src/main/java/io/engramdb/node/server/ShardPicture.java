@@ -25,6 +25,7 @@ import io.engramdb.node.peer.EndpointExchange;
 import io.engramdb.node.peer.NodeEndpoints;
 import io.engramdb.node.peer.SilentMembers;
 import io.engramdb.node.replication.Follower;
+import io.engramdb.node.resharding.HandoverRoutes;
 import io.engramdb.node.session.SessionRegistry;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
@@ -56,6 +57,7 @@ final class ShardPicture implements ShardStatus {
   private final ShardMembers present;
   private final ClusterNews news;
   private final SlotSet slotsAtBirth;
+  private final HandoverRoutes routes = new HandoverRoutes();
   private final ShardMember self;
   private @Nullable LogSettings drawn;
 
@@ -401,7 +403,7 @@ final class ShardPicture implements ShardStatus {
             configuration.text("cluster-preferred-endpoint-type"),
             exchange.known(),
             slots(),
-            news.others());
+            routes.route(news.others(), shard().keyspaces().slots(), shard().nowMs()));
     ClusterView present = view;
     if (present == null || !key.equals(viewKey)) {
       present = draw(key);

@@ -5,6 +5,7 @@ import io.engramdb.node.peer.ClusterNews;
 import io.engramdb.node.resharding.InitialSlots;
 import io.engramdb.node.resharding.SlotMover;
 import io.engramdb.node.shard.Shard;
+import java.nio.file.Path;
 
 /** Slot ownership, slot moves and the exchange of topology with other shards. */
 record SlotAssembly(SlotMover mover) {
@@ -21,7 +22,12 @@ record SlotAssembly(SlotMover mover) {
         new SlotMover(
             shard,
             context.scheduler(),
-            new SlotNode(news, status, sources, clients.hub(), clients.sessions()));
+            new SlotNode(
+                news,
+                status,
+                sources,
+                clients.hub(),
+                Path.of(context.configuration().text("dir"))));
     peers
         .clusterMessages()
         .onShardThread(

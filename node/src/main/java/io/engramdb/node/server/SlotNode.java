@@ -1,18 +1,17 @@
 package io.engramdb.node.server;
 
-import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.base.Bytes;
 import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ShardDescriptor;
-import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.engine.ShardSlots.Move;
 import io.engramdb.node.peer.ClusterNews;
 import io.engramdb.node.pubsub.MessageHub;
 import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.node.resharding.SlotMover;
-import io.engramdb.node.session.SessionRegistry;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What this node is to whoever moves slots. */
@@ -21,7 +20,7 @@ record SlotNode(
     ShardPicture picture,
     SourceSettings settings,
     MessageHub hub,
-    SessionRegistry sessions)
+    Path spoolDirectory)
     implements SlotMover.Node {
 
   @Override
@@ -35,18 +34,18 @@ record SlotNode(
   }
 
   @Override
-  public void slotsLeave() {
-    hub.slotsLeave();
+  public void invalidateCaches(Predicate<Bytes> keys) {
+    hub.invalidateMoved(keys);
   }
 
-  /** They connect again, and find the right node as they did the first time. */
   @Override
-  public void dismissListeners(SlotSet slots) {
-    Set<ConnectedClient> listeners =
-        hub.listenersOf(name -> slots.contains(CommandKeys.slotOf(name.array())));
-    if (!listeners.isEmpty()) {
-      sessions.kill(listeners::contains);
-    }
+  public void unsubscribe(Predicate<Bytes> shardChannels) {
+    hub.unsubscribeMoved(shardChannels);
+  }
+
+  @Override
+  public void announce() {
+    news.look(picture.report(), true);
   }
 
   @Override

@@ -39,7 +39,6 @@ final class ActiveExpiry {
     return limits.backgroundPaused
         || limits.dataStill
         || !limits.backgroundExpiry
-        || limits.slotsArrive
         || shard.keyspaces().source().exists();
   }
 

@@ -29,6 +29,16 @@ public final class HeldKeys {
   /** What changes keys without naming them. */
   private static final Set<String> ALL_KEYS = Set.of("flushall", "flushdb", "swapdb");
 
+  /** These wait for a handover to end: they would miss the keys of slots that then come back. */
+  private static final Set<String> LIST_KEYS =
+      Set.of(
+          "scan",
+          "keys",
+          "dbsize",
+          "randomkey",
+          "cluster|countkeysinslot",
+          "cluster|getkeysinslot");
+
   private final Keyspaces keyspaces;
   private final Map<Place, Integer> held = new HashMap<>();
   private SlotSet heldSlots = SlotSet.NONE;
@@ -122,6 +132,9 @@ public final class HeldKeys {
   private boolean asksForSlot(CommandSpec spec, Args args) {
     if (heldSlots.isEmpty() || !spec.acceptsWords(args.count())) {
       return false;
+    }
+    if (keyspaces.slots().leaving() != null && LIST_KEYS.contains(spec.fullName())) {
+      return true;
     }
     request = args;
     anyHeld = false;

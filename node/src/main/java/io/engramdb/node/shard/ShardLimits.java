@@ -32,10 +32,7 @@ public final class ShardLimits {
   /** CLIENT PAUSE lasts: nothing is given up, and only expired keys that somebody meets go. */
   public boolean dataStill;
 
-  /**
-   * Keys of another shard are being copied, which says when they go: nothing expires but what a
-   * client names.
-   */
+  /** Slots are being imported: commands without key arguments do not delete expired keys. */
   public boolean slotsArrive;
 
   /** Scripts may call every command. */

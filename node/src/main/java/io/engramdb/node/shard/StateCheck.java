@@ -99,7 +99,7 @@ final class StateCheck {
     // In a pause as well: once a client has not seen a key, no later primary may show it again.
     // Whoever may write beside a source must not take a key for absent that is there.
     boolean writesBeside = !limits.readOnlyReplica && !spec.onlyReads();
-    // SCAN and its like also meet keys that are being copied from another shard.
+    // DEBUG and its like can reach keys that are being copied from another shard.
     boolean meetsOthers = limits.slotsArrive && spec.keys().isEmpty();
     boolean decides =
         state == ShardState.LEADING && !meetsOthers && (!followsSource() || writesBeside);

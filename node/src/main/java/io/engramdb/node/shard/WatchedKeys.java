@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Which clients watch which keys (WATCH). Shard thread only. */
 public final class WatchedKeys {
@@ -83,6 +84,16 @@ public final class WatchedKeys {
         entry.getValue().forEach(transaction -> transaction.broken = true);
       }
     }
+  }
+
+  /** Breaks the watches of matching keys, whether they exist or not. */
+  public void breakIf(Predicate<Bytes> matches) {
+    watchers.forEach(
+        (watched, transactions) -> {
+          if (matches.test(watched.key())) {
+            transactions.forEach(transaction -> transaction.broken = true);
+          }
+        });
   }
 
   /** Leadership or memory was lost: no watch means anything any more. */

@@ -155,6 +155,11 @@ public class RdbWriter extends ValueWriter {
     output.writeString(key.name());
   }
 
+  /** Flushes what has been written so far; call it between keys. */
+  public void flush() throws IOException {
+    output.flush();
+  }
+
   /** Ends the file with its checksum and flushes it. */
   @Override
   public void end() throws IOException {
