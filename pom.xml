@@ -37,6 +37,9 @@
     <netty.version>4.2.18.Final</netty.version>
     <!-- 3.3.0: first release whose followers do not advance matchIndex from heartbeats (RATIS-2605). -->
     <ratis.version>3.3.0</ratis.version>
+    <!-- The admin API. grpc-netty runs on the Netty version above. -->
+    <grpc.version>1.85.1</grpc.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <!-- Reads the annotation-driven command line; no reflection surprises, no dependencies. -->
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -83,6 +86,8 @@
     <dependency.plugin.version>3.11.0</dependency.plugin.version>
     <helper.plugin.version>3.6.1</helper.plugin.version>
     <exec.plugin.version>3.6.4</exec.plugin.version>
+    <!-- Later versions need Maven 3.9. -->
+    <protobuf.plugin.version>3.10.3</protobuf.plugin.version>
 
     <!-- Flags that the tests share with the launcher. -->
     <test.jvm.flags>-Xss8m -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED --add-exports=java.management/sun.management=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.net.preferIPv4Stack=true</test.jvm.flags>
@@ -101,6 +106,20 @@
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-bom</artifactId>
+        <version>${protobuf.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -169,6 +169,11 @@ public interface ShardControl {
     return CompletableFuture.failedFuture(new IllegalStateException("archiving is off"));
   }
 
+  /** Opens the admin port unless it is open; any thread completes the future. */
+  default CompletableFuture<AdminAddress> openAdminPort() {
+    return CompletableFuture.failedFuture(new IllegalStateException("this node has no admin API"));
+  }
+
   /** Whether a shutdown is running. */
   boolean shuttingDown();
 }

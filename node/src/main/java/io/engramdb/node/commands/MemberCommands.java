@@ -34,6 +34,8 @@ final class MemberCommands implements CommandFamily {
 
   private static final List<String> HELP =
       List.of(
+          "ADMIN",
+          "    Returns the address of the gRPC admin API, and opens its port if necessary.",
           "ARCHIVE",
           "    Archives every acknowledged write now, then answers. Only on the primary.",
           "MEMBERS",
@@ -59,6 +61,10 @@ final class MemberCommands implements CommandFamily {
     table.other("members", SINCE, 2, this::members).flags(ADMIN, NOSCRIPT, LOADING, STALE).add();
     table.other("replace", SINCE, 4, this::replace).flags(ADMIN, NOSCRIPT, NO_MULTI).add();
     table.other("archive", SINCE, 2, this::archive).flags(ADMIN, NOSCRIPT, NO_MULTI).add();
+    table
+        .other("admin", SINCE, 2, this::admin)
+        .flags(ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE)
+        .add();
     HelpReply.row(table, SINCE, "ENGRAM", HELP);
     table.topLevel();
   }
@@ -110,6 +116,14 @@ final class MemberCommands implements CommandFamily {
   /** {@code ENGRAM ARCHIVE}; reply: OK when the log is in the store; O(log not yet archived). */
   private void archive(ExecutionContext context, Args args, ReplyWriter reply) {
     awaitOnPrimary(context, reply, control::archiveLog);
+  }
+
+  /** {@code ENGRAM ADMIN}; reply: map of host, port and tls; O(1). */
+  private void admin(ExecutionContext context, Args args, ReplyWriter reply) {
+    if (!context.mayDefer()) {
+      throw CommandError.NOT_IN_TRANSACTION;
+    }
+    context.defer(new AdminAddressReply(control.openAdminPort()));
   }
 
   private void awaitOnPrimary(

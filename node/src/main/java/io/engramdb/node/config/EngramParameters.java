@@ -14,6 +14,8 @@ final class EngramParameters {
     identity(t);
     timing(t);
     monitoring(t);
+    t.text("admin-bind", "").atStart();
+    t.integer("admin-port", 0, 0, 65_535).atStart();
   }
 
   private static void identity(ConfigTable.Builder t) {

@@ -1,6 +1,7 @@
 package io.engramdb.node.net;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -52,6 +53,7 @@ public final class TlsContexts implements AutoCloseable {
 
   private record Loaded(SslContext context, Instant expiry) {}
 
+  private final ApplicationProtocolConfig protocols;
   private volatile Loaded current;
   private TlsSettings settings;
   private List<Object> fileStamps;
@@ -63,6 +65,12 @@ public final class TlsContexts implements AutoCloseable {
    * @throws IOException if one is missing or wrong, or certificate and key don't belong together
    */
   public TlsContexts(TlsSettings settings) throws IOException {
+    this(settings, ApplicationProtocolConfig.DISABLED);
+  }
+
+  /** The same for a port that negotiates its application protocol. */
+  public TlsContexts(TlsSettings settings, ApplicationProtocolConfig protocols) throws IOException {
+    this.protocols = protocols;
     handshakes.allowCoreThreadTimeOut(true);
     this.settings = settings;
     this.fileStamps = stamps(settings);
@@ -124,6 +132,11 @@ public final class TlsContexts implements AutoCloseable {
     return current.expiry();
   }
 
+  /** Returns the context for a new connection. */
+  public SslContext current() {
+    return current.context();
+  }
+
   SslHandler newHandler(ByteBufAllocator allocator) {
     return current.context().newHandler(allocator, handshakes);
   }
@@ -136,7 +149,7 @@ public final class TlsContexts implements AutoCloseable {
     handshakes.shutdown();
   }
 
-  private static Loaded load(TlsSettings settings) throws IOException {
+  private Loaded load(TlsSettings settings) throws IOException {
     try {
       Instant expiry = TlsSelfCheck.check(context(settings, ClientAuth.NONE), settings);
       ClientAuth clients =
@@ -164,12 +177,13 @@ public final class TlsContexts implements AutoCloseable {
     return text.toString();
   }
 
-  private static SslContext context(TlsSettings settings, ClientAuth clients) throws SSLException {
+  private SslContext context(TlsSettings settings, ClientAuth clients) throws SSLException {
     SslContextBuilder builder =
         SslContextBuilder.forServer(
                 settings.certificate().toFile(), settings.key().toFile(), settings.keyPassword())
             .sslProvider(SslProvider.JDK)
             .clientAuth(clients)
+            .applicationProtocolConfig(protocols)
             .protocols(settings.protocols());
     if (settings.authorities() != null) {
       builder.trustManager(settings.authorities().toFile());

@@ -90,6 +90,11 @@ public final class RespClient implements AutoCloseable {
     }
   }
 
+  /** Uses a connected socket, without logging in. */
+  public static RespClient over(Socket socket) throws IOException {
+    return new RespClient(socket, socket);
+  }
+
   private static Socket secure(Socket plain, ServerAddress address) throws IOException {
     Path authority = address.authority();
     try {

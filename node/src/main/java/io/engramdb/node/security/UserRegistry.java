@@ -203,7 +203,11 @@ public final class UserRegistry {
   /** The user of that name, if it is enabled and the password is one of its own; else null. */
   public @Nullable User authenticate(
       String name, byte[] buffer, int passwordOffset, int passwordLength) {
-    PasswordHash given = PasswordHash.of(buffer, passwordOffset, passwordLength);
+    return authenticate(name, PasswordHash.of(buffer, passwordOffset, passwordLength));
+  }
+
+  /** The same for a password that is already hashed. */
+  public @Nullable User authenticate(String name, PasswordHash given) {
     User user = users.get(name);
     boolean right = false;
     if (user == null || user.passwords().isEmpty()) {

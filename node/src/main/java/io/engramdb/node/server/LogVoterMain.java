@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.admin.VoterAdmin;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.MemberSetting;
@@ -13,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +60,7 @@ public final class LogVoterMain {
       Runtime.getRuntime().addShutdownHook(new Thread(process::stop, "shutdown"));
       voter.start();
       LOG.info("Ready to vote, log port {}", settings.self().log().port());
+      startAdmin(configuration, settings, voter);
       process.reportUntilStopped();
       return ProcessEnd.STOPPED;
     } catch (ConfigException | IOException refused) {
@@ -67,6 +70,21 @@ public final class LogVoterMain {
       Thread.currentThread().interrupt();
       return ProcessEnd.STOPPED;
     }
+  }
+
+  private static void startAdmin(
+      Configuration configuration, LogSettings settings, LogVoterServer voter) {
+    ShardMembers members = new ShardMembers(settings);
+    Supplier<List<MemberSetting>> current =
+        () -> {
+          synchronized (members) {
+            members.follow(voter.members(), List.of());
+            return members.now().members();
+          }
+        };
+    new VoterAdmin(
+            configuration, () -> ClientTls.settings(configuration), voter, settings.self(), current)
+        .start();
   }
 
   private void reportUntilStopped() throws InterruptedException {

@@ -1,5 +1,7 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.admin.AdminBackend;
+import io.engramdb.node.admin.AdminListener;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
@@ -19,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The process of a data node or snapshotter. It owns what outlives a {@link ShardRuntime}: the
- * configuration, the heap, client certificates, the monitoring port and the shutdown.
+ * configuration, the heap, client certificates, the monitoring and admin ports and the shutdown.
  *
  * <p>One thread starts, restarts and closes it. A shutdown may come from any other.
  */
@@ -29,6 +31,7 @@ final class NodeRuntime {
   private final Configuration configuration;
   private final MemberSetting.Role role;
   private final ClientTls tls;
+  private final AdminListener admin;
   private final OutOfMemoryScore outOfMemoryScore;
   private final NodeShutdown shutdown = new NodeShutdown(this::shard, this::closeMonitoring);
   private final Semaphore restartRequests = new Semaphore(0);
@@ -45,6 +48,9 @@ final class NodeRuntime {
     this.configuration = configuration;
     this.role = role;
     tls = new ClientTls(configuration);
+    admin =
+        new AdminListener(
+            configuration, () -> ClientTls.settings(configuration), this::adminBackend);
     outOfMemoryScore = new OutOfMemoryScore(OutOfMemoryScore.FILE, configuration);
   }
 
@@ -53,6 +59,17 @@ final class NodeRuntime {
     // Health probes need answers while a large snapshot loads.
     openMonitoring(opened.pages().byPath().keySet());
     opened.start();
+    admin.openIfConfigured(this::hasServed);
+  }
+
+  private boolean hasServed() {
+    ShardRuntime current = shard;
+    return current != null && current.hasServed();
+  }
+
+  private @Nullable AdminBackend adminBackend() {
+    ShardRuntime current = shard;
+    return current == null ? null : current.admin();
   }
 
   /** Blocks until the shard has fetched a snapshot that it can load only by restarting. */
@@ -80,7 +97,7 @@ final class NodeRuntime {
     }
     // The only shard gets the whole heap. Its ledger ends with it, and so do all reservations.
     ShardContext context = ShardContext.create(configuration, settings, MemoryBudget.ofHeap());
-    ShardRuntime opened = new ShardRuntime(context, tls, shutdown, restartRequests::release);
+    ShardRuntime opened = new ShardRuntime(context, tls, admin, shutdown, restartRequests::release);
     context.tasks().add(() -> outOfMemoryScore.role(opened.durable().shard().state().leads()));
     shard = opened;
     opened.listen();
@@ -142,6 +159,7 @@ final class NodeRuntime {
 
   /** Stops without a leadership transfer and leaves the JVM running. Idempotent. */
   void close() {
+    admin.close();
     closeMonitoring();
     closeShard();
     tls.close();

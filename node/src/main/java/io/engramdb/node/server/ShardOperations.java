@@ -1,6 +1,8 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.admin.AdminListener;
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.command.AdminAddress;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.command.ShardMember;
@@ -29,6 +31,7 @@ final class ShardOperations implements ShardControl {
   private final RatisTxLog log;
   private final SlotMover slots;
   private final StoreArchive archive;
+  private final AdminListener admin;
 
   /** The last exchange of a member that was asked for. */
   private @Nullable Exchange exchange;
@@ -55,7 +58,8 @@ final class ShardOperations implements ShardControl {
       ReplicaFeeds replicas,
       RatisTxLog log,
       SlotMover slots,
-      StoreArchive archive) {
+      StoreArchive archive,
+      AdminListener admin) {
     this.durable = durable;
     this.sampler = sampler;
     this.progress = progress;
@@ -64,6 +68,7 @@ final class ShardOperations implements ShardControl {
     this.log = log;
     this.slots = slots;
     this.archive = archive;
+    this.admin = admin;
   }
 
   @Override
@@ -241,5 +246,10 @@ final class ShardOperations implements ShardControl {
   @Override
   public CompletableFuture<Void> archiveLog() {
     return archive.flush();
+  }
+
+  @Override
+  public CompletableFuture<AdminAddress> openAdminPort() {
+    return admin.open();
   }
 }

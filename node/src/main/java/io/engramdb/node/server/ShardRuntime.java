@@ -1,5 +1,7 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.admin.AdminBackend;
+import io.engramdb.node.admin.AdminListener;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.durability.DurableShard;
@@ -30,6 +32,8 @@ final class ShardRuntime {
   private final CommandAssembly commands;
   private final ClientPorts ports;
   private final MonitoringAssembly monitoring;
+  private final AdminAssembly admin;
+  private volatile boolean hasServed;
   private boolean stopped;
 
   /**
@@ -38,7 +42,11 @@ final class ShardRuntime {
    * @param requestRestart called on the shard thread when a fetched snapshot must be loaded
    */
   ShardRuntime(
-      ShardContext context, ClientTls tls, ShardOperations.Stopper stopper, Runnable requestRestart)
+      ShardContext context,
+      ClientTls tls,
+      AdminListener adminListener,
+      ShardOperations.Stopper stopper,
+      Runnable requestRestart)
       throws ConfigException, IOException {
     this.context = context;
     storage = StorageAssembly.create(context, requestRestart);
@@ -73,10 +81,12 @@ final class ShardRuntime {
             replication.feeds(),
             storage.log(),
             slots.mover(),
-            backups.archive());
+            backups.archive(),
+            adminListener);
     commands =
         CommandAssembly.create(
             context, storage, clients, replication.restoreSockets(), status, control);
+    admin = AdminAssembly.create(context, storage, peers, clients, slots, status, control);
     // From here on the event loop uses the memory budget: register gauges above this line.
     RespServer server = clients.newServer(context);
     ports = new ClientPorts(context.scope(), context.budget(), server, tls);
@@ -111,6 +121,7 @@ final class ShardRuntime {
 
   private void logWhenReady() {
     if (storage.shard().state().showsData()) {
+      hasServed = true;
       LOG.info(
           "{}, PID: {}",
           context.isSnapshotter() ? "Ready to make snapshots" : "Ready to accept connections",
@@ -126,6 +137,7 @@ final class ShardRuntime {
       return;
     }
     stopped = true;
+    admin.invoker().close();
     ports.close();
     monitoring.close();
     backups.close(archiveTail);
@@ -154,6 +166,14 @@ final class ShardRuntime {
 
   BackupAssembly backups() {
     return backups;
+  }
+
+  AdminBackend admin() {
+    return admin.backend();
+  }
+
+  boolean hasServed() {
+    return hasServed;
   }
 
   MonitoringPages pages() {

@@ -28,7 +28,7 @@ final class StartupSecurity {
   static void apply(Configuration configuration) {
     if (!System.getenv().getOrDefault("ENGRAM_PASSWORD", "").isEmpty()) {
       LOG.warn(
-          "ENGRAM_PASSWORD is ignored by servers; only 'engram up' and 'engram import' read it. Set"
+          "ENGRAM_PASSWORD is ignored by servers; only command-line tools read it. Set"
               + " requirepass or ENGRAM_REQUIREPASS to require a password");
     }
     // The launcher's umask covers new files. These may come from a restore or an earlier release.

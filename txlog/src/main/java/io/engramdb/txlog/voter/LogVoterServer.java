@@ -17,6 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +49,7 @@ public final class LogVoterServer implements AutoCloseable {
 
   private volatile Run run;
   private volatile boolean closed;
+  private volatile BiConsumer<String, byte[]> messageHandler = (from, message) -> {};
 
   /** One life of the log, and who works for it. */
   private final class Run {
@@ -67,6 +69,7 @@ public final class LogVoterServer implements AutoCloseable {
 
     private void received(String from, byte[] message, Runnable done) {
       LogPosition floor = FloorMessages.answered(message);
+      messageHandler.accept(from, message);
       done.run();
       long first = firstAvailable;
       if (floor != null && first > 0 && floor.index() >= first - 1) {
@@ -139,6 +142,21 @@ public final class LogVoterServer implements AutoCloseable {
   /** How often this voter was too far behind and went on behind a floor; for display. */
   public long skipCount() {
     return skips.get();
+  }
+
+  /** See {@link RatisTxLog#members}. */
+  public List<Member> members() {
+    return run.log.members();
+  }
+
+  /** Sets a non-blocking handler for member messages. It stays set when the log restarts. */
+  public void onMessage(BiConsumer<String, byte[]> handler) {
+    messageHandler = handler;
+  }
+
+  /** Sends a member message, which is delivered at most once. */
+  public void send(String member, byte[] message) {
+    run.log.messages().send(member, message);
   }
 
   /** The log itself, for membership changes and tests. */

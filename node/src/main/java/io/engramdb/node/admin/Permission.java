@@ -1,0 +1,23 @@
+package io.engramdb.node.admin;
+
+import java.util.List;
+
+/** The commands that a user's ACL rules must allow for an admin call. */
+public enum Permission {
+  STATUS("ENGRAM ADMIN,ENGRAM MEMBERS,INFO"),
+  FAILOVER("FAILOVER"),
+  /** The caller receives all data, as with SYNC. */
+  SNAPSHOT("BGSAVE,SYNC"),
+  MOVE_SLOTS("CLUSTER MIGRATION"),
+  REPLACE("ENGRAM REPLACE");
+
+  private final String commands;
+
+  Permission(String commands) {
+    this.commands = commands;
+  }
+
+  List<String> commands() {
+    return List.of(commands.split(",", -1));
+  }
+}

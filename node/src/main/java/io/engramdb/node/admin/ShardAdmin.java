@@ -1,0 +1,80 @@
+package io.engramdb.node.admin;
+
+import io.engramdb.node.admin.v1.AdminEndpoint;
+import io.engramdb.node.admin.v1.Caller;
+import io.engramdb.node.admin.v1.MemberRole;
+import io.engramdb.node.admin.v1.MemberStatus;
+import io.engramdb.node.admin.v1.PeerMessage;
+import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.config.Configuration;
+import java.time.Duration;
+import java.util.List;
+
+/** The admin operations of a data node or snapshotter. */
+public record ShardAdmin(
+    Configuration configuration,
+    AccessPolicy access,
+    PeerCalls peers,
+    StatusReader reader,
+    MemberOperations members,
+    SlotOperations slots,
+    SnapshotOperations snapshots)
+    implements AdminBackend {
+
+  /** Includes the time that a voter needs to load gRPC. */
+  private static final Duration VOTER_TIMEOUT = Duration.ofSeconds(8);
+
+  @Override
+  public boolean hasPassword() {
+    return access.hasPassword();
+  }
+
+  @Override
+  public List<String> networkHosts() {
+    return configuration.words("bind");
+  }
+
+  @Override
+  public void authorize(Caller caller, Permission permission) {
+    access.authorize(caller, permission);
+    if (permission != Permission.STATUS) {
+      // A loading node lacks the users from its log, so the check counts only after loading.
+      if (reader.isLoading()) {
+        throw new AdminException(Reason.UNAVAILABLE, "the member is loading its data");
+      }
+      access.authorize(caller, permission);
+    }
+  }
+
+  @Override
+  public MemberStatus status() {
+    return reader.read().setVerifiedBackupUnixMs(snapshots.verifiedBackupMs()).build();
+  }
+
+  AdminEndpoint locateVoter(String name) {
+    if (reader.read().getMembersList().stream()
+        .noneMatch(each -> each.getName().equals(name) && each.getRole() == MemberRole.LOG_VOTER)) {
+      throw new AdminException(Reason.NOT_FOUND, "there is no log voter " + name);
+    }
+    PeerMessage.Builder request =
+        PeerMessage.newBuilder()
+            .setOpenPort(PeerMessage.OpenPort.newBuilder().setHasPassword(hasPassword()));
+    return peers
+        .call(name, request, VOTER_TIMEOUT, () -> reader.isSilent(name))
+        .orElseThrow(() -> new AdminException(Reason.NO_ADMIN_API, "the voter does not answer"))
+        .getEndpoint();
+  }
+
+  /** Handles a message from a log voter, on the messaging thread. */
+  public void received(String from, byte[] bytes) {
+    PeerMessage request = peers.received(from, bytes);
+    if (request != null && request.hasAuthorize()) {
+      try {
+        access.authorize(request.getAuthorize(), Permission.STATUS);
+        peers.reply(from, request, PeerMessage.Reply.newBuilder());
+      } catch (AdminException refusal) {
+        peers.fail(from, request, refusal);
+      }
+    }
+  }
+}

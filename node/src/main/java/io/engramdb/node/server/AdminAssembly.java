@@ -1,0 +1,62 @@
+package io.engramdb.node.server;
+
+import io.engramdb.node.admin.AccessPolicy;
+import io.engramdb.node.admin.MemberOperations;
+import io.engramdb.node.admin.PeerCalls;
+import io.engramdb.node.admin.ShardAdmin;
+import io.engramdb.node.admin.ShardInvoker;
+import io.engramdb.node.admin.SlotOperations;
+import io.engramdb.node.admin.SnapshotOperations;
+import io.engramdb.node.admin.StatusReader;
+import io.engramdb.node.command.ShardControl;
+import io.engramdb.node.config.Configuration;
+import io.engramdb.node.durability.DurableShard;
+import java.nio.file.Path;
+
+/** A shard's side of the admin API. The port belongs to the process. */
+record AdminAssembly(ShardAdmin backend, ShardInvoker invoker) {
+
+  static AdminAssembly create(
+      ShardContext context,
+      StorageAssembly storage,
+      PeerAssembly peers,
+      ClientAssembly clients,
+      SlotAssembly slots,
+      ShardPicture status,
+      ShardControl control) {
+    Configuration configuration = context.configuration();
+    DurableShard durable = storage.durable();
+    ShardInvoker invoker = new ShardInvoker(context.scheduler()::execute);
+    StatusReader reader =
+        new StatusReader(
+            invoker,
+            storage.shard(),
+            status,
+            storage.log(),
+            status::view,
+            () -> storage.members().now().members(),
+            storage.members()::newcomers,
+            () -> peers.silent().names(peers.sampler().newest().leading(), durable.leader()));
+    ShardAdmin backend =
+        new ShardAdmin(
+            configuration,
+            new AccessPolicy(configuration, clients.users(), context.scheduler()::execute),
+            new PeerCalls(storage.log().messages()::send),
+            reader,
+            new MemberOperations(invoker, status, control, durable, storage.log()),
+            new SlotOperations(
+                invoker,
+                storage.shard(),
+                status,
+                slots.mover(),
+                context.clusterEnabled() ? status::view : null),
+            new SnapshotOperations(
+                invoker,
+                status,
+                durable,
+                storage.snapshots().directory(),
+                Path.of(configuration.text("dir"))));
+    peers.memberMessages().onMessagingThread(PeerCalls::accepts, backend::received);
+    return new AdminAssembly(backend, invoker);
+  }
+}
