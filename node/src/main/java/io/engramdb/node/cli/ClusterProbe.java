@@ -2,6 +2,7 @@ package io.engramdb.node.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.engramdb.node.admin.BackupRecord;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.replication.RespClient;
 import java.io.IOException;
@@ -31,6 +32,9 @@ final class ClusterProbe {
 
   /** Of each shard, as its primary has said. */
   private final Map<Integer, String> slots = new ConcurrentHashMap<>();
+
+  /** The time of each shard's newest daily backup. */
+  private final Map<Integer, Long> dailyBackupsMs = new ConcurrentHashMap<>();
 
   ClusterProbe(ClusterDirectory directory, ClusterFile cluster) {
     this.directory = directory;
@@ -67,6 +71,15 @@ final class ClusterProbe {
     return ClusterReport.of(shards);
   }
 
+  /** After {@link #ask()}, returns when each shard's newest verified backup was taken, or 0. */
+  List<Long> verifiedBackupsMs() {
+    Map<Integer, Long> newest = new HashMap<>(dailyBackupsMs);
+    for (ClusterMember member : cluster.members()) {
+      newest.merge(member.shard(), BackupRecord.read(directory.of(member)), Math::max);
+    }
+    return List.copyOf(newest.values());
+  }
+
   private MemberReport ask(ClusterMember member) {
     Long pid = new MemberProcess(directory, member).find().map(ProcessHandle::pid).orElse(null);
     if (pid == null) {
@@ -86,7 +99,9 @@ final class ClusterProbe {
     try (RespClient client =
         RespClient.connect(directory.address(member, cluster.settings()), TIMEOUT_MS)) {
       Map<String, String> facts = facts(client.call("INFO", "replication"));
-      facts.putAll(facts(client.call("INFO", "raft")));
+      facts.putAll(facts(client.call("INFO", "raft", "persistence")));
+      dailyBackupsMs.merge(
+          member.shard(), 1000 * number(facts, "snapshot_store_last_time"), Math::max);
       String raftState = facts.getOrDefault("raft_state", "");
       boolean primary = raftState.equals("leading");
       // A node that rebuilds, resolves or waits out an old lease serves nothing just now.

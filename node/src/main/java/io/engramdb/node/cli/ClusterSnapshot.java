@@ -1,5 +1,6 @@
 package io.engramdb.node.cli;
 
+import io.engramdb.node.admin.BackupRecord;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.snapshot.objects.DirectoryObjects;
 import io.engramdb.snapshot.store.SnapshotSeries;
@@ -26,6 +27,7 @@ final class ClusterSnapshot {
   private final ClusterFile cluster;
   private final OutputOptions output;
   private final long waitSeconds;
+  private long takenMs;
 
   /**
    * A snapshot to be made.
@@ -108,6 +110,7 @@ final class ClusterSnapshot {
   /** Has it make one of its own, with all that it has now. */
   void make(ClusterMember member) throws IOException, CliException {
     output.progress(member.name() + " makes a snapshot");
+    takenMs = System.currentTimeMillis();
     try (RespClient client =
         RespClient.connect(files.address(member, cluster.settings()), TIMEOUT_MS)) {
       // One that runs may have begun before the newest writes: another one follows it.
@@ -138,9 +141,23 @@ final class ClusterSnapshot {
     try (SnapshotStore local = new SnapshotStore(new DirectoryObjects(own))) {
       StoredSnapshot newest = SnapshotOptions.find(local, SnapshotOptions.NEWEST);
       Files.createLink(link, own.resolve(newest.path() + ".rdb"));
-      return store.publish(SnapshotSeries.MANUAL, newest.manifest(), link);
+      StoredSnapshot stored = store.publish(SnapshotSeries.MANUAL, newest.manifest(), link);
+      recordBackup();
+      return stored;
     } finally {
       Files.deleteIfExists(link);
+    }
+  }
+
+  private void recordBackup() {
+    for (ClusterMember member : cluster.members()) {
+      try {
+        if (member.keepsSnapshots() && Files.isDirectory(files.of(member))) {
+          BackupRecord.advance(files.of(member), takenMs);
+        }
+      } catch (IOException e) {
+        output.progress("warning: cannot record the backup for " + member.name() + ": " + e);
+      }
     }
   }
 }

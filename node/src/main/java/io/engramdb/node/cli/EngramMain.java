@@ -1,5 +1,6 @@
 package io.engramdb.node.cli;
 
+import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.server.HostNames;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ public final class EngramMain implements Runnable {
           UpCommand.class,
           StatusCommand.class,
           DownCommand.class,
+          FailoverCommand.class,
           ReplaceCommand.class,
           RebalanceCommand.class,
           NodeCommand.class,
@@ -133,7 +135,7 @@ public final class EngramMain implements Runnable {
 
   private static int failed(
       Exception failure, CommandLine commandLine, CommandLine.ParseResult result) throws Exception {
-    if (failure instanceof CliException) {
+    if (failure instanceof CliException || failure instanceof AdminException) {
       commandLine.getErr().println("engram: " + failure.getMessage());
       return ExitCode.FAILED;
     }

@@ -1,11 +1,12 @@
 package io.engramdb.node.cli;
 
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.orchestration.SlotPlan;
+import io.engramdb.node.orchestration.SlotPlan.Move;
 import io.engramdb.node.replication.RespClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +18,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "rebalance",
     description = {
-      "Spread the slots of the local cluster evenly over its shards.",
+      "Spread the slots of a cluster evenly over its shards.",
       "Clients go on meanwhile. To repeat it does no harm."
     },
     mixinStandardHelpOptions = true)
@@ -29,13 +30,14 @@ final class RebalanceCommand implements Callable<Integer> {
   private static final long TOPOLOGY_WAIT_NS = TimeUnit.SECONDS.toNanos(5);
 
   @Mixin DirectoryOption directory;
+  @Mixin ClusterOption remote;
   @Mixin OutputOptions output;
-
-  /** Slots that go from one shard to another, by their numbers. */
-  record Move(int from, int to, SlotSet slots) {}
 
   @Override
   public Integer call() throws CliException, InterruptedException {
+    if (remote.isRemote()) {
+      return new RemoteCommands(remote, output).rebalance();
+    }
     ClusterDirectory files = directory.open();
     ClusterFile cluster = files.read();
     try (ClusterDirectory.Lock lock = files.lock()) {
@@ -45,7 +47,8 @@ final class RebalanceCommand implements Callable<Integer> {
         throw new CliException(StatusText.verdict(before));
       }
       List<Move> moves =
-          plan(before.shards().stream().map(each -> SlotSet.parseOrNone(each.slots())).toList());
+          SlotPlan.plan(
+              before.shards().stream().map(each -> SlotSet.parseOrNone(each.slots())).toList());
       for (Move each : moves) {
         move(files, cluster, before, each);
       }
@@ -77,64 +80,23 @@ final class RebalanceCommand implements Callable<Integer> {
     return report.members().stream().filter(MemberReport::isUp).map(MemberReport::name).toList();
   }
 
-  /** The fewest moves after which no shard has more than one slot more than another. */
-  static List<Move> plan(List<SlotSet> shards) {
-    List<SlotSet> now = new ArrayList<>(shards);
-    List<Integer> bySize = new ArrayList<>();
-    for (int shard = 0; shard < now.size(); shard++) {
-      bySize.add(shard);
-    }
-    // Those that have most are the ones that may keep one more.
-    bySize.sort(Comparator.comparingInt(shard -> -shards.get(shard).size()));
-    int[] wanted = new int[now.size()];
-    for (int i = 0; i < wanted.length; i++) {
-      boolean more = i < SlotSet.COUNT % wanted.length;
-      wanted[bySize.get(i)] = SlotSet.COUNT / wanted.length + (more ? 1 : 0);
-    }
-    List<Move> moves = new ArrayList<>();
-    for (int to : bySize.reversed()) {
-      for (int from : bySize) {
-        int count = Math.min(wanted[to] - now.get(to).size(), now.get(from).size() - wanted[from]);
-        if (count > 0) {
-          SlotSet given = last(now.get(from), count);
-          now.set(from, now.get(from).minus(given));
-          now.set(to, now.get(to).plus(given));
-          moves.add(new Move(from, to, given));
-        }
-      }
-    }
-    return moves;
-  }
-
-  private static SlotSet last(SlotSet slots, int count) {
-    SlotSet found = SlotSet.NONE;
-    for (SlotSet.Range range : slots.ranges().reversed()) {
-      int left = count - found.size();
-      if (left > 0) {
-        found =
-            found.plus(SlotSet.of(Math.max(range.first(), range.last() - left + 1), range.last()));
-      }
-    }
-    return found;
-  }
-
   private void move(ClusterDirectory files, ClusterFile cluster, ClusterReport report, Move move)
       throws CliException {
     ClusterMember primary =
         report
             .shards()
-            .get(move.to)
+            .get(move.to())
             .primary()
             .flatMap(each -> cluster.member(each.name()))
             .orElseThrow(() -> new CliException("a shard has no primary: see engram status"));
     String what =
         "slots %s from %s to %s"
             .formatted(
-                move.slots, ClusterFile.shardName(move.from), ClusterFile.shardName(move.to));
+                move.slots(), ClusterFile.shardName(move.from()), ClusterFile.shardName(move.to()));
     output.progress(what);
     try (RespClient client =
         RespClient.connect(files.address(primary, cluster.settings()), TIMEOUT_MS)) {
-      String id = client.call(words(move.slots));
+      String id = client.call(words(move.slots()));
       List<?> task = task(client, id);
       while (value(task, "state").equals("copying")) {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS));

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,15 +20,17 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "replace",
     description = {
-      "Replace a member of the local cluster that has lost its disk.",
+      "Replace a member that has lost its disk.",
       "A new member with another name starts in its zone and on its ports, catches up, and takes"
-          + " its place. Writes go on meanwhile. To repeat it does no harm."
+          + " its place. Writes go on meanwhile. To repeat it does no harm.",
+      "With --cluster, first start the new member yourself, with log-join yes."
     },
     mixinStandardHelpOptions = true)
 final class ReplaceCommand implements Callable<Integer> {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(15);
 
   @Mixin DirectoryOption directory;
+  @Mixin ClusterOption remote;
   @Mixin OutputOptions output;
 
   @Parameters(paramLabel = "MEMBER", description = "its name, as engram status shows it")
@@ -37,6 +40,12 @@ final class ReplaceCommand implements Callable<Integer> {
       names = "--force",
       description = "also a member that runs, which is stopped first, or that still has its log")
   boolean force;
+
+  @Option(
+      names = "--with",
+      paramLabel = "MEMBER",
+      description = "with --cluster: the successor, if several members ask to join")
+  @Nullable String joining;
 
   @Option(
       names = "--wait-seconds",
@@ -49,6 +58,9 @@ final class ReplaceCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CliException, InterruptedException {
+    if (remote.isRemote()) {
+      return new RemoteCommands(remote, output).replace(name, joining, force, waitSeconds);
+    }
     ClusterDirectory files = directory.open();
     ClusterFile cluster = files.read();
     try (ClusterDirectory.Lock lock = files.lock()) {

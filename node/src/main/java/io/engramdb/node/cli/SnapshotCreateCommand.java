@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "create",
     description = {
-      "Have the snapshotter of a cluster on this machine, or else a replica, make a snapshot, and"
+      "Have the snapshotter of a cluster, or else a replica, make a snapshot, and"
           + " bring it into a store.",
       "A primary is asked only if no other is up. It stays there until it is deleted by hand."
     },
@@ -19,6 +19,7 @@ import picocli.CommandLine.Option;
 final class SnapshotCreateCommand implements Callable<Integer> {
   @Mixin SnapshotOptions options;
   @Mixin DirectoryOption directory;
+  @Mixin ClusterOption remote;
   @Mixin OutputOptions output;
 
   @Option(
@@ -29,6 +30,10 @@ final class SnapshotCreateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CliException, InterruptedException {
+    if (remote.isRemote()) {
+      return new RemoteCommands(remote, output)
+          .createSnapshot(SnapshotOptions.url(options.spec, options.store), waitSeconds);
+    }
     ClusterDirectory files = directory.open();
     if (!files.holdsCluster()) {
       throw new CliException("there is no cluster in " + files.root());

@@ -9,9 +9,15 @@ final class StatusText {
   private static final List<String> TITLES =
       List.of("NAME", "ZONE", "ROLE", "STATE", "ADDRESS", "PID", "TERM", "COMMITTED", "APPLIED");
 
+  static final String LOCAL_HINT = "; engram up starts what is missing";
+
   private StatusText() {}
 
   static String render(ClusterReport report) {
+    return table(report) + verdict(report);
+  }
+
+  static String table(ClusterReport report) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(TITLES);
     for (MemberReport member : report.members()) {
@@ -34,7 +40,7 @@ final class StatusText {
         text.append(line(rows.get(next++), widths));
       }
     }
-    return text.append(verdict(report)).toString();
+    return text.toString();
   }
 
   private static String line(List<String> row, int[] widths) {
@@ -81,8 +87,9 @@ final class StatusText {
       case ClusterReport.OK ->
           (several ? "OK: primaries " : "OK: primary ") + primaries + ", every member is up";
       case ClusterReport.DEGRADED ->
-          "DEGRADED: %s, not up: %s; engram up starts what is missing"
-              .formatted(several ? "every shard has a primary" : "a primary serves", names);
+          "DEGRADED: %s, not up: %s%s"
+              .formatted(
+                  several ? "every shard has a primary" : "a primary serves", names, LOCAL_HINT);
       default -> down(report) + (missing.isEmpty() ? "" : "; not up: " + names);
     };
   }

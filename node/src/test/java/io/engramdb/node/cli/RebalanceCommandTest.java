@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.SlotSet;
-import io.engramdb.node.cli.RebalanceCommand.Move;
+import io.engramdb.node.orchestration.SlotPlan;
+import io.engramdb.node.orchestration.SlotPlan.Move;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -29,7 +30,7 @@ class RebalanceCommandTest {
   @Test
   void aNewShardGetsItsPartOfEachOther() {
     List<Move> moves =
-        RebalanceCommand.plan(List.of(SlotSet.of(0, 8191), SlotSet.of(8192, 16383), SlotSet.NONE));
+        SlotPlan.plan(List.of(SlotSet.of(0, 8191), SlotSet.of(8192, 16383), SlotSet.NONE));
     assertEquals(2, moves.size());
     assertEquals("5462-8191", moves.getFirst().slots().toString());
     assertEquals("13653-16383", moves.getLast().slots().toString());
@@ -42,7 +43,7 @@ class RebalanceCommandTest {
       for (int i = 0; i < count; i++) {
         even.add(SlotSet.share(i, count));
       }
-      assertEquals(List.of(), RebalanceCommand.plan(even));
+      assertEquals(List.of(), SlotPlan.plan(even));
     }
   }
 
@@ -60,7 +61,7 @@ class RebalanceCommandTest {
         shards.add(end == first ? SlotSet.NONE : SlotSet.of(first, end - 1));
         first = end;
       }
-      for (Move each : RebalanceCommand.plan(List.copyOf(shards))) {
+      for (Move each : SlotPlan.plan(List.copyOf(shards))) {
         assertTrue(each.slots().minus(shards.get(each.from())).isEmpty(), "seed " + seed);
         shards.set(each.from(), shards.get(each.from()).minus(each.slots()));
         shards.set(each.to(), shards.get(each.to()).plus(each.slots()));

@@ -1,0 +1,120 @@
+package io.engramdb.node.cli;
+
+import io.engramdb.node.admin.AdminCredentials;
+import io.engramdb.node.config.MemberSetting.HostPort;
+import io.engramdb.node.orchestration.ClusterConnection;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The options that select a remote cluster instead of a local directory. */
+final class ClusterOption {
+
+  private static final Pattern ADDRESS =
+      Pattern.compile("(?:\\[([0-9a-fA-F:.]+)]|([\\w.-]+)):(\\d{1,5})");
+  private static final List<String> REMOTE_ONLY =
+      List.of("--user", "--password", "--tls", "--cacert", "--cert", "--key", "--with");
+
+  @Spec(Spec.Target.MIXEE)
+  @Nullable CommandSpec spec;
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "HOST:PORT",
+      description =
+          "client or admin port of a member, instead of --dir; separate several by commas")
+  @Nullable String addresses;
+
+  @Option(names = "--user", paramLabel = "NAME", description = "ACL user for --cluster")
+  @Nullable String user;
+
+  @Option(
+      names = "--password",
+      paramLabel = "SECRET",
+      description = "password for --cluster (default: the variable ENGRAM_PASSWORD)")
+  @Nullable String password;
+
+  @Option(names = "--tls", description = "connect to --cluster with TLS")
+  boolean tls;
+
+  @Option(names = "--cacert", paramLabel = "FILE", description = "certificate authority to trust")
+  @Nullable Path authority;
+
+  @Option(names = "--cert", paramLabel = "FILE", description = "client certificate")
+  @Nullable Path certificate;
+
+  @Option(names = "--key", paramLabel = "FILE", description = "key of the client certificate")
+  @Nullable Path key;
+
+  /** Returns whether --cluster was given, and rejects options of the other mode. */
+  boolean isRemote() {
+    for (String option : addresses == null ? REMOTE_ONLY : List.of("--dir")) {
+      if (Objects.requireNonNull(spec).commandLine().getParseResult().hasMatchedOption(option)) {
+        throw usage(option + (addresses == null ? " needs" : " conflicts with") + " --cluster");
+      }
+    }
+    return addresses != null;
+  }
+
+  ClusterConnection connect() {
+    if (key != null && certificate == null) {
+      throw usage("--key needs --cert");
+    }
+    String secret =
+        password == null ? System.getenv().getOrDefault("ENGRAM_PASSWORD", "") : password;
+    return new ClusterConnection(
+        Stream.of(Objects.requireNonNull(addresses).split(",", -1)).map(this::address).toList(),
+        new AdminCredentials(
+            user, secret.isEmpty() ? null : secret, tls, authority, certificate, key));
+  }
+
+  /** Connects to the running members of a local cluster, with the credentials in its directory. */
+  static ClusterConnection connectLocally(ClusterDirectory files) throws CliException {
+    ClusterFile cluster = files.read();
+    ClusterSettings settings = cluster.settings();
+    String name = cluster.members().getFirst().name();
+    return new ClusterConnection(
+        cluster.members().stream()
+            .filter(
+                member -> member.holdsData() && new MemberProcess(files, member).find().isPresent())
+            .map(member -> new HostPort(member.host(), member.port()))
+            .toList(),
+        new AdminCredentials(
+            settings.user(),
+            settings.password(),
+            settings.tls(),
+            CertificateMaker.authorityFile(files.tls()),
+            CertificateMaker.certificateFile(files.tls(), name),
+            CertificateMaker.keyFile(files.tls(), name)));
+  }
+
+  Duration timeout(long waitSeconds) {
+    if (waitSeconds < 1) {
+      throw usage("--wait-seconds must be at least 1");
+    }
+    return Duration.ofSeconds(waitSeconds);
+  }
+
+  private HostPort address(String text) {
+    Matcher parts = ADDRESS.matcher(text.strip());
+    int port = parts.matches() ? Integer.parseInt(parts.group(3)) : 0;
+    if (port < 1 || port > 65_535) {
+      // The text is not repeated, because a URL may contain a password.
+      throw usage("--cluster takes HOST:PORT or [IPv6]:PORT, with a port from 1 to 65535");
+    }
+    return new HostPort(Objects.requireNonNullElse(parts.group(1), parts.group(2)), port);
+  }
+
+  private ParameterException usage(String message) {
+    return new ParameterException(Objects.requireNonNull(spec).commandLine(), message);
+  }
+}

@@ -1,0 +1,59 @@
+package io.engramdb.node.cli;
+
+import io.engramdb.node.orchestration.ClusterConnection;
+import io.engramdb.node.orchestration.Failover;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code engram failover}. */
+@Command(
+    name = "failover",
+    description = {
+      "Make a replica the primary of its shard, without losing a write.",
+      "With --to, repeating the command changes nothing."
+    },
+    mixinStandardHelpOptions = true)
+final class FailoverCommand implements Callable<Integer> {
+
+  @Mixin DirectoryOption directory = new DirectoryOption();
+  @Mixin ClusterOption remote = new ClusterOption();
+  @Mixin OutputOptions output = new OutputOptions();
+
+  @Option(
+      names = "--to",
+      paramLabel = "MEMBER",
+      description = "the new primary (default: the most up-to-date replica)")
+  @Nullable String target;
+
+  @Option(
+      names = "--shard",
+      paramLabel = "SHARD",
+      description = "the shard's id or the name of one of its members, if there are several shards")
+  @Nullable String shard;
+
+  @Option(
+      names = "--wait-seconds",
+      paramLabel = "N",
+      description = "how long to wait for the new primary (default: 60)")
+  int waitSeconds = 60;
+
+  @Override
+  public Integer call() throws CliException {
+    Duration timeout = remote.timeout(waitSeconds);
+    try (ClusterConnection cluster =
+        remote.isRemote() ? remote.connect() : ClusterOption.connectLocally(directory.open())) {
+      Failover.Result result = Failover.run(cluster, shard, target, timeout);
+      output.result(
+          result,
+          result.primary()
+              + (result.changed()
+                  ? " has taken over from " + result.previous()
+                  : " is already the primary"));
+      return ExitCode.OK;
+    }
+  }
+}
