@@ -77,6 +77,10 @@ final class HandOver {
 
   /** Something was committed, or may be. */
   void progressed() {
+    if (shard.state() != ShardState.HANDING_OVER) {
+      // A primary that has stepped down must not submit the lease release as a replica.
+      return;
+    }
     if (phase == Phase.DRAINING && shard.isDrained()) {
       phase = Phase.RELEASING;
       shard.releaseLease();
