@@ -203,8 +203,11 @@ final class FollowerSender extends LogAppenderBase {
   void step() {
     try {
       while (started && isRunning()) {
+        // Read first: an entry that arrives after the attempt does not show that sending is
+        // blocked, and with nothing in flight no reply would resume this sender.
+        long end = getRaftLog().getNextIndex();
         sendEntries();
-        if (hasAppendEntries()) {
+        if (getFollower().getNextIndex() < end) {
           // Whoever made it so steps again: a reply, a connection, a pause that ends.
           blocked = true;
           return;
