@@ -26,6 +26,10 @@ add_server_flags() {
     -XX:G1HeapRegionSize=2m
     # Objects that survive two collections are data, so further copying is wasted.
     -XX:MaxTenuringThreshold=1
+    # A nearly full heap is marked again and again. Looking for unused classes and compiled code
+    # would stop all threads for 15 ms each time. Classes that reach MetaspaceSize then cause a full
+    # collection, so it is several times what they need.
+    -XX:-ClassUnloadingWithConcurrentMark -XX:MetaspaceSize=256m
     -XX:+ExitOnOutOfMemoryError
     # Page faults on the shared performance file stop all threads when the disk is slow.
     -XX:+PerfDisableSharedMem
@@ -67,10 +71,9 @@ add_heap_flags() {
 
   if [ "$1" = host ]; then
     # Many shards: pages are touched only as they fill, the young generation does not grow with
-    # the sum of their shares, and their event loops share a few buffer pools. Loading classes must
-    # not start a marking cycle, which touches a bitmap of 1/64 of the heap.
+    # the sum of their shares, and their event loops share a few buffer pools.
     flags+=(
-      -XX:MaxNewSize=32m -XX:TrimNativeHeapInterval=10000 -XX:MetaspaceSize=128m
+      -XX:MaxNewSize=32m -XX:TrimNativeHeapInterval=10000
       -Dio.netty.allocator.type=pooled -Dio.netty.allocator.numDirectArenas=4
       -Dio.netty.allocator.smallCacheSize=64
     )
