@@ -104,6 +104,10 @@ final class ValuePrefetcher {
 
   /** Starts reading values that will probably be needed, as far as they fit. */
   void hint(List<ColdRecord> records) {
+    if (unsent.size() + records.size() > BATCH_READS) {
+      // A pipeline that spans two batches would wait twice, and its replies would leave in pieces.
+      send();
+    }
     for (ColdRecord record : records) {
       if (queue.isEmpty() && usedBytes + cost(record) <= limitBytes) {
         start(record);

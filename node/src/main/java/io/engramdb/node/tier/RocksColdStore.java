@@ -6,9 +6,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -28,18 +25,12 @@ public final class RocksColdStore implements ColdStore, AutoCloseable {
 
   private static final long SPACE_WAIT_MS = 10;
 
-  /** Each has one read in flight, and flash needs several to reach its throughput. */
-  private static final int READERS =
-      Math.clamp(2L * Runtime.getRuntime().availableProcessors(), 4, 16);
-
-  private static final long READER_IDLE_SECONDS = 60;
-
   private final FlashSettings settings;
   private final RocksRecords records;
   private final WriteQueue queue;
   private final FlashWriter writer;
   private final Thread writerThread;
-  private final ThreadPoolExecutor readers;
+  private final ReaderPool readers;
   private final LongConsumer onRead;
   private final Runnable onFailure;
   private final AtomicLong partitions = new AtomicLong();
@@ -57,17 +48,7 @@ public final class RocksColdStore implements ColdStore, AutoCloseable {
     queue = new WriteQueue(settings.queueBytes());
     writer = new FlashWriter(settings, records, queue, this::fail);
     writerThread = Thread.ofPlatform().name("flash-write").daemon().unstarted(writer);
-    // The prefetcher's memory limit bounds this queue. Reads after closing are dropped.
-    readers =
-        new ThreadPoolExecutor(
-            READERS,
-            READERS,
-            READER_IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().name("flash-read-", 0).daemon().factory(),
-            new ThreadPoolExecutor.DiscardPolicy());
-    readers.allowCoreThreadTimeOut(true);
+    readers = new ReaderPool(this::findOrFail);
   }
 
   /**
@@ -174,14 +155,7 @@ public final class RocksColdStore implements ColdStore, AutoCloseable {
 
   @Override
   public void readAsync(List<Key> keys, Consumer<List<byte @Nullable []>> whenRead) {
-    readers.execute(
-        () -> {
-          List<byte @Nullable []> found = new ArrayList<>(keys.size());
-          for (Key key : keys) {
-            found.add(findOrFail(key));
-          }
-          whenRead.accept(found);
-        });
+    readers.read(keys, whenRead);
   }
 
   private byte @Nullable [] findOrFail(Key key) {
@@ -198,7 +172,9 @@ public final class RocksColdStore implements ColdStore, AutoCloseable {
     long startNanos = System.nanoTime();
     byte[] queued = queue.find(key);
     byte[] record = queued != null ? queued : records.get(key);
-    onRead.accept(System.nanoTime() - startNanos);
+    long nanos = System.nanoTime() - startNanos;
+    readers.recordLatency(nanos);
+    onRead.accept(nanos);
     return record;
   }
 
@@ -228,7 +204,7 @@ public final class RocksColdStore implements ColdStore, AutoCloseable {
   public void close() {
     ended.set(true);
     writerThread.interrupt();
-    readers.shutdownNow();
+    readers.close();
     try {
       records.close();
     } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.tier;
 
+import java.util.concurrent.ThreadLocalRandom;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -9,6 +10,7 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.WriteOptions;
 
 /** The native option objects of one database, which must outlive it. */
@@ -20,6 +22,14 @@ final class RocksOptions implements AutoCloseable {
   private static final double INDEX_SHARE = 0.9;
 
   private static final int FILTER_BITS_PER_KEY = 10;
+
+  private static final double MEMTABLE_FILTER_SHARE = 0.02;
+
+  /** Adjacent keys differ only in their last bytes, so prefix compression quarters the index. */
+  private static final int INDEX_RESTART_INTERVAL = 8;
+
+  /** One read in this many adds its blocks to the cache. */
+  private static final int CACHING_READ_SHARE = 8;
 
   /** Deleted records take up to a third of the space of the live ones. */
   private static final int LEVEL_MULTIPLIER = 4;
@@ -33,11 +43,14 @@ final class RocksOptions implements AutoCloseable {
   final Cache cache;
   final Options database = new Options();
   final WriteOptions write = new WriteOptions();
+  private final ReadOptions cachingRead = new ReadOptions();
+  private final ReadOptions plainRead = new ReadOptions();
   private final BloomFilter filter = new BloomFilter(FILTER_BITS_PER_KEY);
 
   RocksOptions(FlashSettings settings) {
     cache = new LRUCache(settings.cacheBytes(), CACHE_SHARD_BITS, false, INDEX_SHARE);
     write.setDisableWAL(true);
+    plainRead.setFillCache(false);
     database
         .setCreateIfMissing(true)
         .setErrorIfExists(true)
@@ -48,6 +61,8 @@ final class RocksOptions implements AutoCloseable {
         .setOptimizeFiltersForHits(true)
         .setWriteBufferSize(settings.memtableBytes())
         .setMaxWriteBufferNumber(FlashSettings.MEMTABLES)
+        .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE)
+        .setMemtableWholeKeyFiltering(true)
         .setMemtableMaxRangeDeletions(MEMTABLE_RANGE_DELETIONS)
         .setLevelCompactionDynamicLevelBytes(true)
         .setLevel0FileNumCompactionTrigger(LEVEL0_COMPACTION_FILES)
@@ -76,14 +91,25 @@ final class RocksOptions implements AutoCloseable {
         .setBlockCache(cache)
         .setFilterPolicy(filter)
         .setIndexType(IndexType.kTwoLevelIndexSearch)
+        .setIndexBlockRestartInterval(INDEX_RESTART_INTERVAL)
         .setPartitionFilters(true)
         .setCacheIndexAndFilterBlocks(true)
         .setCacheIndexAndFilterBlocksWithHighPriority(true)
         .setPinTopLevelIndexAndFilter(true);
   }
 
+  /**
+   * A block of values is rarely read twice, and caching it is a fifth of a read's cost. Index and
+   * filter blocks are shared by many reads, so a sample of them is enough to keep those cached.
+   */
+  ReadOptions nextRead() {
+    return ThreadLocalRandom.current().nextInt(CACHING_READ_SHARE) == 0 ? cachingRead : plainRead;
+  }
+
   @Override
   public void close() {
+    cachingRead.close();
+    plainRead.close();
     write.close();
     database.close();
     filter.close();

@@ -103,13 +103,13 @@ final class RocksRecords implements AutoCloseable {
   }
 
   private byte @Nullable [] find(ColdStore.Key key) throws RocksDBException {
-    byte[] first = database.get(encode(key, 0));
+    byte[] first = database.get(options.nextRead(), encode(key, 0));
     if (first == null || first.length < PART_BYTES) {
       return first;
     }
     List<byte[]> parts = new ArrayList<>(List.of(first));
     while (parts.getLast().length == PART_BYTES) {
-      byte[] next = database.get(encode(key, parts.size()));
+      byte[] next = database.get(options.nextRead(), encode(key, parts.size()));
       if (next == null) {
         return null;
       }
