@@ -23,10 +23,22 @@ public record LoadedSnapshot(SnapshotHead head, Keyspaces keyspaces) {
   /**
    * Loads a snapshot and compares what was loaded with its manifest.
    *
-   * @param into where the keys go, empty; worth nothing if this fails
+   * @param into where the keys go, empty; it has no keys if this fails
    * @param maxSizeBytes estimated bytes that they may take
    */
   public static LoadedSnapshot load(
+      SnapshotManifest manifest, File file, Keyspaces into, ValueLimits limits, long maxSizeBytes)
+      throws IOException {
+    try {
+      return fill(manifest, file, into, limits, maxSizeBytes);
+    } catch (IOException | RuntimeException failure) {
+      // The collector would free their memory, but not their records on flash.
+      into.resetKeys();
+      throw failure;
+    }
+  }
+
+  private static LoadedSnapshot fill(
       SnapshotManifest manifest, File file, Keyspaces into, ValueLimits limits, long maxSizeBytes)
       throws IOException {
     into.observe(KeyspaceObserver.NONE);

@@ -31,14 +31,18 @@ final class MemoryReload {
    * @param to index of what memory holds, all of it committed
    */
   Reload run(long firstIndex, long to) {
+    ReplayedMemory fresh = null;
     try {
-      ReplayedMemory fresh = source.begin(firstIndex);
+      fresh = source.begin(firstIndex);
       fresh.readUpTo(to);
       memory.takeOver(fresh.keyspaces());
       LOG.warn("memory is made anew from the disk: {} keys", memory.keyCount());
       return Reload.DONE;
     } catch (IOException | RuntimeException failure) {
       LOG.error("memory could not be made anew from the disk, it stays as it was", failure);
+      if (fresh != null) {
+        fresh.keyspaces().resetKeys();
+      }
       return Reload.FAILED;
     }
   }
