@@ -124,7 +124,7 @@ final class BatchRunner implements ShardClient {
       batch.done.completeExceptionally(new EndedException());
       return;
     }
-    boolean room = shard.hasBudget() && !shard.limits().logDiskLow;
+    boolean room = shard.hasRoomForWrites() && !shard.limits().logDiskLow;
     // CLIENT PAUSE stops what changes data; a copy is taken to its end, since nobody may read it.
     boolean paused = shard.limits().dataStill && !shard.keyspaces().source().isLoading();
     if (shard.state() != ShardState.LEADING || !room || paused) {

@@ -7,7 +7,6 @@ import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.SlotMoves;
-import io.engramdb.node.engine.ColdTier;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.ShardSlots.Move;
@@ -394,11 +393,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
       done.completeExceptionally(new IOException("canceled, or the last changes took too long"));
       return;
     }
-    ColdTier tier = shard.keyspaces().tier();
-    boolean room =
-        shard.hasBudget()
-            && !shard.limits().logDiskLow
-            && (tier == null || !tier.needsBackpressure());
+    boolean room = shard.hasRoomForWrites() && !shard.limits().logDiskLow;
     if (shard.state() != ShardState.LEADING || !room || shard.limits().dataStill) {
       scheduler.schedule(() -> runHere(task, commands, done), LOOK_AGAIN_MS);
       return;

@@ -319,9 +319,12 @@ public final class Shard {
     eviction.makeRoom();
     boolean mayWrite =
         spec.isWrite() || spec.isLogged() || spec.runsScript() || client.transaction.open;
-    return !mayWrite
-        || state != ShardState.LEADING
-        || (hasBudget() && (tier == null || !tier.delaysWrites()));
+    return !mayWrite || state != ShardState.LEADING || hasRoomForWrites();
+  }
+
+  /** Whether both the log and the flash tier keep up with writes. */
+  public boolean hasRoomForWrites() {
+    return hasBudget() && (tier == null || !tier.delaysWrites());
   }
 
   /** The client waits for keys from now on. */
