@@ -48,7 +48,7 @@ final class ColdTable {
   long sampleCursor;
 
   /** The decision for {@link Entry#valueToRead}, made while the previous access was still known. */
-  boolean lastReadStaysCold;
+  private boolean lastReadStaysCold;
 
   ColdTable(ColdTier tier, Keyspace database) {
     this.tier = tier;
@@ -200,6 +200,13 @@ final class ColdTable {
 
   Value read(Entry entry) {
     return tier.read(recordOf(entry));
+  }
+
+  /** Returns the value for {@link Entry#valueToRead}, and loads it if that was decided. */
+  Value readOrLoad(Entry entry) {
+    return lastReadStaysCold && !entry.fieldsExpire()
+        ? tier.readForCommand(recordOf(entry), false)
+        : loadForCommand(entry);
   }
 
   PinnedValue pin(Entry entry) {

@@ -22,8 +22,8 @@ public final class ColdTier {
     /** Hands over the value if it was prefetched. */
     @Nullable Value takePrefetched(ColdRecord record);
 
-    /** Grants the memory for a value that becomes resident, or throws. */
-    void requireMemory(ColdRecord record);
+    /** Grants the running command the memory for reading a value, or throws. */
+    void requireMemory(ColdRecord record, boolean becomesResident);
   }
 
   private static final int SLACK_SHARE = 32;
@@ -211,12 +211,17 @@ public final class ColdTier {
     return record.decode(store.read(List.of(record.key())).getFirst());
   }
 
+  /** As {@link #read}, but within the running command's memory. */
+  Value readForCommand(ColdRecord record, boolean becomesResident) {
+    if (host != null) {
+      host.requireMemory(record, becomesResident);
+    }
+    return read(record);
+  }
+
   /** Reads a value that will become resident. */
   Value load(ColdRecord record) {
-    if (host != null) {
-      host.requireMemory(record);
-    }
-    Value value = read(record);
+    Value value = readForCommand(record, true);
     hasLoaded = true;
     loadedBytes += record.heapBytes();
     return value;

@@ -155,7 +155,7 @@ public final class Entry {
    * caller must not change the result.
    */
   public Value valueToRead() {
-    return isCold() && !fieldsExpire() && table.cold().lastReadStaysCold ? peekValue() : value();
+    return isCold() ? table.cold().readOrLoad(this) : value();
   }
 
   /** The value as stored, for walks over all keys. A cold one is read, but stays cold. */

@@ -9,6 +9,12 @@ final class PromotionFilter {
 
   private static final long WINDOW_MS = 60_000;
 
+  /**
+   * How many times longer than the read value the last victim must have been idle. Among equally
+   * popular values, a smaller factor exchanges many by chance, which gains nothing.
+   */
+  private static final int IDLE_FACTOR = 32;
+
   private final Keyspaces keyspaces;
 
   /** The bytes that were promoted lately; a leaky bucket. */
@@ -39,7 +45,7 @@ final class PromotionFilter {
     }
     return keyspaces.access().policy.countsAccesses()
         ? rankOf(entry) < spilledRank
-        : rankOf(entry) <= spilledRank / 4;
+        : rankOf(entry) <= spilledRank / IDLE_FACTOR;
   }
 
   private long rankOf(Entry entry) {

@@ -1,6 +1,5 @@
 package io.engramdb.node.engine;
 
-import io.engramdb.node.base.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +24,11 @@ final class SpillSampler {
   /** A value to spill; valid until the next change. */
   record Victim(ColdTable table, Entry entry) {}
 
-  /** Holds a key and not an entry, because commands run while a sample is collected. */
-  private record Candidate(int database, Bytes key, int access, long rank) {}
+  /**
+   * Entries move while a sample is collected, and a key may take megabytes, so this holds its hash.
+   * Another key with the same hash and access time is as good a victim.
+   */
+  private record Candidate(int database, int hash, int access, long rank) {}
 
   private final Keyspaces keyspaces;
   private final SplittableRandom random = new SplittableRandom(0);
@@ -45,13 +47,9 @@ final class SpillSampler {
    */
   @Nullable Victim next(boolean onlyCopied, long eligibleBytes) {
     while (!victims.isEmpty()) {
-      Candidate candidate = victims.removeFirst();
-      ColdTable table = table(candidate.database()).cold();
-      Entry entry = table.findMovable(candidate.key().array());
-      if (entry != null
-          && entry.access() == candidate.access()
-          && (!onlyCopied || table.isStored(entry))) {
-        return new Victim(table, entry);
+      Victim victim = find(victims.removeFirst(), onlyCopied);
+      if (victim != null) {
+        return victim;
       }
     }
     sampleBuckets(onlyCopied);
@@ -62,6 +60,27 @@ final class SpillSampler {
       sampledBytes = 0;
     }
     return null;
+  }
+
+  /** Returns null if the key has been used or deleted since it was sampled. */
+  private @Nullable Victim find(Candidate candidate, boolean onlyCopied) {
+    KeyTable keys = table(candidate.database());
+    @Nullable Victim[] found = {null};
+    // A hash is also the cursor of its bucket.
+    keys.scan(
+        Integer.toUnsignedLong(candidate.hash()),
+        entry -> {
+          if (entry.hash() == candidate.hash()
+              && entry.access() == candidate.access()
+              && qualifies(keys.cold(), entry, onlyCopied)) {
+            found[0] = new Victim(keys.cold(), entry);
+          }
+        });
+    return found[0];
+  }
+
+  private static boolean qualifies(ColdTable table, Entry entry, boolean onlyCopied) {
+    return table.isMovable(entry) && (!onlyCopied || table.isStored(entry));
   }
 
   private KeyTable table(int database) {
@@ -91,9 +110,9 @@ final class SpillSampler {
     ColdTable cold = keys.cold();
     Consumer<Entry> collector =
         entry -> {
-          if (cold.isMovable(entry) && (!onlyCopied || cold.isStored(entry))) {
+          if (qualifies(cold, entry, onlyCopied)) {
             long rank = keyspaces.access().worthlessness(entry.access(), keyspaces.nowMs());
-            sample.add(new Candidate(database, Bytes.wrap(entry.key()), entry.access(), rank));
+            sample.add(new Candidate(database, entry.hash(), entry.access(), rank));
             sampledBytes += entry.valueBytes();
           }
         };

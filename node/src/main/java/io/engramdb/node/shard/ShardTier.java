@@ -43,9 +43,9 @@ public final class ShardTier implements ColdTier.Host {
   }
 
   @Override
-  public void requireMemory(ColdRecord record) {
+  public void requireMemory(ColdRecord record, boolean becomesResident) {
     CommandMemory memory = shard.memory();
-    if (cold.isStalled()) {
+    if (becomesResident && cold.isStalled()) {
       // If the command changes the value, it cannot be spilled again.
       memory.keep(record.heapBytes());
     }

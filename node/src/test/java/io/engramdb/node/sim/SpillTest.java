@@ -4,13 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.ColdStore.Space;
 import io.engramdb.node.engine.EvictionPolicy;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.MemoryColdStore;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
@@ -93,6 +97,54 @@ class SpillTest {
     assertTrue(node.isCold("k999"));
     read(999, 1000);
     assertFalse(node.isCold("k999"));
+  }
+
+  @Test
+  void equallyPopularValuesAreRarelyExchangedButANewHotSetMovesIn() {
+    write(0, 2000);
+    SplittableRandom random = new SplittableRandom(1);
+    readAtRandom(random, 0, 800, 3000);
+    long spills = node.keyspaces.tier().spillCount();
+    long misses = node.stats().misses();
+    readAtRandom(random, 0, 800, 3000);
+    assertTrue(node.keyspaces.tier().spillCount() - spills < (node.stats().misses() - misses) / 4);
+
+    readAtRandom(random, 1000, 1100, 2000);
+    assertTrue(IntStream.range(1000, 1100).noneMatch(i -> node.isCold("k" + i)));
+  }
+
+  private void readAtRandom(SplittableRandom random, int from, int to, int count) {
+    for (int key : random.ints(count, from, to).toArray()) {
+      node.scheduler.advance(5);
+      read(key, key + 1);
+    }
+  }
+
+  @Test
+  void samplingCopiesNoKeys() {
+    node.shard.limitMemory(0);
+    String name = "k".repeat(100_000);
+    IntStream.range(0, 100).forEach(i -> node.call("SET " + name + i + " " + PADDING.repeat(20)));
+    node.shard.limitMemory(node.keyspaces.usedBytes() - 1);
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    node.tick(100);
+    assertEquals(1, node.stats().flashItems());
+    assertTrue(threads.getCurrentThreadAllocatedBytes() - before < 30L * name.length());
+  }
+
+  @Test
+  void aValueThatStaysColdNeedsMemoryToBeRead() {
+    node.call("SET w1 " + PADDING.repeat(100));
+    node.call("SET w2 " + PADDING.repeat(3000));
+    write(0, 1000);
+    node.call("RPUSH list 1 2");
+    long taken = node.budget.availableBytes() - (4 << 20);
+    node.budget.charge(MemoryBudget.Use.DATA, taken);
+    assertTrue(node.isCold("w1") && node.isCold("w2"));
+    assertTrue(node.call("SORT list BY w* ALPHA").startsWith("-OOM"));
+    assertEquals(1, node.stats().reads(), "only the small value");
+    node.budget.charge(MemoryBudget.Use.DATA, -taken);
   }
 
   @Test
