@@ -3,6 +3,7 @@ package io.engramdb.it.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Cluster;
 import io.engramdb.it.harness.ClusterOptions;
 import io.engramdb.it.harness.Command;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Five and ten times {@code maxmemory}: loading, SIGKILL of all nodes, and restores. */
+/** Five and ten times {@code maxmemory}: loading, SIGKILL of all nodes, restores, imports. */
 @NullMarked
 @Tag("long")
 @Tag("flash")
@@ -52,6 +53,33 @@ class FlashCapacityScenario {
   @Test
   void valuesOf4KiB() throws IOException {
     outgrowTheHeap(new FlashData(4096));
+  }
+
+  @Test
+  void anRdbFileAndALiveSourceExceedTheHeap() throws IOException {
+    FlashData data = new FlashData(4096);
+    int count = data.countIn((5 * MEMORY_MB) << 20);
+    Path file = temp.resolve("dump.rdb");
+    data.writeRdb(file, count);
+    ClusterOptions single = TIERED.withReplicas(0).with("--single-node");
+    try (Cluster source = Cluster.start(single.with("--from-rdb", file.toString()));
+        Cluster target = Cluster.start(single)) {
+      verify(source, data, count);
+      int port = source.awaitWritable();
+      target.cli("import", "redis://127.0.0.1:" + port, "--into-existing", "--once").orFail();
+      verify(target, data, count);
+
+      try (RespClient client = target.connect(target.awaitWritable(), Cluster.HEAL_LIMIT)) {
+        client.call("REPLICAOF", "127.0.0.1", Integer.toString(port)).orFail();
+        Await.until(
+            "the copy is complete",
+            Cluster.HEAL_LIMIT,
+            () -> FlashData.field(client, "master_link_status").equals("up"));
+        client.call("REPLICAOF", "NO", "ONE").orFail();
+      }
+      verify(target, data, count);
+      requireBudget(source);
+    }
   }
 
   private void outgrowTheHeap(FlashData data) throws IOException {

@@ -6,7 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -35,6 +39,27 @@ record FlashData(int valueBytes) {
 
   void write(RespClient client, int from, int to) throws IOException {
     pipeline(client, from, to, i -> List.of("SET", key(i), value(i)), (reply, _) -> reply.orFail());
+  }
+
+  /** Writes the first keys as an RDB file without a checksum. */
+  void writeRdb(Path file, int count) throws IOException {
+    int stringType = 0;
+    int longLength = 0x80;
+    int endOfFile = 0xFF;
+    try (DataOutputStream out =
+        new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(file)))) {
+      out.writeBytes("REDIS0009");
+      for (int i = 0; i < count; i++) {
+        out.write(stringType);
+        for (String text : List.of(key(i), value(i))) {
+          out.write(longLength);
+          out.writeInt(text.length());
+          out.write(text.getBytes(US_ASCII));
+        }
+      }
+      out.write(endOfFile);
+      out.writeLong(0);
+    }
   }
 
   void verify(RespClient client, int from, int to) throws IOException {
