@@ -119,6 +119,8 @@ class Load:
     data_bytes: int = VALUE_BYTES
     # Sent but not counted, within the same run of the generator.
     warm_up_seconds: float = 0.5
+    seed: int = 1
+    jvm_flags: tuple[str, ...] = ()
 
     def label(self) -> str:
         return f"c{self.connections} P{self.pipeline}"
@@ -137,7 +139,8 @@ class Load:
         self._generate(server, ["--requests", str(count)])
 
     def _generate(self, server: Server, arguments: list[str]) -> Sample:
-        command = [java(), *LOAD_HEAP_FLAGS, "-cp", class_path(), "io.engramdb.load.LoadMain"]
+        command = [java(), *LOAD_HEAP_FLAGS, *self.jvm_flags, "-cp", class_path()]
+        command += ["io.engramdb.load.LoadMain", "--seed", str(self.seed)]
         command += ["--port", str(server.port), "--connections", str(self.connections)]
         command += ["--pipeline", str(self.pipeline), "--keys", str(self.keys)]
         command += ["--data", str(self.data_bytes), *arguments]

@@ -1,13 +1,15 @@
 """A node with five times its memory in data, against Kvrocks and against a node without a tier."""
 
+import contextlib
+import itertools
 import os
 import socket
-from concurrent.futures import ThreadPoolExecutor
+import statistics
 from dataclasses import replace
 from pathlib import Path
 
 from .. import resp
-from ..clients import Load
+from ..clients import Load, Sample
 from ..context import Context, Side
 from ..lines import Line, Target, compare
 from ..processes import BenchError, free_ports
@@ -20,13 +22,21 @@ VALUE_BYTES = 1024
 GROUPS = 5
 FILL_PIPELINE = 256
 OPEN_LOOP_RATE = 10_000
-# Until then, the compilers of the generators take the CPUs.
-GENERATOR_WARM_UP_SECONDS = 2.0
+# So many that a hot request rarely waits for a cold one on its own connection.
+OPEN_LOOP_CONNECTIONS = 200
+# The generator's optimizing compiler would take a CPU for seconds, and this rate does not need it.
+OPEN_LOOP_JVM_FLAGS = ("-XX:TieredStopAtLevel=1",)
+SEEDS = itertools.count(1)
 
 HOT = ("100 GET 0:{number}",)
 UNIFORM = tuple(f"20 GET {group}:{{number}}" for group in range(GROUPS))
 SKEWED = ("80 GET 0:{number}", *(f"5 GET {group}:{{number}}" for group in range(1, GROUPS)))
-COLD = tuple(f"25 GET {group}:{{number}}" for group in range(1, GROUPS))
+# The generator reports latency by the spelling of the command, and a sample has that of the first.
+BESIDE_HOT = ("50 GET 0:{number}", "50 get 0:{number}")
+BESIDE_COLD = (
+    "50 GET 0:{number}",
+    *(f"{percent} get {group}:{{number}}" for group, percent in enumerate((12, 13, 12, 13), 1)),
+)
 
 
 class Kvrocks(Lone):
@@ -68,39 +78,61 @@ def start_engram(context: Context, name: str, *flags: str) -> EngramNode:
     return context.run_server(lambda: EngramNode(name, directory, f"{HEAP_MB}m", flags=flags))
 
 
+def cache_tables(server: Server) -> None:
+    """Reads the server's RocksDB tables: some kernels drop idle pages within seconds."""
+    buffer = bytearray(1 << 20)
+    for link in Path(f"/proc/{server.pids()[0]}/fd").iterdir():
+        with contextlib.suppress(FileNotFoundError):
+            if link.readlink().suffix == ".sst":
+                with link.readlink().open("rb", buffering=0) as table:
+                    while table.readinto(buffer):
+                        pass
+
+
 def tier_hits(server: Server) -> tuple[int, int]:
     fields = resp.info(server.port)
-    return int(fields["tier_memory_hits"]), int(fields["tier_flash_hits"])
+    return int(fields.get("tier_memory_hits", 0)), int(fields.get("tier_flash_hits", 0))
+
+
+class FlashLoad(Load):
+    """Each run starts with all tables in the page cache, and has its own sequence of keys."""
+
+    def run(self, server: Server, seconds: float, rate: float = 0) -> Sample:
+        cache_tables(server)
+        before = tier_hits(server)
+        sample = Load.run(replace(self, seed=next(SEEDS)), server, seconds)
+        memory, cold = (new - old for new, old in zip(tier_hits(server), before, strict=True))
+        sample.details["from_flash"] = cold / max(1, memory + cold)
+        return sample
 
 
 def throughput(
     context: Context, work: str, load: Load, tiered: Server, peer: Server, target: float
 ) -> Line:
-    before = tier_hits(tiered)
     line = context.throughput(Side(tiered, load), Side(peer, load), Target(target))
-    memory, cold = (new - old for new, old in zip(tier_hits(tiered), before, strict=True))
-    line.work = f"{work} {load.label()}, {cold / (memory + cold):.0%} from flash"
+    share = statistics.mean(sample.details["from_flash"] for sample in line.rounds["ours"])
+    line.work = f"{work} {load.label()}, {share:.0%} from flash"
     return line
 
 
-def hot_tail(context: Context, server: Server, hot_keys: int, keys: int) -> list[Line]:
-    """A second generator competes for the CPUs itself, so it also runs with hot keys."""
-    hot = Load(HOT, hot_keys, rate=OPEN_LOOP_RATE, warm_up_seconds=GENERATOR_WARM_UP_SECONDS)
-    cold = replace(hot, requests=COLD, keys=keys)
-    seconds = context.sizes.measure_seconds
+def hot_tail(context: Context, server: Server, hot_keys: int) -> list[Line]:
+    """More requests alone raise the p99, so they are also measured with hot keys."""
+    alone = FlashLoad(
+        HOT, hot_keys, OPEN_LOOP_CONNECTIONS, rate=OPEN_LOOP_RATE, jvm_flags=OPEN_LOOP_JVM_FLAGS
+    )
+    loads = [alone]
+    loads += [replace(alone, requests=mix, rate=2 * alone.rate) for mix in (BESIDE_HOT, BESIDE_COLD)]
     # Several passes over the hot keys bring them back into memory.
-    replace(hot, rate=0, pipeline=16).run(server, seconds)
-    alone, beside_hot, beside_cold = list[float](), list[float](), list[float]()
-    with ThreadPoolExecutor(1) as background:
-        for _ in range(context.sizes.rounds):
-            alone.append(hot.run(server, seconds).p99_ms)
-            for other, results in ((hot, beside_hot), (cold, beside_cold)):
-                traffic = background.submit(other.run, server, seconds)
-                results.append(hot.run(server, seconds).p99_ms)
-                traffic.result()
+    FlashLoad(HOT, hot_keys, pipeline=16).run(server, context.sizes.measure_seconds)
+    loads[-1].run(server, context.sizes.warm_up_seconds)
+    p99_ms: list[list[float]] = [[] for _ in loads]
+    for _ in range(context.sizes.rounds):
+        for load, results in zip(loads, p99_ms, strict=True):
+            results.append(load.run(server, context.sizes.measure_seconds).p99_ms)
+    without, beside_hot, beside_cold = p99_ms
     work = "p99 of hot GET beside as many cold ones"
     return [
-        compare(context.row, work, "ms", beside_cold, "alone", alone, Target(2, at_least=False)),
+        compare(context.row, work, "ms", beside_cold, "alone", without, Target(2, at_least=False)),
         compare(context.row, work, "ms", beside_cold, "beside hot", beside_hot),
     ]
 
@@ -122,13 +154,13 @@ def flash(context: Context) -> list[Line]:
     lines = []
     for work, requests, count, peer, target in (
         ("hot GET", HOT, hot_keys, untiered, 0.9),
-        ("uniform GET", UNIFORM, keys, kvrocks, 1.0),
         ("80/20 GET", SKEWED, keys, kvrocks, 2.0),
+        ("uniform GET", UNIFORM, keys, kvrocks, 1.0),
     ):
         for pipeline in (16, 1):
-            load = Load(requests, count, pipeline=pipeline)
+            load = FlashLoad(requests, count, pipeline=pipeline)
             lines.append(throughput(context, work, load, tiered, peer, target))
-    lines += hot_tail(context, tiered, hot_keys, keys)
+    lines += hot_tail(context, tiered, hot_keys)
     for server in (tiered, kvrocks):
         context.say(f"{server.name} has {server.resident_bytes() >> 20} MB resident")
     return lines
