@@ -81,6 +81,15 @@ final class Backend implements Link.Listener, FrameReader.Handler {
     return attached && !refused && !halfClosed && end == null && endpoint.nowMs() >= retryAtMs;
   }
 
+  /** Whether a request needs no controls, and its reply is the next output of the link. */
+  boolean takesLocalReads() {
+    return isReady()
+        && !replaced
+        && pending.isEmpty()
+        && transaction.isIdle()
+        && reader.isBetweenFrames();
+  }
+
   void send(Request request) {
     Operation operation = request.operation;
     if (pending.isEmpty()) {
@@ -156,7 +165,26 @@ final class Backend implements Link.Listener, FrameReader.Handler {
   @Override
   public void received(byte[] bytes, int offset, int length) {
     lastActiveMs = endpoint.nowMs();
-    reader.read(bytes, offset, length);
+    int passed = equals(dispatcher.localBackend) ? passLocalReplies(bytes, offset, length) : 0;
+    reader.read(bytes, offset + passed, length - passed);
+  }
+
+  /** Gives the client the whole replies to its {@link LocalReads}; returns the bytes consumed. */
+  private int passLocalReplies(byte[] bytes, int offset, int length) {
+    LocalReads reads = dispatcher.localReads;
+    int at = offset;
+    int limit = offset + length;
+    while (at < limit && !reads.isEmpty()) {
+      int replyBytes = Frame.REPLY.wholeLength(bytes, at, limit);
+      if (replyBytes < 0 || order.head() != null || end != null) {
+        dispatcher.trackLocalReads();
+      } else {
+        order.pass(bytes, at + Frame.HEADER_BYTES, replyBytes);
+        reads.removeFirst();
+        at += Frame.HEADER_BYTES + replyBytes;
+      }
+    }
+    return at - offset;
   }
 
   @Override

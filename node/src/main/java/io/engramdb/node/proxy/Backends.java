@@ -68,6 +68,16 @@ final class Backends {
     return backend;
   }
 
+  /** Returns the backend of the endpoint's own shard, if the client has one. */
+  @Nullable Backend local() {
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i).node.local()) {
+        return all.get(i);
+      }
+    }
+    return null;
+  }
+
   /** Opens the sessions that the client needs without a request. Returns whether all exist. */
   boolean connect(Routes routes) {
     Route source = routes.ofShard(messageShard);

@@ -2,10 +2,13 @@ package io.engramdb.node.proxy;
 
 import static java.util.Objects.requireNonNull;
 
+import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.session.Connection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +31,10 @@ final class Dispatcher {
   final EndpointClient client;
   final ReplyOrder order;
   final Backends backends;
+  final LocalReads localReads = new LocalReads();
+
+  /** The backend of the {@link #localReads}. */
+  @Nullable Backend localBackend;
 
   private final Planner planner;
   private final ClientMirror mirror;
@@ -39,6 +46,9 @@ final class Dispatcher {
   private int inFlight;
   private int orderedInFlight;
   private boolean hasUnsent;
+
+  /** The last command that was found to be a plain read. */
+  private @Nullable CommandSpec plainRead;
 
   Dispatcher(
       EndpointService endpoint,
@@ -60,6 +70,67 @@ final class Dispatcher {
     return hasUnsent;
   }
 
+  /**
+   * Runs a plain read on the endpoint's own shard without an operation, if no operation is
+   * outstanding. Returns false if the request needs one.
+   */
+  boolean readLocally(CommandSpec spec, Args args) {
+    if (order.head() != null || !timedOut.isEmpty()) {
+      return false;
+    }
+    if (!Objects.equals(spec, plainRead)) {
+      if (!LocalReads.isPlainRead(spec, args)) {
+        return false;
+      }
+      plainRead = spec;
+    }
+    Backend backend = findLocalBackend();
+    if (backend == null
+        || !backend.takesLocalReads()
+        || !(routes.unsharded || owns(backend, Request.slotOf(spec, args)))
+        || !localReads.add(args)) {
+      return false;
+    }
+    if (!backend.link.trySubmit(args)) {
+      backend.link.send(args.detached());
+    }
+    return true;
+  }
+
+  private @Nullable Backend findLocalBackend() {
+    if (!routes.equals(endpoint.routes())) {
+      return null;
+    }
+    if (localReads.isEmpty() && (localBackend == null || localBackend.end != null)) {
+      localBackend = backends.local();
+    }
+    return localBackend;
+  }
+
+  private boolean owns(Backend backend, int slot) {
+    Route owner = slot < 0 ? null : routes.ofSlot(slot);
+    return owner != null && owner.shard().equals(backend.route.shard());
+  }
+
+  /** Turns the unanswered local reads into operations in flight, before anything else happens. */
+  void trackLocalReads() {
+    if (localReads.isEmpty()) {
+      return;
+    }
+    Backend backend = requireNonNull(localBackend);
+    for (Args args : localReads.drain()) {
+      Operation operation = new Operation(endpoint.resolve(args), Policy.KEYED, args);
+      operation.costBytes += Operation.bytesOf(args);
+      operation.repeatable = true;
+      operation.sendTo(Request.BY_KEYS);
+      order.add(operation);
+      Request request = operation.parts.getFirst();
+      request.backend = backend;
+      backend.pending.add(request);
+      inFlight++;
+    }
+  }
+
   /** Takes the newest operation. Only while nothing is unsent. */
   void start(Operation operation) {
     if (!send(operation)) {
@@ -70,6 +141,9 @@ final class Dispatcher {
 
   /** Takes requests back from links that have refused them or ended, and sends what waits. */
   void advance() {
+    if (localBackend != null && !localBackend.takesLocalReads()) {
+      trackLocalReads();
+    }
     for (int i = backends.all.size() - 1; i >= 0 && !client.isClosed(); i--) {
       Backend backend = backends.all.get(i);
       if (backend.end == null && backend.isRetired()) {

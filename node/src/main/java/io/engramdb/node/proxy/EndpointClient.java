@@ -95,8 +95,11 @@ final class EndpointClient implements RequestHandler {
       alreadyTaken &= held;
       return !held;
     }
-    long bytes = args.sizeBytes() + 2L * Integer.BYTES * args.count();
     CommandSpec spec = endpoint.resolve(args);
+    if (spec != null && hasPlainState() && dispatcher.readLocally(spec, args)) {
+      return true;
+    }
+    long bytes = Operation.bytesOf(args);
     Operation operation = new Operation(spec, Policy.of(spec, args), args);
     boolean grows =
         bytes > SMALL_BYTES
@@ -119,7 +122,17 @@ final class EndpointClient implements RequestHandler {
     return !held;
   }
 
+  /** Whether the next request is independent of all earlier ones. */
+  private boolean hasPlainState() {
+    return mirror.state.authenticated
+        && mirror.state.replyMode == ClientState.ReplyMode.ON
+        && !mirror.caching
+        && !planner.hasTransaction()
+        && memoryWaitSinceMs == 0;
+  }
+
   private void start(Operation operation) {
+    dispatcher.trackLocalReads();
     finishing = operation.policy == Policy.QUIT;
     // The primary must know that the target of a REDIRECT is gone before that client does.
     if (finishing && !mirror.listens) {
@@ -161,10 +174,13 @@ final class EndpointClient implements RequestHandler {
 
   private void account() {
     memory.update(
-        order.requestBytes(), order.bufferedBytes(), mirror.heapBytes() + planner.heapBytes());
+        order.requestBytes(),
+        order.bufferedBytes(),
+        mirror.heapBytes() + planner.heapBytes() + dispatcher.localReads.heapBytes());
   }
 
   private void answer(Operation operation, byte[] reply) {
+    dispatcher.trackLocalReads();
     order.add(operation);
     order.write(operation, reply);
     order.complete(operation);
@@ -248,6 +264,9 @@ final class EndpointClient implements RequestHandler {
     if (peerClosed) {
       abandonWait();
     }
+    if (finishing) {
+      dispatcher.trackLocalReads();
+    }
     dispatcher.advance();
     if (closed) {
       return;
@@ -294,6 +313,8 @@ final class EndpointClient implements RequestHandler {
       account();
       return;
     }
+    dispatcher.trackLocalReads();
+    dispatcher.localReads.release();
     dispatcher.backends.tick();
     if (memoryWaitSinceMs != 0) {
       connection.resume();
@@ -360,6 +381,7 @@ final class EndpointClient implements RequestHandler {
       finishing = true;
       dispatcher.backends.close();
     }
+    dispatcher.localReads.release();
     order.release();
   }
 

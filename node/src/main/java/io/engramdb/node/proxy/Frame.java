@@ -48,6 +48,18 @@ enum Frame {
     return null;
   }
 
+  /** Returns the payload's length if a whole frame of this type begins at the offset, or -1. */
+  int wholeLength(byte[] bytes, int offset, int end) {
+    if (end - offset < HEADER_BYTES || bytes[offset] != code) {
+      return -1;
+    }
+    int length = 0;
+    for (int i = 1; i < HEADER_BYTES; i++) {
+      length = (length << Byte.SIZE) | (bytes[offset + i] & 0xff);
+    }
+    return length <= end - offset - HEADER_BYTES ? length : -1;
+  }
+
   /** Fills the array with a header and returns it. */
   byte[] header(byte[] into, int payloadBytes) {
     into[0] = code;

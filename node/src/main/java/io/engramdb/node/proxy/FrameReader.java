@@ -36,6 +36,10 @@ final class FrameReader {
     stopped = true;
   }
 
+  boolean isBetweenFrames() {
+    return headerBytes == 0 && !stopped;
+  }
+
   void read(byte[] bytes, int offset, int length) {
     int at = offset;
     int end = offset + length;

@@ -70,6 +70,11 @@ final class Operation {
     this.args = args;
   }
 
+  /** The heap of a request's arguments. */
+  static long bytesOf(Args args) {
+    return args.sizeBytes() + 2L * Integer.BYTES * args.count();
+  }
+
   /** Creates an operation that only has output. */
   static Operation output() {
     return new Operation(null, Policy.ANYWHERE, NO_ARGS);

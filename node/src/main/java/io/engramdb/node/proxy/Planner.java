@@ -166,6 +166,11 @@ final class Planner {
     transaction = null;
   }
 
+  /** Whether keys are watched or a transaction is open. */
+  boolean hasTransaction() {
+    return transaction != null;
+  }
+
   boolean inTransaction() {
     return transaction != null && transaction.isOpen();
   }

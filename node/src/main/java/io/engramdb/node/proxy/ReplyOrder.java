@@ -102,6 +102,11 @@ final class ReplyOrder {
     write(operation, bytes, 0, bytes.length, bytes.length);
   }
 
+  /** Takes a whole reply that has no operation. Only while no operation is outstanding. */
+  void pass(byte[] bytes, int offset, int length) {
+    out.append(bytes, offset, length);
+  }
+
   private void passBuffered(Operation operation) {
     if (operation.buffered != null) {
       operation.buffered.forEach(chunk -> out.append(chunk, 0, chunk.length));

@@ -43,6 +43,10 @@ final class TransactionCursor {
     }
   }
 
+  boolean isIdle() {
+    return current == null;
+  }
+
   /** The session has no transaction and no watches any more. */
   void reset() {
     current = null;

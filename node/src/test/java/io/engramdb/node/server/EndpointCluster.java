@@ -168,6 +168,31 @@ final class EndpointCluster implements AutoCloseable {
     return count;
   }
 
+  /** Keeps pipelines of reads in flight while the action runs. Every value names its key. */
+  static void readDuring(RespSocket client, List<String> keys, Callable<?> action)
+      throws Exception {
+    StringBuilder batch = new StringBuilder();
+    StringBuilder expected = new StringBuilder();
+    for (String key : keys) {
+      check(client, "SET " + key + " " + key, "+OK|");
+      batch.append("GET ").append(key).append("\r\n");
+      expected.append('$').append(key.length()).append('|').append(key).append('|');
+    }
+    FutureTask<?> task = new FutureTask<>(action);
+    client.send(batch.toString());
+    Thread.ofPlatform().start(task);
+    for (boolean more = true; more; ) {
+      more = !task.isDone();
+      client.send(more ? batch.toString() : "");
+      StringBuilder replies = new StringBuilder();
+      for (int i = 0; i < keys.size(); i++) {
+        replies.append(client.reply());
+      }
+      assertEquals(expected.toString(), replies.toString());
+    }
+    task.get();
+  }
+
   void disconnectClients() throws IOException {
     for (RespSocket socket : sockets) {
       socket.close();

@@ -4,6 +4,7 @@ import static io.engramdb.node.server.EndpointCluster.check;
 import static io.engramdb.node.server.EndpointCluster.checkContains;
 import static io.engramdb.node.server.EndpointCluster.countDuring;
 import static io.engramdb.node.server.EndpointCluster.id;
+import static io.engramdb.node.server.EndpointCluster.readDuring;
 import static io.engramdb.node.server.EndpointCluster.set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -179,6 +180,12 @@ class EndpointShardsTest {
     assertEquals("*2|$7|{n}jobs|$1|x|", other.reply());
     assertEquals("*3|$8|smessage|$1|n|$1|m|", subscriber.reply());
     check(watching, "MULTI; EXEC", "+OK|*-1|");
+  }
+
+  @Test
+  void readsFollowASlotThatLeavesTheirEndpointsShard() throws Exception {
+    readDuring(cluster.endpoint(0), List.of("{r}1", "{r}2", "{r}3"), () -> move("r", 1));
+    readDuring(cluster.endpoint(1), List.of("{r}1", "a", "b", "{r}2"), () -> move("r", 0));
   }
 
   @Test

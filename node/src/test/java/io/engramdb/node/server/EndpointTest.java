@@ -4,6 +4,7 @@ import static io.engramdb.node.server.EndpointCluster.check;
 import static io.engramdb.node.server.EndpointCluster.checkContains;
 import static io.engramdb.node.server.EndpointCluster.countDuring;
 import static io.engramdb.node.server.EndpointCluster.id;
+import static io.engramdb.node.server.EndpointCluster.readDuring;
 import static io.engramdb.node.server.EndpointCluster.set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -185,6 +186,31 @@ class EndpointTest {
   void pipelinesKeepTheirOrderThroughAFailover() throws Exception {
     int count = countDuring(client, "n", this::failOver);
     check(client, "INCR n", ":" + (count + 1) + "|");
+  }
+
+  @Test
+  void pipelinedReadsAreRepeatedThroughAFailover() throws Exception {
+    readDuring(client, IntStream.range(0, 20).mapToObj(i -> "k" + i).toList(), this::failOver);
+  }
+
+  @Test
+  void readsKeepTheirPlaceAmongOtherOutput() throws Exception {
+    String longKey = "k".repeat(256);
+    String big = "v".repeat(200_000);
+    client.send(set("big", big) + set(longKey, "l") + set("k", "1"));
+    assertEquals("+OK|+OK|+OK|", client.reply() + client.reply() + client.reply());
+    check(client, "GET k; INCR k; GET k", "$1|1|:2|$1|2|");
+    check(client, "GET k; GET " + longKey + "; STRLEN big", "$1|2|$1|l|:200000|");
+    check(client, "GET none; GET big; GET k", "$-1|$200000|" + big + "|$1|2|");
+    check(client, "GET k; ".repeat(3000) + "STRLEN k", "$1|2|".repeat(3000) + ":1|");
+    check(client, "GET k; MULTI; GET k; EXEC; GET none", "$1|2|+OK|+QUEUED|*1|$1|2|$-1|");
+    checkContains(client, "GET k; GET; SENTINEL MASTERS", "$1|2|-ERR wrong number of arguments");
+    client.send("GET k\r\nGET none\r\nQUIT\r\n");
+    assertEquals("$1\r\n2\r\n$-1\r\n+OK\r\n", client.rest());
+    RespSocket broken = cluster.endpoint(node);
+    check(broken, "GET k", "$1|2|");
+    broken.send("GET k\r\n*1\r\n$x\r\n");
+    assertEquals("$1\r\n2\r\n-ERR Protocol error: invalid bulk length\r\n", broken.rest());
   }
 
   @Test
