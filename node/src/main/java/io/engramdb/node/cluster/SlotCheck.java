@@ -10,6 +10,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.TransactionState.Queued;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ public final class SlotCheck implements AdmissionCheck {
       CommandError.err("This instance has cluster support disabled");
 
   private final Supplier<ClusterView> views;
+  private final IntPredicate served;
 
   // The request at hand, for the visitor below, which is made once and not for each request.
   private Args args = new Args();
@@ -44,10 +46,12 @@ public final class SlotCheck implements AdmissionCheck {
   private final KeySpec.PlaceVisitor visitor = this::visitKey;
 
   /**
-   * @param views the newest picture of the cluster; asked once for each command
+   * @param views the newest picture of the cluster
+   * @param served whether this node is the serving primary of a slot; if so, no view is needed
    */
-  public SlotCheck(Supplier<ClusterView> views) {
+  public SlotCheck(Supplier<ClusterView> views, IntPredicate served) {
     this.views = views;
+    this.served = served;
   }
 
   @Override
@@ -108,6 +112,9 @@ public final class SlotCheck implements AdmissionCheck {
   private @Nullable CommandError judge(boolean write, ClientState client) {
     if (slot == SEVERAL_SLOTS) {
       return client.viaEndpoint && views.get().isUnsharded() ? null : CommandError.CROSS_SLOT;
+    }
+    if (served.test(slot)) {
+      return null;
     }
     ClusterView view = views.get();
     ShardDescriptor shard = view.shardOf(slot);

@@ -100,7 +100,7 @@ record CommandAssembly(ShardServices services, CommandSet commands) {
     checks.add(new AclCheck(users));
     checks.add(replayGuard(context, shard, clients));
     if (context.clusterEnabled()) {
-      checks.add(new SlotCheck(status::view));
+      checks.add(new SlotCheck(status::view, status::serves));
     } else {
       checks.add(new RedirectCheck(status, () -> shard.keyspaces().source()));
     }

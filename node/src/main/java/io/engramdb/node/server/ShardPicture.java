@@ -416,6 +416,11 @@ final class ShardPicture implements ShardStatus {
     return present;
   }
 
+  /** Whether this node is the serving primary of the slot. Much cheaper than {@link #view}. */
+  boolean serves(int slot) {
+    return shard().state() == ShardState.LEADING && slots().contains(slot);
+  }
+
   /** The slots of this shard. */
   private SlotSet slots() {
     return Objects.requireNonNullElse(shard().keyspaces().slots().owned(), slotsAtBirth);

@@ -40,7 +40,7 @@ class SlotCheckTest {
 
   private final ClientState client = new ClientState(1, "", "", 0);
   private ClusterView view = view(A, A, true, true);
-  private final SlotCheck check = new SlotCheck(() -> view);
+  private final SlotCheck check = new SlotCheck(() -> view, _ -> false);
 
   private static ClusterView view(
       ClusterNode self, ClusterNode primary, boolean live, boolean selfServes) {

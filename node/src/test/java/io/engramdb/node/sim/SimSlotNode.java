@@ -57,7 +57,9 @@ final class SimSlotNode implements SlotMover.Node {
             this::view,
             node.durable()::heardIndex);
     return new CommandSet(
-        SimNode.table(moves), List.of(new SlotCheck(this::view)), ExecutionListener.NONE);
+        SimNode.table(moves),
+        List.of(new SlotCheck(this::view, _ -> false)),
+        ExecutionListener.NONE);
   }
 
   /** Replaces CLUSTER MIGRATION IMPORT, whose random ids would not follow from the seed. */
