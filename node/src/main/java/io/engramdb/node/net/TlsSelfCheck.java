@@ -46,7 +46,7 @@ final class TlsSelfCheck {
       step(client, toClient, toServer);
       step(server, toServer, toClient);
       if (isDone(client) && isDone(server)) {
-        return Stream.of(server.getSession().getLocalCertificates())
+        return Stream.of(client.getSession().getPeerCertificates())
             .map(each -> ((X509Certificate) each).getNotAfter().toInstant())
             .min(Comparator.naturalOrder())
             .orElseThrow();

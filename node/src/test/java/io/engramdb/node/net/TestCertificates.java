@@ -40,7 +40,10 @@ final class TestCertificates {
   }
 
   Identity issue(String name) throws Exception {
-    KeyPair keys = keys();
+    return issue(name, keys());
+  }
+
+  Identity issue(String name, KeyPair keys) throws Exception {
     return new Identity(
         sign("CN=" + name, keys, "CN=authority", authority.key()), keys.getPrivate());
   }
