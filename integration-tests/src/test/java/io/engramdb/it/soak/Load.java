@@ -31,7 +31,8 @@ final class Load {
   private static final Duration BALLAST_PACE = Duration.ofMillis(200);
   private static final Duration ENDPOINT_PACE = Duration.ofMillis(50);
   private static final int BALLAST_KEYS = 16;
-  private static final int MAX_BALLAST_BYTES = 256 << 10;
+  // The largest values make the log switch to direct I/O, and the small ones make it switch back.
+  private static final int MAX_BALLAST_BYTES = 1 << 20;
 
   private enum Job {
     READ(Route.DIRECT),
@@ -214,7 +215,7 @@ final class Load {
       return;
     }
     Random random = client.random();
-    byte[] bytes = new byte[MAX_BALLAST_BYTES >> (isBursting() ? 0 : random.nextInt(10))];
+    byte[] bytes = new byte[MAX_BALLAST_BYTES >> (isBursting() ? 2 : random.nextInt(12))];
     // Zeros resemble the holes of a torn write.
     if (random.nextBoolean()) {
       random.nextBytes(bytes);

@@ -29,8 +29,11 @@ public final class CommitPipeline {
    */
   public static final int MAX_IN_FLIGHT_RECORDS = 4;
 
-  /** Bytes in flight below which further records may join. */
-  public static final int MAX_IN_FLIGHT_BYTES = 256 * 1024;
+  /**
+   * Bytes in flight below which further records may join. With the one that joins, they are no more
+   * than four of the largest parts.
+   */
+  public static final int MAX_IN_FLIGHT_BYTES = 764 * 1024;
 
   /** Size at which a record is sealed even if it can't be sent yet, bytes. */
   static final int SOFT_RECORD_BYTES = 32 * 1024;

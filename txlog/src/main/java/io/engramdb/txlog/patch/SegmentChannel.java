@@ -7,34 +7,40 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
+import java.nio.file.Path;
 
 /**
- * A file that only its owner changes, so that it knows its size and position without asking the
- * system.
+ * The open segment as Ratis 3.3.0 writes it: it appends entries, and preallocates by writing zeros
+ * at the end. It uses no other operation. One thread at a time.
  *
- * <p>Ratis 3.3.0 asks for both before each entry. That costs two system calls, and more: since
- * Linux 6.13 a write after somebody has asked for a file's state gets a time of its own, and on an
- * ext4 without journal the flush after it then writes the file's inode too. One thread at a time.
+ * <p>Size and position are kept here. Ratis asks for both before each entry. That costs two system
+ * calls, and more: since Linux 6.13 a write after somebody has asked for a file's state gets a time
+ * of its own, and on an ext4 without journal the flush after it then writes the file's inode too.
+ *
+ * <p>Preallocated zeros are written only when an entry reaches them through the page cache. Large
+ * writes go to the {@link DirectAppender}, for which they would double the disk traffic.
  */
 final class SegmentChannel extends FileChannel {
+  /** Shared, so only for absolute reads and slices. */
+  static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(256 << 10).asReadOnlyBuffer();
+
+  private final Path path;
   private final FileChannel file;
+  private final DirectAppender direct;
+
+  /** The size that Ratis sees, and the real one. Only zeros lie between them. */
   private long size;
+
+  private long storedSize;
   private long position;
 
-  SegmentChannel(FileChannel file) throws IOException {
+  SegmentChannel(Path path, FileChannel file, DirectAppender direct) throws IOException {
+    this.path = path;
     this.file = file;
-    lookAgain();
-  }
-
-  private void lookAgain() throws IOException {
+    this.direct = direct;
     size = file.size();
+    storedSize = size;
     position = file.position();
-  }
-
-  private void wrote(long from, long count) {
-    if (count > 0) { // An empty write beyond the end does not make the file longer.
-      size = Math.max(size, from + count);
-    }
   }
 
   @Override
@@ -48,39 +54,49 @@ final class SegmentChannel extends FileChannel {
   }
 
   @Override
-  public FileChannel position(long newPosition) throws IOException {
-    file.position(newPosition);
-    position = newPosition;
-    return this;
-  }
-
-  @Override
   public int write(ByteBuffer from) throws IOException {
-    int count = file.write(from);
-    wrote(position, count);
+    int count = from.remaining();
+    long end = direct.append(path, file, position, from);
+    if (end < 0) {
+      end = writeFully(from, position);
+      while (end > storedSize && end < size) {
+        end = writeFully(ZEROS.slice(0, (int) Math.min(ZEROS.capacity(), size - end)), end);
+      }
+    }
+    storedSize = Math.max(storedSize, end);
     position += count;
+    size = Math.max(size, position);
     return count;
   }
 
-  @Override
-  public long write(ByteBuffer[] from, int offset, int length) throws IOException {
-    long count = file.write(from, offset, length);
-    wrote(position, count);
-    position += count;
-    return count;
+  private long writeFully(ByteBuffer from, long at) throws IOException {
+    long end = at;
+    while (from.hasRemaining()) {
+      end += file.write(from, end);
+    }
+    return end;
   }
 
+  /** Preallocates. */
   @Override
-  public int write(ByteBuffer from, long at) throws IOException {
-    int count = file.write(from, at);
-    wrote(at, count);
+  public int write(ByteBuffer zeros, long at) {
+    if (at != size) {
+      throw unused();
+    }
+    int count = zeros.remaining();
+    zeros.position(zeros.limit());
+    size += count;
     return count;
   }
 
   @Override
   public FileChannel truncate(long newSize) throws IOException {
+    if (newSize != position) {
+      throw unused();
+    }
     file.truncate(newSize);
-    lookAgain();
+    size = newSize;
+    storedSize = newSize;
     return this;
   }
 
@@ -90,57 +106,63 @@ final class SegmentChannel extends FileChannel {
   }
 
   @Override
-  public int read(ByteBuffer to) throws IOException {
-    int count = file.read(to);
-    position += Math.max(0, count);
-    return count;
-  }
-
-  @Override
-  public long read(ByteBuffer[] to, int offset, int length) throws IOException {
-    long count = file.read(to, offset, length);
-    position += Math.max(0, count);
-    return count;
-  }
-
-  @Override
-  public int read(ByteBuffer to, long at) throws IOException {
-    return file.read(to, at);
-  }
-
-  @Override
-  public long transferTo(long at, long count, WritableByteChannel to) throws IOException {
-    return file.transferTo(at, count, to);
-  }
-
-  @Override
-  public long transferFrom(ReadableByteChannel from, long at, long count) throws IOException {
-    try {
-      return file.transferFrom(from, at, count);
-    } finally {
-      lookAgain(); // It may have written some before it failed.
+  protected void implCloseChannel() throws IOException {
+    try (file) {
+      direct.close();
     }
   }
 
-  @Override
-  public MappedByteBuffer map(MapMode mode, long at, long length) throws IOException {
-    MappedByteBuffer mapped = file.map(mode, at, length);
-    lookAgain(); // It may have grown.
-    return mapped;
+  private static UnsupportedOperationException unused() {
+    return new UnsupportedOperationException("another version of Ratis?");
   }
 
   @Override
-  public FileLock lock(long at, long length, boolean shared) throws IOException {
-    return file.lock(at, length, shared);
+  public FileChannel position(long newPosition) {
+    throw unused();
   }
 
   @Override
-  public FileLock tryLock(long at, long length, boolean shared) throws IOException {
-    return file.tryLock(at, length, shared);
+  public long write(ByteBuffer[] from, int offset, int length) {
+    throw unused();
   }
 
   @Override
-  protected void implCloseChannel() throws IOException {
-    file.close();
+  public int read(ByteBuffer to) {
+    throw unused();
+  }
+
+  @Override
+  public long read(ByteBuffer[] to, int offset, int length) {
+    throw unused();
+  }
+
+  @Override
+  public int read(ByteBuffer to, long at) {
+    throw unused();
+  }
+
+  @Override
+  public long transferTo(long at, long count, WritableByteChannel to) {
+    throw unused();
+  }
+
+  @Override
+  public long transferFrom(ReadableByteChannel from, long at, long count) {
+    throw unused();
+  }
+
+  @Override
+  public MappedByteBuffer map(MapMode mode, long at, long length) {
+    throw unused();
+  }
+
+  @Override
+  public FileLock lock(long at, long length, boolean shared) {
+    throw unused();
+  }
+
+  @Override
+  public FileLock tryLock(long at, long length, boolean shared) {
+    throw unused();
   }
 }

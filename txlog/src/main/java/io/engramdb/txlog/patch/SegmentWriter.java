@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Exchanges two things with which Ratis 3.3.0 writes each segment of the log, for want of options:
  * the checksum by {@link LogChecksum} and the file by {@link SegmentChannel}.
  *
- * <p>Disk thread only, but for {@link #begin} and {@link #isUsedBy}.
+ * <p>Disk thread only, but for the constructor and {@link #isUsedBy}.
  */
 final class SegmentWriter {
   private static final String STREAM = SEGMENTED + "SegmentedRaftLogOutputStream";
@@ -28,26 +29,29 @@ final class SegmentWriter {
   private static final Field FILE = field(SEGMENTED + "BufferedWriteChannel", "fileChannel");
 
   private final LogChecksum checksum = new LogChecksum();
-  private volatile @Nullable Object worker;
+  private final DirectAppender direct = new DirectAppender();
+  private final Path directory;
+  private final Object worker;
 
   /** The writer that was seen last; it has both. */
   private @Nullable Object seen;
 
-  /** Knows the log from now on. */
-  void begin(RaftServer.Division member) {
+  SegmentWriter(RaftServer.Division member) {
+    directory = member.getRaftStorage().getStorageDir().getCurrentDir().toPath();
     worker = get(WORKER, member.getRaftLog());
   }
 
   /** To be called between two entries: looks whether a new segment was begun. */
   void look() {
-    Object present = worker;
-    Object writer = present == null ? null : getOrNull(WRITER, present);
+    Object writer = getOrNull(WRITER, worker);
     if (writer == null || writer == seen) {
       return;
     }
     Object buffer = get(BUFFER, writer);
     try {
-      set(FILE, buffer, new SegmentChannel((FileChannel) get(FILE, buffer)));
+      // The buffer's name is that of its file, possibly followed by " (append)".
+      Path path = directory.resolve(buffer.toString().replaceFirst(" .*", ""));
+      set(FILE, buffer, new SegmentChannel(path, (FileChannel) get(FILE, buffer), direct));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

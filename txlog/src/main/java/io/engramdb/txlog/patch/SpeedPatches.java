@@ -32,13 +32,7 @@ public final class SpeedPatches {
   /** Call once the member has started. */
   public void afterStart(RaftServer.Division member) {
     apply("ApplyPace", () -> ApplyPace.begin(member));
-    apply(
-        "SegmentWriter",
-        () -> {
-          SegmentWriter writer = new SegmentWriter();
-          writer.begin(member);
-          patchOpenSegment = writer::look;
-        });
+    apply("SegmentWriter", () -> patchOpenSegment = new SegmentWriter(member)::look);
   }
 
   /** Call on the disk thread after each entry. */

@@ -5,6 +5,7 @@ import io.engramdb.txlog.api.TxLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
@@ -83,12 +84,11 @@ final class LogDisk {
   synchronized void purge(long lastIndex) {
     long allowed = Math.min(lastIndex, division.getInfo().getLastAppliedIndex());
     try {
-      long cut = -1;
-      for (SegmentFile segment : SegmentFile.list(directory.segments())) {
-        if (!segment.isOpen() && segment.endIndex() <= allowed) {
-          cut = segment.endIndex();
-        }
-      }
+      List<SegmentFile> obsolete =
+          SegmentFile.list(directory.segments()).stream()
+              .filter(segment -> !segment.isOpen() && segment.endIndex() <= allowed)
+              .toList();
+      long cut = obsolete.isEmpty() ? -1 : obsolete.getLast().endIndex();
       TermIndex last = cut > floor.index() ? division.getRaftLog().getTermIndex(cut) : null;
       if (last == null) {
         return;
@@ -97,11 +97,13 @@ final class LogDisk {
       FloorFile.write(directory.floorFile(), next);
       floor = next;
       bridge.snapshot(next);
+      PurgedFiles files = new PurgedFiles(obsolete);
       division
           .getRaftLog()
           .purge(cut)
           .whenComplete(
               (index, failure) -> {
+                files.closeInBackground();
                 look = null;
                 if (failure != null) {
                   LOG.warn(

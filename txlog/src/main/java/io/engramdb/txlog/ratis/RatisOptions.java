@@ -66,7 +66,8 @@ final class RatisOptions {
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
     // Entries of the open segment stay in the heap, and the collector copies what lives on.
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("8MB"));
-    RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("4MB"));
+    // A flush into written zeros needs no metadata update. Commits wait while zeros are written.
+    RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("256KB"));
     // Heap of a member: segments whose entries stay in memory for followers and for apply.
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 1);
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("8MB"));
