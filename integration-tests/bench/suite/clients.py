@@ -1,6 +1,5 @@
 """The programs that make load: redis-benchmark, and the load generator of this module."""
 
-import csv
 import json
 import os
 import resource
@@ -13,7 +12,7 @@ from .servers import ROOT, Server, java
 from .sizes import CONNECTIONS, VALUE_BYTES
 
 RUN_SECONDS = 3_600
-MIN_REQUESTS = 2_000
+MIN_REQUESTS = 1_000
 LOAD_HEAP_FLAGS = ["-Xms256m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=4"]
 FILL_CONNECTIONS, FILL_PIPELINE = 8, 200
 
@@ -86,21 +85,30 @@ class RedisBenchmark:
     pipeline: int
     keys: int
     connections: int = CONNECTIONS
+    data_bytes: int = VALUE_BYTES
+    tls: bool = False
+    # If given, this command is sent, and `test` only names it.
+    arguments: tuple[str, ...] = ()
 
     def label(self) -> str:
-        return f"{self.test.upper()} c{self.connections} P{self.pipeline}"
+        name = self.test if self.arguments else self.test.upper()
+        size = "" if self.data_bytes == VALUE_BYTES else f" of {self.data_bytes >> 10} KiB"
+        return f"{name}{size}{' over TLS' if self.tls else ''} c{self.connections} P{self.pipeline}"
 
     def run(self, server: Server, seconds: float, rate: float) -> Sample:
         """Sends as many requests as take so long at the rate that is known."""
         requests = max(MIN_REQUESTS, int(rate * seconds))
         command = ["redis-benchmark", "-p", str(server.port), "-c", str(self.connections)]
-        command += ["-P", str(self.pipeline), "-r", str(self.keys), "-d", str(VALUE_BYTES)]
-        command += ["-n", str(requests), "-t", self.test, "--csv"]
+        command += ["-P", str(self.pipeline), "-r", str(self.keys), "-d", str(self.data_bytes)]
+        command += ["-n", str(requests), "--csv", *(["--tls", "--insecure"] if self.tls else [])]
+        command += self.arguments or ["-t", self.test]
         text, usage = _run(server, command)
-        rows = list(csv.DictReader(text.splitlines()))
-        if len(rows) != 1:
+        # The first column repeats the command without escaping it, so the row is read from its end.
+        heads, _, values = text.strip().partition("\n")
+        if not values:
             raise BenchError(f"redis-benchmark on {server.name}: {text}")
-        row = rows[0]
+        columns = (line.strip('"').split('","')[::-1] for line in (heads, values))
+        row = dict(zip(*columns))
         p50_ms, p99_ms = float(row["p50_latency_ms"]), float(row["p99_latency_ms"])
         return usage.sample(requests, float(row["rps"]), p50_ms, p99_ms)
 

@@ -20,8 +20,10 @@ TMPFS = Path("/dev/shm")
 # The log of a node is not cut, so the longest row fills so much of it.
 TMPFS_FREE_BYTES = 8 << 30
 # Until the first run tells the rate.
-FIRST_RATE = 20_000.0
+FIRST_RATE = 1_000.0
 WARM_UP_PIECE_SECONDS = 3.0
+# A server without a compiler only has to show its rate.
+PROBE_SECONDS = 0.5
 
 S = TypeVar("S", bound=Server)
 T = TypeVar("T")
@@ -104,15 +106,16 @@ class Context(contextlib.ExitStack):
 
     def _warm_up(self, side: Side) -> float:
         """Puts load on a server for as long as it needs; returns the rate that it has reached."""
-        seconds = self.sizes.warm_up_seconds
+        seconds = self.sizes.warm_up_seconds if side.server.compiles else PROBE_SECONDS
         if side.server.compiles and side.server.port not in self._settled:
             self._settled.add(side.server.port)
             seconds = self.sizes.first_warm_up_seconds
         rate = FIRST_RATE
         end = time.monotonic() + seconds
         # In pieces: a cold server would get no more requests than it takes while it is cold.
-        while time.monotonic() < end:
-            rate = side.load.run(side.server, min(WARM_UP_PIECE_SECONDS, seconds), rate).rate
+        while (left := end - time.monotonic()) > 0:
+            piece = min(WARM_UP_PIECE_SECONDS, max(PROBE_SECONDS, left))
+            rate = side.load.run(side.server, piece, rate).rate
         return rate
 
     def throughput(self, ours: Side, peer: Side, target: Target | None = None) -> Line:

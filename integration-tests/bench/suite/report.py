@@ -4,7 +4,10 @@ import dataclasses
 import json
 import os
 import platform
+import re
+import shlex
 import subprocess
+import sys
 from pathlib import Path
 
 from .lines import Line, Spread
@@ -66,7 +69,14 @@ def _output(*command: str) -> str:
         return ""
 
 
-def machine() -> dict[str, object]:
+def _version(program: str) -> str:
+    flag = "-V" if program == "nutcracker" else "--version"
+    done = subprocess.run([program, flag], capture_output=True, text=True)
+    found = re.search(r"\d+\.\d+\.\d+", done.stdout + done.stderr)
+    return f"{program} {found[0] if found else 'of unknown version'}"
+
+
+def machine(peers: list[str]) -> dict[str, object]:
     """What the figures were measured on."""
     model = [
         line.split(":", 1)[1].strip()
@@ -80,8 +90,8 @@ def machine() -> dict[str, object]:
         "kernel": platform.release(),
         "load_average": os.getloadavg(),
         "engram": _output("git", "describe", "--always", "--dirty"),
-        "redis": _output("redis-server", "--version"),
-        "etcd": _output("etcd", "--version"),
+        "arguments": shlex.join(sys.argv[1:]),
+        "peers": ", ".join(_version(peer) for peer in peers),
         "start_archives": [
             path.name
             for path in (ROOT / "node" / "target").iterdir()

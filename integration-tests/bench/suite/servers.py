@@ -45,6 +45,19 @@ class Server:
         return sum(resident_bytes(pid) for pid in self.pids())
 
 
+class Front(Server):
+    """Another port that leads to a running server."""
+
+    def __init__(self, name: str, port: int, pids: list[int], compiles: bool) -> None:
+        self.name = name
+        self.port = port
+        self.compiles = compiles
+        self._pids = pids
+
+    def pids(self) -> list[int]:
+        return self._pids
+
+
 class Lone(Server):
     """A server of one process."""
 
@@ -87,12 +100,14 @@ class Redis(Lone):
 
     thread = "redis-server"
 
-    def __init__(self, name: str, directory: Path, *flags: str) -> None:
+    def __init__(
+        self, name: str, directory: Path, *flags: str, program: str = "redis-server"
+    ) -> None:
         self.name = name
         self.port = free_ports(1)
         self.takes_writes = "--replicaof" not in flags
         directory.mkdir(parents=True)
-        command = ["redis-server", "--port", str(self.port), "--bind", "127.0.0.1", "--save", ""]
+        command = [program, "--port", str(self.port), "--bind", "127.0.0.1", "--save", ""]
         command += ["--dir", str(directory), *(flags or ("--appendonly", "no"))]
         self._start(command, directory / "output", {})
 

@@ -9,6 +9,7 @@ from . import absence, complexity, growth, latency, lifecycle, memory, replicate
 from .endpoint import endpoint
 from .flash import flash
 from .moves import moves
+from .workloads import distant_zones, one_node, three_zones, tls
 
 
 @dataclass(frozen=True)
@@ -20,7 +21,13 @@ class Row:
     needs: tuple[str, ...] = ()
 
 
+VALKEY = ("valkey-server",)
+
 ROWS = [
+    Row("workloads", "one node vs the faster peer, fsync on every write", one_node, VALKEY),
+    Row("tls", "one node over TLS vs Valkey", tls, (*VALKEY, "openssl")),
+    Row("quorum", "three zones vs one node of the faster peer", three_zones, VALKEY),
+    Row("distance", "the same with a round trip of 1 ms between zones", distant_zones, VALKEY),
     Row("single", "one data node, log on tmpfs, vs Redis without persistence", single.volatile),
     Row("types", "the same, other commands at pipeline 16", single.types),
     Row("durable", "one data node with fsync vs Redis appendfsync always", single.durable),

@@ -5,23 +5,10 @@ from ..clients import RedisBenchmark
 from ..context import Context, Side, median_us
 from ..lines import Line, Target, compare
 from ..processes import Child, await_true, free_ports
-from ..servers import START_SECONDS, EngramZones, Server
+from ..servers import START_SECONDS, EngramZones, Front, Server
 
 PIPELINE = 16
 NODES = 3
-
-
-class Front(Server):
-    """Another port that leads to a running cluster."""
-
-    def __init__(self, name: str, port: int, pids: list[int], compiles: bool) -> None:
-        self.name = name
-        self.port = port
-        self.compiles = compiles
-        self._pids = pids
-
-    def pids(self) -> list[int]:
-        return self._pids
 
 
 def nutcracker(context: Context, cluster: Server) -> Front:
