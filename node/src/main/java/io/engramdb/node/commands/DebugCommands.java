@@ -277,7 +277,7 @@ final class DebugCommands implements CommandFamily {
       reply.simple(
           entry == null
               ? DatasetDigest.ofNothing()
-              : DatasetDigest.of(entry.value(), entry.expires()));
+              : DatasetDigest.of(entry.peekValue(), entry.expires()));
     }
   }
 

@@ -211,7 +211,7 @@ final class KeyCommands implements CommandFamily {
     for (int i = 1; i < args.count(); i++) {
       Entry entry = Typed.find(cx, args, i);
       if (entry != null) {
-        if (leavesToOthers && !entry.isCold() && entry.value().elementCount() > FREED_AT_ONCE) {
+        if (leavesToOthers && !entry.isCold() && entry.peekValue().elementCount() > FREED_AT_ONCE) {
           cx.keyspaces().stats().lazilyFreed++;
         }
         cx.db().remove(entry);

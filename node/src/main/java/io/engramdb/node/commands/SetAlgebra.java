@@ -21,7 +21,7 @@ final class SetAlgebra {
   static @Nullable SetValue[] read(ExecutionContext cx, Args args, int from, int to) {
     @Nullable SetValue[] sets = new SetValue[to - from];
     for (int i = from; i < to; i++) {
-      sets[i - from] = Typed.set(Typed.read(cx, args, i));
+      sets[i - from] = Typed.set(Typed.readOperand(cx, args, i));
     }
     return sets;
   }

@@ -176,7 +176,7 @@ final class SortedSetAlgebraCommands implements CommandFamily {
       }
       sources = new Source[(int) keys];
       for (int i = 0; i < sources.length; i++) {
-        sources[i] = new Source(Typed.read(cx, args, first + i));
+        sources[i] = new Source(Typed.readOperand(cx, args, first + i));
       }
       boolean scored = operation == Operation.UNION || operation == Operation.INTERSECTION;
       int at = first + sources.length;

@@ -24,6 +24,15 @@ final class Typed {
     return cx.db().read(args.array(), args.offset(word), args.length(word));
   }
 
+  /** As {@link #read}, for one of any number of collections that a command holds at once. */
+  static @Nullable Entry readOperand(ExecutionContext cx, Args args, int word) {
+    Entry entry = read(cx, args, word);
+    if (entry != null) {
+      cx.memory().reserve(entry.openingBytes());
+    }
+    return entry;
+  }
+
   /** The entry of the key at that word, for a command that will change it. */
   static @Nullable Entry find(ExecutionContext cx, Args args, int word) {
     return cx.db().find(args.array(), args.offset(word), args.length(word));

@@ -186,7 +186,7 @@ final class ColdTable {
   }
 
   private @Nullable ColdRecord write(Entry entry) {
-    byte[] encoded = ValueCodec.encode(entry.value());
+    byte[] encoded = entry.encode();
     ColdStore.Key key = partition.nextKey();
     if (!partition.store.write(key, encoded)) {
       return null;

@@ -1,5 +1,6 @@
 package io.engramdb.node.engine;
 
+import io.engramdb.node.engine.value.ValueCodec;
 import io.engramdb.node.engine.records.Records;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.HashValue;
@@ -19,6 +20,9 @@ public final class Entry {
 
   /** The expiry of a key that does not expire. */
   public static final long NO_EXPIRY = -1;
+
+  /** The objects of a decoded collection around its content, and its place among the open ones. */
+  private static final int OPEN_COLLECTION_BYTES = 192;
 
   private KeyTable table;
   private int hash;
@@ -131,7 +135,7 @@ public final class Entry {
 
   /**
    * What the key holds. A string may be made for the caller: who changes it must give it to {@link
-   * Keyspace#edit(Entry, StringValue)}. A cold value moves back into memory.
+   * Keyspace#edit(Entry, StringValue)}. A cold value moves back into memory. For a collection, all handles of the key return the same object until the command ends.
    *
    * @throws ColdReadException if it cannot be read
    */
@@ -140,9 +144,11 @@ public final class Entry {
     if (records().isCold(at)) {
       return table.cold().loadForCommand(this);
     }
-    if (records().isString(at)) {
-      int offset = records().stringOffset(at);
-      int end = offset + records().stringLength(at);
+    if (records().isCollection(at)) {
+      return openCollection(at);
+    }
+    if (records().isString(at)) { int offset = records().stringOffset(at);
+      int end = offset + records().inlineLength(at);
       return StringValue.owning(Arrays.copyOfRange(records().stringArray(at), offset, end));
     }
     return records().object(at) instanceof byte[] array
@@ -150,17 +156,71 @@ public final class Entry {
         : (Value) records().object(at);
   }
 
+  private Value openCollection(long at) {
+    Value value = table.open.get(at);
+    if (value == null) {
+      value = decode(at);
+      table.open.put(at, value);
+    }
+    return value;
+  }
+
+  private Value decode(long at) {
+    return ValueCodec.decode(records().stringArray(at), records().stringOffset(at));
+  }
+
+  /** Makes this object, which was just stored, the one that {@link #value} returns. */
+  void keepOpen(Value value) {
+    if (isInlineCollection()) {
+      table.open.put(address, value);
+    }
+  }
+
+  /** Whether the key holds a small collection that is serialized in its record. */
+  boolean isInlineCollection() {
+    return records().isCollection(address());
+  }
+
+  /** The heap besides the data that {@link #value} may hold until the command ends. */
+  public long openingBytes() {
+    if (isCold()) {
+      return OPEN_COLLECTION_BYTES;
+    }
+    return isInlineCollection() && table.open.get(address) == null
+        ? valueBytes() + OPEN_COLLECTION_BYTES
+        : 0;
+  }
+
   /**
    * As {@link #value}, directly after {@link Keyspace#read}. A cold value may stay cold, so the
    * caller must not change the result.
    */
   public Value valueToRead() {
-    return isCold() ? table.cold().readOrLoad(this) : value();
+    return isCold() ? table.cold().readOrLoad(this) : peekValue();
   }
 
-  /** The value as stored, for walks over all keys. A cold one is read, but stays cold. */
+  /** The value as stored, for reading many keys. A cold one stays cold, and no copy is retained. */
   public Value peekValue() {
+    if (isInlineCollection() && table.open.get(address) == null) {
+      return decode(address);
+    }
     return isCold() ? table.cold().read(this) : value();
+  }
+
+  /** A resident value as a record of {@link ValueCodec}. Only between commands. */
+  byte[] encode() {
+    if (!isInlineCollection()) {
+      return ValueCodec.encode(value());
+    }
+    int offset = stringOffset();
+    return Arrays.copyOfRange(stringArray(), offset, offset + stringLength());
+  }
+
+  /** Prefetches the elements with these hashes, if the value is a table. */
+  void preloadElements(int[] hashes, int count) {
+    if (object() instanceof Value value) {
+      value.preload(hashes, count);
+    }
   }
 
   /** Whether the value is only on flash. */
@@ -213,7 +273,7 @@ public final class Entry {
 
   /** Length of a short string. */
   public int stringLength() {
-    return records().stringLength(address());
+    return records().inlineLength(address());
   }
 
   /** Whether the key holds a string that nothing else need be known of. */
@@ -227,10 +287,13 @@ public final class Entry {
     if (records().isCold(at)) {
       return table.cold().recordOf(this).type();
     }
+    if (records().isCollection(at)) {
+      return ValueCodec.typeOf(records().stringArray(at)[records().stringOffset(at)]);
+    }
     return isPlainString() ? ValueType.STRING : ((Value) records().object(at)).type();
   }
 
-  /** The hash that the key holds, or null. */
+  /** The hash that the key holds as an object, or null. No field of an inline hash expires. */
   @Nullable HashValue hashValue() {
     return object() instanceof HashValue value ? value : null;
   }
@@ -244,7 +307,8 @@ public final class Entry {
 
   /** Estimated bytes of a resident value. */
   long valueBytes() {
-    return isShortString() ? stringLength() : sizeBytes(records().object(address()));
+    long at = address();
+ return records().hasObject(at) ? sizeBytes(records().object(at)) : records().inlineLength(at);
   }
 
   private static long sizeBytes(Object value) {
@@ -266,6 +330,17 @@ public final class Entry {
     if (value instanceof StringValue string && string.isPlain()) {
       setString(string.array());
     } else {
+      store(value);
+      keepOpen(value);
+    }
+  }
+
+  /** Stores a small collection inline, and any other value as an object. */
+  private void store(Value value) {
+    ByteRange inline = table.encoder.encode(value);
+    if (inline != null) {
+      moved(records().putCollection(address(), inline));
+    } else if (object() != value) {
       moved(records().putObject(address(), value));
     }
   }
@@ -313,10 +388,23 @@ public final class Entry {
     moved(records().putObject(address(), string));
   }
 
-  /** The opposite of {@link #openString}, where possible. */
-  void settle() {
-    if (object() instanceof StringValue string && string.isPlain()) {
-      setString(string.array());
+  /**
+   * Gives an edited value the form in which it is stored between commands.
+   *
+   * @param mayBeInUse whether the handler is still running, and might change a collection further
+   */
+  void settle(boolean mayBeInUse) {
+    Object edited = isInlineCollection() ? table.open.get(address) : object();
+    if (edited instanceof StringValue string) {
+      if (string.isPlain()) {
+        setString(string.array());
+      }
+    } else if (edited instanceof Value value) {
+      if (mayBeInUse) {
+        moved(records().putObject(address, value));
+      } else {
+        store(value);
+      }
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.engramdb.node.engine;
 
+import io.engramdb.node.engine.value.InlineEncoder;
+import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.records.Cleaner;
 import io.engramdb.node.engine.records.KeyIndex;
 import io.engramdb.node.engine.records.Records;
@@ -24,7 +26,9 @@ final class KeyTable {
   final ExpiryIndex expiries = new ExpiryIndex(records);
   final FieldExpiryIndex fieldExpiries = new FieldExpiryIndex(records);
 
-  private final KeyIndex index = new KeyIndex(records);
+  final OpenCollections open = new OpenCollections();
+ final InlineEncoder encoder = new InlineEncoder();
+ private final KeyIndex index = new KeyIndex(records);
   private final Cleaner cleaner = new Cleaner(records, index, this::tellTimes);
 
   /** Estimated bytes of values and keys that are objects, without values under edit. */
@@ -80,6 +84,11 @@ final class KeyTable {
 
   /** A new key that nobody can find before it is {@link #add}ed. */
   Entry create(int hash, byte[] key, int offset, int length, Value value) {
+    ByteRange inline = encoder.encode(value);
+    if (inline != null) {
+      long address = records.create(key, offset, length, inline.length());
+      return new Entry(this, hash, records.putCollection(address, inline));
+    }
     int stringBytes = Entry.stringBytes(value);
     long address = records.create(key, offset, length, Math.max(0, stringBytes));
     Entry entry = new Entry(this, hash, address);
@@ -162,6 +171,7 @@ final class KeyTable {
 
   /** Moves some records together if that pays; nobody may have an {@link Entry}. */
   void clean() {
+ open.clear();
     cleaner.clean();
   }
 

@@ -35,9 +35,6 @@ public final class Keyspace {
   /** How many times as large the next table is. */
   private static final int GROWTH = 2;
 
-  /** Hidden keys that {@link #random} draws before it searches for a visible one. */
-  private static final int MAX_HIDDEN_SAMPLES = 10_000;
-
   private final Keyspaces owner;
   private final int index;
   private final @Nullable SlotFunction slotOf;
@@ -47,10 +44,9 @@ public final class Keyspace {
   /** What {@link #findOne} answers. */
   private final Entry one = new Entry();
 
-  /** Where {@link #nextVisible} last found a key. */
-  private long visibleCursor;
+  private final VisibleKeySampler visibleKeys = new VisibleKeySampler(this::isHidden);
 
-  private SlotCounts perSlot;
+private SlotCounts perSlot;
   private long expirySumMs;
 
   /** What the {@link #edited} values weighed before their change. */
@@ -64,6 +60,7 @@ public final class Keyspace {
     this.index = index;
     this.slotOf = slotOf;
     this.perSlot = new SlotCounts(slotOf);
+ keys.open.onFirst(this::requestEndOfCommand);
   }
 
   /** Number of this database. */
@@ -278,9 +275,7 @@ public final class Keyspace {
   public void preloadElements(
       int hash, byte[] array, int offset, int length, int[] elementHashes, int count) {
     Entry entry = keys.find(hash, array, offset, length);
-    if (entry != null && !entry.isCold()) {
-      entry.value().preload(elementHashes, count);
-    }
+    if (entry != null) { entry.preloadElements(elementHashes, count); }
   }
 
   /** Whether an entry is there for nobody. */
@@ -422,6 +417,7 @@ public final class Keyspace {
   public Entry add(byte[] buffer, int offset, int length, Value value) {
     Entry entry = prepare(buffer, offset, length, value);
     keys.add(entry, mayGrow());
+ entry.keepOpen(value);
     owner.observer().added(index, entry);
     changing(entry);
     owner.observer().ready(index, entry);
@@ -549,12 +545,9 @@ public final class Keyspace {
     if (edited.contains(entry)) {
       return;
     }
-    if (edited.isFull()) {
-      settleEdits();
-    }
+    if (edited.isFull()) { settleEdits(true); }
     editedBytes += keys.discharge(entry);
-    edited.add(entry);
-    owner.hasWorkAtEnd(this);
+    edited.add(entry); requestEndOfCommand();
   }
 
   /** Announces that a command has written what was there already; nothing changes. */
@@ -573,26 +566,23 @@ public final class Keyspace {
 
   /** Has memory cleaned at the end of the command, if that pays. */
   private void heedWaste() {
-    if (keys.isWasteful()) {
-      owner.hasWorkAtEnd(this);
-    }
-  }
+    if (keys.isWasteful()) { requestEndOfCommand(); } }
+
+ private void requestEndOfCommand() { owner.hasWorkAtEnd(this); }
 
   /** The command is over: nobody has an entry any more. */
   void endCommand() {
-    settleEdits();
-    keys.clean();
+    settleEdits(false); keys.clean();
   }
 
-  /** Adds what edited values weigh now. */
-  void settleEdits() {
+  /** Stores edited values and adds what they weigh now; see {@link Entry#settle}. */ private void settleEdits(boolean mayBeInUse) {
     editedBytes = 0;
     if (edited.isEmpty()) {
       return;
     }
     for (int i = 0; i < edited.size(); i++) {
       Entry changed = edited.get(i);
-      changed.settle();
+      changed.settle(mayBeInUse);
       owner.largest().note(changed, keys.charge(changed));
       indexFields(changed);
     }
@@ -724,7 +714,7 @@ public final class Keyspace {
     int attempts = 100;
     Entry entry = null;
     while (attempts-- > 0) {
-      entry = randomVisible(random);
+      entry = keys.size() == hidden(perSlot.keys) ? null : visibleKeys.next(keys, random);
       if (entry == null) {
         return null;
       }
@@ -737,32 +727,6 @@ public final class Keyspace {
       }
     }
     return entry;
-  }
-
-  private @Nullable Entry randomVisible(RandomGenerator random) {
-    if (keys.size() == hidden(perSlot.keys)) {
-      return null;
-    }
-    for (int i = 0; i < MAX_HIDDEN_SAMPLES; i++) {
-      Entry entry = keys.random(random, false);
-      if (entry == null || !isHidden(entry)) {
-        return entry;
-      }
-    }
-    return nextVisible();
-  }
-
-  /** Searches for a visible key, which must exist. Repeating the search is cheap. */
-  private Entry nextVisible() {
-    List<Entry> found = new ArrayList<>();
-    while (true) {
-      long next = keys.scan(visibleCursor, found::add);
-      found.removeIf(this::isHidden);
-      if (!found.isEmpty()) {
-        return found.getFirst();
-      }
-      visibleCursor = next;
-    }
   }
 
   // --- expiry in the background
@@ -972,7 +936,9 @@ public final class Keyspace {
 
   private void adopt(KeyTable table) {
     keys = table;
-    if (owner.tier() instanceof ColdTier tier) {
+ table.open.clear();
+ table.open.onFirst(this::requestEndOfCommand);
+ if (owner.tier() instanceof ColdTier tier) {
       tier.attach(this);
     }
   }
@@ -986,7 +952,7 @@ public final class Keyspace {
   /** Takes over all data of the same database of another shard. */
   void takeOver(Keyspace other) {
     reset();
-    other.settleEdits();
+    other.settleEdits(true);
     adopt(other.keys);
     expirySumMs = other.expirySumMs;
     if (slotOf != null && other.slotOf != null) {
@@ -1003,8 +969,7 @@ public final class Keyspace {
 
   /** Exchanges the contents of two databases of the same shard. */
   static void exchange(Keyspace first, Keyspace second) {
-    first.settleEdits();
-    second.settleEdits();
+    first.settleEdits(true); second.settleEdits(true);
     first.releaseEntries();
     second.releaseEntries();
     KeyTable keys = first.keys;

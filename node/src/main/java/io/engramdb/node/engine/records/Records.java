@@ -11,8 +11,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of a database's keys: each with what must be known of it and, if that is a string of
- * no great length, with its value, one record behind the other in large arrays.
+ * The memory of a database's keys: each with what must be known of it and, if that is a short string or a small collection, with its value, one record behind the other in large arrays.
  *
  * <p>To the collector these are a few arrays without references, which it neither searches nor
  * moves. Records are written at the end; one that is given up, or needs more room, leaves its place
@@ -27,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * 0   size in units (12 bits), length of the key (12), flags
  * 4   when, or how often, it was used
  * 8   one more than the place among the keys that expire, 0 if it does not
- * 12  length of the string that follows the key, or number of the object that is the value
- * 16  key, string
+ * 12  length of the string that follows the key, inverted length of the collection that does,
+ *     or number of the object that is the value
+ * 16  key, then string or collection
  * -16 if the value is on flash: four ints that describe it there
  * </pre>
  */
@@ -130,12 +130,16 @@ public final class Records {
       beginSegment(units);
     }
     int place = ends[head];
+    advanceHead(units);
+    return (long) head << PLACE_BITS | place;
+  }
+
+  private void advanceHead(int units) {
     ends[head] += units;
     living[head] += units;
     writtenUnits += units;
     livingUnits += units;
     allocatedUnits += units;
-    return (long) head << PLACE_BITS | place;
   }
 
   private void beginSegment(int units) {
@@ -201,7 +205,7 @@ public final class Records {
   }
 
   /** Units of records that are gone. */
-  long goneUnits() {
+  public long goneUnits() {
     return writtenUnits - livingUnits;
   }
 
@@ -302,7 +306,7 @@ public final class Records {
 
   /** Writes a record once more, just as it is and no larger than it must be. */
   long move(long from) {
-    int stringBytes = isString(from) ? valueWord(from) : 0;
+    int stringBytes = has(from, HAS_OBJECT | COLD) ? 0 : inlineLength(from);
     return move(from, stringBytes, stringBytes);
   }
 
@@ -438,14 +442,19 @@ public final class Records {
 
   /** Whether the value is a string that is part of the record. */
   public boolean isString(long address) {
-    return !has(address, HAS_OBJECT | COLD);
+    return !has(address, HAS_OBJECT | COLD) && valueWord(address) >= 0;
+  }
+
+  /** Whether the value is a serialized collection that is part of the record. */
+  public boolean isCollection(long address) {
+    return valueWord(address) < 0;
   }
 
   public boolean hasObject(long address) {
     return has(address, HAS_OBJECT);
   }
 
-  /** The array that has the value where {@link #isString}; good until the next change. */
+  /** The array that has an inline string or collection; good until the next change. */
   public byte[] stringArray(long address) {
     return segment(address);
   }
@@ -455,9 +464,10 @@ public final class Records {
     return offset(address) + KEY + (first(address) >>> LENGTH_BITS & LENGTH_MASK);
   }
 
-  /** Length of the value where {@link #isString}. */
-  public int stringLength(long address) {
-    return valueWord(address);
+  /** Length of an inline string or collection. */
+  public int inlineLength(long address) {
+    int word = valueWord(address);
+    return word < 0 ? ~word : word;
   }
 
   /** The value, if it is an object. */
@@ -469,9 +479,20 @@ public final class Records {
   public long putString(long address, byte[] source, int offset, int length) {
     Invariant.check(length <= MAX_STRING_BYTES, "a string of %d bytes", length);
     dropObject(address);
-    long at = withRoom(address, length);
-    setWord(at, VALUE, length);
+    long at = withRoom(address, length, 0); setWord(at, VALUE, length);
     System.arraycopy(source, offset, segment(at), stringOffset(at), length);
+    return at;
+  }
+
+  /** Makes a serialized collection the value, and returns the record's new address. */
+  public long putCollection(long address, ByteRange encoded) {
+    int length = encoded.length();
+    // A collection that has grown will probably grow again.
+    boolean grows = isCollection(address) && length > inlineLength(address);
+    dropObject(address);
+    long at = withRoom(address, length, grows ? length / TOLERATED_SHARE : 0);
+    setWord(at, VALUE, ~length);
+    System.arraycopy(encoded.array(), encoded.offset(), segment(at), stringOffset(at), length);
     return at;
   }
 
@@ -481,7 +502,7 @@ public final class Records {
       objects.set(valueWord(address), object);
       return address;
     }
-    long at = withRoom(address, 0);
+    long at = withRoom(address, 0, 0);
     setWord(at, VALUE, objects.add(object));
     set(at, HAS_OBJECT, true);
     return at;
@@ -494,14 +515,33 @@ public final class Records {
     }
   }
 
-  /** Moves the record unless a string of that length fits, and does not leave too much unused. */
-  private long withRoom(long address, int length) {
+  /**
+   * Moves the record unless a value of that length fits, and does not leave too much unused.
+   *
+   * @param spareBytes additional room that a move reserves
+   */
+  private long withRoom(long address, int length, int spareBytes) {
     int first = first(address);
     int keyBytes = first >>> LENGTH_BITS & LENGTH_MASK;
     int unused = (first & LENGTH_MASK) * UNIT_BYTES - KEY - keyBytes - length - trailerBytes(first);
-    return unused < 0 || unused > TOLERATED_BYTES + length / TOLERATED_SHARE
-        ? move(address, length, 0)
-        : address;
+    boolean fits =
+        unused < 0
+            ? extend(address, Math.ceilDiv(-unused, UNIT_BYTES))
+            : unused <= TOLERATED_BYTES + length / TOLERATED_SHARE;
+    return fits ? address : move(address, length + spareBytes, 0);
+  }
+
+  /** Enlarges the newest record in place, so that filling a new collection leaves no garbage. */
+  private boolean extend(long address, int units) {
+    if (head < 0
+        || address + unitsOf(address) != address(head, ends[head])
+        || ends[head] + units > segments[head].length / UNIT_BYTES
+        || hasTrailer(address)) {
+      return false;
+    }
+    advanceHead(units);
+    setWord(address, 0, first(address) + units);
+    return true;
   }
 
   // --- its copy on flash
@@ -541,7 +581,7 @@ public final class Records {
   public long makeCold(long address, @Nullable Object summary) {
     dropObject(address);
     dropTrailer(address);
-    long at = withRoom(address, TRAILER_BYTES);
+    long at = withRoom(address, TRAILER_BYTES, 0);
     setWord(at, VALUE, 0);
     set(at, HAS_TRAILER | COLD, true);
     return summary == null ? at : putObject(at, summary);

@@ -455,11 +455,16 @@ public final class HashValue extends Value {
   }
 
   @Override
+  int packedBytes() {
+    return fields instanceof byte[] packed ? PackedFields.usedBytes(packed) : NOT_PACKED;
+  }
+
+  @Override
   void writeTo(ValueOutput out) {
     out.number(count);
     out.flag(fields instanceof byte[]);
     if (fields instanceof byte[] packed) {
-      out.bytes(PackedFields.copy(packed));
+      PackedFields.writeTo(packed, out);
     } else {
       table().writeTo(out);
     }
@@ -468,7 +473,7 @@ public final class HashValue extends Value {
   static HashValue readFrom(ValueInput in) {
     HashValue hash = new HashValue();
     hash.count = in.count();
-    hash.fields = in.flag() ? in.bytes() : FieldTable.readFrom(in);
+    hash.fields = in.flag() ? PackedFields.readFrom(in) : FieldTable.readFrom(in);
     return hash;
   }
 }

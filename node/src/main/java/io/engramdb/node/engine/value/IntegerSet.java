@@ -35,7 +35,11 @@ final class IntegerSet {
     return count;
   }
 
-  long sizeBytes() {
+  int usedBytes() {
+ return count * width;
+ }
+
+ long sizeBytes() {
     return OBJECT_BYTES + HeapSize.ofArray(bytes.length);
   }
 

@@ -580,6 +580,14 @@ public final class ListValue extends Value {
   }
 
   @Override
+  int packedBytes() {
+    if (chunked) {
+      return NOT_PACKED;
+    }
+    return chunks.count() == 0 ? 0 : chunks.get(0).usedBytes();
+  }
+
+  @Override
   void writeTo(ValueOutput out) {
     out.flag(chunked);
     out.number(chunks.count());

@@ -78,7 +78,11 @@ final class Listpack {
     return count < 0 ? ~count : count;
   }
 
-  /** Bytes that it takes in the format. */
+  int usedBytes() {
+ return end - start;
+ }
+
+ /** Bytes that it takes in the format. */
   long formatBytes() {
     return FRAME_BYTES + (long) (end - start);
   }

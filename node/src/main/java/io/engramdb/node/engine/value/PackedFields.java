@@ -167,6 +167,18 @@ final class PackedFields {
     return target;
   }
 
+  static void writeTo(byte[] fields, ValueOutput out) {
+    out.bytes(fields, FIRST, end(fields) - FIRST);
+  }
+
+  static byte[] readFrom(ValueInput in) {
+    int length = in.length();
+    byte[] fields = new byte[HeapSize.roomOf(FIRST + length)];
+    in.copyTo(fields, FIRST, length);
+    setEnd(fields, FIRST + length);
+    return fields;
+  }
+
   /** Checks count and length; walks everything. */
   static void validate(byte[] fields, int count) {
     int end = end(fields);

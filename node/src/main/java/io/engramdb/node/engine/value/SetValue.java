@@ -26,13 +26,22 @@ public final class SetValue extends Value {
   private static final int SPARSE_SAMPLE_DIVISOR = 3;
 
   /** Exactly one of the three is there. */
-  private @Nullable IntegerSet integers = new IntegerSet();
+  private @Nullable IntegerSet integers;
 
   private @Nullable Listpack packed;
   private @Nullable Dictionary<SetMember> table;
 
   /** Bytes of the table's members. */
   private long tableBytes;
+
+  public SetValue() {
+    this(new IntegerSet(), null);
+  }
+
+  private SetValue(@Nullable IntegerSet integers, @Nullable Listpack packed) {
+    this.integers = integers;
+    this.packed = packed;
+  }
 
   public int size() {
     if (integers != null) {
@@ -415,6 +424,14 @@ public final class SetValue extends Value {
   }
 
   @Override
+  int packedBytes() {
+    if (integers != null) {
+      return integers.usedBytes();
+    }
+    return packed != null ? packed.usedBytes() : NOT_PACKED;
+  }
+
+  @Override
   void writeTo(ValueOutput out) {
     out.flag(integers != null);
     out.flag(packed != null);
@@ -430,10 +447,8 @@ public final class SetValue extends Value {
   static SetValue readFrom(ValueInput in) {
     boolean isIntegers = in.flag();
     boolean isPacked = in.flag();
-    SetValue set = new SetValue();
-    set.integers = isIntegers ? IntegerSet.readFrom(in) : null;
-    set.packed = isPacked ? Listpack.readFrom(in) : null;
-    if (!isIntegers && !isPacked) {
+    SetValue set = new SetValue(isIntegers ? IntegerSet.readFrom(in) : null, isPacked ? Listpack.readFrom(in) : null);
+if (!isIntegers && !isPacked) {
       set.table = new Dictionary<>();
       in.dictionary(set.table, () -> new SetMember(in.bytes()));
       set.table.forEach(member -> set.tableBytes += sizeOf(member));

@@ -346,6 +346,11 @@ public final class SortedSetValue extends Value {
   }
 
   @Override
+  int packedBytes() {
+    return packed != null ? packed.usedBytes() : NOT_PACKED;
+  }
+
+  @Override
   void writeTo(ValueOutput out) {
     out.flag(packed != null);
     if (packed != null) {

@@ -5,6 +5,8 @@ package io.engramdb.node.engine.value;
  * {@code Keyspace.edit(entry)}.
  */
 public abstract class Value {
+  static final int NOT_PACKED = Integer.MAX_VALUE;
+
 
   public abstract ValueType type();
 
@@ -27,6 +29,11 @@ public abstract class Value {
 
   /** Serializes the value without changing it; see {@link ValueCodec}. */
   abstract void writeTo(ValueOutput out);
+
+  /** The bytes of the content if that is one packed array, otherwise {@link #NOT_PACKED}; O(1). */
+  int packedBytes() {
+    return NOT_PACKED;
+  }
 
   /** Whether commands may alter the value without an edit, which outdates a serialized copy. */
   public boolean changesWithoutEdit() {

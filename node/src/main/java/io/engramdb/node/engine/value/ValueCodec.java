@@ -3,7 +3,7 @@ package io.engramdb.node.engine.value;
 import java.util.List;
 
 /**
- * Serializes values for the flash tier. Unlike RDB it keeps encodings, chunk boundaries and bucket
+ * Serializes values for the flash tier, and small collections for the arena. Unlike RDB it keeps encodings, chunk boundaries and bucket
  * order, and does not depend on the configuration. Bucket order depends on the process's hash
  * secret, so a record is valid only in the process that wrote it.
  */
@@ -18,14 +18,23 @@ public final class ValueCodec {
 
   public static byte[] encode(Value value) {
     ValueOutput out = new ValueOutput(INITIAL_BYTES);
+    write(value, out);
+    return out.toArray();
+  }
+
+  static void write(Value value, ValueOutput out) {
     out.number(tagOf(value.type()));
     value.writeTo(out);
-    return out.toArray();
   }
 
   /** Returns a value that shares nothing with the record. Any thread. */
   public static Value decode(byte[] record) {
-    ValueInput in = new ValueInput(record);
+    return decode(record, 0);
+  }
+
+  /** As {@link #decode(byte[])}, for a record that begins at that offset. */
+  public static Value decode(byte[] array, int offset) {
+    ValueInput in = new ValueInput(array, offset);
     return switch (typeOf(in.count())) {
       case STRING -> StringValue.readFrom(in);
       case LIST -> ListValue.readFrom(in);
@@ -36,7 +45,7 @@ public final class ValueCodec {
     };
   }
 
-  /** A number for the type that fits into one byte. */
+  /** A number for the type. It is the first byte of a record. */
   public static int tagOf(ValueType type) {
     return TYPES.indexOf(type);
   }

@@ -12,9 +12,7 @@ final class ValueInput {
   private final byte[] bytes;
   private int position;
 
-  ValueInput(byte[] bytes) {
-    this.bytes = bytes;
-  }
+  ValueInput(byte[] bytes, int offset) { this.bytes = bytes; position = offset; }
 
   long number() {
     long value = 0;
@@ -44,10 +42,21 @@ final class ValueInput {
   }
 
   byte[] bytes() {
-    int length = count();
-    int from = Objects.checkFromIndexSize(position, length, bytes.length);
+    int length = length();
     position += length;
-    return Arrays.copyOfRange(bytes, from, position);
+    return Arrays.copyOfRange(bytes, position - length, position);
+  }
+
+  /** Reads the length of a byte string, whose content follows. */
+  int length() {
+    int length = count();
+    Objects.checkFromIndexSize(position, length, bytes.length);
+    return length;
+  }
+
+  void copyTo(byte[] target, int offset, int length) {
+    System.arraycopy(bytes, position, target, offset, length);
+    position += length;
   }
 
   /** Fills an empty dictionary. */

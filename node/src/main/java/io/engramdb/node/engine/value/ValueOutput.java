@@ -70,6 +70,15 @@ final class ValueOutput {
     }
   }
 
+  void clear() {
+    size = 0;
+  }
+
+  /** The content so far; valid until the next write. */
+  ByteRange range() {
+    return new ByteRange(bytes, 0, size);
+  }
+
   byte[] toArray() {
     return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
   }

@@ -86,7 +86,7 @@ class RecordsTest {
     Object expected = model.get(number);
     if (expected instanceof byte[] string) {
       int from = records.stringOffset(at);
-      int to = from + records.stringLength(at);
+      int to = from + records.inlineLength(at);
       assertArrayEquals(string, Arrays.copyOfRange(records.stringArray(at), from, to));
     } else {
       assertSame(expected, records.object(at));
