@@ -60,6 +60,11 @@ public interface ShardStatus {
   /** Whether this node can't serve its data yet (restoring, rebuilding). */
   boolean loading();
 
+  /** The progress of a start or a rebuild; null if none is running. */
+  default @Nullable LoadStatus loadStatus() {
+    return null;
+  }
+
   /** Raft term. */
   long term();
 

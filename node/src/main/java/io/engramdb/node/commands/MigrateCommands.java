@@ -218,8 +218,8 @@ public final class MigrateCommands implements CommandFamily {
     long bytes = bytesOnTheWay;
     for (Bytes key : keys) {
       Entry entry = Objects.requireNonNull(cx.db().find(key.array()));
- cx.memory().reserve(entry.openingBytes());
- if (bytes + entry.value().sizeBytes() > cx.memory().budget().heapBytes() / HEAP_SHARE) {
+      cx.memory().reserve(entry.openingBytes());
+      if (bytes + entry.value().sizeBytes() > cx.memory().budget().heapBytes() / HEAP_SHARE) {
         // What it takes in memory, so as not to make what there may be no room for.
         throw TOO_MUCH;
       }

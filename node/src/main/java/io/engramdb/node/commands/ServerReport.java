@@ -11,6 +11,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CompatibleVersion;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.LoadStatus;
 import io.engramdb.node.command.PeerPosition;
 import io.engramdb.node.command.ProcessStatus;
 import io.engramdb.node.command.ShardMember;
@@ -307,9 +308,22 @@ final class ServerReport {
     line("archive_last_error", archive.lastError());
   }
 
+  private void loadProgress() {
+    LoadStatus load = status.loadStatus();
+    if (load != null) {
+      line("loading_start_time", load.startMs() / 1000);
+      line("loading_phase", load.phase());
+      line("loading_total_bytes", load.totalBytes());
+      line("loading_loaded_bytes", load.loadedBytes());
+      decimal("loading_loaded_perc", load.percent(), 2);
+      line("loading_eta_seconds", load.etaSeconds());
+    }
+  }
+
   private void persistence() {
     line("loading", status.loading() ? 1 : 0);
     line("async_loading", 0);
+    loadProgress();
     SnapshotStatus snapshots = status.snapshots();
     boolean saving = snapshots.running();
     line("current_save_keys_processed", snapshots.shownKeys());

@@ -34,6 +34,9 @@ final class CommitFeed implements LogListener {
   /** Notices that are handled before other work of the thread gets its turn. */
   private static final int NOTICES_PER_RUN = 256;
 
+  /** Bytes of records after which the event loop serves its sockets, however many more wait. */
+  private static final int BYTES_PER_SLICE = 256 << 10;
+
   /** Hears the notices on the shard's thread. */
   interface Handler {
     void committed(
@@ -84,6 +87,9 @@ final class CommitFeed implements LogListener {
   private final Runnable drain = this::drain;
   private final @Nullable ReplayPrefetch prefetch;
   private volatile boolean discarded;
+
+  /** Bytes delivered in the current slice. Shard thread only. */
+  private int sliceBytes;
 
   CommitFeed(
       ShardScheduler scheduler,
@@ -197,6 +203,9 @@ final class CommitFeed implements LogListener {
   private void drain() {
     scheduled.set(false);
     for (int i = 0; i < NOTICES_PER_RUN; i++) {
+      if (sliceBytes >= BYTES_PER_SLICE) {
+        return;
+      }
       Queued next = queue.isEmpty() || awaitsColdValues() ? null : queue.poll();
       if (next == null) {
         return;
@@ -204,6 +213,11 @@ final class CommitFeed implements LogListener {
       room.release(next.bytes());
       if (discarded) {
         return;
+      }
+      sliceBytes += next.bytes();
+      if (sliceBytes >= BYTES_PER_SLICE) {
+        // The event loop would run a task from execute() before it polls its sockets.
+        scheduler.schedule(this::nextSlice, 0);
       }
       try {
         next.notice().deliver(handler);
@@ -215,6 +229,11 @@ final class CommitFeed implements LogListener {
     if (!queue.isEmpty() && scheduled.compareAndSet(false, true)) {
       scheduler.execute(drain);
     }
+  }
+
+  private void nextSlice() {
+    sliceBytes = 0;
+    drain();
   }
 
   private boolean awaitsColdValues() {

@@ -3,6 +3,7 @@ package io.engramdb.node.durability;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.command.LoadStatus;
 import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.command.ShardControl.Reload;
 import io.engramdb.node.command.SnapshotStatus;
@@ -61,6 +62,7 @@ public final class DurableShard {
   private final HandOver handOver;
   private final Rebuilder rebuilder;
   private final MemoryReload reloader;
+  private final LoadProgress loadProgress;
   private final @Nullable SnapshotSettings snapshots;
   private final @Nullable ShardSnapshotter snapshotter;
   private final @Nullable SnapshotExchange exchange;
@@ -125,12 +127,14 @@ public final class DurableShard {
     handOver = new HandOver(shard, log, scheduler, parts.settings().otherDataMembers());
     metrics = parts.metrics();
     snapshots = parts.snapshots();
+    loadProgress = new LoadProgress(scheduler::wallMs);
     ReplayedMemory.Source disk =
         new ReplayedMemory.Source(
             log,
             shard::commandTable,
             parts.emptyKeyspaces(),
-            snapshots == null ? null : snapshots.restorer());
+            snapshots == null ? null : snapshots.restorer(),
+            loadProgress);
     rebuilder =
         new Rebuilder(shard, disk, scheduler, parts.background(), this::rebuilt, this::fail);
     reloader = new MemoryReload(shard.keyspaces(), disk);
@@ -162,7 +166,8 @@ public final class DurableShard {
    * @throws IOException if the member's directory is not what it must be
    */
   public void start() throws IOException {
-    LoadedSnapshot loaded = snapshots == null ? null : snapshots.restorer().newest();
+    LoadedSnapshot loaded = snapshots == null ? null : snapshots.restorer().newest(loadProgress);
+    loadProgress.beginLog(loaded == null ? -1 : loaded.head().index());
     if (loaded == null) {
       log.start(feed);
       return;
@@ -218,6 +223,19 @@ public final class DurableShard {
   /** Bytes of records heard as committed since this process began. */
   public long heardBytes() {
     return heardBytes;
+  }
+
+  /**
+   * The progress of a start or a rebuild; null once the data are served.
+   *
+   * @param lastIndex the newest index in the log
+   */
+  public @Nullable LoadStatus loadStatus(long lastIndex) {
+    return isLoaded() ? null : loadProgress.status(lastIndex);
+  }
+
+  private boolean isLoaded() {
+    return shard.state().showsData() && !rebuilder.isRunning();
   }
 
   /** What is known of this node's snapshots. */
@@ -549,6 +567,7 @@ public final class DurableShard {
         throw new IllegalStateException("record " + index + " is ours but was not in flight");
       }
       shard.replay().apply(epoch, payload);
+      loadProgress.replayed(index, payload.length);
       shard.serveBlocked();
       if (shard.state() == ShardState.FOLLOWING) {
         long aheadMs = scheduler.wallMs() - shard.replay().lastStampMs();
@@ -670,6 +689,8 @@ public final class DurableShard {
       writeTime(nowMs);
       if (shard.state() == ShardState.LOADING) {
         followIfCaughtUp();
+      } else if (isLoaded()) {
+        loadProgress.end();
       }
     }
 

@@ -20,7 +20,8 @@ final class ReplayedMemory {
       TxLog log,
       Supplier<CommandTable> table,
       Supplier<Keyspaces> emptyKeyspaces,
-      @Nullable ShardRestorer restorer) {
+      @Nullable ShardRestorer restorer,
+      LoadProgress progress) {
 
     /**
      * Loads the newest snapshot.
@@ -29,28 +30,32 @@ final class ReplayedMemory {
      * @throws IOException if none holds and the log does not reach back to its beginning
      */
     ReplayedMemory begin(long firstIndex) throws IOException {
-      LoadedSnapshot base = restorer == null ? null : restorer.newest();
+      LoadedSnapshot base = restorer == null ? null : restorer.newest(progress);
       if (base == null && firstIndex > 1) {
         throw new IOException("memory began with a snapshot, and none holds any more");
       }
       Keyspaces fresh = base == null ? emptyKeyspaces.get() : base.keyspaces();
       ReplayExecutor replay = new ReplayExecutor(table.get(), fresh);
       if (base == null) {
-        return new ReplayedMemory(log, fresh, replay, firstIndex);
+        return new ReplayedMemory(this, fresh, replay, firstIndex);
       }
       SnapshotHead head = base.head();
       replay.restore(head.runningChecksum(), head.timeMs(), head.records());
-      return new ReplayedMemory(log, fresh, replay, head.index() + 1);
+      return new ReplayedMemory(this, fresh, replay, head.index() + 1);
     }
   }
 
   private final TxLog log;
+  private final LoadProgress progress;
   private final Keyspaces keyspaces;
   private final ReplayExecutor replay;
   private long nextIndex;
 
-  private ReplayedMemory(TxLog log, Keyspaces keyspaces, ReplayExecutor replay, long nextIndex) {
-    this.log = log;
+  private ReplayedMemory(
+      Source source, Keyspaces keyspaces, ReplayExecutor replay, long nextIndex) {
+    log = source.log();
+    progress = source.progress();
+    progress.beginLog(nextIndex - 1);
     this.keyspaces = keyspaces;
     this.replay = replay;
     this.nextIndex = nextIndex;
@@ -75,6 +80,7 @@ final class ReplayedMemory {
         (term, index, kind, payload) -> {
           if (kind == RecordKind.DATA) {
             replay.apply(term, payload);
+            progress.replayed(index, payload.length);
           }
         });
     nextIndex = to + 1;

@@ -7,6 +7,7 @@ import io.engramdb.snapshot.store.SnapshotManifest;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +54,7 @@ public final class ShardRestorer {
    *
    * @throws IOException if the directory can't be read at all
    */
-  public @Nullable LoadedSnapshot newest() throws IOException {
+  @Nullable LoadedSnapshot newest(LoadProgress progress) throws IOException {
     List<SnapshotManifest> all = directory.list();
     UUID incarnation = null;
     for (SnapshotManifest each : all) {
@@ -69,7 +70,7 @@ public final class ShardRestorer {
         LOG.warn("snapshot {} is of another history, it is passed over", each.name());
         continue;
       }
-      LoadedSnapshot loaded = tryLoad(each);
+      LoadedSnapshot loaded = tryLoad(each, progress.beginSnapshot(each.sizeBytes()));
       if (loaded != null) {
         return loaded;
       }
@@ -98,10 +99,10 @@ public final class ShardRestorer {
     return newest == null ? null : newest.incarnation();
   }
 
-  private @Nullable LoadedSnapshot tryLoad(SnapshotManifest manifest) {
+  private @Nullable LoadedSnapshot tryLoad(SnapshotManifest manifest, LongConsumer onOffset) {
     long startNanos = System.nanoTime();
     try {
-      LoadedSnapshot loaded = load(manifest);
+      LoadedSnapshot loaded = load(manifest, onOffset);
       LOG.info(
           "snapshot {} is loaded: {} keys in {} ms",
           manifest.name(),
@@ -115,8 +116,12 @@ public final class ShardRestorer {
     }
   }
 
-  private LoadedSnapshot load(SnapshotManifest manifest) throws IOException {
+  private LoadedSnapshot load(SnapshotManifest manifest, LongConsumer onOffset) throws IOException {
     return LoadedSnapshot.load(
-        manifest, to -> directory.read(manifest, to), emptyKeyspaces.get(), limits, Long.MAX_VALUE);
+        manifest,
+        to -> directory.read(manifest, to, onOffset),
+        emptyKeyspaces.get(),
+        limits,
+        Long.MAX_VALUE);
   }
 }

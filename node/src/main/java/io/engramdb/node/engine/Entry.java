@@ -1,12 +1,12 @@
 package io.engramdb.node.engine;
 
-import io.engramdb.node.engine.value.ValueCodec;
 import io.engramdb.node.engine.records.Records;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.HeapSize;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.engine.value.ValueCodec;
 import io.engramdb.node.engine.value.ValueType;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -135,7 +135,8 @@ public final class Entry {
 
   /**
    * What the key holds. A string may be made for the caller: who changes it must give it to {@link
-   * Keyspace#edit(Entry, StringValue)}. A cold value moves back into memory. For a collection, all handles of the key return the same object until the command ends.
+   * Keyspace#edit(Entry, StringValue)}. A cold value moves back into memory. For a collection, all
+   * handles of the key return the same object until the command ends.
    *
    * @throws ColdReadException if it cannot be read
    */
@@ -147,7 +148,8 @@ public final class Entry {
     if (records().isCollection(at)) {
       return openCollection(at);
     }
-    if (records().isString(at)) { int offset = records().stringOffset(at);
+    if (records().isString(at)) {
+      int offset = records().stringOffset(at);
       int end = offset + records().inlineLength(at);
       return StringValue.owning(Arrays.copyOfRange(records().stringArray(at), offset, end));
     }
@@ -308,7 +310,7 @@ public final class Entry {
   /** Estimated bytes of a resident value. */
   long valueBytes() {
     long at = address();
- return records().hasObject(at) ? sizeBytes(records().object(at)) : records().inlineLength(at);
+    return records().hasObject(at) ? sizeBytes(records().object(at)) : records().inlineLength(at);
   }
 
   private static long sizeBytes(Object value) {

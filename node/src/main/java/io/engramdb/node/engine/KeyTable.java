@@ -1,10 +1,10 @@
 package io.engramdb.node.engine;
 
-import io.engramdb.node.engine.value.InlineEncoder;
-import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.records.Cleaner;
 import io.engramdb.node.engine.records.KeyIndex;
 import io.engramdb.node.engine.records.Records;
+import io.engramdb.node.engine.value.ByteRange;
+import io.engramdb.node.engine.value.InlineEncoder;
 import io.engramdb.node.engine.value.Value;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -27,8 +27,8 @@ final class KeyTable {
   final FieldExpiryIndex fieldExpiries = new FieldExpiryIndex(records);
 
   final OpenCollections open = new OpenCollections();
- final InlineEncoder encoder = new InlineEncoder();
- private final KeyIndex index = new KeyIndex(records);
+  final InlineEncoder encoder = new InlineEncoder();
+  private final KeyIndex index = new KeyIndex(records);
   private final Cleaner cleaner = new Cleaner(records, index, this::tellTimes);
 
   /** Estimated bytes of values and keys that are objects, without values under edit. */
@@ -171,7 +171,7 @@ final class KeyTable {
 
   /** Moves some records together if that pays; nobody may have an {@link Entry}. */
   void clean() {
- open.clear();
+    open.clear();
     cleaner.clean();
   }
 

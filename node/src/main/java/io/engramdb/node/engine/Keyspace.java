@@ -46,7 +46,7 @@ public final class Keyspace {
 
   private final VisibleKeySampler visibleKeys = new VisibleKeySampler(this::isHidden);
 
-private SlotCounts perSlot;
+  private SlotCounts perSlot;
   private long expirySumMs;
 
   /** What the {@link #edited} values weighed before their change. */
@@ -60,7 +60,7 @@ private SlotCounts perSlot;
     this.index = index;
     this.slotOf = slotOf;
     this.perSlot = new SlotCounts(slotOf);
- keys.open.onFirst(this::requestEndOfCommand);
+    keys.open.onFirst(this::requestEndOfCommand);
   }
 
   /** Number of this database. */
@@ -275,7 +275,9 @@ private SlotCounts perSlot;
   public void preloadElements(
       int hash, byte[] array, int offset, int length, int[] elementHashes, int count) {
     Entry entry = keys.find(hash, array, offset, length);
-    if (entry != null) { entry.preloadElements(elementHashes, count); }
+    if (entry != null) {
+      entry.preloadElements(elementHashes, count);
+    }
   }
 
   /** Whether an entry is there for nobody. */
@@ -417,7 +419,7 @@ private SlotCounts perSlot;
   public Entry add(byte[] buffer, int offset, int length, Value value) {
     Entry entry = prepare(buffer, offset, length, value);
     keys.add(entry, mayGrow());
- entry.keepOpen(value);
+    entry.keepOpen(value);
     owner.observer().added(index, entry);
     changing(entry);
     owner.observer().ready(index, entry);
@@ -545,9 +547,12 @@ private SlotCounts perSlot;
     if (edited.contains(entry)) {
       return;
     }
-    if (edited.isFull()) { settleEdits(true); }
+    if (edited.isFull()) {
+      settleEdits(true);
+    }
     editedBytes += keys.discharge(entry);
-    edited.add(entry); requestEndOfCommand();
+    edited.add(entry);
+    requestEndOfCommand();
   }
 
   /** Announces that a command has written what was there already; nothing changes. */
@@ -566,16 +571,23 @@ private SlotCounts perSlot;
 
   /** Has memory cleaned at the end of the command, if that pays. */
   private void heedWaste() {
-    if (keys.isWasteful()) { requestEndOfCommand(); } }
+    if (keys.isWasteful()) {
+      requestEndOfCommand();
+    }
+  }
 
- private void requestEndOfCommand() { owner.hasWorkAtEnd(this); }
+  private void requestEndOfCommand() {
+    owner.hasWorkAtEnd(this);
+  }
 
   /** The command is over: nobody has an entry any more. */
   void endCommand() {
-    settleEdits(false); keys.clean();
+    settleEdits(false);
+    keys.clean();
   }
 
-  /** Stores edited values and adds what they weigh now; see {@link Entry#settle}. */ private void settleEdits(boolean mayBeInUse) {
+  /** Stores edited values and adds what they weigh now; see {@link Entry#settle}. */
+  private void settleEdits(boolean mayBeInUse) {
     editedBytes = 0;
     if (edited.isEmpty()) {
       return;
@@ -936,9 +948,9 @@ private SlotCounts perSlot;
 
   private void adopt(KeyTable table) {
     keys = table;
- table.open.clear();
- table.open.onFirst(this::requestEndOfCommand);
- if (owner.tier() instanceof ColdTier tier) {
+    table.open.clear();
+    table.open.onFirst(this::requestEndOfCommand);
+    if (owner.tier() instanceof ColdTier tier) {
       tier.attach(this);
     }
   }
@@ -969,7 +981,8 @@ private SlotCounts perSlot;
 
   /** Exchanges the contents of two databases of the same shard. */
   static void exchange(Keyspace first, Keyspace second) {
-    first.settleEdits(true); second.settleEdits(true);
+    first.settleEdits(true);
+    second.settleEdits(true);
     first.releaseEntries();
     second.releaseEntries();
     KeyTable keys = first.keys;

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The objects that stand for a table's inline collections during one command, by record address.
  *
  * <p>A key has one object however many handles ask for it, so a handler cannot edit a stale copy.
- * While a collection is open, the object is its value and the record's bytes may be outdated. {@link
- * Entry#settle} writes an edited one back. Shard thread only.
+ * While a collection is open, the object is its value and the record's bytes may be outdated.
+ * {@link Entry#settle} writes an edited one back. Shard thread only.
  */
 final class OpenCollections {
   /** Most commands use one key, which needs no map. */

@@ -4,6 +4,7 @@ import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.ArchiveStatus;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CompatibleVersion;
+import io.engramdb.node.command.LoadStatus;
 import io.engramdb.node.command.PeerPosition;
 import io.engramdb.node.command.ProcessStatus;
 import io.engramdb.node.command.ShardStatus;
@@ -17,6 +18,7 @@ import io.engramdb.node.metrics.NodeMetrics;
 import io.engramdb.node.metrics.Safepoints;
 import io.engramdb.node.net.HttpEndpoint.Page;
 import io.engramdb.node.shard.ShardScheduler;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -76,8 +78,17 @@ final class MonitoringPages {
           ShardStatus status = services.status();
           boolean serves = status.isPrimary();
           boolean follows = status.stateName().equals("following") && status.primary() != null;
-          return Page.text(serves || follows ? 200 : 503, status.stateName());
+          return Page.text(serves || follows ? 200 : 503, status.stateName() + progress(status));
         });
+  }
+
+  /** A second line, so that the first remains the state. */
+  private static String progress(ShardStatus status) {
+    LoadStatus load = status.loadStatus();
+    return load == null
+        ? ""
+        : String.format(
+            Locale.ROOT, "\n%s %.2f%%, %d s left", load.phase(), load.percent(), load.etaSeconds());
   }
 
   private Page metrics() {

@@ -11,6 +11,7 @@ import io.engramdb.node.command.ArchiveStatus;
 import io.engramdb.node.command.AttachedReplica;
 import io.engramdb.node.command.BlockingStatus;
 import io.engramdb.node.command.ConnectedClient;
+import io.engramdb.node.command.LoadStatus;
 import io.engramdb.node.command.PeerPosition;
 import io.engramdb.node.command.ReplicaState;
 import io.engramdb.node.command.ShardMember;
@@ -232,7 +233,13 @@ final class ShardPicture implements ShardStatus {
     ShardState state = shard().state();
     return state == ShardState.LOADING
         || state == ShardState.TAINTED
-        || state == ShardState.RESOLVING;
+        || state == ShardState.RESOLVING
+        || loadStatus() != null;
+  }
+
+  @Override
+  public @Nullable LoadStatus loadStatus() {
+    return durable.loadStatus(lastIndex());
   }
 
   @Override

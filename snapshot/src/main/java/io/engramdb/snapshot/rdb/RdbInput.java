@@ -5,6 +5,7 @@ import io.engramdb.snapshot.rdb.encoding.Decimal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 
 /**
  * The bytes of an RDB file through one buffer: numbers, lengths, strings, and the checksum over all
@@ -67,6 +68,7 @@ final class RdbInput {
   private byte[] blob = EMPTY;
   private byte[] compressed = EMPTY;
   private int compressedSize;
+  private LongConsumer progress = offset -> {};
 
   /**
    * Input from a stream.
@@ -92,6 +94,10 @@ final class RdbInput {
     limit = 0;
     unsummed = 0;
     bufferOffset = offset;
+  }
+
+  void onProgress(LongConsumer listener) {
+    progress = listener;
   }
 
   /** Offset in the file of the next byte. */
@@ -125,6 +131,7 @@ final class RdbInput {
   private boolean refill() throws IOException {
     sum();
     bufferOffset += limit;
+    progress.accept(bufferOffset);
     at = 0;
     limit = 0;
     unsummed = 0;
@@ -422,6 +429,7 @@ final class RdbInput {
       checksum = RdbChecksum.update(checksum, target, offset, count);
     }
     bufferOffset += limit + count;
+    progress.accept(bufferOffset);
     at = 0;
     limit = 0;
     unsummed = 0;

@@ -12,6 +12,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +73,11 @@ public final class RdbReader implements Closeable {
   /** A reader of a file in memory. */
   public static RdbReader of(byte[] file, RdbLimits limits, ModulePolicy modules) {
     return new RdbReader(new ByteArrayInputStream(file), file.length, limits, modules);
+  }
+
+  /** Reports the offset that reading has reached, each time the buffer is refilled. */
+  public void onProgress(LongConsumer listener) {
+    input.onProgress(listener);
   }
 
   /** Reads everything. Returns after {@link RdbVisitor#end}, or fails. */

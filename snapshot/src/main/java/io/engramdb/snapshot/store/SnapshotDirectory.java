@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
@@ -117,7 +118,7 @@ public final class SnapshotDirectory {
   public void verify(SnapshotUpload upload, SnapshotManifest manifest) throws IOException {
     check(upload.file(), manifest);
     RdbDigest digest = new RdbDigest();
-    readKeys(upload.file(), digest);
+    readKeys(upload.file(), digest, offset -> {});
     compare(manifest, digest);
   }
 
@@ -126,8 +127,14 @@ public final class SnapshotDirectory {
    * anything unless this returns.
    */
   public void read(SnapshotManifest snapshot, RdbVisitor to) throws IOException {
+    read(snapshot, to, offset -> {});
+  }
+
+  /** As {@link #read(SnapshotManifest, RdbVisitor)}, and reports how many bytes have been read. */
+  public void read(SnapshotManifest snapshot, RdbVisitor to, LongConsumer onOffset)
+      throws IOException {
     check(file(snapshot), snapshot);
-    readKeys(file(snapshot), to);
+    readKeys(file(snapshot), to, onOffset);
   }
 
   /** Compares what was read, or said, with a manifest. */
@@ -140,10 +147,11 @@ public final class SnapshotDirectory {
     }
   }
 
-  private static void readKeys(Path file, RdbVisitor to) throws IOException {
+  private static void readKeys(Path file, RdbVisitor to, LongConsumer onOffset) throws IOException {
     RdbLimits limits =
         RdbLimits.DEFAULT.withStringSizeBytes(Integer.MAX_VALUE - 8).withTracked(0, 0);
     try (RdbReader reader = RdbReader.open(file, limits, ModulePolicy.FAIL)) {
+      reader.onProgress(onOffset);
       reader.read(to);
     }
   }

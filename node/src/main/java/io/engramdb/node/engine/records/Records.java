@@ -11,7 +11,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of a database's keys: each with what must be known of it and, if that is a short string or a small collection, with its value, one record behind the other in large arrays.
+ * The memory of a database's keys: each with what must be known of it and, if that is a short
+ * string or a small collection, with its value, one record behind the other in large arrays.
  *
  * <p>To the collector these are a few arrays without references, which it neither searches nor
  * moves. Records are written at the end; one that is given up, or needs more room, leaves its place
@@ -479,7 +480,8 @@ public final class Records {
   public long putString(long address, byte[] source, int offset, int length) {
     Invariant.check(length <= MAX_STRING_BYTES, "a string of %d bytes", length);
     dropObject(address);
-    long at = withRoom(address, length, 0); setWord(at, VALUE, length);
+    long at = withRoom(address, length, 0);
+    setWord(at, VALUE, length);
     System.arraycopy(source, offset, segment(at), stringOffset(at), length);
     return at;
   }

@@ -36,10 +36,10 @@ final class IntegerSet {
   }
 
   int usedBytes() {
- return count * width;
- }
+    return count * width;
+  }
 
- long sizeBytes() {
+  long sizeBytes() {
     return OBJECT_BYTES + HeapSize.ofArray(bytes.length);
   }
 

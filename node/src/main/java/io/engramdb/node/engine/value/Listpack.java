@@ -79,10 +79,10 @@ final class Listpack {
   }
 
   int usedBytes() {
- return end - start;
- }
+    return end - start;
+  }
 
- /** Bytes that it takes in the format. */
+  /** Bytes that it takes in the format. */
   long formatBytes() {
     return FRAME_BYTES + (long) (end - start);
   }

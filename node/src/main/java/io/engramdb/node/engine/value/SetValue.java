@@ -447,8 +447,10 @@ public final class SetValue extends Value {
   static SetValue readFrom(ValueInput in) {
     boolean isIntegers = in.flag();
     boolean isPacked = in.flag();
-    SetValue set = new SetValue(isIntegers ? IntegerSet.readFrom(in) : null, isPacked ? Listpack.readFrom(in) : null);
-if (!isIntegers && !isPacked) {
+    SetValue set =
+        new SetValue(
+            isIntegers ? IntegerSet.readFrom(in) : null, isPacked ? Listpack.readFrom(in) : null);
+    if (!isIntegers && !isPacked) {
       set.table = new Dictionary<>();
       in.dictionary(set.table, () -> new SetMember(in.bytes()));
       set.table.forEach(member -> set.tableBytes += sizeOf(member));

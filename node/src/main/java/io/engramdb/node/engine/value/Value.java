@@ -7,7 +7,6 @@ package io.engramdb.node.engine.value;
 public abstract class Value {
   static final int NOT_PACKED = Integer.MAX_VALUE;
 
-
   public abstract ValueType type();
 
   /** The encoding as OBJECT ENCODING names it. */

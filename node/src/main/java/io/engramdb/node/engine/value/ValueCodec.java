@@ -3,9 +3,10 @@ package io.engramdb.node.engine.value;
 import java.util.List;
 
 /**
- * Serializes values for the flash tier, and small collections for the arena. Unlike RDB it keeps encodings, chunk boundaries and bucket
- * order, and does not depend on the configuration. Bucket order depends on the process's hash
- * secret, so a record is valid only in the process that wrote it.
+ * Serializes values for the flash tier, and small collections for the arena. Unlike RDB it keeps
+ * encodings, chunk boundaries and bucket order, and does not depend on the configuration. Bucket
+ * order depends on the process's hash secret, so a record is valid only in the process that wrote
+ * it.
  */
 public final class ValueCodec {
 

@@ -12,7 +12,10 @@ final class ValueInput {
   private final byte[] bytes;
   private int position;
 
-  ValueInput(byte[] bytes, int offset) { this.bytes = bytes; position = offset; }
+  ValueInput(byte[] bytes, int offset) {
+    this.bytes = bytes;
+    position = offset;
+  }
 
   long number() {
     long value = 0;
