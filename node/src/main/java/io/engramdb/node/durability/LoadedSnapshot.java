@@ -3,6 +3,7 @@ package io.engramdb.node.durability;
 import io.engramdb.node.engine.KeyspaceObserver;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.rdb.RdbPipe;
 import io.engramdb.node.rdb.RdbTee;
 import io.engramdb.node.rdb.RdbToKeyspace;
 import io.engramdb.snapshot.rdb.RdbDigest;
@@ -29,8 +30,33 @@ public record LoadedSnapshot(SnapshotHead head, Keyspaces keyspaces) {
   public static LoadedSnapshot load(
       SnapshotManifest manifest, File file, Keyspaces into, ValueLimits limits, long maxSizeBytes)
       throws IOException {
+    return load(
+        manifest, file, into, new RdbToKeyspace(into, limits, maxSizeBytes), RdbPipe.Source::read);
+  }
+
+  /**
+   * As {@link #load}, without a size limit. A second thread parses the file and computes its
+   * digest.
+   */
+  static LoadedSnapshot loadInParallel(
+      SnapshotManifest manifest, File file, Keyspaces into, ValueLimits limits) throws IOException {
+    return load(
+        manifest, file, into, new RdbToKeyspace(into, limits, Long.MAX_VALUE), RdbPipe::run);
+  }
+
+  private interface Transport {
+    void run(RdbPipe.Source source, RdbVisitor visitor) throws IOException;
+  }
+
+  private static LoadedSnapshot load(
+      SnapshotManifest manifest,
+      File file,
+      Keyspaces into,
+      RdbToKeyspace loader,
+      Transport transport)
+      throws IOException {
     try {
-      return fill(manifest, file, into, limits, maxSizeBytes);
+      return fill(manifest, file, into, loader, transport);
     } catch (IOException | RuntimeException failure) {
       // The collector would free their memory, but not their records on flash.
       into.resetKeys();
@@ -39,13 +65,17 @@ public record LoadedSnapshot(SnapshotHead head, Keyspaces keyspaces) {
   }
 
   private static LoadedSnapshot fill(
-      SnapshotManifest manifest, File file, Keyspaces into, ValueLimits limits, long maxSizeBytes)
+      SnapshotManifest manifest,
+      File file,
+      Keyspaces into,
+      RdbToKeyspace loader,
+      Transport transport)
       throws IOException {
     into.observe(KeyspaceObserver.NONE);
     RdbDigest digest = new RdbDigest();
     SnapshotHead.Reader remarks = new SnapshotHead.Reader();
-    RdbToKeyspace loader = new RdbToKeyspace(into, limits, maxSizeBytes);
-    file.read(new RdbTee(loader, digest, remarks::aux));
+    loader.expectKeys(manifest.keys());
+    transport.run(to -> file.read(new RdbTee(to, digest, remarks::aux).withSizeHints()), loader);
     loader.end();
     into.endCommand();
     into.users().load(remarks.users());

@@ -117,11 +117,7 @@ public final class ShardRestorer {
   }
 
   private LoadedSnapshot load(SnapshotManifest manifest, LongConsumer onOffset) throws IOException {
-    return LoadedSnapshot.load(
-        manifest,
-        to -> directory.read(manifest, to, onOffset),
-        emptyKeyspaces.get(),
-        limits,
-        Long.MAX_VALUE);
+    return LoadedSnapshot.loadInParallel(
+        manifest, to -> directory.read(manifest, to, onOffset), emptyKeyspaces.get(), limits);
   }
 }

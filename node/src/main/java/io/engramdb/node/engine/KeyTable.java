@@ -179,6 +179,10 @@ final class KeyTable {
     return index.rehash(buckets);
   }
 
+  void reserve(long keys) {
+    index.reserve(keys);
+  }
+
   long bucketCount() {
     return index.bucketCount();
   }

@@ -22,6 +22,11 @@ public final class KeyspaceFilling {
     this.keys = keys;
   }
 
+  /** Sizes the table for that many keys before the first is added, which saves all resizing. */
+  public void expect(long keyCount) {
+    keys.reserve(keyCount);
+  }
+
   /**
    * Adds a key.
    *

@@ -14,11 +14,25 @@ public final class RdbTee implements RdbVisitor {
   private final RdbVisitor first;
   private final RdbVisitor second;
   private final BiConsumer<byte[], byte[]> remarks;
+  private boolean passesSizeHints;
 
   public RdbTee(RdbVisitor first, RdbVisitor second, BiConsumer<byte[], byte[]> remarks) {
     this.first = first;
     this.second = second;
     this.remarks = remarks;
+  }
+
+  /** Also passes the sizes of databases to the first visitor, which must receive all their keys. */
+  public RdbTee withSizeHints() {
+    passesSizeHints = true;
+    return this;
+  }
+
+  @Override
+  public void databaseSize(long database, long keys, long expiring) throws IOException {
+    if (passesSizeHints) {
+      first.databaseSize(database, keys, expiring);
+    }
   }
 
   @Override

@@ -30,6 +30,9 @@ public final class RdbToKeyspace extends ValueLoader {
   private final long maxSizeBytes;
   private long keys;
 
+  /** The keys that the file is known to have, less those for which tables have been sized. */
+  private long unreservedKeys;
+
   /**
    * A loader.
    *
@@ -54,6 +57,19 @@ public final class RdbToKeyspace extends ValueLoader {
   /** Keys loaded so far. */
   public long keys() {
     return keys;
+  }
+
+  /** Lets the file's size hints be followed, up to that many keys in total. */
+  public void expectKeys(long count) {
+    unreservedKeys = count;
+  }
+
+  @Override
+  public void databaseSize(long database, long count, long expiring) {
+    if (database < fillings.length && count > 0 && count <= unreservedKeys) {
+      unreservedKeys -= count;
+      fillings[(int) database].expect(count);
+    }
   }
 
   @Override

@@ -33,6 +33,11 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class ValueLoader implements RdbVisitor {
 
+  /** A guess of a hash's size, which saves growing it. One that stays smaller is stored inline. */
+  private static final int EXPECTED_FIELDS = 32;
+
+  private static final long EXPECTED_FIELD_BYTES = 16;
+
   private final ValueLimits limits;
   private @Nullable Value value;
   private byte[] name = new byte[0];
@@ -123,7 +128,10 @@ public abstract class ValueLoader implements RdbVisitor {
 
   @Override
   public final void beginHash(RdbKey key, long count, boolean mayExpire) {
-    begin(key, new HashValue());
+    HashValue hash = new HashValue();
+    int fields = Math.clamp(count, 1, EXPECTED_FIELDS);
+    hash.expect(fields, fields * EXPECTED_FIELD_BYTES, limits);
+    begin(key, hash);
   }
 
   @Override

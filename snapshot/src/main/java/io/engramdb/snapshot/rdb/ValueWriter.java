@@ -343,10 +343,12 @@ abstract class ValueWriter implements RdbVisitor {
   }
 
   private boolean isPackable() {
-    return held.size() <= Packing.MAX_ELEMENTS
-        && held.stream()
-            .allMatch(
-                each -> Math.max(each.name.length, each.value.length) <= Packing.MAX_ELEMENT_BYTES);
+    for (Element each : held) {
+      if (Math.max(each.name.length, each.value.length) > Packing.MAX_ELEMENT_BYTES) {
+        return false;
+      }
+    }
+    return held.size() <= Packing.MAX_ELEMENTS;
   }
 
   private void writePacked(int type) throws IOException {
@@ -396,7 +398,7 @@ abstract class ValueWriter implements RdbVisitor {
       return;
     }
     boolean packs = isPackable();
-    if (held.stream().anyMatch(each -> each.expireAtMs != RdbKey.NO_EXPIRY)) {
+    if (mayExpire && held.stream().anyMatch(each -> each.expireAtMs != RdbKey.NO_EXPIRY)) {
       endExpiringHash(packs && !valkey);
     } else if (packs) {
       packed.clear();

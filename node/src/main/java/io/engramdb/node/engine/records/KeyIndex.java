@@ -160,6 +160,17 @@ public final class KeyIndex {
     }
   }
 
+  /** Gives an empty index the size that it would grow to for that many keys. */
+  public void reserve(long keys) {
+    if (size == 0 && target == null) {
+      int buckets = table.count;
+      while ((long) buckets * Buckets.SLOTS < keys && buckets < MAX_BUCKETS) {
+        buckets *= 2;
+      }
+      table = new Buckets(buckets);
+    }
+  }
+
   private void resize(int buckets) {
     target = new Buckets(buckets);
     moved = 0;

@@ -42,7 +42,9 @@ public final class ByteRange {
 
   /** Whether {@code length} bytes of another array from {@code otherOffset} on are the same. */
   boolean matches(byte[] other, int otherOffset, int otherLength) {
+    // Names often share a prefix, so the last byte rules most of them out.
     return length == otherLength
+        && (length == 0 || array[offset + length - 1] == other[otherOffset + length - 1])
         && Arrays.equals(
             array, offset, offset + length, other, otherOffset, otherOffset + otherLength);
   }

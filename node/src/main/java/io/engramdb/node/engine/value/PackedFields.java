@@ -149,7 +149,9 @@ final class PackedFields {
     }
     System.arraycopy(fields, at + oldSize, target, at + newSize, end - at - oldSize);
     int spare = target.length - newEnd;
-    if (spare > newEnd && spare > HeapSize.roomOf(0) || spare > MAX_SPARE_BYTES) {
+    // Room that was reserved for further fields stays.
+    boolean isSparse = newSize < oldSize && spare > newEnd && spare > HeapSize.roomOf(0);
+    if (isSparse || spare > MAX_SPARE_BYTES) {
       byte[] smaller = new byte[HeapSize.roomOf(newEnd)];
       System.arraycopy(target, FIRST, smaller, FIRST, newEnd - FIRST);
       target = smaller;
