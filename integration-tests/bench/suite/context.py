@@ -21,9 +21,10 @@ TMPFS = Path("/dev/shm")
 TMPFS_FREE_BYTES = 8 << 30
 # Until the first run tells the rate.
 FIRST_RATE = 1_000.0
-WARM_UP_PIECE_SECONDS = 3.0
-# A server without a compiler only has to show its rate.
-PROBE_SECONDS = 0.5
+PROBE_SECONDS = 0.3
+WARM_UP_PIECE_SECONDS = 2.5
+# Of one CPU.
+IDLE_COMPILER_SHARE = 0.08
 
 S = TypeVar("S", bound=Server)
 T = TypeVar("T")
@@ -105,18 +106,25 @@ class Context(contextlib.ExitStack):
         return measured
 
     def _warm_up(self, side: Side) -> float:
-        """Puts load on a server for as long as it needs; returns the rate that it has reached."""
-        seconds = self.sizes.warm_up_seconds if side.server.compiles else PROBE_SECONDS
-        if side.server.compiles and side.server.port not in self._settled:
-            self._settled.add(side.server.port)
-            seconds = self.sizes.first_warm_up_seconds
-        rate = FIRST_RATE
-        end = time.monotonic() + seconds
-        # In pieces: a cold server would get no more requests than it takes while it is cold.
-        while (left := end - time.monotonic()) > 0:
-            piece = min(WARM_UP_PIECE_SECONDS, max(PROBE_SECONDS, left))
-            rate = side.load.run(side.server, piece, rate).rate
-        return rate
+        """Puts load on a server until its compilers are idle; returns the rate that it reached."""
+        server = side.server
+        rate = side.load.run(server, PROBE_SECONDS, FIRST_RATE).rate
+        if not server.compiles:
+            return side.load.run(server, PROBE_SECONDS, rate).rate
+        least, most = 0.0, self.sizes.warm_up_seconds
+        if self._settled.isdisjoint(server.pids()):
+            self._settled.update(server.pids())
+            most = self.sizes.first_warm_up_seconds
+            least = most / 3
+        began = time.monotonic()
+        while True:
+            # In pieces: a cold server would get no more requests than it takes while it is cold.
+            start, compiled = time.monotonic(), server.compiler_seconds()
+            rate = side.load.run(server, min(WARM_UP_PIECE_SECONDS, most), rate).rate
+            now = time.monotonic()
+            idle = server.compiler_seconds() - compiled < IDLE_COMPILER_SHARE * (now - start)
+            if now - began >= most or (idle and now - began >= least):
+                return rate
 
     def throughput(self, ours: Side, peer: Side, target: Target | None = None) -> Line:
         """One line: requests per second of both."""

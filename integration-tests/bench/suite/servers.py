@@ -13,6 +13,7 @@ from .processes import (
     BenchError,
     Child,
     await_true,
+    compiler_seconds,
     cpu_seconds,
     free_ports,
     resident_bytes,
@@ -40,6 +41,9 @@ class Server:
 
     def cpu_seconds(self) -> float:
         return sum(cpu_seconds(pid) for pid in self.pids())
+
+    def compiler_seconds(self) -> float:
+        return sum(compiler_seconds(pid) for pid in self.pids())
 
     def resident_bytes(self) -> int:
         return sum(resident_bytes(pid) for pid in self.pids())

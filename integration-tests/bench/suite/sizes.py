@@ -19,7 +19,7 @@ class Sizes:
     rounds: int
     # Each measurement; its requests are counted out from the rate of the warm-up.
     measure_seconds: float
-    # Load before the first measurement of each kind, so that the JVM has compiled.
+    # Longest load before the first measurement of each kind, so that the JVM has compiled.
     warm_up_seconds: float
     # The same for the first load of a server that compiles its code while it runs: what happens a
     # thousand times a second, like a record of the log, is compiled to the end after a minute.
