@@ -13,6 +13,8 @@ from .sizes import CONNECTIONS, VALUE_BYTES
 
 RUN_SECONDS = 3_600
 MIN_REQUESTS = 1_000
+# Per connection: redis-benchmark measures whole milliseconds.
+MIN_PIPELINES = 10
 LOAD_HEAP_FLAGS = ["-Xms256m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=4"]
 FILL_CONNECTIONS, FILL_PIPELINE = 8, 200
 
@@ -97,7 +99,8 @@ class RedisBenchmark:
 
     def run(self, server: Server, seconds: float, rate: float) -> Sample:
         """Sends as many requests as take so long at the rate that is known."""
-        requests = max(MIN_REQUESTS, int(rate * seconds))
+        requests = max(MIN_REQUESTS, MIN_PIPELINES * self.connections * self.pipeline)
+        requests = max(requests, int(rate * seconds))
         command = ["redis-benchmark", "-p", str(server.port), "-c", str(self.connections)]
         command += ["-P", str(self.pipeline), "-r", str(self.keys), "-d", str(self.data_bytes)]
         command += ["-n", str(requests), "--csv", *(["--tls", "--insecure"] if self.tls else [])]
