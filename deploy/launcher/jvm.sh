@@ -77,13 +77,16 @@ add_heap_flags() {
       -Dio.netty.allocator.type=pooled -Dio.netty.allocator.numDirectArenas=4
       -Dio.netty.allocator.smallCacheSize=64
     )
-  elif [ "$(size_mb "$heap")" -ge 2048 ]; then
+    return
+  fi
+
+  # A larger young generation would raise the resident size without shortening pauses. It would
+  # also take the regions that growing data need, so that a collection finds none to copy to.
+  flags+=(-XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=12)
+  if [ "$(size_mb "$heap")" -ge 2048 ]; then
     # Such a heap accepts values of 340 MB and more. Allocating one in untouched pages pauses the
     # process for seconds, which causes an election.
     flags+=(-XX:+AlwaysPreTouch)
-  else
-    # A larger young generation would raise the resident size without shortening pauses.
-    flags+=(-XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=12)
   fi
 }
 

@@ -167,7 +167,7 @@ export interface Resources {
   SubnetGroups: SubnetGroup;
   AccessKeys: AccessKey;
   BackupKeys: { KeyId: string; ARN: string; Description?: string; File: string };
-  NodeTypes: { Name: string; DataBytes: number; FlashBytes: number };
+  NodeTypes: { Name: string; DataBytes: number; TieredDataBytes: number; FlashBytes: number };
   EngineVersions: { Engine: string; EngineVersion: string; ParameterGroupFamily: string };
   ServiceUpdates: {
     ClusterName: string;

@@ -35,9 +35,11 @@ export function SizeFields({
   const [replicas, setReplicas] = useState(String(initial.NumReplicasPerShard ?? 1));
   const [tiered, setTiered] = useState(isTiered(initial));
   const options = new Map(
-    nodeTypes.map(({ Name, DataBytes, FlashBytes }) => [
+    nodeTypes.map(({ Name, DataBytes, TieredDataBytes, FlashBytes }) => [
       Name,
-      `${Name} (${formatBytes(DataBytes)}${tiered ? ` + ${formatBytes(FlashBytes)}` : ""})`,
+      tiered
+        ? `${Name} (${formatBytes(TieredDataBytes)} + ${formatBytes(FlashBytes)})`
+        : `${Name} (${formatBytes(DataBytes)})`,
     ]),
   );
   // The table is editable, so it may no longer list a cluster's type.

@@ -280,7 +280,7 @@ spec:
                     description: 'Request. Default: 500m.'
                     x-kubernetes-int-or-string: true
                   heap:
-                    description: 'Half of it holds data. Default: derived from memory.'
+                    description: 'Java heap of a node. Default: derived from memory.'
                     type: string
                   memory:
                     description: 'Request and limit. Default: 2Gi.'

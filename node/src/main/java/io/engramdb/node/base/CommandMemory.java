@@ -115,7 +115,7 @@ public final class CommandMemory {
   public void keep(long bytes) {
     dataRoomBytes -= bytes;
     if (dataRoomBytes < 0 && hasChanged != null) {
-      long room = budget.dataCeilingBytes() - budget.usedBytes(Use.DATA) - bytes;
+      long room = budget.currentDataCeilingBytes(bytes) - budget.usedBytes(Use.DATA) - bytes;
       dataRoomBytes = Math.min(room, ALLOWANCE_BYTES / 8);
       if (room < 0) {
         throw Exceeded.permanently();

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The memory ledger of a shard, and the source of every limit that depends on the heap size.
@@ -88,13 +89,29 @@ public final class MemoryBudget {
   /** Classes, the log's entry cache and queues, and a minimal young generation. */
   private static final long FIXED_RESERVE_BYTES = 56L << 20;
 
+  private static final long MIN_DENSE_HEAP_BYTES = 2L << 30;
+
+  /** The share of its live bytes that the arena leaves as garbage, usually and in a full heap. */
+  public static final int USUAL_GARBAGE_DIVISOR = 5;
+
+  public static final int DENSE_GARBAGE_DIVISOR = 16;
+
   private final long heapBytes;
+  private final boolean dense;
   private final long capacityBytes;
   private final Map<Use, Account> accounts = new EnumMap<>(Use.class);
   private final List<LongConsumer> reclaimers = new ArrayList<>();
 
+  /** See {@link #trackHeadroom}. */
+  private LongUnaryOperator headroom = growthBytes -> 0;
+
   public MemoryBudget(long heapBytes) {
+    this(heapBytes, false);
+  }
+
+  public MemoryBudget(long heapBytes, boolean hasFlashTier) {
     this.heapBytes = heapBytes;
+    dense = isDense(heapBytes, hasFlashTier);
     capacityBytes = heapBytes - Math.min(FIXED_RESERVE_BYTES + heapBytes / 16, heapBytes / 8 * 3);
     USES.forEach(use -> accounts.put(use, new Account()));
   }
@@ -104,7 +121,25 @@ public final class MemoryBudget {
     return new MemoryBudget(Runtime.getRuntime().maxMemory());
   }
 
+  /** The {@code maxmemory} that all deployment tools configure. */
+  public static long defaultMaxMemoryBytes(long heapBytes, boolean hasFlashTier) {
+    return isDense(heapBytes, hasFlashTier) ? heapBytes / 4 * 3 : heapBytes / 100 * 50;
+  }
+
+  /** A flash tier keeps memory full and turns it over, for which it needs the room. */
+  private static boolean isDense(long heapBytes, boolean hasFlashTier) {
+    return heapBytes >= MIN_DENSE_HEAP_BYTES && !hasFlashTier;
+  }
+
   // --- limits
+
+  /**
+   * Whether data may take three quarters of the heap. That leaves no room for the worst case, so
+   * the limit falls when the data need more {@linkplain #trackHeadroom headroom}.
+   */
+  public boolean isDense() {
+    return dense;
+  }
 
   public long heapBytes() {
     return heapBytes;
@@ -125,17 +160,31 @@ public final class MemoryBudget {
     return heapBytes / 6;
   }
 
-  /**
-   * The largest effective {@code maxmemory}. It leaves room to read the largest value, and for the
-   * fifth of the arena that may await cleaning.
-   */
+  /** The largest effective {@code maxmemory}. */
   public long dataLimitBytes() {
-    return Math.max(heapBytes / 2, (capacityBytes - valueLimitBytes()) / 6 * 5);
+    return dense ? heapBytes / 4 * 3 : worstCaseDataLimitBytes();
+  }
+
+  /** The limit for data that need that much of the capacity besides their size and garbage. */
+  public long dataLimitBytes(long headroomBytes) {
+    long fitting =
+        (capacityBytes - headroomBytes) / (DENSE_GARBAGE_DIVISOR + 1) * DENSE_GARBAGE_DIVISOR;
+    return Math.clamp(fitting, worstCaseDataLimitBytes(), dataLimitBytes());
+  }
+
+  /** Leaves room to read the largest possible value, and for the arena's usual garbage. */
+  private long worstCaseDataLimitBytes() {
+    long footprint = capacityBytes - valueLimitBytes();
+    return Math.max(heapBytes / 2, footprint / (USUAL_GARBAGE_DIVISOR + 1) * USUAL_GARBAGE_DIVISOR);
   }
 
   /** How far one large write, transaction or script may take the data beyond their limit. */
   public long dataCeilingBytes() {
-    return dataLimitBytes() + heapBytes / 16;
+    return ceilingAbove(dataLimitBytes());
+  }
+
+  private long ceilingAbove(long limitBytes) {
+    return Math.max(worstCaseDataLimitBytes() + heapBytes / 16, limitBytes + heapBytes / 32);
   }
 
   /** What the Lua interpreter may allocate outside the heap. */
@@ -163,6 +212,21 @@ public final class MemoryBudget {
   /** Adds a gauge to a use, for a component that counts its own memory. It must be cheap. */
   public void track(Use use, LongSupplier gauge) {
     account(use).gauges.add(gauge);
+  }
+
+  /** Sets the gauge for the headroom that the data need after they have grown by some bytes. */
+  public void trackHeadroom(LongUnaryOperator gauge) {
+    headroom = gauge;
+  }
+
+  /** {@link #dataLimitBytes()} for the present data. */
+  public long currentDataLimitBytes() {
+    return dataLimitBytes(headroom.applyAsLong(0));
+  }
+
+  /** {@link #dataCeilingBytes()} for the present data and a write that adds that much. */
+  long currentDataCeilingBytes(long growthBytes) {
+    return ceilingAbove(dataLimitBytes(headroom.applyAsLong(growthBytes)));
   }
 
   public long usedBytes(Use use) {

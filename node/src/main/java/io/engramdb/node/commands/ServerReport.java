@@ -255,7 +255,7 @@ final class ServerReport {
     MemoryBudget budget = process.budget();
     line("mem_budget_capacity", budget.capacityBytes());
     line("mem_budget_available", budget.availableBytes());
-    line("mem_budget_data_limit", budget.dataLimitBytes());
+    line("mem_budget_data_limit", budget.currentDataLimitBytes());
     for (MemoryBudget.Use use : MemoryBudget.Use.values()) {
       line("mem_budget_" + use.label(), budget.usedBytes(use));
     }

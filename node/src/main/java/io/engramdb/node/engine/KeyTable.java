@@ -175,6 +175,17 @@ final class KeyTable {
     cleaner.clean();
   }
 
+  /** As {@link #clean()}, over about that many bytes. Returns how many of them were not needed. */
+  long clean(long bytes) {
+    open.clear();
+    return cleaner.clean(bytes);
+  }
+
+  /** Lets garbage take that part of the live bytes. */
+  void limitGarbage(int divisor) {
+    cleaner.limitGarbage(divisor);
+  }
+
   boolean rehash(int buckets) {
     return index.rehash(buckets);
   }

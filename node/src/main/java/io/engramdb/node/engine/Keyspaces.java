@@ -59,6 +59,7 @@ public final class Keyspaces {
 
   private long maxBytes;
   private @Nullable ColdTier tier;
+  private @Nullable DenseHeap denseHeap;
 
   /** How often keys went that nobody had named: a database was emptied, a key evicted. */
   long losses;
@@ -103,6 +104,16 @@ public final class Keyspaces {
     tier = new ColdTier(this, store, budget, spillAll);
     access.usesTicks = true;
     Arrays.stream(databases).forEach(tier::attach);
+  }
+
+  /** Adapts cleaning and the data limit to this heap. Only the budget's limits are used. */
+  public void fitInto(MemoryBudget budget) {
+    denseHeap = budget.isDense() ? new DenseHeap(this, budget) : null;
+  }
+
+  /** See {@link MemoryBudget#trackHeadroom}. */
+  public long headroomBytes(long growthBytes) {
+    return denseHeap == null ? 0 : denseHeap.headroomBytes(growthBytes);
   }
 
   /** Null without a flash tier. */
@@ -175,6 +186,8 @@ public final class Keyspaces {
     settleDatabases();
     if (tier != null) {
       tier.endCommand();
+    } else if (denseHeap != null) {
+      denseHeap.afterCommand();
     }
   }
 
@@ -269,6 +282,9 @@ public final class Keyspaces {
 
   /** Whether a table may take that much more. */
   boolean hasRoomFor(long bytes) {
+    if (denseHeap != null && usedBytes() + bytes > denseHeap.dataLimitBytes()) {
+      return false;
+    }
     long movableBytes = tier == null ? 0 : tier.movableBytes();
     return !isMemoryLimited() || usedBytes() - movableBytes + bytes <= maxBytes;
   }
@@ -279,7 +295,8 @@ public final class Keyspaces {
 
   /** Whether the data take more memory than that, and moving values to flash cannot help. */
   public boolean exceeds(long limitBytes) {
-    return usedBytes() > limitBytes && (tier == null || tier.isFull());
+    long effectiveBytes = denseHeap == null ? limitBytes : denseHeap.restrict(limitBytes);
+    return usedBytes() > effectiveBytes && (tier == null || tier.isFull());
   }
 
   /** Estimated bytes of keys, values and tables. */

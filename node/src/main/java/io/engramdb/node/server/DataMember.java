@@ -95,7 +95,8 @@ final class DataMember implements MemberRuntime {
       throw new ConfigException("replicaof directive not allowed in cluster mode");
     }
     ShardContext context =
-        ShardContext.create(configuration, settings, node.newBudget(), node.health(), exit);
+        ShardContext.create(
+            configuration, settings, node.newBudget(configuration), node.health(), exit);
     Runnable requestRestart = () -> restartRequested = true;
     FlashTier flash = null;
     ShardRuntime opened;

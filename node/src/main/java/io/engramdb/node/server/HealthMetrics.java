@@ -88,7 +88,7 @@ record HealthMetrics(
   private void addLimits(MetricsText text) {
     long maxMemory = configuration.number("maxmemory");
     long limit =
-        maxMemory == 0 ? budget.dataLimitBytes() : Math.min(maxMemory, budget.dataLimitBytes());
+        Math.min(maxMemory == 0 ? Long.MAX_VALUE : maxMemory, budget.currentDataLimitBytes());
     text.gauge(
         "engram_memory_limit_bytes",
         "The limit in effect for redis_memory_used_bytes",

@@ -202,7 +202,7 @@ final class MonitoringPages {
     text.gauge(
         "engram_memory_data_limit_bytes",
         "Most data that this heap holds",
-        budget.dataLimitBytes());
+        budget.currentDataLimitBytes());
     for (MemoryBudget.Use use : MemoryBudget.Use.values()) {
       text.gauge(
           "engram_memory_used_bytes", "Memory by use", budget.usedBytes(use), "use", use.label());

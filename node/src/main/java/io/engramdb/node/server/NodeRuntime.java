@@ -2,6 +2,7 @@ package io.engramdb.node.server;
 
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.config.ConfigException;
+import io.engramdb.node.config.Configuration;
 import io.engramdb.node.spreading.ProcessHealth;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,8 +45,8 @@ final class NodeRuntime {
   }
 
   /** Returns an empty ledger for a shard. Discarding it releases all of its reservations. */
-  MemoryBudget newBudget() {
-    return new MemoryBudget(shareBytes);
+  MemoryBudget newBudget(Configuration configuration) {
+    return new MemoryBudget(shareBytes, configuration.number("flash-size") > 0);
   }
 
   /** Checks that a member can run beside the others, and reserves its directory. */

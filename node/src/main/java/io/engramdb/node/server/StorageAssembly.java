@@ -103,9 +103,12 @@ record StorageAssembly(
   }
 
   private static Keyspaces emptyKeyspaces(ShardContext context) {
-    return context.clusterEnabled()
-        ? new Keyspaces(CLUSTER_DATABASES, SlotHash::slotOf)
-        : new Keyspaces((int) context.configuration().number("databases"), null);
+    Keyspaces empty =
+        context.clusterEnabled()
+            ? new Keyspaces(CLUSTER_DATABASES, SlotHash::slotOf)
+            : new Keyspaces((int) context.configuration().number("databases"), null);
+    empty.fitInto(context.budget());
+    return empty;
   }
 
   private static SnapshotSettings snapshotSettings(

@@ -12,6 +12,7 @@ final class DataGauge {
     budget.track(MemoryBudget.Use.DATA, () -> dataBytes(budget, keyspaces, state.get()));
     budget.track(MemoryBudget.Use.DATA, keyspaces::metadataBytes);
     budget.track(MemoryBudget.Use.ARENA_SPARE, keyspaces::spareBytes);
+    budget.trackHeadroom(keyspaces::headroomBytes);
   }
 
   private static long dataBytes(MemoryBudget budget, Keyspaces keyspaces, ShardState state) {

@@ -94,7 +94,7 @@ class InlineCollectionsTest {
       assertEquals(value.type(), find("key" + i).type());
     }
     assertEquals(0, database.table().objectBytes);
-    assertEquals(0, database.table().records.goneUnits());
+    assertEquals(0, database.table().records.garbageBytes());
   }
 
   @Test

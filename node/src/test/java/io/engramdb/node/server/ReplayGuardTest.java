@@ -87,7 +87,11 @@ class ReplayGuardTest {
     LogSettings settings = LogSettings.of(configuration);
     ShardContext context =
         ShardContext.create(
-            configuration, settings, node.newBudget(), node.health(), MemberExit.PROCESS);
+            configuration,
+            settings,
+            node.newBudget(configuration),
+            node.health(),
+            MemberExit.PROCESS);
     ShardRuntime shard =
         new ShardRuntime(
             context,

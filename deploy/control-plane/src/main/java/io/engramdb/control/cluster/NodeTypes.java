@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import io.engramdb.control.api.ApiException;
 import io.engramdb.control.store.PrivateFiles;
 import io.engramdb.node.base.FlashSizing;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.TextLines;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,8 +27,14 @@ public final class NodeTypes {
       Pattern.compile("(?i)([a-z][a-z0-9._-]{0,62})" + SIZE + "(?:" + SIZE + ")?");
   private static final long MIN_HEAP_BYTES = 128L << 20;
 
-  /** A node type. Half of the heap can hold data, and with data tiering so can the flash. */
-  public record NodeType(String name, long heapBytes, long dataBytes, long flashBytes) {}
+  /**
+   * A node type.
+   *
+   * @param dataBytes the data that its memory holds
+   * @param tieredDataBytes the same with data tiering, which adds {@code flashBytes}
+   */
+  public record NodeType(
+      String name, long heapBytes, long dataBytes, long tieredDataBytes, long flashBytes) {}
 
   private final Path file;
 
@@ -80,7 +87,17 @@ public final class NodeTypes {
     require(
         flash >= FlashSizing.MIN_SIZE_BYTES,
         place + "the flash size must be at least " + (FlashSizing.MIN_SIZE_BYTES >> 20) + "m.");
-    return new NodeType(row.group(1).toLowerCase(Locale.ROOT), heap, heap / 2, flash);
+    return new NodeType(
+        row.group(1).toLowerCase(Locale.ROOT),
+        heap,
+        dataBytes(heap, false),
+        dataBytes(heap, true),
+        flash);
+  }
+
+  /** In whole megabytes, for display. */
+  private static long dataBytes(long heapBytes, boolean tiered) {
+    return Math.ceilDiv(MemoryBudget.defaultMaxMemoryBytes(heapBytes, tiered), 1 << 20) << 20;
   }
 
   private static long bytes(String number, String unit) {

@@ -70,7 +70,7 @@ public record ClusterSpec(
   /** Resources as Kubernetes quantities. */
   public record Size(
       @JsonPropertyDescription("Request and limit. Default: 2Gi.") String memory,
-      @JsonPropertyDescription("Half of it holds data. Default: derived from memory.") String heap,
+      @JsonPropertyDescription("Java heap of a node. Default: derived from memory.") String heap,
       @JsonPropertyDescription("Request. Default: 500m.") IntOrString cpu,
       @JsonPropertyDescription("Volume for the log and snapshots. Default: 10Gi.") String storage,
       String storageClass) {

@@ -1,9 +1,9 @@
 package io.engramdb.operator.inventory;
 
 import io.engramdb.node.base.DataCapacity;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.orchestration.Placement;
 import io.engramdb.node.orchestration.Placement.Position;
-import io.engramdb.node.orchestration.setup.MemberDirectives;
 import io.engramdb.operator.api.ClusterSpec;
 import java.util.List;
 
@@ -30,7 +30,7 @@ public record Desired(ClusterSpec spec, String image, List<String> zones) {
   }
 
   public DataCapacity capacity() {
-    long share = MemberDirectives.dataShare(size().heapBytes());
+    long share = MemoryBudget.defaultMaxMemoryBytes(size().heapBytes(), size().flashBytes() > 0);
     long configured = Long.parseLong(parameters().perNode().getOrDefault("maxmemory", "0"));
     return new DataCapacity(
         configured == 0 ? share : Math.min(share, configured), size().flashBytes());

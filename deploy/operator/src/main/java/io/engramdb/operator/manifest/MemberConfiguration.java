@@ -91,7 +91,7 @@ public record MemberConfiguration(Inventory inventory, MemberEntry member) {
         .set("sentinel-port", Ports.SENTINEL)
         .set("metrics-bind", "0.0.0.0")
         .set("metrics-port", Ports.METRICS)
-        .set("maxmemory", MemberDirectives.dataShare(size.heapBytes()))
+        .maxMemory(size.heapBytes(), size.flashBytes() > 0)
         .set("include", ADMIN.resolve(LOGIN_FILE))
         .setAll(new TreeMap<>(Parameters.DEFAULTS));
     if (size.flashBytes() > 0) {

@@ -1,5 +1,7 @@
 package io.engramdb.node.engine.records;
 
+import io.engramdb.node.base.MemoryBudget;
+
 /**
  * Keeps the memory of {@link Records} full: moves what is left in the emptiest array to the end,
  * and gives the array up. Does so a little at a time, as much as others write and remove. Shard
@@ -12,12 +14,6 @@ public final class Cleaner {
   public interface Listener {
     void moved(long to);
   }
-
-  /**
-   * One part in this many of what lives may be wasted by records that are gone. The more, the less
-   * there is to move for each byte that becomes free: at a fifth about three times as much.
-   */
-  private static final int GONE_SHARE = 5;
 
   /** Units that may be wasted in any case. */
   private static final int GONE_UNITS = 512;
@@ -39,6 +35,12 @@ public final class Cleaner {
   private final long[] addresses = new long[BATCH];
   private final int[] hashes = new int[BATCH];
 
+  /**
+   * One part in this many of what lives may be wasted by records that are gone. The more, the less
+   * there is to move for each byte that becomes free: at a fifth about three times as much.
+   */
+  private int garbageDivisor = MemoryBudget.USUAL_GARBAGE_DIVISOR;
+
   /** The array that is being emptied, -1 for none, and how far. */
   private int segment = -1;
 
@@ -57,18 +59,33 @@ public final class Cleaner {
 
   /** Whether there is enough to gain. */
   public boolean isNeeded() {
-    return records.goneUnits() > GONE_UNITS + records.livingUnits() / GONE_SHARE;
+    return records.goneUnits() > GONE_UNITS + records.livingUnits() / garbageDivisor;
   }
 
   /** Goes on, if it is needed, in proportion to what was written since it had to stop. */
   public void clean() {
     long writtenUnits = isBehind ? records.allocatedUnits() - seenUnits : 0;
-    long left = LEAST_UNITS + PACE * writtenUnits;
+    cleanUnits(LEAST_UNITS + PACE * writtenUnits);
+  }
+
+  /** Continues over about that many bytes, and returns how many of them were not needed. */
+  public long clean(long bytes) {
+    return cleanUnits(bytes / Records.UNIT_BYTES) * Records.UNIT_BYTES;
+  }
+
+  private long cleanUnits(long units) {
+    long left = units;
     while (left > 0 && (segment >= 0 || choose())) {
       left -= step();
     }
     isBehind = left <= 0;
     seenUnits = records.allocatedUnits();
+    return left;
+  }
+
+  /** Lets garbage take that part of the live bytes. */
+  public void limitGarbage(int divisor) {
+    garbageDivisor = divisor;
   }
 
   private boolean choose() {

@@ -49,7 +49,7 @@ public final class Records {
   private static final int VALUE = 12;
   private static final int KEY = 16;
 
-  private static final int UNIT_BYTES = 8;
+  static final int UNIT_BYTES = 8;
   private static final int LENGTH_BITS = 12;
   private static final int LENGTH_MASK = (1 << LENGTH_BITS) - 1;
 
@@ -206,8 +206,12 @@ public final class Records {
   }
 
   /** Units of records that are gone. */
-  public long goneUnits() {
+  long goneUnits() {
     return writtenUnits - livingUnits;
+  }
+
+  public long garbageBytes() {
+    return goneUnits() * UNIT_BYTES;
   }
 
   long livingUnits() {

@@ -66,7 +66,7 @@ final class BundleConfig {
             .set("tls-cluster", "yes")
             .set("tls-auth-clients", "no")
             .login(settings.user(), password)
-            .set("maxmemory", MemberDirectives.dataShare(HeapSize.bytes(settings.heap())))
+            .maxMemory(HeapSize.bytes(settings.heap()), hasFlashTier())
             .set("stall-exit-timeout-ms", STALL_EXIT_MS);
     addListeners(lines, host, shard);
     if (settings.shards() > 1) {
@@ -80,6 +80,10 @@ final class BundleConfig {
       overrides.computeIfPresent("snapshot-store", (_, store) -> StoreUrl.within(store, name));
     }
     return lines.setAll(overrides).text();
+  }
+
+  private boolean hasFlashTier() {
+    return !settings.directives().getOrDefault("flash-size", "0").equals("0");
   }
 
   private void addListeners(MemberDirectives lines, Host host, int shard) {

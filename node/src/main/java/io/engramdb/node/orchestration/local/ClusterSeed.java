@@ -90,7 +90,7 @@ public final class ClusterSeed {
           rdbs,
           shards,
           settings.databases(),
-          new DataCapacity(MemberConfig.dataShare(settings.heap()), settings.flashBytes()),
+          new DataCapacity(MemberConfig.dataShare(settings), settings.flashBytes()),
           modules,
           progress);
     }
@@ -114,7 +114,7 @@ public final class ClusterSeed {
       return failure.getCause() == null ? "" : hint(failure.getCause());
     }
     return switch (rdb.fault()) {
-      case LIMIT -> "; half of --heap may be data, and --flash-size adds room for values";
+      case LIMIT -> "; a larger --heap holds more data, and --flash-size adds room for values";
       case MODULE -> "; --skip-modules leaves out what only modules understand";
       case TRUNCATED, CHECKSUM -> "; the file is damaged";
       default -> "";

@@ -3,6 +3,7 @@ package io.engramdb.node.orchestration.local;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.base.DataCapacity;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.config.MemberSetting;
@@ -116,7 +117,7 @@ public final class MemberConfig {
     if (member.sharesProcess() && member.holdsData()) {
       lines.set("primary-spreading", "yes");
     }
-    lines.set("maxmemory", dataShare(cluster.shardOf(member).heap()));
+    lines.maxMemory(HeapSize.bytes(cluster.shardOf(member).heap()), settings.flashBytes() > 0);
     // Who may connect is decided by the address that it listens on.
     lines.set("protected-mode", "no");
     String password = settings.password();
@@ -129,7 +130,7 @@ public final class MemberConfig {
 
   /** How much memory the data of a node may take. */
   public static long maxDataBytes(ClusterSettings settings) {
-    long share = dataShare(settings.heap());
+    long share = dataShare(settings);
     try {
       Parameter parameter = Objects.requireNonNull(ConfigTable.standard().find("maxmemory"));
       long configured =
@@ -144,7 +145,8 @@ public final class MemberConfig {
     return new DataCapacity(maxDataBytes(settings), settings.flashBytes());
   }
 
-  static long dataShare(String heap) {
-    return MemberDirectives.dataShare(HeapSize.bytes(heap));
+  static long dataShare(ClusterSettings settings) {
+    return MemoryBudget.defaultMaxMemoryBytes(
+        HeapSize.bytes(settings.heap()), settings.flashBytes() > 0);
   }
 }

@@ -1,5 +1,6 @@
 package io.engramdb.node.orchestration.setup;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.Sha256;
 import io.engramdb.node.config.ConfigWords;
 import io.engramdb.node.config.MemberSetting;
@@ -10,18 +11,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the text of a member's configuration file. A later line overrides an earlier one. */
 public final class MemberDirectives {
-  /** The rest of the heap is for structures, replies, the log and the collector. */
-  private static final int DATA_PERCENT_OF_HEAP = 50;
-
   private final StringBuilder text = new StringBuilder();
 
   public MemberDirectives(String comment) {
     line("#", comment);
   }
 
-  /** Returns the {@code maxmemory} that suits a heap. */
-  public static long dataShare(long heapBytes) {
-    return heapBytes / 100 * DATA_PERCENT_OF_HEAP;
+  /** Sets the {@code maxmemory} that suits a heap. */
+  public MemberDirectives maxMemory(long heapBytes, boolean hasFlashTier) {
+    return set("maxmemory", MemoryBudget.defaultMaxMemoryBytes(heapBytes, hasFlashTier));
   }
 
   public MemberDirectives identity(

@@ -7,7 +7,7 @@ import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.SubnetGroup;
 import io.engramdb.control.store.Table;
 import io.engramdb.node.backup.RestoreRequest;
-import io.engramdb.node.orchestration.setup.MemberDirectives;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.operator.api.ClusterSpec;
 import io.engramdb.operator.inventory.Desired;
 import io.engramdb.operator.inventory.NodeSize;
@@ -113,7 +113,8 @@ record ClusterSpecs(
   /** The memory is that for which the operator would choose this heap. */
   private void writeSize(ObjectNode spec, ClusterSpec current, Cluster.Shape shape) {
     long heap = shape.heapBytes();
-    long storage = STORAGE_FACTOR * (MemberDirectives.dataShare(heap) + shape.flashBytes());
+    long data = MemoryBudget.defaultMaxMemoryBytes(heap, shape.isTiered());
+    long storage = STORAGE_FACTOR * (data + shape.flashBytes());
     String minimum = settings.template().spec().size().storage();
     spec.withObject("/size")
         .put("heap", quantity(heap))

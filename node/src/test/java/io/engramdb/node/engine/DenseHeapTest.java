@@ -1,0 +1,105 @@
+package io.engramdb.node.engine;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.node.base.CommandMemory;
+import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.engine.value.StringValue;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** Large heaps hold three quarters data, and still have room for what cannot be refused. */
+class DenseHeapTest {
+  private static final long MB = 1 << 20;
+  private static final long GB = 1 << 30;
+
+  private final MemoryBudget budget = new MemoryBudget(2 * GB);
+  private final Keyspaces keyspaces = new Keyspaces(2, null);
+
+  DenseHeapTest() {
+    keyspaces.fitInto(budget);
+    keyspaces.beginCommand(0, ExpiryMode.PRIMARY, true);
+    budget.trackHeadroom(keyspaces::headroomBytes);
+  }
+
+  /** Stands for data that would not fit into the heap of a test. */
+  private void pretendObjects(long bytes) {
+    keyspaces.database(1).table().objectBytes = bytes;
+  }
+
+  private void set(String name, int length) {
+    byte[] key = name.getBytes(US_ASCII);
+    keyspaces.database(0).put(key, 0, key.length, StringValue.owning(new byte[length]));
+    keyspaces.endCommand();
+  }
+
+  @Test
+  void theDefaultMaxMemoryFitsEveryHeap() {
+    for (long heap = 128 * MB; heap < 512 * GB; heap += heap / 16) {
+      for (boolean flash : new boolean[] {false, true}) {
+        MemoryBudget each = new MemoryBudget(heap, flash);
+        long maxMemory = MemoryBudget.defaultMaxMemoryBytes(heap, flash);
+        assertEquals(heap >= 2 * GB && !flash ? 0.75 : 0.5, (double) maxMemory / heap, 1e-6);
+        assertTrue(maxMemory <= each.dataLimitBytes(heap / 9), "heap " + heap);
+        // The layout of a tiered node is the one for the worst case.
+        MemoryBudget worstCase = new MemoryBudget(heap, true);
+        assertTrue(each.dataLimitBytes(heap) >= worstCase.dataLimitBytes());
+        assertTrue(each.dataCeilingBytes() >= worstCase.dataCeilingBytes());
+      }
+    }
+    assertEquals(1536 * MB, budget.currentDataLimitBytes());
+  }
+
+  @Test
+  void theLargestValueLowersTheLimitUntilItCanBeCopied() {
+    set("key", 1);
+    pretendObjects(1500 * MB);
+    assertFalse(keyspaces.exceeds(1536 * MB));
+
+    Entry entry = keyspaces.database(0).find("key".getBytes(US_ASCII));
+    keyspaces.largest().note(entry, budget.valueLimitBytes());
+
+    long limit = budget.currentDataLimitBytes();
+    assertTrue(keyspaces.exceeds(1536 * MB));
+    assertTrue(limit + limit / 16 + budget.valueLimitBytes() <= budget.capacityBytes());
+    assertTrue(limit > 1400 * MB);
+  }
+
+  @Test
+  void aWriteThatNeedsMoreHeadroomHasALowerCeiling() {
+    CommandMemory memory = new CommandMemory(budget);
+    memory.begin(() -> false, false);
+    budget.charge(MemoryBudget.Use.DATA, 1250 * MB);
+    assertThrows(MemoryBudget.Exceeded.class, () -> memory.keep(340 * MB));
+    budget.charge(MemoryBudget.Use.DATA, 290 * MB);
+    memory.keep(50 * MB);
+    assertThrows(MemoryBudget.Exceeded.class, () -> memory.keep(70 * MB));
+  }
+
+  @Test
+  void garbageShrinksAsTheHeapFills() {
+    SplittableRandom random = new SplittableRandom(27);
+    assertGarbageReaches(1 / 5.0, random);
+    pretendObjects(1530 * MB);
+    assertGarbageReaches(1 / 16.0, random);
+    pretendObjects(0);
+    assertGarbageReaches(1 / 5.0, random);
+    KeyspaceValidator.validate(keyspaces);
+  }
+
+  /** The peak is higher by one array, whose records are garbage as soon as they have moved. */
+  private void assertGarbageReaches(double share, SplittableRandom random) {
+    var records = keyspaces.database(0).table().records;
+    double peak = 0;
+    for (int i = 0; i < 20_000; i++) {
+      set("key" + random.nextInt(4000), random.nextInt(16_000));
+      double now = (double) records.garbageBytes() / records.livingBytes();
+      peak = i < 15_000 ? 0 : Math.max(peak, now);
+    }
+    assertEquals(share + 0.04, peak, 0.04);
+  }
+}
