@@ -8,6 +8,7 @@ from ..lines import Line
 from . import absence, complexity, growth, latency, lifecycle, memory, replicated, single, snapshot
 from .endpoint import endpoint
 from .flash import flash
+from .hashes import hashes
 from .moves import moves
 from .workloads import distant_zones, one_node, three_zones, tls
 
@@ -43,6 +44,7 @@ ROWS = [
     Row("complexity", "1 M elements over 1 k, operation by operation", complexity.complexity),
     Row("snapshot", "while snapshots are made vs before", snapshot.snapshot),
     Row("load", "loading a file vs Redis", snapshot.load),
+    Row("hashes", "millions of small hashes: pauses, and a restart vs Redis", hashes),
     Row("absence", "while a replica returns that missed 2 GB vs before", absence.absence),
     Row("moves", "while slots move between two shards vs before", moves),
     Row("flash", "five times the memory in data vs Kvrocks", flash, ("kvrocks",)),

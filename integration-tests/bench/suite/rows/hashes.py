@@ -1,0 +1,192 @@
+"""Millions of small hashes: pauses of the JVM, and a restart from a snapshot."""
+
+import re
+import time
+from dataclasses import dataclass
+from pathlib import Path
+
+from ..clients import Load
+from ..context import Context
+from ..lines import Line, Target, alone, compare
+from ..processes import BenchError, Child, await_true, free_ports
+from ..resp import Resp, RespError, info
+from ..servers import START_SECONDS, EngramNode, launcher
+from ..sizes import HEAP
+
+FULL_KEYS, QUICK_KEYS = 8_000_000, 100_000
+HSET = "100 HSET key:{seq} f1 v1 f2 v2 f3 v3 f4 v4 f5 v5"
+FIRST_KEY = "key:000000000000"
+PIPELINE = 16
+MAX_ROUNDS = 3
+POLL_SECONDS = 0.05
+INFO_SECONDS = 0.5
+ELECTION_TIMEOUT_MS = 300.0
+SAFEPOINT_NS = re.compile(r"Safepoint .*Total:\s*(\d+) ns")
+
+
+@dataclass
+class Restart:
+    """From the start of a process to its first served read."""
+
+    seconds: float
+    slowest_info_ms: float
+    longest_pause_ms: float = 0.0
+
+
+class Restartable:
+    """A server that starts directly after its previous process was killed, as in a real restart.
+
+    On a virtual machine, memory that has been free for a while takes seconds per GB to touch.
+    """
+
+    def __init__(self, name: str, command: list[str], directory: Path, keys: int) -> None:
+        self.name = name
+        self.port = free_ports(1)
+        self._command = [*command, "--port", str(self.port), "--bind", "127.0.0.1"]
+        self._command += ["--dir", str(directory / name)]
+        self._output = directory / f"{name}.output"
+        self._pauses = directory / f"{name}.pauses"
+        self._keys = keys
+        self.child: Child | None = None
+
+    def restart(self) -> Restart:
+        self.stop()
+        options = _log_pauses(self._pauses)
+        environment = {"ENGRAM_HEAP": HEAP, "ENGRAM_JAVA_OPTS": options, "ENGRAM_BUILD": "no"}
+        began = time.monotonic()
+        self.child = Child(self.name, self._command, self._output, environment)
+        restart = _await_read(self.child, self.port, self._keys, began)
+        if self._pauses.exists():
+            restart.longest_pause_ms = _longest_pause_ms(self._pauses)
+        return restart
+
+    def stop(self) -> None:
+        if self.child is not None:
+            self.child.process.kill()
+            self.child.process.wait()
+
+
+def hashes(context: Context) -> list[Line]:
+    keys = FULL_KEYS if context.sizes.name == "full" else QUICK_KEYS
+    directory = context.disk()
+    engram = Restartable("engram", [launcher(), "node"], directory, keys)
+    redis = Restartable("redis", ["redis-server", "--save", ""], directory, keys)
+    context.callback(engram.stop)
+    context.callback(redis.stop)
+    rounds = range(min(MAX_ROUNDS, context.sizes.rounds))
+
+    writing_ms, data_share = _fill(context, directory, keys)
+    ours = [engram.restart() for _ in rounds]
+    engram.stop()
+    _save_with_redis(redis, directory)
+    peer = [redis.restart() for _ in rounds]
+    context.say(
+        " ".join(f"{a.seconds:.1f} s (Redis {b.seconds:.1f} s)" for a, b in zip(ours, peer))
+    )
+    restart = compare(
+        context.row,
+        f"restart with {keys:,} hashes, to the first read",
+        "keys/s",
+        [keys / each.seconds for each in ours],
+        "redis",
+        [keys / each.seconds for each in peer],
+        Target(1.0),
+    )
+    restart.rounds = {"ours": ours, "peer": peer}
+    return [
+        alone(
+            context.row,
+            f"longest pause while {keys:,} hashes are written and saved",
+            "ms",
+            [writing_ms],
+            Target(20.0, at_least=False, of_ratio=False),
+        ),
+        alone(
+            context.row,
+            "longest pause during the restart",
+            "ms",
+            [each.longest_pause_ms for each in ours],
+            Target(ELECTION_TIMEOUT_MS, at_least=False, of_ratio=False),
+        ),
+        restart,
+        compare(
+            context.row,
+            "slowest INFO during the restart",
+            "ms",
+            [each.slowest_info_ms for each in ours],
+            "redis",
+            [each.slowest_info_ms for each in peer],
+        ),
+        alone(
+            context.row,
+            f"data limit of a heap of {HEAP}",
+            "%",
+            [100 * data_share],
+            Target(75.0, of_ratio=False),
+        ),
+    ]
+
+
+def _fill(context: Context, directory: Path, keys: int) -> tuple[float, float]:
+    """Leaves one snapshot. Returns the longest pause and the data's share of the heap."""
+    log = directory / "writing.log"
+    flags = ("--snapshot-log-size", "0")
+    server = context.run_server(
+        lambda: EngramNode("engram", directory / "engram", HEAP, _log_pauses(log), flags)
+    )
+    with Resp(server.port) as resp:
+        resp.ask("FLUSHALL")
+        Load((HSET,), 1, pipeline=PIPELINE).fill(server, keys)
+        resp.ask("SAVE")
+    facts = info(server.port)
+    server.stop()
+    share = int(facts["mem_budget_data_limit"]) / int(facts["max_memory_heap"])
+    return _longest_pause_ms(log), share
+
+
+def _save_with_redis(redis: Restartable, directory: Path) -> None:
+    """Has Redis write its own file of the same data; loading ours is quicker than a second fill."""
+    (snapshot,) = (directory / "engram" / "snapshots").glob("*.rdb")
+    (directory / "redis").mkdir()
+    (directory / "redis" / "dump.rdb").hardlink_to(snapshot)
+    redis.restart()
+    with Resp(redis.port) as resp:
+        resp.ask("SAVE")
+
+
+def _await_read(child: Child, port: int, keys: int, began: float) -> Restart:
+    """Asks for a field until it is served, and meanwhile for INFO as a monitor would."""
+    await_true(lambda: _listens(port), f"{child.name} listens", START_SECONDS, child)
+    info_seconds = []
+    with Resp(port) as resp:
+        next_info = 0.0
+        while (now := time.monotonic()) < began + START_SECONDS:
+            if now >= next_info:
+                resp.ask("INFO")
+                info_seconds.append(time.monotonic() - now)
+                next_info = time.monotonic() + INFO_SECONDS
+            try:
+                resp.ask("HGET", FIRST_KEY, "f5")
+                break
+            except RespError:
+                time.sleep(POLL_SECONDS)
+        restart = Restart(time.monotonic() - began, 1_000 * max(info_seconds))
+        if (loaded := resp.ask("DBSIZE")) != keys:
+            raise BenchError(f"{child.name} has loaded {loaded} of {keys} keys")
+    return restart
+
+
+def _listens(port: int) -> bool:
+    try:
+        with Resp(port):
+            return True
+    except ConnectionRefusedError:
+        return False
+
+
+def _log_pauses(log: Path) -> str:
+    return f"-Xlog:safepoint:file={log}::filecount=0"
+
+
+def _longest_pause_ms(log: Path) -> float:
+    return max(map(int, SAFEPOINT_NS.findall(log.read_text())), default=0) / 1e6
