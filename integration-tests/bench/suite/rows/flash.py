@@ -120,8 +120,8 @@ def hot_tail(context: Context, server: Server, hot_keys: int) -> list[Line]:
     alone = FlashLoad(
         HOT, hot_keys, OPEN_LOOP_CONNECTIONS, rate=OPEN_LOOP_RATE, jvm_flags=OPEN_LOOP_JVM_FLAGS
     )
-    loads = [alone]
-    loads += [replace(alone, requests=mix, rate=2 * alone.rate) for mix in (BESIDE_HOT, BESIDE_COLD)]
+    doubled = replace(alone, rate=2 * OPEN_LOOP_RATE)
+    loads = [alone, replace(doubled, requests=BESIDE_HOT), replace(doubled, requests=BESIDE_COLD)]
     # Several passes over the hot keys bring them back into memory.
     FlashLoad(HOT, hot_keys, pipeline=16).run(server, context.sizes.measure_seconds)
     loads[-1].run(server, context.sizes.warm_up_seconds)
@@ -157,6 +157,10 @@ def flash(context: Context) -> list[Line]:
         ("80/20 GET", SKEWED, keys, kvrocks, 2.0),
         ("uniform GET", UNIFORM, keys, kvrocks, 1.0),
     ):
+        if requests is SKEWED:
+            # The caches of both take longer to settle on this mix than a warm-up lasts.
+            for server in (tiered, peer):
+                FlashLoad(requests, count, pipeline=16).run(server, context.sizes.warm_up_seconds)
         for pipeline in (16, 1):
             load = FlashLoad(requests, count, pipeline=pipeline)
             lines.append(throughput(context, work, load, tiered, peer, target))
