@@ -64,6 +64,8 @@ class Restartable:
         if self.child is not None:
             self.child.process.kill()
             self.child.process.wait()
+            # The kernel closes a socket that io_uring has used shortly after its process has ended.
+            await_true(lambda: not _listens(self.port), "the port closes", START_SECONDS)
 
 
 def hashes(context: Context) -> list[Line]:
@@ -180,7 +182,7 @@ def _listens(port: int) -> bool:
     try:
         with Resp(port):
             return True
-    except ConnectionRefusedError:
+    except ConnectionError:
         return False
 
 
