@@ -35,6 +35,7 @@ final class DirectSubmission {
 
   private final RaftServer.Division division;
   private final RaftClientAsynchronousProtocol entrance;
+  private final ProposalPoll poll;
 
   /** Ratis recognises repetitions by client and call; neither is ever used twice. */
   private ClientId client = ClientId.randomId();
@@ -45,12 +46,13 @@ final class DirectSubmission {
   /** Epoch of which a proposal was refused: all later ones of it are, too. 0 = none. */
   private long refusedEpoch;
 
-  DirectSubmission(RaftServer.Division division) {
+  DirectSubmission(RaftServer.Division division, ProposalPoll poll) {
     Invariant.check(
         division instanceof RaftClientAsynchronousProtocol,
         "%s takes no requests on the caller's thread",
         division.getClass());
     this.division = division;
+    this.poll = poll;
     this.entrance = (RaftClientAsynchronousProtocol) division;
   }
 
@@ -89,6 +91,7 @@ final class DirectSubmission {
       // It has its place in the log, whatever the reply says: its fate is open.
       position.term = entry.getTerm();
       position.index = entry.getIndex();
+      poll.proposed(position.index);
       return ProposeResult.APPENDED;
     }
     if (reply == null) {

@@ -21,6 +21,7 @@ import io.engramdb.txlog.wire.WireTls;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.Parameters;
@@ -183,11 +184,13 @@ public final class RatisTxLog implements TxLog {
                 listener, lane, epochGuard, leadership, this::term, begin);
     bridge.storage(storage);
     SpeedPatches patches = new SpeedPatches();
+    ProposalPoll poll = new ProposalPoll();
     Runnable afterWrite =
         () -> {
           storage.written();
           commits.look();
           patches.afterWrite();
+          poll.afterWrite(Objects.requireNonNull(termSource).getRaftLog().getFlushIndex());
         };
     RaftServer server = build(directory, bridge, commits, afterWrite);
     RaftServer.Division division;
@@ -211,7 +214,7 @@ public final class RatisTxLog implements TxLog {
             bridge,
             server,
             division,
-            new DirectSubmission(division),
+            new DirectSubmission(division, poll),
             new Membership(server, division, commits),
             gate,
             rpc.addresses(),
