@@ -29,18 +29,6 @@ public final class SeedFile {
 
   private SeedFile() {}
 
-  /** Plants files for data nodes without a flash tier. */
-  public static String plant(
-      List<Path> files,
-      List<Shard> shards,
-      int databases,
-      long maxDataBytes,
-      ModulePolicy modules,
-      ReadWatcher watcher)
-      throws IOException {
-    return plant(files, shards, databases, DataCapacity.ofMemory(maxDataBytes), modules, watcher);
-  }
-
   /**
    * Plants files, all or nothing.
    *

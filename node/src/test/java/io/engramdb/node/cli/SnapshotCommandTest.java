@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.backup.SeedFile;
+import io.engramdb.node.base.DataCapacity;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbKey;
@@ -64,7 +65,7 @@ class SnapshotCommandTest {
         List.of(file),
         List.of(new SeedFile.Shard("0".repeat(40), SlotSet.ALL, List.of(temp.resolve("node")))),
         1,
-        Long.MAX_VALUE,
+        DataCapacity.ofMemory(Long.MAX_VALUE),
         ModulePolicy.FAIL,
         ReadWatcher.NONE);
     return "file:" + temp.resolve("node/snapshots");

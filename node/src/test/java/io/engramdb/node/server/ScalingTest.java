@@ -11,6 +11,7 @@ import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.backup.SeedFile;
+import io.engramdb.node.base.DataCapacity;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.config.MemberSetting.HostPort;
 import io.engramdb.node.server.CatalogCluster.Node;
@@ -120,7 +121,13 @@ class ScalingTest {
       rdb.writeLong(0);
     }
     SeedFile.Shard shard = new SeedFile.Shard(node.shardId, SlotSet.ALL, List.of(node.directory));
-    SeedFile.plant(List.of(file), List.of(shard), 1, 64 << 20, ModulePolicy.FAIL, (_, _) -> {});
+    SeedFile.plant(
+        List.of(file),
+        List.of(shard),
+        1,
+        DataCapacity.ofMemory(64 << 20),
+        ModulePolicy.FAIL,
+        (_, _) -> {});
   }
 
   @Test

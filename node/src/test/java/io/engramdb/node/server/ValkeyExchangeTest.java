@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.backup.SeedFile;
+import io.engramdb.node.base.DataCapacity;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.rdb.StockRedis;
 import io.engramdb.node.rdb.TextClient;
@@ -156,7 +157,7 @@ class ValkeyExchangeTest {
           List.of(temp.resolve("dump.rdb")),
           List.of(new SeedFile.Shard("0".repeat(40), SlotSet.ALL, List.of(temp))),
           1,
-          Long.MAX_VALUE,
+          DataCapacity.ofMemory(Long.MAX_VALUE),
           ModulePolicy.FAIL,
           ReadWatcher.NONE);
       try (SnapshotStore store =

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * fails.
  */
 final class InventoryStore {
-  private static final String KEY = "inventory.json";
 
   private final ClusterObjects objects;
   private @Nullable ConfigMap stored;
@@ -29,7 +28,7 @@ final class InventoryStore {
     inventory = null;
     stored = objects.findOwn(ConfigMap.class, objects.names().inventory()).orElse(null);
     if (stored != null) {
-      Inventory found = Inventory.decode(stored.getData().getOrDefault(KEY, ""));
+      Inventory found = Inventory.decode(stored.getData().getOrDefault(Inventory.KEY, ""));
       // A copy would connect to the members of the original.
       if (!found.site().namespace().equals(objects.namespace())
           || !found.names().equals(objects.names())) {
@@ -58,7 +57,7 @@ final class InventoryStore {
                   .withName(objects.names().inventory())
                   .endMetadata()
               : stored.edit();
-      stored = objects.save(map.addToData(KEY, next.encode()).build());
+      stored = objects.save(map.addToData(Inventory.KEY, next.encode()).build());
       inventory = next;
     }
   }

@@ -27,6 +27,9 @@ public record Inventory(
     Set<Operation> unfinished,
     Roster roster,
     Managed managed) {
+  /** The entry of the ConfigMap that holds the encoded inventory. */
+  public static final String KEY = "inventory.json";
+
   private static final int FORMAT = 1;
   private static final ObjectMapper JSON = new ObjectMapper();
 

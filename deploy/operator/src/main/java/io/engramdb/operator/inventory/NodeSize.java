@@ -30,6 +30,11 @@ public record NodeSize(long memoryBytes, long heapBytes, long flashBytes) {
     return new NodeSize(memory, heap, flash);
   }
 
+  /** The memory limit for which this heap would be derived. */
+  public static long memoryFor(long heapBytes) {
+    return heapBytes + heapBytes / 2 + JVM_BYTES;
+  }
+
   static long bytes(String field, String quantity) {
     SpecCheck.require(
         quantity.matches("\\d{1,15}(k|Ki)?|\\d{1,9}Mi?|\\d{1,6}(\\.\\d{1,6})?[MGT]i?"),

@@ -20,7 +20,6 @@ import java.util.Optional;
 
 /** One {@code EngramCluster}, and the objects that outlive it. */
 record ClusterResource(KubernetesApi api, Names names) {
-  private static final String INVENTORY_KEY = "inventory.json";
   private static final Duration STOP_LIMIT = Duration.ofMinutes(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -40,7 +39,7 @@ record ClusterResource(KubernetesApi api, Names names) {
   /** Returns the spec that the operator accepted last, also after the resource was deleted. */
   Optional<ClusterSpec> acceptedSpec() {
     return api.find(ConfigMap.class, names.inventory())
-        .map(map -> Inventory.decode(map.getData().getOrDefault(INVENTORY_KEY, "")).spec());
+        .map(map -> Inventory.decode(map.getData().getOrDefault(Inventory.KEY, "")).spec());
   }
 
   void create(ClusterSpec spec) {

@@ -25,7 +25,6 @@ record ClusterSpecs(
   private static final String ID_ANNOTATION = "engramdb.io/control-plane-cluster";
 
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final long JVM_BYTES = 256L << 20;
 
   /** The log and several snapshots, in multiples of a shard's data. */
   private static final int STORAGE_FACTOR = 7;
@@ -118,7 +117,7 @@ record ClusterSpecs(
     String minimum = settings.template().spec().size().storage();
     spec.withObject("/size")
         .put("heap", quantity(heap))
-        .put("memory", Math.ceilDiv(heap + heap / 2 + JVM_BYTES, 1 << 20) + "Mi")
+        .put("memory", Math.ceilDiv(NodeSize.memoryFor(heap), 1 << 20) + "Mi")
         .put(
             "storage",
             storage > new Quantity(minimum).getNumericalAmount().longValue()
