@@ -21,6 +21,8 @@ local function checked(...)
   return ...
 end
 
+local call, protected_call = redis.call, redis.pcall
+
 for _, library in next, {redis, registry, cmsgpack, bit, struct, patterns, formats, host} do
   for name, member in next, library do
     if type(member) == 'function' then
@@ -28,6 +30,17 @@ for _, library in next, {redis, registry, cmsgpack, bit, struct, patterns, forma
         return checked(member(...))
       end
     end
+  end
+end
+
+-- Commands are the most frequent calls. They have one result, which needs no second function.
+for name, member in next, {call = call, pcall = protected_call} do
+  redis[name] = function(...)
+    local result, err = member(...)
+    if result ~= FAILED then
+      return result
+    end
+    error(err, 0)
   end
 end
 
@@ -171,13 +184,12 @@ local function list(...)
 end
 
 -- Helpers for the code that Lua51Source inserts. Traversing the globals does not show them.
-local hidden = {
-  __index = setmetatable({
-    __lua51_results = function(...) return ... end,
-    __lua51_list = list,
-    __lua51_arg = function(...) return rawset(list(...), 'n', select('#', ...)) end,
-  }, strict),
+local helpers = {
+  __lua51_results = function(...) return ... end,
+  __lua51_list = list,
+  __lua51_arg = function(...) return rawset(list(...), 'n', select('#', ...)) end,
 }
+local hidden = {__index = setmetatable(helpers, strict)}
 
 local function copy(source)
   local target = {}
@@ -212,14 +224,30 @@ local function_globals, library_front = new_world(commands)
 local loading_globals = with_api({}, setmetatable(registry, strict))
 local library_view = getmetatable(library_front)
 
--- Entry points for LuaRuntime
+-- Each read through a front costs a failed lookup and a metamethod. So a chunk's environment is normally a
+-- second front, which holds the common globals itself. That front cannot refuse assignments to them, and
+-- Lua51Source finds the chunks that may not have it. No script can get hold of its environment.
+local script_cache = setmetatable({}, getmetatable(script_front))
+local library_cache = setmetatable({}, library_view)
+local library_cache_is_full = false
 
-local function adopt(chunk)
-  return setfenv(chunk, script_front)
+local function fill_cache(cache, globals)
+  for name in next, host.cached_globals do
+    rawset(cache, name, rawget(globals, name) or rawget(helpers, name))
+  end
 end
 
-local function adopt_library(chunk)
-  return setfenv(chunk, library_front)
+script_globals.KEYS, script_globals.ARGV = {}, {}
+fill_cache(script_cache, script_globals)
+
+-- Entry points for LuaRuntime
+
+local function adopt(chunk, may_assign)
+  return setfenv(chunk, may_assign and script_front or script_cache)
+end
+
+local function adopt_library(chunk, may_assign)
+  return setfenv(chunk, may_assign and library_front or library_cache)
 end
 
 local function describe_error(err)
@@ -228,18 +256,27 @@ end
 
 local function run(script, keys, arguments)
   script_globals.KEYS, script_globals.ARGV = keys, arguments
+  script_cache.KEYS, script_cache.ARGV = keys, arguments
   reset()
   return script()
 end
 
 local function load_library(chunk)
+  library_cache_is_full = false
   library_view.__index = loading_globals
+  for name in next, library_cache do
+    library_cache[name] = nil
+  end
   reset()
   return chunk()
 end
 
 local function call_function(callback, keys, arguments)
-  library_view.__index = function_globals
+  if not library_cache_is_full then
+    library_view.__index = function_globals
+    fill_cache(library_cache, function_globals)
+    library_cache_is_full = true
+  end
   reset()
   return callback(keys, arguments)
 end

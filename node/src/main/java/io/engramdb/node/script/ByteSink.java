@@ -1,7 +1,7 @@
 package io.engramdb.node.script;
 
 import io.engramdb.node.command.CommandError;
-import java.nio.charset.StandardCharsets;
+import io.engramdb.node.command.Numbers;
 import java.util.Arrays;
 
 /** A growing array of bytes, for libraries that build strings. */
@@ -39,7 +39,15 @@ final class ByteSink {
   }
 
   void write(String ascii) {
-    write(ascii.getBytes(StandardCharsets.ISO_8859_1));
+    reserve(ascii.length());
+    for (int i = 0; i < ascii.length(); i++) {
+      array[size++] = (byte) ascii.charAt(i);
+    }
+  }
+
+  void writeDecimal(long value) {
+    reserve(Numbers.lengthOf(value));
+    size = Numbers.write(value, array, size);
   }
 
   /** Writes the lowest bytes of a value, the highest of them first. */
@@ -53,7 +61,7 @@ final class ByteSink {
   void writeNative(long from, long to) {
     int length = Math.toIntExact(to - from);
     reserve(length);
-    Lua.copyString(from, array, size, length);
+    Lua.appendString(from, array, size, length);
     size += length;
   }
 
@@ -75,11 +83,15 @@ final class ByteSink {
       throw TOO_LONG;
     }
     if (array.length - size < more) {
-      int doubled = (int) Math.min(maxBytes, 2L * array.length);
-      int capacity = Math.max(doubled, size + more);
-      lua.memory().require(capacity);
-      lua.memory().reserve((long) capacity - array.length);
-      array = Arrays.copyOf(array, capacity);
+      grow(more);
     }
+  }
+
+  private void grow(int more) {
+    int doubled = (int) Math.min(maxBytes, 2L * array.length);
+    int capacity = Math.max(doubled, size + more);
+    lua.memory().require(capacity);
+    lua.memory().reserve((long) capacity - array.length);
+    array = Arrays.copyOf(array, capacity);
   }
 }

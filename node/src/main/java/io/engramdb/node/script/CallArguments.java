@@ -40,7 +40,7 @@ final class CallArguments {
         long address = lua.stringAddress(stack, i);
         int length = lua.stringLength();
         reserve(end, length);
-        Lua.copyString(address, buffer, end, length);
+        Lua.appendString(address, buffer, end, length);
         end += length;
       } else if (type == Lua.NUMBER) {
         reserve(end, Doubles.MAX_CHARS);

@@ -1,11 +1,16 @@
 package io.engramdb.node.script;
 
+import static io.engramdb.node.script.LuaLayout.SLOT_BYTES;
+
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.CommandError;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,10 +19,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One Lua state and the stack operations on it. A stack is named by its address, because a
- * coroutine has one of its own. Shard thread only.
+ * coroutine has one of its own. The common cases work on {@link LuaLayout}, and all others call the
+ * C interface. Shard thread only.
  */
 final class Lua implements AutoCloseable {
 
+  static final int NONE = -1;
   static final int NIL = 0;
   static final int BOOLEAN = 1;
   static final int LIGHT_USERDATA = 2;
@@ -25,15 +32,25 @@ final class Lua implements AutoCloseable {
   static final int STRING = 4;
   static final int TABLE = 5;
   static final int FUNCTION = 6;
+  static final int USERDATA = 7;
+  static final int THREAD = 8;
 
   static final int REGISTRY = -10000;
-  private static final int FIRST_UPVALUE = -10003;
 
   /** What {@link Function#call} returns to raise the value on top of the stack. */
   static final int RAISE = -1;
 
   /** Strings up to this size pass through one buffer that is kept, bytes. */
   private static final int SCRATCH_BYTES = 64 * 1024;
+
+  /** Up to this size, copying whole words is faster than a bulk copy. */
+  private static final int SHORT_STRING_BYTES = 32;
+
+  private static final VarHandle WORDS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+
+  /** LuaJIT's bound on the stack of one C function. */
+  private static final int MAX_FRAME_SLOTS = 8000;
 
   /** Without {@code jit}, which would switch the compiler on: compiled code ignores hooks. */
   private static final List<String> LIBRARIES =
@@ -51,12 +68,13 @@ final class Lua implements AutoCloseable {
 
   private final Arena arena = Arena.ofShared();
   private final MemorySegment scratch = arena.allocate(SCRATCH_BYTES);
-  private final MemorySegment lengthCell = arena.allocate(ValueLayout.JAVA_LONG);
   private final MemorySegment textOnly = arena.allocateFrom("t");
   private final LuaCallStack callStack = new LuaCallStack(arena);
   private final List<Function> functions = new ArrayList<>();
   private final long main;
+  private final long registry;
   private final LuaLimits limits;
+  private final LuaHeap heap;
   private final long dispatcher;
   private final long sourceReader;
 
@@ -65,6 +83,7 @@ final class Lua implements AutoCloseable {
 
   private CommandMemory memory = CommandMemory.detached();
   private @Nullable Lua51Source compiling;
+  private int lastStringLength;
 
   Lua(int maxBytes, long memoryLimitBytes, Supplier<@Nullable CommandError> deadline) {
     this.maxBytes = maxBytes;
@@ -76,7 +95,11 @@ final class Lua implements AutoCloseable {
       LuaApi.PUSHCCLOSURE.call(main, LuaNativeLibrary.find("luaopen_" + library).address(), 0);
       LuaApi.PCALL.call(main, 0, 0, 0, 0);
     }
+    LuaApi.PUSHVALUE.call(main, REGISTRY);
+    registry = LuaApi.longAt(slot(main, -1));
+    pop(main, 1);
     limits = new LuaLimits(main, memoryLimitBytes, deadline, arena);
+    heap = limits.heap();
     dispatcher = LuaApi.pointerTo((stack, _, _, _) -> dispatch(stack), arena);
     sourceReader = LuaApi.pointerTo((stack, _, size, _) -> readSource(stack, size), arena);
   }
@@ -110,7 +133,8 @@ final class Lua implements AutoCloseable {
 
   @Override
   public void close() {
-    limits.detach();
+    // With another allocator than its own, LuaJIT would not unmap its heap.
+    heap.checkAllocations(false);
     LuaApi.CLOSE.call(main, 0);
     arena.close();
   }
@@ -123,6 +147,14 @@ final class Lua implements AutoCloseable {
 
   /** Never throws: a large string that does not fit stops the script and is pushed empty. */
   void push(long stack, byte[] bytes, int offset, int length) {
+    if (length <= SCRATCH_BYTES && heap.allowsCriticalCalls()) {
+      LuaApi.PUSHLSTRING.critical(stack, bytes, offset, length);
+    } else {
+      pushThroughCopy(stack, bytes, offset, length);
+    }
+  }
+
+  private void pushThroughCopy(long stack, byte[] bytes, int offset, int length) {
     if (length <= SCRATCH_BYTES) {
       MemorySegment.copy(bytes, offset, scratch, ValueLayout.JAVA_BYTE, 0, length);
       LuaApi.PUSHLSTRING.call(stack, scratch.address(), length);
@@ -145,7 +177,16 @@ final class Lua implements AutoCloseable {
   /** Pushes a part of a string that is on the stack, given by its addresses. */
   void pushSlice(long stack, long from, long to) {
     limits.require(stack, to - from);
-    LuaApi.PUSHLSTRING.call(stack, from, to - from);
+    allocate(LuaApi.PUSHLSTRING, stack, from, to - from);
+  }
+
+  /** Calls a function that may allocate, in the cheapest way that is safe. */
+  private void allocate(LuaApi function, long stack, long first, long second) {
+    if (heap.allowsCriticalCalls()) {
+      function.critical(stack, first, second);
+    } else {
+      function.call(stack, first, second);
+    }
   }
 
   static byte[] ascii(String text) {
@@ -158,12 +199,21 @@ final class Lua implements AutoCloseable {
    * @return where its bytes are, followed by a zero, as long as it is on the stack
    */
   long stringAddress(long stack, int index) {
-    return LuaApi.TOLSTRING.call(stack, index, lengthCell.address());
+    long value = value(stack, index);
+    if (!LuaLayout.isString(value)) {
+      if (LuaApi.TOLSTRING.call(stack, index, 0) == 0) {
+        lastStringLength = 0;
+        return 0;
+      }
+      value = value(stack, index);
+    }
+    lastStringLength = LuaLayout.stringLength(value);
+    return LuaLayout.stringAddress(value);
   }
 
   /** Length of the string that was looked at last, for reading it in place. */
   long nativeLength() {
-    return lengthCell.get(ValueLayout.JAVA_LONG, 0);
+    return lastStringLength;
   }
 
   /**
@@ -181,6 +231,19 @@ final class Lua implements AutoCloseable {
 
   static void copyString(long address, byte[] into, int offset, int length) {
     MemorySegment.copy(LuaApi.MEMORY, ValueLayout.JAVA_BYTE, address, into, offset, length);
+  }
+
+  /** As {@link #copyString}, but may overwrite the bytes that follow in the array. */
+  static void appendString(long address, byte[] into, int offset, int length) {
+    boolean aligned = (address & (Long.BYTES - 1)) == 0;
+    if (!aligned || length > SHORT_STRING_BYTES || into.length - offset < SHORT_STRING_BYTES) {
+      copyString(address, into, offset, length);
+      return;
+    }
+    // An aligned word lies in the page of its first byte, so reading beyond the end is safe.
+    for (int i = 0; i < length; i += Long.BYTES) {
+      WORDS.set(into, offset + i, LuaApi.longAt(address + i));
+    }
   }
 
   /** The bytes of a string or number. */
@@ -230,13 +293,8 @@ final class Lua implements AutoCloseable {
     } catch (Throwable thrown) {
       limits.fail(thrown);
     }
-    LuaApi.MEMORY.set(ValueLayout.JAVA_LONG, sizeAddress, size);
+    LuaApi.setLong(sizeAddress, size);
     return scratch.address();
-  }
-
-  /** Does a step of collection of that size; 0 for a full one. */
-  void collect(int stepSize) {
-    LuaApi.GC.call(main, stepSize == 0 ? 2 : 5, stepSize);
   }
 
   // --- functions
@@ -252,11 +310,12 @@ final class Lua implements AutoCloseable {
   }
 
   private int dispatch(long stack) {
-    limits.mayRaise(false);
+    limits.enterJava();
     long reserved = memory.reservedBytes();
     int results = 0;
     try {
-      results = invoke(functions.get((int) toNumber(stack, FIRST_UPVALUE)), stack);
+      int function = (int) LuaLayout.number(LuaLayout.firstUpvalue(stack));
+      results = invoke(functions.get(function), stack);
       if (results == RAISE) {
         pushCopy(stack, REGISTRY);
         insert(stack, -2);
@@ -268,7 +327,7 @@ final class Lua implements AutoCloseable {
       limits.fail(thrown);
     }
     memory.releaseTo(reserved);
-    limits.mayRaise(true);
+    limits.enterLua();
     return results;
   }
 
@@ -294,9 +353,9 @@ final class Lua implements AutoCloseable {
    * @return whether it ended well; if not, the error stands on top instead of results
    */
   boolean call(int arguments, int results, int handler) {
-    limits.mayRaise(true);
+    limits.enterLua();
     int status = (int) LuaApi.PCALL.call(main, arguments, results, handler, 0);
-    limits.mayRaise(false);
+    limits.enterJava();
     limits.rethrowFault();
     return status == 0;
   }
@@ -311,42 +370,82 @@ final class Lua implements AutoCloseable {
 
   // --- the stack
 
+  /** The slot of a stack index; 0 if the index is beyond the top. */
+  private static long slot(long stack, int index) {
+    long top = LuaLayout.top(stack);
+    if (index < 0) {
+      return top + (long) index * SLOT_BYTES;
+    }
+    long slot = LuaLayout.base(stack) + (index - 1L) * SLOT_BYTES;
+    return slot < top ? slot : 0;
+  }
+
+  private long value(long stack, int index) {
+    if (index == REGISTRY) {
+      return registry;
+    }
+    long slot = slot(stack, index);
+    return slot == 0 ? LuaLayout.NIL : LuaApi.longAt(slot);
+  }
+
+  /** Pushes a value in the form of {@link LuaLayout}. Never runs the collector. */
+  void pushValue(long stack, long value) {
+    long slot = LuaLayout.top(stack);
+    if (slot + SLOT_BYTES < LuaLayout.limit(stack)) {
+      LuaLayout.setTop(stack, slot + SLOT_BYTES);
+    } else {
+      LuaApi.PUSHNIL.call(stack, 0); // Grows the stack.
+      slot = slot(stack, -1);
+    }
+    LuaApi.setLong(slot, value);
+  }
+
   int type(long stack, int index) {
-    return (int) LuaApi.TYPE.query(stack, index);
+    long slot = slot(stack, index);
+    return slot == 0 ? NONE : LuaLayout.type(LuaApi.longAt(slot));
   }
 
   String typeName(long stack, int index) {
     int type = type(stack, index);
-    return type < 0 ? "no value" : LuaApi.nameAt(LuaApi.TYPENAME.query(stack, type));
+    return type == NONE ? "no value" : LuaApi.nameAt(LuaApi.TYPENAME.query(stack, type));
   }
 
   int top(long stack) {
-    return (int) LuaApi.GETTOP.query(stack, 0);
+    return (int) (LuaLayout.top(stack) - LuaLayout.base(stack)) / SLOT_BYTES;
   }
 
   void top(long stack, int newTop) {
-    LuaApi.SETTOP.call(stack, newTop);
+    long slot = LuaLayout.base(stack) + (long) newTop * SLOT_BYTES;
+    if (slot <= LuaLayout.top(stack)) {
+      LuaLayout.setTop(stack, slot);
+    } else {
+      LuaApi.SETTOP.call(stack, newTop);
+    }
   }
 
   void pop(long stack, int count) {
-    LuaApi.SETTOP.query(stack, -1L - count);
+    LuaLayout.setTop(stack, LuaLayout.top(stack) - (long) count * SLOT_BYTES);
   }
 
   /** Whether that many places more are there. */
   boolean reserve(long stack, int places) {
-    return (int) LuaApi.CHECKSTACK.call(stack, places) != 0;
+    long end = LuaLayout.top(stack) + (long) places * SLOT_BYTES;
+    boolean fits =
+        end <= LuaLayout.limit(stack)
+            && end - LuaLayout.base(stack) <= MAX_FRAME_SLOTS * SLOT_BYTES;
+    return fits || (int) LuaApi.CHECKSTACK.call(stack, places) != 0;
   }
 
   void pushNil(long stack) {
-    LuaApi.PUSHNIL.call(stack, 0);
+    pushValue(stack, LuaLayout.NIL);
   }
 
   void push(long stack, boolean value) {
-    LuaApi.PUSHBOOLEAN.call(stack, value ? 1 : 0);
+    pushValue(stack, value ? LuaLayout.TRUE : LuaLayout.FALSE);
   }
 
   void push(long stack, double value) {
-    LuaApi.PUSHNUMBER.callNumeric(stack, 0, value);
+    pushValue(stack, LuaLayout.valueOf(value));
   }
 
   void pushNullPointer(long stack) {
@@ -354,7 +453,7 @@ final class Lua implements AutoCloseable {
   }
 
   void pushCopy(long stack, int index) {
-    LuaApi.PUSHVALUE.call(stack, index);
+    pushValue(stack, value(stack, index));
   }
 
   void remove(long stack, int index) {
@@ -366,21 +465,25 @@ final class Lua implements AutoCloseable {
   }
 
   boolean toBoolean(long stack, int index) {
-    return (int) LuaApi.TOBOOLEAN.query(stack, index) != 0;
+    return LuaLayout.isTrue(value(stack, index));
   }
 
   double toNumber(long stack, int index) {
-    return LuaApi.TONUMBER.callNumeric(stack, index, 0);
+    long value = value(stack, index);
+    return LuaLayout.isNumber(value)
+        ? LuaLayout.number(value)
+        : LuaApi.TONUMBER.callNumeric(stack, index);
   }
 
   /** A number, or a string that reads as one. */
   boolean isNumber(long stack, int index) {
-    return (int) LuaApi.ISNUMBER.call(stack, index) != 0;
+    return LuaLayout.isNumber(value(stack, index)) || (int) LuaApi.ISNUMBER.call(stack, index) != 0;
   }
 
   /** A string or a number. */
   boolean isString(long stack, int index) {
-    return (int) LuaApi.ISSTRING.query(stack, index) != 0;
+    long value = value(stack, index);
+    return LuaLayout.isString(value) || LuaLayout.isNumber(value);
   }
 
   boolean isNullPointer(long stack, int index) {
@@ -390,27 +493,58 @@ final class Lua implements AutoCloseable {
   // --- tables, always raw
 
   void newTable(long stack, int arraySize, int hashSize) {
-    LuaApi.CREATETABLE.call(stack, arraySize, hashSize);
+    allocate(LuaApi.CREATETABLE, stack, arraySize, hashSize);
+  }
+
+  /** Pushes an empty table with the array part that appending that many elements would give it. */
+  void newArray(long stack, int elements) {
+    newTable(stack, elements == 0 ? 0 : 2 * Integer.highestOneBit(Math.max(1, elements - 1)), 0);
+  }
+
+  LuaLayout.Entries entries(long stack, int table) {
+    return LuaLayout.entries(value(stack, table));
+  }
+
+  /** False if the table certainly has no key but array indexes. */
+  boolean mayHaveFields(long stack, int table) {
+    return LuaLayout.hasHashPart(value(stack, table));
+  }
+
+  boolean hasMetatable(long stack, int table) {
+    return LuaLayout.hasMetatable(value(stack, table));
   }
 
   /** Pushes the element; -1 if index counts from the top is as before the push. */
   void rawGet(long stack, int table, int element) {
-    LuaApi.RAWGETI.call(stack, table, element);
+    long slot = LuaLayout.arraySlot(value(stack, table), element);
+    if (slot == 0) {
+      LuaApi.RAWGETI.call(stack, table, element);
+    } else {
+      pushValue(stack, LuaApi.longAt(slot));
+    }
   }
 
   /** Sets the element to the value on top, which is popped. */
   void rawSet(long stack, int table, int element) {
-    LuaApi.RAWSETI.call(stack, table, element);
+    long target = value(stack, table);
+    long slot = LuaLayout.arraySlot(target, element);
+    if (slot == 0 || LuaLayout.needsWriteBarrier(target)) {
+      allocate(LuaApi.RAWSETI, stack, table, element);
+    } else {
+      long source = slot(stack, -1);
+      LuaApi.setLong(slot, LuaApi.longAt(source));
+      LuaLayout.setTop(stack, source);
+    }
   }
 
   /** Exchanges the key on top for its value. */
   void rawGet(long stack, int table) {
-    LuaApi.RAWGET.call(stack, table);
+    LuaApi.RAWGET.query(stack, table);
   }
 
   /** Sets key and value on top, which are popped. */
   void rawSet(long stack, int table) {
-    LuaApi.RAWSET.call(stack, table);
+    allocate(LuaApi.RAWSET, stack, table, 0);
   }
 
   /** Pushes the value of a field with an ASCII name. */

@@ -62,6 +62,15 @@ final class Lua51Source {
                   + " tonumber tostring type unpack")
               .split(" ", -1));
 
+  /**
+   * The globals that the sandbox copies into the environment of a chunk that assigns none of them.
+   */
+  static final Set<String> CACHED_GLOBALS =
+      Set.of(
+          ("ARGV KEYS __lua51_list __lua51_results cjson cmsgpack ipairs math pairs redis server"
+                  + " string table tonumber tostring unpack")
+              .split(" ", -1));
+
   private final byte[] code;
   private final Lua51Lexer lexer;
   private final Map<Insertion, BitSet> insertions = new EnumMap<>(Insertion.class);
@@ -79,6 +88,7 @@ final class Lua51Source {
   private int argMentions;
   private boolean usesVarargs;
   private boolean unclosed;
+  private boolean mayAssignCachedGlobal;
 
   private Lua51Source(byte[] code) {
     this.code = code;
@@ -100,6 +110,11 @@ final class Lua51Source {
       source.scanElement();
     }
     return source;
+  }
+
+  /** False only if translated source certainly assigns none of {@link #CACHED_GLOBALS}. */
+  boolean mayAssignCachedGlobal() {
+    return mayAssignCachedGlobal;
   }
 
   /** Writes the next piece into a buffer of at least 8 KiB; returns its size, 0 at the end. */
@@ -249,6 +264,9 @@ final class Lua51Source {
   }
 
   private void advance() {
+    boolean cached =
+        CACHED_GLOBALS.contains(lexer.text()) && !previous.equals(".") && !previous.equals("local");
+    boolean namesFunction = previous.equals("function");
     previous = lexer.text();
     unclosed |= lexer.kind() == Lua51Lexer.Kind.END;
     usesVarargs |= at("...");
@@ -257,6 +275,7 @@ final class Lua51Source {
       insert(Insertion.BAD_SUFFIX, lexer.end());
     }
     lexer.advance();
+    mayAssignCachedGlobal |= cached && (namesFunction || at("=") || at(","));
   }
 
   private boolean atEndOfBlock() {

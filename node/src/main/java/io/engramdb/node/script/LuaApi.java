@@ -27,21 +27,17 @@ enum LuaApi {
   GETINFO("lua_getinfo"),
   GETMETATABLE("lua_getmetatable"),
   GETSTACK("lua_getstack"),
-  GETTOP("lua_gettop"),
   INSERT("lua_insert"),
   ISNUMBER("lua_isnumber"),
-  ISSTRING("lua_isstring"),
   LOADX("lua_loadx"),
   NEWUSERDATA("lua_newuserdata"),
   NEXT("lua_next"),
   OBJLEN("lua_objlen"),
   PCALL("lua_pcall"),
-  PUSHBOOLEAN("lua_pushboolean"),
   PUSHCCLOSURE("lua_pushcclosure"),
   PUSHLIGHTUSERDATA("lua_pushlightuserdata"),
   PUSHLSTRING("lua_pushlstring"),
   PUSHNIL("lua_pushnil"),
-  PUSHNUMBER("lua_pushnumber"),
   PUSHVALUE("lua_pushvalue"),
   RAWEQUAL("lua_rawequal"),
   RAWGET("lua_rawget"),
@@ -49,15 +45,12 @@ enum LuaApi {
   RAWSET("lua_rawset"),
   RAWSETI("lua_rawseti"),
   REMOVE("lua_remove"),
-  SETALLOCF("lua_setallocf"),
   SETHOOK("lua_sethook"),
   SETMETATABLE("lua_setmetatable"),
   SETTOP("lua_settop"),
-  TOBOOLEAN("lua_toboolean"),
   TOLSTRING("lua_tolstring"),
   TONUMBER("lua_tonumber"),
   TOUSERDATA("lua_touserdata"),
-  TYPE("lua_type"),
   TYPENAME("lua_typename"),
   NEWSTATE("luaL_newstate"),
   REF("luaL_ref"),
@@ -74,15 +67,17 @@ enum LuaApi {
 
   private static final Linker LINKER = Linker.nativeLinker();
   private static final MethodHandle CALL = LINKER.downcallHandle(signature(5));
-  private static final MethodHandle QUERY =
-      LINKER.downcallHandle(signature(2), Linker.Option.critical(false));
+  private static final MethodHandle CRITICAL =
+      LINKER.downcallHandle(signature(3), Linker.Option.critical(false));
+  private static final MethodHandle CRITICAL_ON_HEAP =
+      LINKER.downcallHandle(
+          FunctionDescriptor.ofVoid(
+              ValueLayout.JAVA_LONG, ValueLayout.ADDRESS, ValueLayout.JAVA_LONG),
+          Linker.Option.critical(true));
   private static final MethodHandle NUMERIC =
       LINKER.downcallHandle(
           FunctionDescriptor.of(
-              ValueLayout.JAVA_DOUBLE,
-              ValueLayout.JAVA_LONG,
-              ValueLayout.JAVA_LONG,
-              ValueLayout.JAVA_DOUBLE));
+              ValueLayout.JAVA_DOUBLE, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG));
 
   private final long address;
 
@@ -102,19 +97,37 @@ enum LuaApi {
     return invoke(address, state, first, second, third, fourth);
   }
 
-  /** A cheaper call, only for functions that never allocate: the allocator is a callback. */
+  /** A {@linkplain #critical critical} call of a function that never allocates. */
   long query(long state, long argument) {
+    return critical(state, argument, 0);
+  }
+
+  /**
+   * A cheaper call. It delays the JVM's safepoints, and a callback would crash the JVM: the checked
+   * allocator is one.
+   */
+  long critical(long state, long first, long second) {
     try {
-      return (long) QUERY.invokeExact(MemorySegment.ofAddress(address), state, argument);
+      return (long) CRITICAL.invokeExact(MemorySegment.ofAddress(address), state, first, second);
     } catch (Throwable e) {
       throw unchecked(e);
     }
   }
 
-  /** For the functions that take or return a double. */
-  double callNumeric(long state, long index, double value) {
+  /** A critical call that passes the address and length of a range of a Java array. */
+  void critical(long state, byte[] bytes, int offset, int length) {
+    MemorySegment range = MemorySegment.ofArray(bytes).asSlice(offset, length);
     try {
-      return (double) NUMERIC.invokeExact(MemorySegment.ofAddress(address), state, index, value);
+      CRITICAL_ON_HEAP.invokeExact(MemorySegment.ofAddress(address), state, range, (long) length);
+    } catch (Throwable e) {
+      throw unchecked(e);
+    }
+  }
+
+  /** For the functions that return a double. */
+  double callNumeric(long state, long index) {
+    try {
+      return (double) NUMERIC.invokeExact(MemorySegment.ofAddress(address), state, index);
     } catch (Throwable e) {
       throw unchecked(e);
     }
@@ -144,6 +157,18 @@ enum LuaApi {
   /** The unsigned byte at an address. */
   static int byteAt(long address) {
     return MEMORY.get(ValueLayout.JAVA_BYTE, address) & 0xFF;
+  }
+
+  static int intAt(long address) {
+    return MEMORY.get(ValueLayout.JAVA_INT_UNALIGNED, address);
+  }
+
+  static long longAt(long address) {
+    return MEMORY.get(ValueLayout.JAVA_LONG_UNALIGNED, address);
+  }
+
+  static void setLong(long address, long value) {
+    MEMORY.set(ValueLayout.JAVA_LONG_UNALIGNED, address, value);
   }
 
   /** A zero-terminated name, cut off after 1024 bytes. */

@@ -2,14 +2,13 @@ package io.engramdb.node.script;
 
 import io.engramdb.node.command.CommandError;
 import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces the time and memory limits of one Lua state, as its count hook and its allocator.
+ * Enforces the time and memory limits of one Lua state, as its count hook and its checked
+ * allocator.
  *
  * <p>Once a script is {@linkplain #stop stopped}, each further instruction raises an error, in
  * every coroutine, so {@code pcall} cannot keep it alive.
@@ -17,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * <p>An allocation beyond the memory limit normally succeeds. The hook then collects garbage before
  * the next instruction, and stops the script if that does not help. The allocator itself fails only
  * a large block far beyond the limit, and never while Java code calls into Lua, because the error
- * would unwind through Java frames. Shard thread only.
+ * would unwind through Java frames.
+ *
+ * <p>Java code asks {@link #admits} before each element that it builds. Far below the limits it
+ * therefore needs no second check, and uses LuaJIT's own allocator. Shard thread only.
  */
 @SuppressWarnings("StaticAssignmentOfThrowable") // CommandError is a value without a stack trace.
 final class LuaLimits {
@@ -40,28 +42,30 @@ final class LuaLimits {
 
   private static final int BLOCK_HEADER_BYTES = 64;
   private static final int MASK_COUNT = 8;
-  private static final int GC_COLLECT = 2;
-  private static final int GC_COUNT_KIB = 3;
-  private static final int GC_COUNT_REST = 4;
 
   private final long state;
   private final long limitBytes;
   private final long blockLimitBytes;
+
+  /** Below this usage no table can outgrow a limit in one step. */
+  private final long uncheckedBytes;
+
   private final Supplier<@Nullable CommandError> deadline;
-  private final long nativeAllocator;
-  private final long nativeHeap;
+  private final LuaHeap heap;
   private final long pollingHook;
   private long raisingHook;
 
-  private long usedBytes;
   private int checks;
+
+  /** Whether Lua can raise an error without unwinding through a Java frame. */
   private boolean mayRaise;
+
   private boolean collectionDue;
   private @Nullable CommandError stopReason;
   private @Nullable Throwable fault;
 
   /**
-   * Takes over the allocator of a new state.
+   * Prepares the limits of a new state.
    *
    * @param deadline polled while Lua runs; returns the reason to stop, or null
    */
@@ -71,17 +75,9 @@ final class LuaLimits {
     this.deadline = deadline;
     blockLimitBytes =
         Math.clamp(limitBytes / 2, SMALL_BLOCK_BYTES, MAX_BLOCK_BYTES) + BLOCK_HEADER_BYTES;
-    MemorySegment cell = arena.allocate(ValueLayout.JAVA_LONG);
-    nativeAllocator = LuaApi.GETALLOCF.call(state, cell.address());
-    nativeHeap = cell.get(ValueLayout.JAVA_LONG, 0);
-    usedBytes =
-        1024L * (int) LuaApi.GC.call(state, GC_COUNT_KIB)
-            + (int) LuaApi.GC.call(state, GC_COUNT_REST);
+    uncheckedBytes = Math.min(blockLimitBytes, limitBytes) / 8;
+    heap = new LuaHeap(state, (_, block, from, to) -> reallocate(block, from, to), arena);
     pollingHook = LuaApi.pointerTo((stack, _, _, _) -> hook(stack), arena);
-    LuaApi.SETALLOCF.call(
-        state,
-        LuaApi.pointerTo((_, block, from, to) -> reallocate(block, from, to), arena),
-        nativeHeap);
   }
 
   /** Starts polling. The hook that the sandbox has set raises an error, which Java cannot do. */
@@ -90,18 +86,20 @@ final class LuaLimits {
     setHook(pollingHook, INSTRUCTIONS_PER_POLL);
   }
 
-  /** Restores LuaJIT's allocator, without which closing the state would not unmap its heap. */
-  void detach() {
-    LuaApi.SETALLOCF.call(state, nativeAllocator, nativeHeap);
+  LuaHeap heap() {
+    return heap;
   }
 
-  long usedBytes() {
-    return usedBytes;
+  /** Called whenever control passes from Java to Lua code. */
+  void enterLua() {
+    mayRaise = true;
+    heap.checkAllocations(true);
   }
 
-  /** Sets whether Lua can raise an error without unwinding through a Java frame. */
-  void mayRaise(boolean allowed) {
-    mayRaise = allowed;
+  /** Called whenever control passes from Lua code to Java. */
+  void enterJava() {
+    mayRaise = false;
+    heap.checkAllocations(heap.usedBytes() >= uncheckedBytes);
   }
 
   /** Stops the running script; the first reason counts. */
@@ -141,16 +139,23 @@ final class LuaLimits {
 
   /** Whether the script may continue and allocate a block of that size; stops it if not. */
   boolean admits(long stack, long bytes) {
+    if (heap.usedBytes() + bytes >= uncheckedBytes) {
+      enforceMemoryLimit(stack, bytes);
+    }
+    return stopReason == null;
+  }
+
+  private void enforceMemoryLimit(long stack, long bytes) {
+    heap.checkAllocations(true);
     if (bytes > blockLimitBytes) {
       stop(OUT_OF_MEMORY);
-    } else if (usedBytes + bytes > limitBytes && stopReason == null) {
-      LuaApi.GC.call(stack, GC_COLLECT);
+    } else if (heap.usedBytes() + bytes > limitBytes && stopReason == null) {
+      heap.collect(stack);
       // Without this margin a script just below the limit would collect after each allocation.
-      if (usedBytes + bytes > limitBytes - limitBytes / 16) {
+      if (heap.usedBytes() + bytes > limitBytes - limitBytes / 16) {
         stop(OUT_OF_MEMORY);
       }
     }
-    return stopReason == null;
   }
 
   /** As {@link #admits}, but throws the reason for the stop. */
@@ -162,10 +167,18 @@ final class LuaLimits {
 
   /** Checks both limits from a loop in Java, where the hook does not fire. Throws on a stop. */
   void check(long stack) {
+    checkTime();
+    require(stack, 0);
+  }
+
+  /** As {@link #check}, for a loop that allocates nothing in Lua. Never runs the collector. */
+  void checkTime() {
     if (++checks % CHECKS_PER_POLL == 0) {
       pollDeadline();
     }
-    require(stack, 0);
+    if (stopReason != null) {
+      throw stopReason;
+    }
   }
 
   void pollDeadline() {
@@ -176,7 +189,7 @@ final class LuaLimits {
   }
 
   private long hook(long stack) {
-    mayRaise = false;
+    enterJava();
     try {
       if (collectionDue && admits(stack, 0)) {
         collectionDue = false;
@@ -186,12 +199,15 @@ final class LuaLimits {
     } catch (Throwable thrown) {
       fail(thrown);
     }
-    mayRaise = true;
+    enterLua();
     return 0;
   }
 
   private long reallocate(long block, long oldBytes, long newBytes) {
-    long total = usedBytes + newBytes - oldBytes;
+    if (newBytes == 0) {
+      return heap.reallocate(block, oldBytes, 0);
+    }
+    long total = heap.usedBytes() + newBytes - oldBytes;
     if (newBytes > oldBytes && newBytes > SMALL_BLOCK_BYTES) {
       // The slack lets string.sub and the string table's growth succeed: LuaJIT runs them from
       // assembly that does not prepare the stack for an error. One instruction follows a stop.
@@ -205,12 +221,11 @@ final class LuaLimits {
         }
       }
     }
-    long result = LuaApi.invoke(nativeAllocator, nativeHeap, block, oldBytes, newBytes, 0);
-    if (result == 0 && newBytes > 0) {
+    long result = heap.reallocate(block, oldBytes, newBytes);
+    if (result == 0) {
       stop(OUT_OF_MEMORY);
       return 0;
     }
-    usedBytes = total;
     if (total > limitBytes && !collectionDue && stopReason == null) {
       collectionDue = true;
       setHook(pollingHook, 1);

@@ -36,7 +36,11 @@ final class LuaNativeLibrary {
     try {
       Path jar = Installation.nodeClasses();
       Path file = jar.resolveSibling("lib").resolve("native", System.mapLibraryName(name));
-      return SymbolLookup.libraryLookup(file, Arena.global());
+      SymbolLookup symbols = SymbolLookup.libraryLookup(file, Arena.global());
+      if (symbols.find(LuaLayout.VERSION_SYMBOL).isEmpty()) {
+        throw new IOException(file + " is not " + LuaLayout.VERSION_SYMBOL);
+      }
+      return symbols;
     } catch (IOException | IllegalArgumentException e) {
       LOG.error("scripts and functions are disabled: {}", e.getMessage());
       return null;

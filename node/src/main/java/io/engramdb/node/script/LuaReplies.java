@@ -122,7 +122,9 @@ final class LuaReplies {
   }
 
   private void writeTable(long stack, int protocol, ReplyWriter reply) {
-    if (has(stack, ERR, Lua.STRING)) {
+    if (!lua.mayHaveFields(stack, -1)) {
+      writeArray(stack, protocol, reply);
+    } else if (has(stack, ERR, Lua.STRING)) {
       String line = countedLine(stack);
       lua.pop(stack, 1);
       CommandError error = errorOf(line);

@@ -38,6 +38,8 @@ final class LuaReplyWriter implements ReplyWriter {
   /** More than the most deeply nested reply needs. */
   private static final int STACK_SLOTS = 64;
 
+  private static final int MAX_PRESIZED_ELEMENTS = 1024;
+
   private enum Kind {
     ARRAY,
     MAP,
@@ -103,8 +105,8 @@ final class LuaReplyWriter implements ReplyWriter {
     missing[depth] = elements;
     filled[depth] = 0;
     depth++;
-    // Without room ahead, as in Redis: with it a table that begins with nil would have a length.
-    lua.newTable(stack, 0, 0);
+    // As in Redis, a table that begins with nil must have no length. Only RESP3 has nil elements.
+    lua.newArray(stack, protocol == 2 ? Math.clamp(elements, 0, MAX_PRESIZED_ELEMENTS) : 0);
     closeIfFull();
   }
 

@@ -49,14 +49,10 @@ public final class LuaRuntime implements AutoCloseable {
   private static final String COMPILING = "Error compiling function: ";
   private static final String REGISTERING = "Error registering functions: ";
 
-  /** Calls between two steps of the collector, and the size of a step, as upstream. */
-  private static final int CALLS_PER_COLLECTION = 50;
-
-  private static final int COLLECTION_STEP = 50;
-
   private static final byte[] ERR = ascii("err");
 
   private final Lua lua;
+  private final LuaHeap heap;
   private final RedisApi api;
   private final LuaReplies replies;
   private final int adopter;
@@ -67,7 +63,6 @@ public final class LuaRuntime implements AutoCloseable {
   private final int libraryLoader;
   private final int functionCaller;
   private final LibraryRegistry registry;
-  private int calls;
   private final LongSupplier nanoTime;
   private final ScriptHost host;
   private @Nullable ScriptRun running;
@@ -95,6 +90,7 @@ public final class LuaRuntime implements AutoCloseable {
     this.host = host;
     this.memoryLimitBytes = memoryLimitBytes;
     lua = new Lua(maxBytes, memoryLimitBytes, this::overdue);
+    heap = lua.limits().heap();
     api = new RedisApi(lua);
     replies = new LuaReplies(lua);
     registry = new LibraryRegistry(lua);
@@ -150,7 +146,7 @@ public final class LuaRuntime implements AutoCloseable {
 
   /** Bytes that the interpreter occupies. */
   long usedBytes() {
-    return lua.limits().usedBytes();
+    return heap.lastUsedBytes();
   }
 
   /**
@@ -175,14 +171,16 @@ public final class LuaRuntime implements AutoCloseable {
       throw CommandError.err(failure + "compiled code is not allowed");
     }
     beganNanos = nanoTime.getAsLong();
-    if (!lua.load(stack, Lua51Source.translated(code), chunkName)) {
+    Lua51Source source = Lua51Source.translated(code);
+    if (!lua.load(stack, source, chunkName)) {
       String message = lua.text(stack, -1);
       lua.pop(stack, 1);
       throw CommandError.err(failure + message);
     }
     lua.pushKept(stack, itsAdopter);
     lua.insert(stack, -2);
-    boolean adopted = lua.call(1, 1, 0);
+    lua.push(stack, source.mayAssignCachedGlobal());
+    boolean adopted = lua.call(2, 1, 0);
     lua.limits().require(stack, 0);
     Invariant.check(adopted, "a chunk was not taken into its world");
   }
@@ -221,9 +219,9 @@ public final class LuaRuntime implements AutoCloseable {
     // Each collection only halves LuaJIT's string buffer and string table.
     long before;
     do {
-      before = usedBytes();
-      lua.collect(0);
-      liveBytes = usedBytes();
+      before = heap.usedBytes();
+      heap.collect(lua.main());
+      liveBytes = heap.usedBytes();
     } while (liveBytes < before - before / 8);
   }
 
@@ -318,12 +316,11 @@ public final class LuaRuntime implements AutoCloseable {
   private void cleanUp() {
     boolean outOfMemory = LuaLimits.OUT_OF_MEMORY.equals(lua.limits().stopReason());
     lua.top(lua.main(), 0);
-    if (outOfMemory || usedBytes() > 2 * liveBytes + MAX_GARBAGE_BYTES) {
+    if (outOfMemory || heap.usedBytes() > 2 * liveBytes + MAX_GARBAGE_BYTES) {
       collect();
       exhausted |= outOfMemory && liveBytes > memoryLimitBytes / 2;
-    } else if (++calls >= CALLS_PER_COLLECTION) {
-      calls = 0;
-      lua.collect(COLLECTION_STEP);
+    } else {
+      heap.collectIfDue();
     }
     lua.limits().reset();
   }

@@ -16,12 +16,23 @@ final class SandboxLibrary extends LuaLibrary {
     put("compile", this::compile);
     put("ordered_keys", this::orderedKeys);
     put("exact_list", this::exactList);
+    putCachedGlobals();
     put("poll", this::poll);
     put("reserve", this::reserve);
     put("raise", stack -> lua.raiseWithPlace(stack, lua.text(stack, 1)));
     put(
         "bad_argument",
         stack -> badArgument(stack, (int) lua.toNumber(stack, 1), lua.text(stack, 2)));
+  }
+
+  private void putCachedGlobals() {
+    long stack = lua.main();
+    lua.newTable(stack, 0, Lua51Source.CACHED_GLOBALS.size());
+    for (String name : Lua51Source.CACHED_GLOBALS) {
+      lua.push(stack, true);
+      lua.setRawField(stack, -2, Lua.ascii(name));
+    }
+    lua.setRawField(stack, -2, Lua.ascii("cached_globals"));
   }
 
   private int badArgument(long stack, int argument, String problem) {

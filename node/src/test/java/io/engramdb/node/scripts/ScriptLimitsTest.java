@@ -48,6 +48,8 @@ class ScriptLimitsTest {
         "local s = 'x' while true do pcall(coroutine.wrap(function() s = s .. s end)) end",
         "local t while true do t = {t, cjson.new(), coroutine.create(function() end)} end",
         "pcall(cjson.decode, '[' .. ('{},'):rep(5e5) .. '1]')",
+        "pcall(cjson.decode, '[' .. ('1,'):rep(6e5) .. '1]')",
+        "local t = {} for i = 1, 1e9 do t[i] = struct.pack('c50000', i .. ('x'):rep(5e4)) end",
         "pcall(cmsgpack.unpack, '\\221\\255\\255\\255\\255' .. ('\\144'):rep(1e6))",
         "return ('x'):rep(1e6):match(('(.'):rep(30) .. '*' .. (')'):rep(30))",
         "loadstring(('f=function() ' .. ('f=function() end '):rep(999) .. 'end '):rep(99))",
@@ -122,6 +124,29 @@ class ScriptLimitsTest {
   void garbageDoesNotCountAgainstTheLimit() {
     String script = "collectgarbage('stop') for i = 1, 99 do local s = ('x'):rep(5e5) .. i end";
     assertEquals(":1", call("EVAL", script + " return 1", "0"));
+  }
+
+  /** The heap grows through the sizes at which allocator and calls change, in a coroutine. */
+  @Test
+  void valuesFromJavaSurviveWhileTheHeapGrows() {
+    String script =
+        """
+        local kept, weak = {}, setmetatable({}, {__mode = 'v'})
+        return coroutine.wrap(function()
+          for i = 1, 2500 do
+            redis.call('hset', 'h', 'n', i)
+            weak['k' .. i % 20] = {i}
+            cmsgpack.pack(weak, cjson.encode(weak))
+            local reply = redis.call('hmget', 'h', 'n', 'absent')
+            kept[i] = cjson.decode(cjson.encode({reply = reply, pad = i .. ('x'):rep(1500)}))
+          end
+          for i, each in ipairs(kept) do
+            assert(each.reply[1] == tostring(i) and each.pad == i .. ('x'):rep(1500))
+          end
+          return collectgarbage('count') > 4096
+        end)()
+        """;
+    assertEquals(":1", call("EVAL", script, "0"));
   }
 
   @Test
