@@ -13,7 +13,17 @@ final class CNumber {
               + "|(?:[0-9]++\\.?[0-9]*|\\.[0-9]+)(?:[eE][+-]?[0-9]+)?"
               + "|(?i:infinity|inf|nan))");
 
+  private static final double[] POWERS_OF_TEN = {
+    1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16,
+    1e17, 1e18
+  };
+
   private CNumber() {}
+
+  /** An exact power, for exponents from 0 to 18. */
+  static double powerOfTen(int exponent) {
+    return POWERS_OF_TEN[exponent];
+  }
 
   /** How much of a text's beginning is a number; 0 for nothing. */
   static int length(String text) {

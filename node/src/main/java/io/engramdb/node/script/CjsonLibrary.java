@@ -52,17 +52,32 @@ final class CjsonLibrary extends LuaLibrary {
     return 1;
   }
 
+  private void putCodec(String name, Lua.Function function) {
+    put(
+        name,
+        stack -> {
+          takeSettings(stack);
+          return function.call(stack);
+        });
+  }
+
   private void putConfigured(String name, Lua.Function function) {
     put(
         name,
         stack -> {
-          long address = LuaApi.TOUSERDATA.query(stack, 1);
-          lua.remove(stack, 1);
-          load(address);
+          long address = takeSettings(stack);
           int results = function.call(stack);
           store(settings(), address);
           return results;
         });
+  }
+
+  /** Removes the first argument and loads the settings in it; returns their address. */
+  private long takeSettings(long stack) {
+    long address = LuaApi.TOUSERDATA.query(stack, 1);
+    lua.remove(stack, 1);
+    load(address);
+    return address;
   }
 
   private int[] settings() {
@@ -109,9 +124,10 @@ final class CjsonLibrary extends LuaLibrary {
 
   /** Whether the metatable of the table on top declares it an array, even if it is empty. */
   boolean isMarkedArray(long stack) {
-    if ((int) LuaApi.GETMETATABLE.call(stack, -1) == 0) {
+    if (!lua.hasMetatable(stack, -1)) {
       return false;
     }
+    LuaApi.GETMETATABLE.call(stack, -1);
     lua.rawField(stack, -1, ascii("__is_cjson_array"));
     lua.pushKept(stack, arrayMetatable);
     boolean marked = lua.toBoolean(stack, -2) || (int) LuaApi.RAWEQUAL.call(stack, -1, -3) != 0;
@@ -122,8 +138,8 @@ final class CjsonLibrary extends LuaLibrary {
   @Override
   void pushTable() {
     lua.newTable(lua.main(), 0, 16);
-    putConfigured("encode", this::encode);
-    putConfigured("decode", this::decode);
+    putCodec("encode", this::encode);
+    putCodec("decode", this::decode);
     putConfigured("encode_sparse_array", this::sparseArray);
     putConfigured("encode_max_depth", stack -> depth(stack, true));
     putConfigured("decode_max_depth", stack -> depth(stack, false));
@@ -161,7 +177,7 @@ final class CjsonLibrary extends LuaLibrary {
       return wrongType(stack, 1, "decode", "string");
     }
     try {
-      new JsonDecoder(lua, this, stack, lua.bytes(stack, 1)).decode();
+      new JsonDecoder(lua, this, stack).decode();
       return 1;
     } catch (Failure failure) {
       return lua.raiseWithPlace(stack, String.valueOf(failure.getMessage()));

@@ -70,7 +70,8 @@ final class FormatLibrary extends LuaLibrary {
       } else {
         String modifiers = modifiers(p);
         p += modifiers.length();
-        convert(stack, argument, "%" + modifiers, (char) byteAt(p), out);
+        convert(
+            stack, argument, modifiers.isEmpty() ? "%" : "%" + modifiers, (char) byteAt(p), out);
       }
     }
     out.push(stack);
@@ -109,8 +110,14 @@ final class FormatLibrary extends LuaLibrary {
   private void convert(long stack, int argument, String prefix, char conversion, ByteSink out) {
     switch (conversion) {
       case 'c' -> printLong(prefix + 'c', (int) checkNumber(stack, argument), out);
-      case 'd', 'i' ->
-          printLong(prefix + "ld", LuaReplies.truncated(checkNumber(stack, argument)), out);
+      case 'd', 'i' -> {
+        long value = LuaReplies.truncated(checkNumber(stack, argument));
+        if (prefix.equals("%")) {
+          out.writeDecimal(value);
+        } else {
+          printLong(prefix + "ld", value, out);
+        }
+      }
       case 'o', 'u', 'x', 'X' ->
           printLong(
               prefix + 'l' + conversion, LuaNumbers.unsigned(checkNumber(stack, argument)), out);
@@ -124,6 +131,10 @@ final class FormatLibrary extends LuaLibrary {
           quote(text, text + length, out);
         } else if (length >= LONG_STRING_BYTES && prefix.indexOf('.') < 0) {
           out.writeNative(text, text + length);
+        } else if (prefix.equals("%")) {
+          for (long p = text; byteAt(p) != 0; p++) {
+            out.write(byteAt(p));
+          }
         } else {
           printLong(prefix + 's', text, out);
         }

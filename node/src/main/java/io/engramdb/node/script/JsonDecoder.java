@@ -10,6 +10,15 @@ final class JsonDecoder {
 
   private static final int PLACES_PER_LEVEL = 6;
 
+  /** The first elements of a container wait on the stack, so that its table is allocated once. */
+  private static final int MAX_WAITING_ELEMENTS = 32;
+
+  /** No elements wait in deeper containers, which leaves the stack to their nesting. */
+  private static final int MAX_WAITING_DEPTH = 16;
+
+  /** A double holds any integer of that many digits. */
+  private static final int MAX_EXACT_DIGITS = 15;
+
   private enum Token {
     OBJECT_BEGIN("T_OBJ_BEGIN"),
     OBJECT_END("T_OBJ_END"),
@@ -35,20 +44,24 @@ final class JsonDecoder {
   private final CjsonLibrary settings;
   private final long stack;
   private final byte[] text;
+  private final long textAddress;
   private int at;
 
   // The token that was read last.
   private Token token = Token.END;
   private int tokenStart;
   private final ByteSink string;
+  private boolean hasEscapes;
   private double number;
   private String problem = "";
 
-  JsonDecoder(Lua lua, CjsonLibrary settings, long stack, byte[] text) {
+  /** A decoder for the string at index 1. */
+  JsonDecoder(Lua lua, CjsonLibrary settings, long stack) {
     this.lua = lua;
     this.settings = settings;
     this.stack = stack;
-    this.text = text;
+    text = lua.bytes(stack, 1);
+    textAddress = lua.stringAddress(stack, 1);
     string = new ByteSink(lua);
   }
 
@@ -73,7 +86,7 @@ final class JsonDecoder {
   private void value(int depth) {
     lua.limits().check(stack);
     switch (token) {
-      case STRING -> string.push(stack);
+      case STRING -> pushString();
       case NUMBER -> lua.push(stack, number);
       case BOOLEAN -> lua.push(stack, text[tokenStart] == 't');
       case NULL -> lua.pushNullPointer(stack);
@@ -84,36 +97,77 @@ final class JsonDecoder {
 
   /** Pushes the object or array that begins here. */
   private void container(int depth) {
-    if (depth > settings.decodeDepth || !lua.reserve(stack, PLACES_PER_LEVEL)) {
+    int waiting = depth <= MAX_WAITING_DEPTH ? MAX_WAITING_ELEMENTS : 0;
+    if (depth > settings.decodeDepth || !lua.reserve(stack, PLACES_PER_LEVEL + 2 * waiting)) {
       throw new Failure("Found too many nested data structures (" + depth + ") at character " + at);
     }
     boolean array = token == Token.ARRAY_BEGIN;
     Token end = array ? Token.ARRAY_END : Token.OBJECT_END;
-    lua.newTable(stack, 0, 0);
-    if (array) {
-      settings.markDecodedArray(stack);
+    int elements = 0;
+    read();
+    for (boolean more = token != end; more; more = hasNextElement(end)) {
+      if (elements == waiting) {
+        moveIntoTable(array, elements);
+      }
+      if (!array) {
+        key();
+      }
+      value(depth);
+      if (++elements > waiting) {
+        store(array, elements);
+      }
     }
+    if (elements <= waiting) {
+      moveIntoTable(array, elements);
+    }
+  }
+
+  /** Replaces the waiting elements by a table that holds them. */
+  private void moveIntoTable(boolean array, int elements) {
+    int first = lua.top(stack) + 1 - (array ? elements : 2 * elements);
+    if (array) {
+      lua.newArray(stack, elements);
+      settings.markDecodedArray(stack);
+    } else {
+      lua.newTable(stack, 0, elements);
+    }
+    int source = first;
+    for (int i = 1; i <= elements; i++) {
+      if (!array) {
+        lua.pushCopy(stack, source++);
+      }
+      lua.pushCopy(stack, source++);
+      store(array, i);
+    }
+    lua.insert(stack, first);
+    lua.top(stack, first);
+  }
+
+  private void store(boolean array, int index) {
+    if (array) {
+      lua.rawSet(stack, -2, index);
+    } else {
+      lua.rawSet(stack, -3);
+    }
+  }
+
+  private boolean hasNextElement(Token end) {
     read();
     if (token == end) {
-      return;
+      return false;
     }
-    for (int elements = 1; true; elements++) {
-      if (array) {
-        value(depth);
-        lua.rawSet(stack, -2, elements);
-      } else {
-        key();
-        value(depth);
-        lua.rawSet(stack, -3);
-      }
-      read();
-      if (token == end) {
-        return;
-      }
-      if (token != Token.COMMA) {
-        throw unexpected(array ? "comma or array end" : "comma or object end");
-      }
-      read();
+    if (token != Token.COMMA) {
+      throw unexpected(end == Token.ARRAY_END ? "comma or array end" : "comma or object end");
+    }
+    read();
+    return true;
+  }
+
+  private void pushString() {
+    if (hasEscapes) {
+      string.push(stack);
+    } else {
+      lua.pushSlice(stack, textAddress + tokenStart + 1, textAddress + at - 1);
     }
   }
 
@@ -121,7 +175,7 @@ final class JsonDecoder {
     if (token != Token.STRING) {
       throw unexpected("object key string");
     }
-    string.push(stack);
+    pushString();
     read();
     if (token != Token.COLON) {
       throw unexpected("colon");
@@ -136,11 +190,13 @@ final class JsonDecoder {
   }
 
   private void read() {
-    while (peek(0) == ' ' || peek(0) == '\t' || peek(0) == '\n' || peek(0) == '\r') {
+    int next = peek(0);
+    while (next == ' ' || next == '\t' || next == '\n' || next == '\r') {
       at++;
+      next = peek(0);
     }
     tokenStart = at;
-    switch (peek(0)) {
+    switch (next) {
       case -1 -> token = Token.END;
       case '{' -> single(Token.OBJECT_BEGIN);
       case '}' -> single(Token.OBJECT_END);
@@ -149,7 +205,11 @@ final class JsonDecoder {
       case ',' -> single(Token.COMMA);
       case ':' -> single(Token.COLON);
       case '"' -> readString();
-      case '-', '0', '1', '2', '3', '4', '5', '6', '7', '8', '9' -> readNumber();
+      case '-', '0', '1', '2', '3', '4', '5', '6', '7', '8', '9' -> {
+        if (!readShortDecimal()) {
+          readNumber();
+        }
+      }
       default -> readWord();
     }
   }
@@ -165,11 +225,12 @@ final class JsonDecoder {
   }
 
   private boolean follows(String word) {
-    if (at + word.length() > text.length) {
-      return false;
+    for (int i = 0; i < word.length(); i++) {
+      if (peek(i) != word.charAt(i)) {
+        return false;
+      }
     }
-    String found = new String(text, at, word.length(), StandardCharsets.ISO_8859_1);
-    return found.equals(word);
+    return true;
   }
 
   private void readWord() {
@@ -191,6 +252,37 @@ final class JsonDecoder {
     int shown = Math.min(8, text.length - at);
     String word = new String(text, at, shown, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
     return word.startsWith("inf") || word.startsWith("nan");
+  }
+
+  /**
+   * Reads a valid JSON number of few digits without an exponent. The digits and the power of ten
+   * are exact doubles, so their quotient is correctly rounded.
+   */
+  private boolean readShortDecimal() {
+    boolean negative = text[at] == '-';
+    int start = negative ? at + 1 : at;
+    int point = -1;
+    long digits = 0;
+    int end = start;
+    for (; end < text.length && isNumberPart(text[end]); end++) {
+      if (text[end] >= '0' && text[end] <= '9') {
+        digits = 10 * digits + (text[end] - '0');
+      } else if (text[end] == '.' && point < 0) {
+        point = end;
+      } else {
+        return false;
+      }
+    }
+    int whole = (point < 0 ? end : point) - start;
+    int decimals = point < 0 ? 0 : end - point - 1;
+    if (whole == 0 || (whole > 1 && text[start] == '0') || whole + decimals > MAX_EXACT_DIGITS) {
+      return false;
+    }
+    double size = (double) digits / CNumber.powerOfTen(decimals);
+    number = negative ? -size : size;
+    token = Token.NUMBER;
+    at = end;
+    return true;
   }
 
   private void readNumber() {
@@ -258,7 +350,10 @@ final class JsonDecoder {
       error("unexpected end of string");
       return;
     }
-    out.write(text, from, i - from);
+    hasEscapes = from != at + 1;
+    if (hasEscapes) {
+      out.write(text, from, i - from);
+    }
     token = Token.STRING;
     at = i + 1;
   }

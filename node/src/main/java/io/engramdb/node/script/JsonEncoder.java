@@ -31,7 +31,7 @@ final class JsonEncoder {
 
   /** Writes the value on top, which stays, unless it is a table. */
   private boolean scalar() {
-    lua.limits().check(stack);
+    lua.limits().checkTime();
     switch (lua.type(stack, -1)) {
       case Lua.STRING -> string(-1);
       case Lua.NUMBER -> number(lua.toNumber(stack, -1));
@@ -90,17 +90,19 @@ final class JsonEncoder {
   private int arrayLength() {
     double largest = 0;
     int items = 0;
-    lua.pushNil(stack);
-    while (lua.next(stack, -2)) {
-      lua.pop(stack, 1);
-      double key = lua.type(stack, -1) == Lua.NUMBER ? lua.toNumber(stack, -1) : 0;
-      if (key < 1 || key != Math.floor(key) || key > Integer.MAX_VALUE) {
-        lua.pop(stack, 1);
+    LuaLayout.Entries entries = lua.entries(stack, -1);
+    for (int position = 0; position < entries.positions(); position++) {
+      if (entries.value(position) == LuaLayout.NIL) {
+        continue;
+      }
+      long key = entries.key(position);
+      double index = LuaLayout.isNumber(key) ? LuaLayout.number(key) : 0;
+      if (index < 1 || index != Math.floor(index) || index > Integer.MAX_VALUE) {
         return NO_ARRAY;
       }
-      largest = Math.max(largest, key);
+      largest = Math.max(largest, index);
       items++;
-      lua.limits().check(stack);
+      lua.limits().checkTime();
     }
     boolean sparse =
         settings.sparseRatio > 0
@@ -142,36 +144,40 @@ final class JsonEncoder {
         return;
       }
     }
-    out.write(LuaNumbers.general(value, settings.precision));
+    LuaNumbers.writeGeneral(value, settings.precision, out);
   }
 
   private void string(int index) {
     long address = lua.stringAddress(stack, index);
     int length = lua.stringLength();
     out.write('"');
+    int copied = 0;
     for (int i = 0; i < length; i++) {
-      byte b = (byte) LuaApi.byteAt(address + i);
-      switch (b) {
-        case '"', '\\', '/' -> {
-          out.write('\\');
-          out.write(b);
-        }
-        case '\b' -> out.write("\\b");
-        case '\t' -> out.write("\\t");
-        case '\n' -> out.write("\\n");
-        case '\f' -> out.write("\\f");
-        case '\r' -> out.write("\\r");
-        default -> {
-          if ((b >= 0 && b < ' ') || b == 0x7F) {
-            out.write("\\u00");
-            out.write(Character.forDigit(b >> 4, 16));
-            out.write(Character.forDigit(b & 0xF, 16));
-          } else {
-            out.write(b);
-          }
-        }
+      int b = LuaApi.byteAt(address + i);
+      if (b < ' ' || b == '"' || b == '\\' || b == '/' || b == 0x7F) {
+        out.writeNative(address + copied, address + i);
+        escape(b);
+        copied = i + 1;
       }
     }
+    out.writeNative(address + copied, address + length);
     out.write('"');
+  }
+
+  private void escape(int b) {
+    out.write('\\');
+    switch (b) {
+      case '"', '\\', '/' -> out.write(b);
+      case '\b' -> out.write('b');
+      case '\t' -> out.write('t');
+      case '\n' -> out.write('n');
+      case '\f' -> out.write('f');
+      case '\r' -> out.write('r');
+      default -> {
+        out.write("u00");
+        out.write(Character.forDigit(b >> 4, 16));
+        out.write(Character.forDigit(b & 0xF, 16));
+      }
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.engramdb.node.script;
 
+import io.engramdb.node.command.Numbers;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -7,8 +8,11 @@ import java.math.RoundingMode;
 /** Numbers as C's {@code printf} writes them with {@code %.NNg}; Lua's own texts are such. */
 final class LuaNumbers {
 
-  /** Largest integer up to which every integer is a double. */
-  private static final double EXACT = 1L << 53;
+  /** Below this, {@code %g} uses an exponent. */
+  private static final double MIN_PLAIN = 1e-4;
+
+  /** Far more than the rounding error of a product below 10^14. */
+  private static final double TIE_MARGIN = 0.05;
 
   private LuaNumbers() {}
 
@@ -19,11 +23,51 @@ final class LuaNumbers {
         : LuaReplies.truncated(value);
   }
 
+  /** Writes what {@link #general} returns, for 1 to 14 digits. */
+  static void writeGeneral(double value, int digits, ByteSink out) {
+    double limit = CNumber.powerOfTen(digits);
+    double size = Math.abs(value);
+    if (size < limit && Double.compare(value, (double) (long) value) == 0) {
+      out.writeDecimal((long) value);
+      return;
+    }
+    if (size >= MIN_PLAIN && size < limit) {
+      int decimals = 0;
+      while (size * CNumber.powerOfTen(decimals + 1) < limit) {
+        decimals++;
+      }
+      double scaled = size * CNumber.powerOfTen(decimals);
+      double rounded = Math.rint(scaled);
+      if (Math.abs(scaled - rounded) < 0.5 - TIE_MARGIN && rounded < limit) {
+        writeFixed(value < 0, (long) rounded, decimals, out);
+        return;
+      }
+    }
+    out.write(general(value, digits));
+  }
+
+  /** Writes {@code scaled / 10^decimals} without trailing zeros. */
+  private static void writeFixed(boolean negative, long scaled, int decimals, ByteSink out) {
+    if (negative) {
+      out.write('-');
+    }
+    long unit = (long) CNumber.powerOfTen(decimals);
+    out.writeDecimal(scaled / unit);
+    long fraction = scaled % unit;
+    if (fraction != 0) {
+      out.write('.');
+      for (int i = Numbers.lengthOf(fraction); i < decimals; i++) {
+        out.write('0');
+      }
+      while (fraction % 10 == 0) {
+        fraction /= 10;
+      }
+      out.writeDecimal(fraction);
+    }
+  }
+
   /** A number with that many significant digits at most, without trailing zeros. */
   static String general(double value, int digits) {
-    if (value == Math.rint(value) && Math.abs(value) < EXACT && digits >= 16) {
-      return value == 0 && 1 / value < 0 ? "-0" : Long.toString((long) value);
-    }
     if (Double.isNaN(value)) {
       return Double.doubleToRawLongBits(value) < 0 ? "-nan" : "nan";
     }

@@ -1,9 +1,10 @@
 package io.engramdb.node.script;
 
+import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Traverses a table in an order that depends on its keys alone.
@@ -12,95 +13,134 @@ import java.util.List;
  * {@code cjson.encode} returns. Here numbers come first, ascending. Strings follow as in a table of
  * Redis that received them alphabetically, so without hash collisions the order is the one of
  * Redis. Tables with keys of other types keep LuaJIT's order.
+ *
+ * <p>Keys are sorted in place, so no garbage may be collected meanwhile: a weak table could lose
+ * them. The table must get no new key during the traversal.
  */
 final class TableOrder {
 
   private static final int KEY_OVERHEAD_BYTES = 64;
+  private static final Comparator<NumberKey> ASCENDING =
+      Comparator.comparingDouble(NumberKey::number);
+
+  private record NumberKey(int position, double number) {}
+
+  /** {@code prefix} holds the first eight bytes, which decide most comparisons. */
+  private record StringKey(int position, long address, int length, long prefix, int hash) {}
 
   private final Lua lua;
   private final long stack;
-  private final List<Double> numbers = new ArrayList<>();
-  private final List<byte[]> strings = new ArrayList<>();
-  private final boolean ordered;
-  private long reservedBytes;
-  private int position;
+  private final LuaLayout.Entries entries;
 
-  /** Prepares the traversal of the table on top of the stack. Needs three free stack slots. */
+  /** The positions to visit; null for LuaJIT's order. */
+  private final int @Nullable [] order;
+
+  private long reservedBytes;
+  private int visited;
+
+  /** Prepares the traversal of the table on top of the stack. Needs two free stack slots. */
   TableOrder(Lua lua, long stack) {
     this.lua = lua;
     this.stack = stack;
-    ordered = collectKeys();
-    if (ordered) {
-      numbers.sort(null);
-      arrangeStrings();
-    }
+    entries = lua.entries(stack, -1);
+    order = sortedPositions();
   }
 
   /** As {@link Lua#next}, for the table below the key on top, which is nil at first. */
   boolean next() {
-    if (!ordered) {
-      return lua.next(stack, -2) || finish();
-    }
     lua.pop(stack, 1);
-    int index = position++;
-    if (index < numbers.size()) {
-      lua.push(stack, numbers.get(index).doubleValue());
-    } else if (index - numbers.size() < strings.size()) {
-      lua.push(stack, strings.get(index - numbers.size()));
-    } else {
-      return finish();
+    while (visited < (order == null ? entries.positions() : order.length)) {
+      int position = order == null ? visited : order[visited];
+      visited++;
+      long value = entries.value(position);
+      if (value != LuaLayout.NIL) {
+        lua.pushValue(stack, entries.key(position));
+        lua.pushValue(stack, value);
+        return true;
+      }
     }
-    lua.pushCopy(stack, -1);
-    lua.rawGet(stack, -3);
-    return true;
-  }
-
-  private boolean finish() {
     lua.memory().releaseTo(lua.memory().reservedBytes() - reservedBytes);
     return false;
   }
 
-  private boolean collectKeys() {
-    lua.pushNil(stack);
-    while (lua.next(stack, -2)) {
-      lua.pop(stack, 1);
-      lua.limits().check(stack);
-      int type = lua.type(stack, -1);
-      long bytes = KEY_OVERHEAD_BYTES;
-      if (type == Lua.NUMBER) {
-        numbers.add(lua.toNumber(stack, -1));
-      } else if (type == Lua.STRING) {
-        strings.add(lua.bytes(stack, -1));
-        bytes += strings.getLast().length;
-      } else {
-        lua.pop(stack, 1);
-        return false;
+  private int @Nullable [] sortedPositions() {
+    List<NumberKey> numbers = new ArrayList<>();
+    List<StringKey> strings = new ArrayList<>();
+    for (int position = 0; position < entries.positions(); position++) {
+      if (entries.value(position) == LuaLayout.NIL) {
+        continue;
       }
-      lua.memory().reserve(bytes);
-      reservedBytes += bytes;
+      lua.limits().checkTime();
+      lua.memory().reserve(KEY_OVERHEAD_BYTES);
+      reservedBytes += KEY_OVERHEAD_BYTES;
+      long key = entries.key(position);
+      if (LuaLayout.isString(key)) {
+        strings.add(stringKey(position, key));
+      } else if (LuaLayout.isNumber(key)) {
+        numbers.add(new NumberKey(position, LuaLayout.number(key)));
+      } else {
+        return null;
+      }
     }
-    return true;
+    numbers.sort(ASCENDING);
+    strings.sort(this::compare);
+    int[] positions = new int[numbers.size() + strings.size()];
+    int count = 0;
+    for (NumberKey key : numbers) {
+      positions[count++] = key.position();
+    }
+    for (StringKey key : arrange(strings)) {
+      if (key != null) {
+        positions[count++] = key.position();
+      }
+    }
+    return positions;
+  }
+
+  private StringKey stringKey(int position, long key) {
+    long address = LuaLayout.stringAddress(key);
+    int length = LuaLayout.stringLength(key);
+    if (length > lua.maxBytes()) {
+      throw ByteSink.TOO_LONG;
+    }
+    long prefix = 0;
+    int hash = length;
+    for (int i = length - 1; i >= 0; i--) {
+      int next = LuaApi.byteAt(address + i);
+      hash ^= (hash << 5) + (hash >>> 2) + next;
+      prefix = (prefix >>> Byte.SIZE) | ((long) next << (Long.SIZE - Byte.SIZE));
+    }
+    return new StringKey(position, address, length, prefix, hash);
+  }
+
+  private int compare(StringKey first, StringKey second) {
+    lua.limits().checkTime();
+    return first.prefix() != second.prefix()
+        ? Long.compareUnsigned(first.prefix(), second.prefix())
+        : compareBytes(first, second);
+  }
+
+  private static int compareBytes(StringKey first, StringKey second) {
+    long a = first.address();
+    long b = second.address();
+    int common = Math.min(first.length(), second.length());
+    long at = MemorySegment.mismatch(LuaApi.MEMORY, a, a + common, LuaApi.MEMORY, b, b + common);
+    return at < 0
+        ? first.length() - second.length()
+        : LuaApi.byteAt(a + at) - LuaApi.byteAt(b + at);
   }
 
   /** A key takes its home slot unless another key is at home there; the loser takes a free one. */
-  private void arrangeStrings() {
-    if (strings.size() < 2) {
-      return;
-    }
-    strings.sort(
-        (first, second) -> {
-          lua.limits().check(stack);
-          return Arrays.compareUnsigned(first, second);
-        });
-    byte[][] slots = new byte[Integer.highestOneBit(strings.size() - 1) * 2][];
-    BitSet atHome = new BitSet();
-    int free = slots.length - 1;
-    for (byte[] key : strings) {
-      int home = hash(key) & (slots.length - 1);
-      byte[] displaced = key;
-      if (!atHome.get(home)) {
-        atHome.set(home);
-        displaced = slots[home];
+  private static @Nullable StringKey[] arrange(List<StringKey> sorted) {
+    int size = Integer.highestOneBit(Math.max(1, sorted.size() - 1)) * 2;
+    @Nullable StringKey[] slots = new StringKey[size];
+    int free = size - 1;
+    for (StringKey key : sorted) {
+      int home = key.hash() & (size - 1);
+      StringKey displaced = slots[home];
+      if (displaced != null && (displaced.hash() & (size - 1)) == home) {
+        displaced = key;
+      } else {
         slots[home] = key;
       }
       if (displaced != null) {
@@ -110,19 +150,6 @@ final class TableOrder {
         slots[free] = displaced;
       }
     }
-    strings.clear();
-    for (byte[] key : slots) {
-      if (key != null) {
-        strings.add(key);
-      }
-    }
-  }
-
-  private static int hash(byte[] key) {
-    int hash = key.length;
-    for (int i = key.length - 1; i >= 0; i--) {
-      hash ^= (hash << 5) + (hash >>> 2) + (key[i] & 0xFF);
-    }
-    return hash;
+    return slots;
   }
 }
