@@ -130,8 +130,11 @@ public final class CommandSpec {
     return fast;
   }
 
-  /** Where the first key stands if that does not depend on the request; else -1. */
-  public int firstKeyPlace() {
+  /** Where the first key probably stands, for prefetching; -1 if that takes work to find out. */
+  public int likelyKeyPlace(Args args) {
+    if (runsScript) {
+      return args.count() > 3 && !args.is(2, "0") ? 3 : -1;
+    }
     return firstKeyPlace;
   }
 

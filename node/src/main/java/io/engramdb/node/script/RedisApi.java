@@ -215,7 +215,7 @@ final class RedisApi extends LuaLibrary {
     if (!writes && !spec.isDenyOom()) {
       return null;
     }
-    if (writes && present.port.obstacle() == Obstacle.NOT_PRIMARY) {
+    if (writes && present.obstacle == Obstacle.NOT_PRIMARY) {
       return CommandError.READ_ONLY;
     }
     if (writes && !present.hasWritten() && present.port.lacksReplicas()) {

@@ -62,7 +62,9 @@ public final class ScriptCache {
   public void eval(ExecutionContext context, Args args, boolean readOnly, ReplyWriter reply) {
     int keys = keyCount(args, CommandError.NOT_AN_INTEGER);
     context.memory().require(args.length(1));
-    Bytes text = args.bytes(1);
+    // Scripts tend to repeat, and comparing a text is cheaper than copying and hashing it.
+    Bytes latest = evaluated.isEmpty() ? Bytes.EMPTY : evaluated.sequencedKeySet().getLast();
+    Bytes text = args.equals(1, latest.array()) ? latest : args.bytes(1);
     Bytes known = evaluated.get(text);
     Script script = compiled(context, known == null ? LuaRuntime.sha(text.array()) : known, text);
     if (known == null) {

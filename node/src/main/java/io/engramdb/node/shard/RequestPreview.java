@@ -48,7 +48,7 @@ final class RequestPreview {
     for (int i = 0; i < count && found < MAX_REQUESTS; i++) {
       Args args = batch[i];
       CommandSpec spec = table.resolve(args);
-      int place = spec == null ? -1 : spec.firstKeyPlace();
+      int place = spec == null ? -1 : spec.likelyKeyPlace(args);
       if (place > 0 && place < args.count()) {
         int hash = ByteHash.of(args.array(), args.offset(place), args.length(place));
         hashes[found++] = hash;
