@@ -265,7 +265,7 @@ final class ServerReport {
   private void scripts() {
     ScriptHost host = services.scripts();
     StoredScripts stored = keyspaces.scripts();
-    long interpreter = host.interpreterBytes();
+    long interpreter = host.reportedBytes();
     long scriptBytes = stored.scriptBytes() + host.scripts().evaluatedBytes();
     size("used_memory_lua", interpreter);
     line("used_memory_vm_eval", interpreter);

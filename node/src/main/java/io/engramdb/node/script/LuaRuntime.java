@@ -43,6 +43,9 @@ public final class LuaRuntime implements AutoCloseable {
   /** Growth since the last full collection that is collected as soon as a script ends. */
   private static final long MAX_GARBAGE_BYTES = 16 << 20;
 
+  /** A full collection of such a heap takes about a millisecond at most. */
+  private static final long SMALL_HEAP_BYTES = 1 << 20;
+
   private static final long NANOS_PER_MS = 1_000_000;
   private static final CommandError LOADS_TOO_LONG = CommandError.err("FUNCTION LOAD timeout");
   private static final CommandError COMPILES_TOO_LONG = CommandError.err("compilation timeout");
@@ -223,6 +226,14 @@ public final class LuaRuntime implements AutoCloseable {
       heap.collect(lua.main());
       liveBytes = heap.usedBytes();
     } while (liveBytes < before - before / 8);
+  }
+
+  /** Collects a small heap, unless it is unchanged since the last full collection. */
+  void collectIfSmall() {
+    long used = heap.usedBytes();
+    if (used != liveBytes && used < SMALL_HEAP_BYTES) {
+      collect();
+    }
   }
 
   void release(int function) {

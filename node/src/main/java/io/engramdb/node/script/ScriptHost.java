@@ -216,8 +216,16 @@ public final class ScriptHost implements LongScript, AutoCloseable {
     return present;
   }
 
+  /** For INFO. Collects a small heap first, which would otherwise show mostly garbage. */
+  public long reportedBytes() {
+    if (runtime != null && running == null) {
+      runtime.collectIfSmall();
+    }
+    return interpreterBytes();
+  }
+
   /** Bytes that the interpreter occupies. */
-  public long interpreterBytes() {
+  private long interpreterBytes() {
     LuaRuntime present = runtime;
     return present == null ? 0 : present.usedBytes();
   }

@@ -150,6 +150,15 @@ class ScriptLimitsTest {
   }
 
   @Test
+  void reportedMemoryOmitsTheGarbageOfASmallHeap() {
+    for (int i = 0; i < 200; i++) {
+      call("EVAL", "return #ARGV[1]", "0", i + "x".repeat(1000));
+    }
+    long reported = scripts.reportedBytes();
+    assertTrue(reported > 0 && reported < 100 << 10, reported + " bytes");
+  }
+
+  @Test
   void theMemoryLimitDiscardsWrites() {
     for (int i = 0; i < 12; i++) {
       call("RPUSH", "list", i + "x".repeat(1 << 20));
