@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from .processes import BenchError, machine_busy_seconds
 from .servers import ROOT, Server, java
 from .sizes import CONNECTIONS, VALUE_BYTES
+from .threads import microseconds_by_role
 
 RUN_SECONDS = 3_600
 MIN_REQUESTS = 1_000
@@ -32,6 +33,8 @@ class Sample:
     # Processors' worth of load that was neither the server nor the client.
     other_load: float
     details: dict = field(default_factory=dict)
+    # Shares of the machine's CPU time: the server's threads by role, the client, and idle time.
+    profile: dict[str, float] = field(default_factory=dict)
 
 
 @dataclass
@@ -42,10 +45,15 @@ class _Usage:
     server_s: float
     client_s: float
     busy_s: float
+    role_us: dict[str, int]
 
     def sample(self, operations: float, rate: float, p50_ms: float, p99_ms: float) -> Sample:
         other_s = self.busy_s - self.server_s - self.client_s
+        machine_s = self.elapsed_s * (os.cpu_count() or 1)
+        seconds = {role: us / 1e6 for role, us in self.role_us.items()}
+        seconds |= {"client": self.client_s, "idle": max(0.0, machine_s - self.busy_s)}
         return Sample(
+            profile={name: spent / machine_s for name, spent in seconds.items()},
             rate=rate,
             p50_ms=p50_ms,
             p99_ms=p99_ms,
@@ -62,6 +70,7 @@ def _children_seconds() -> float:
 
 def _run(server: Server, command: list[str]) -> tuple[str, _Usage]:
     """Runs a client to its end; nothing else of ours ends meanwhile, so its time is the sum's."""
+    roles = microseconds_by_role(server.pids())
     began, busy = time.monotonic(), machine_busy_seconds()
     served, used = server.cpu_seconds(), _children_seconds()
     done = subprocess.run(
@@ -75,6 +84,7 @@ def _run(server: Server, command: list[str]) -> tuple[str, _Usage]:
         server_s=server.cpu_seconds() - served,
         client_s=_children_seconds() - used,
         busy_s=machine_busy_seconds() - busy,
+        role_us=microseconds_by_role(server.pids()) - roles,
     )
     return done.stdout, usage
 

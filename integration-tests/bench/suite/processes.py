@@ -1,6 +1,5 @@
 """Processes that the suite starts, by id: never looked up by name, always ended."""
 
-import contextlib
 import os
 import random
 import signal
@@ -49,16 +48,6 @@ def thread_cpu_ns(pid: int, name: str) -> int:
         if (task / "comm").read_text().strip() == name:
             return int((task / "schedstat").read_text().split()[0])
     raise BenchError(f"process {pid} has no thread {name}")
-
-
-def compiler_seconds(pid: int) -> float:
-    """CPU time of the JIT compiler threads that a process has now."""
-    total_ns = 0
-    for task in Path(f"/proc/{pid}/task").iterdir():
-        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-            if "CompilerThre" in (task / "comm").read_text():
-                total_ns += int((task / "schedstat").read_text().split()[0])
-    return total_ns / 1e9
 
 
 def resident_bytes(pid: int) -> int:

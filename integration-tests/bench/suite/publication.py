@@ -21,8 +21,14 @@ All clients and servers shared one machine: {processors} CPUs ({model}), {memory
 Each figure is the median of up to {rounds} interleaved rounds; brackets hold the range of the \
 rounds. A throughput round lasts {seconds:g} s. Differences below 15 % are noise. `c` is the \
 number of connections and `P` the pipeline depth. CPU time is that of all of a server's \
-processes, Engram's first. See the [method](../DESIGN.md#benchmarks), and the \
-[profile of each missed target](../../docs/performance.md#missed-targets)."""
+processes, Engram's first. See the [method](../DESIGN.md#benchmarks)."""
+PROFILES = """\
+## CPU profiles of missed targets
+
+Shares of the whole machine's CPU time during Engram's rounds, from 2 %. \
+[Performance](../../docs/performance.md#missed-targets) explains each miss.
+"""
+MIN_SHARE = 0.02
 
 
 def publish(results: Path) -> None:
@@ -45,7 +51,23 @@ def publish(results: Path) -> None:
         if lines:
             page.append(table_row(f"**`{row.name}`: {row.title}**", *[""] * (len(COLUMNS) - 1)))
             page += [table_row(*cells(line)) for line in lines]
+    missed = [line for line in run["lines"] if line["met"] is False]
+    profiles = [
+        f"* `{line['row']}`, {line['work']}: {text}" for line in missed if (text := profile(line))
+    ]
+    if profiles:
+        page += ["", PROFILES, *profiles]
     PAGE.write_text("\n".join(page) + "\n")
+
+
+def profile(line: dict[str, Any]) -> str:
+    samples = line["rounds"].get("ours", [])
+    shares: dict[str, float] = {}
+    for sample in samples:
+        for name, share in (sample.get("profile", {}) if isinstance(sample, dict) else {}).items():
+            shares[name] = shares.get(name, 0) + share / len(samples)
+    largest = sorted(shares, key=lambda name: -shares[name])
+    return ", ".join(f"{n} {100 * shares[n]:.0f} %" for n in largest if shares[n] >= MIN_SHARE)
 
 
 def table_row(*texts: str) -> str:

@@ -13,12 +13,12 @@ from .processes import (
     BenchError,
     Child,
     await_true,
-    compiler_seconds,
     cpu_seconds,
     free_ports,
     resident_bytes,
     thread_cpu_ns,
 )
+from .threads import COMPILERS, microseconds_by_role
 
 ROOT = Path(__file__).resolve().parents[3]
 START_SECONDS = 120.0
@@ -43,7 +43,7 @@ class Server:
         return sum(cpu_seconds(pid) for pid in self.pids())
 
     def compiler_seconds(self) -> float:
-        return sum(compiler_seconds(pid) for pid in self.pids())
+        return microseconds_by_role(self.pids())[COMPILERS] / 1e6
 
     def resident_bytes(self) -> int:
         return sum(resident_bytes(pid) for pid in self.pids())

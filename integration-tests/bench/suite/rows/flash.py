@@ -125,16 +125,16 @@ def hot_tail(context: Context, server: Server, hot_keys: int) -> list[Line]:
     # Several passes over the hot keys bring them back into memory.
     FlashLoad(HOT, hot_keys, pipeline=16).run(server, context.sizes.measure_seconds)
     loads[-1].run(server, context.sizes.warm_up_seconds)
-    p99_ms: list[list[float]] = [[] for _ in loads]
+    samples: list[list[Sample]] = [[] for _ in loads]
     for _ in range(context.sizes.rounds):
-        for load, results in zip(loads, p99_ms, strict=True):
-            results.append(load.run(server, context.sizes.measure_seconds).p99_ms)
-    without, beside_hot, beside_cold = p99_ms
+        for load, results in zip(loads, samples, strict=True):
+            results.append(load.run(server, context.sizes.measure_seconds))
+    without, beside_hot, beside_cold = ([sample.p99_ms for sample in each] for each in samples)
     work = "p99 of hot GET beside as many cold ones"
-    return [
-        compare(context.row, work, "ms", beside_cold, "alone", without, Target(2, at_least=False)),
-        compare(context.row, work, "ms", beside_cold, "beside hot", beside_hot),
-    ]
+    target = Target(2, at_least=False)
+    line = compare(context.row, work, "ms", beside_cold, "alone", without, target)
+    line.rounds = {"ours": samples[-1], "peer": samples[0]}
+    return [line, compare(context.row, work, "ms", beside_cold, "beside hot", beside_hot)]
 
 
 def flash(context: Context) -> list[Line]:

@@ -99,7 +99,9 @@ def tail(line: Line, target: Target | None) -> Line:
     """Engram's p99 over its p50 in the rounds of a line."""
     samples = line.rounds["ours"]
     p99, p50 = [s.p99_ms for s in samples], [s.p50_ms for s in samples]
-    return compare(line.row, f"p99 of {line.work}", "ms", p99, "own p50", p50, target)
+    result = compare(line.row, f"p99 of {line.work}", "ms", p99, "own p50", p50, target)
+    result.rounds = {"ours": samples}
+    return result
 
 
 def one_node(context: Context) -> list[Line]:
