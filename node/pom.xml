@@ -62,32 +62,6 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-tcnative-boringssl-static</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-      <exclusions>
-        <exclusion>
-          <!-- Its POM depends on the jars of all platforms. -->
-          <groupId>io.netty</groupId>
-          <artifactId>netty-tcnative-boringssl-static</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-tcnative-boringssl-static</artifactId>
-      <classifier>linux-aarch_64</classifier>
-      <scope>runtime</scope>
-      <exclusions>
-        <exclusion>
-          <!-- Its POM depends on the jars of all platforms. -->
-          <groupId>io.netty</groupId>
-          <artifactId>netty-tcnative-boringssl-static</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
       <groupId>org.jctools</groupId>
       <artifactId>jctools-core</artifactId>
       <version>${jctools.version}</version>
@@ -386,7 +360,7 @@
               <goal>unpack-dependencies</goal>
             </goals>
             <configuration>
-              <includeArtifactIds>netty-transport-native-epoll,netty-transport-native-io_uring,netty-tcnative-boringssl-static,rocksdbjni</includeArtifactIds>
+              <includeArtifactIds>netty-transport-native-epoll,netty-transport-native-io_uring,rocksdbjni</includeArtifactIds>
               <includes>**/libnetty*.so,*-linux64.so,*-linux-aarch64.so</includes>
               <fileMappers>
                 <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>

@@ -3,7 +3,6 @@ package io.engramdb.node.net;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -151,33 +150,8 @@ public final class TlsContexts implements AutoCloseable {
   }
 
   private Loaded load(TlsSettings settings) throws IOException {
-    if (!suitsBoringSsl(settings)) {
-      return load(settings, SslProvider.JDK);
-    }
     try {
-      return load(settings, SslProvider.OPENSSL);
-    } catch (IOException e) {
-      Loaded fallback = load(settings, SslProvider.JDK);
-      LOG.info("TLS: using the JDK's implementation; BoringSSL failed: {}", e.getMessage());
-      return fallback;
-    }
-  }
-
-  /**
-   * BoringSSL is faster, but it ignores a choice of TLS 1.3 cipher suites and refuses some kinds of
-   * client certificates, such as Ed25519. The admin port has too little traffic to load it.
-   */
-  private boolean suitsBoringSsl(TlsSettings settings) {
-    return protocols.protocol() == ApplicationProtocolConfig.Protocol.NONE
-        && settings.ciphers().isEmpty()
-        && TlsSettings.DEFAULT_PROTOCOLS.containsAll(settings.protocols())
-        && settings.clientCertificate() == TlsSettings.ClientCertificate.NO
-        && OpenSsl.isAvailable();
-  }
-
-  private Loaded load(TlsSettings settings, SslProvider provider) throws IOException {
-    try {
-      Instant expiry = TlsSelfCheck.check(context(settings, ClientAuth.NONE, provider), settings);
+      Instant expiry = TlsSelfCheck.check(context(settings, ClientAuth.NONE), settings);
       ClientAuth clients =
           switch (settings.clientCertificate()) {
             case NO -> ClientAuth.NONE;
@@ -187,7 +161,7 @@ public final class TlsContexts implements AutoCloseable {
       if (clients != ClientAuth.NONE && settings.authorities() == null) {
         throw new IOException("client certificates can't be checked without a CA file");
       }
-      return new Loaded(context(settings, clients, provider), expiry);
+      return new Loaded(context(settings, clients), expiry);
     } catch (IllegalArgumentException e) {
       throw new IOException(causes(e), e);
     } catch (SSLException e) {
@@ -203,12 +177,11 @@ public final class TlsContexts implements AutoCloseable {
     return text.toString();
   }
 
-  private SslContext context(TlsSettings settings, ClientAuth clients, SslProvider provider)
-      throws SSLException {
+  private SslContext context(TlsSettings settings, ClientAuth clients) throws SSLException {
     SslContextBuilder builder =
         SslContextBuilder.forServer(
                 settings.certificate().toFile(), settings.key().toFile(), settings.keyPassword())
-            .sslProvider(provider)
+            .sslProvider(SslProvider.JDK)
             .clientAuth(clients)
             .applicationProtocolConfig(protocols)
             .protocols(settings.protocols());

@@ -46,7 +46,7 @@ final class TlsSelfCheck {
       step(client, toClient, toServer);
       step(server, toServer, toClient);
       if (isDone(client) && isDone(server)) {
-        return Stream.of(client.getSession().getPeerCertificates())
+        return Stream.of(server.getSession().getLocalCertificates())
             .map(each -> ((X509Certificate) each).getNotAfter().toInstant())
             .min(Comparator.naturalOrder())
             .orElseThrow();

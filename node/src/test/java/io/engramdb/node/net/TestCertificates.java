@@ -40,10 +40,7 @@ final class TestCertificates {
   }
 
   Identity issue(String name) throws Exception {
-    return issue(name, keys());
-  }
-
-  Identity issue(String name, KeyPair keys) throws Exception {
+    KeyPair keys = keys();
     return new Identity(
         sign("CN=" + name, keys, "CN=authority", authority.key()), keys.getPrivate());
   }

@@ -8,12 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.net.TestCertificates.Identity;
 import io.engramdb.node.net.TlsSettings.ClientCertificate;
 import io.engramdb.node.security.UserRegistry;
-import io.netty.handler.ssl.OpenSslContext;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -133,36 +131,6 @@ class TlsTest {
         LocalServer local = serve(tls)) {
       pingOver(local.port, null);
       pingOver(local.port, good);
-    }
-  }
-
-  @Test
-  void boringSslServesUnlessItWouldChangeWhatWorks() throws Exception {
-    try (TlsContexts tls = new TlsContexts(settings(ClientCertificate.NO));
-        LocalServer local = serve(tls)) {
-      assertEquals(
-          System.getProperty("os.name").equals("Linux"), tls.current() instanceof OpenSslContext);
-
-      String suite = "TLS_CHACHA20_POLY1305_SHA256";
-      tls.configure(
-          new TlsSettings(
-              certificate, key, null, null, ClientCertificate.NO, List.of(), List.of(suite)));
-      try (SSLSocket socket = connect(local.port, null)) {
-        assertEquals(suite, socket.getSession().getCipherSuite());
-      }
-
-      tls.configure(settings(ClientCertificate.REQUIRED));
-      pingOver(
-          local.port,
-          certificates.issue("client", KeyPairGenerator.getInstance("Ed25519").generateKeyPair()));
-
-      for (String algorithm : List.of("RSA", "EC")) {
-        install(
-            certificates.issue(
-                algorithm, KeyPairGenerator.getInstance(algorithm).generateKeyPair()));
-        tls.configure(settings(ClientCertificate.NO));
-        assertEquals("CN=" + algorithm, nameSeen(local.port));
-      }
     }
   }
 
