@@ -2,6 +2,8 @@ package io.engramdb.txlog.wire;
 
 import io.netty.channel.Channel;
 import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandler;
+import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
@@ -17,6 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** One thread that serves the sockets of a lane, and whatever else is given to it. */
 public final class WireLoop implements Executor, AutoCloseable {
@@ -27,14 +30,20 @@ public final class WireLoop implements Executor, AutoCloseable {
 
   private final IoEventLoopGroup group;
   private final EventExecutor thread;
+  private final AtomicReference<IoHandler> sockets = new AtomicReference<>();
 
   /** Starts with its first task. */
   public WireLoop(String name) {
+    IoHandlerFactory factory = EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     this.group =
         new MultiThreadIoEventLoopGroup(
             1,
             new DefaultThreadFactory(name, true),
-            EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+            executor -> {
+              IoHandler handler = factory.newHandler(executor);
+              sockets.set(handler);
+              return handler;
+            });
     this.thread = group.next();
   }
 
@@ -75,6 +84,8 @@ public final class WireLoop implements Executor, AutoCloseable {
   /** Closes its connections and ends the thread, and waits for it unless called on it. */
   @Override
   public void close() {
+    // Netty leaves the channels open if the shutdown begins while the loop runs its tasks.
+    execute(sockets.get()::prepareToDestroy);
     var ended = group.shutdownGracefully(0, CLOSE_MS, TimeUnit.MILLISECONDS);
     if (!isInside()) {
       ended.awaitUninterruptibly(CLOSE_MS);
