@@ -89,12 +89,12 @@ class Context(contextlib.ExitStack):
 
     def samples(self, sides: list[Side]) -> list[list[Sample]]:
         """Warms each side up with its load, then measures them in turns."""
-        rates = [self._warm_up(side) for side in sides]
+        reached = [self._warm_up(side) for side in sides]
         places = {id(side): place for place, side in enumerate(sides)}
         measured = self.interleave(
             sides,  # type: ignore[type-var]
             lambda side: side.load.run(
-                side.server, self.sizes.measure_seconds, rates[places[id(side)]]
+                side.server, self.sizes.measure_seconds, reached[places[id(side)]]
             ),
         )
         loudest = max(sample.other_load for samples in measured for sample in samples)
@@ -128,20 +128,21 @@ class Context(contextlib.ExitStack):
 
     def throughput(self, ours: Side, peer: Side, target: Target | None = None) -> Line:
         """One line: requests per second of both."""
-        measured = self.samples([ours, peer])
-        line = compare(
-            self.row,
-            ours.load.label(),
-            "/s",
-            [sample.rate for sample in measured[0]],
-            peer.server.name,
-            [sample.rate for sample in measured[1]],
-            target,
-        )
-        line.ours_us_per_op = median_us(measured[0])
-        line.peer_us_per_op = median_us(measured[1])
-        line.rounds = {"ours": measured[0], "peer": measured[1]}
+        own, theirs = self.samples([ours, peer])
+        return self.compare_rates(ours.load.label(), own, peer.server.name, theirs, target)
+
+    def compare_rates(
+        self, work: str, ours: list[Sample], peer: str, theirs: list[Sample], target: Target | None
+    ) -> Line:
+        """The line for rounds that were measured together, with their CPU time."""
+        line = compare(self.row, work, "/s", rates(ours), peer, rates(theirs), target)
+        line.ours_us_per_op, line.peer_us_per_op = median_us(ours), median_us(theirs)
+        line.rounds = {"ours": ours, "peer": theirs}
         return line
+
+
+def rates(samples: list[Sample]) -> list[float]:
+    return [sample.rate for sample in samples]
 
 
 def median_us(samples: list[Sample]) -> float:

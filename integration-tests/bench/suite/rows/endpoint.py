@@ -2,8 +2,8 @@
 
 from .. import resp
 from ..clients import RedisBenchmark
-from ..context import Context, Side, median_us
-from ..lines import Line, Target, compare
+from ..context import Context, Side
+from ..lines import Line, Target
 from ..processes import Child, await_true, free_ports
 from ..servers import START_SECONDS, EngramZones, Front, Server
 
@@ -45,12 +45,7 @@ def endpoint(context: Context) -> list[Line]:
         load = RedisBenchmark(test, PIPELINE, context.sizes.keys)
         sides = [Side(cluster, load), *(Side(front, load) for front, _ in fronts)]
         direct, *others = context.samples(sides)
-        direct_rates = [sample.rate for sample in direct]
         for (front, target), samples in zip(fronts, others, strict=True):
-            rates = [sample.rate for sample in samples]
             work = f"{load.label()}, {front.name}"
-            line = compare(context.row, work, "/s", rates, "direct", direct_rates, target)
-            line.ours_us_per_op, line.peer_us_per_op = median_us(samples), median_us(direct)
-            line.rounds = {"ours": samples, "peer": direct}
-            lines.append(line)
+            lines.append(context.compare_rates(work, samples, "direct", direct, target))
     return lines

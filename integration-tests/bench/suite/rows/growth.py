@@ -1,8 +1,8 @@
 """Whether a server with many keys is as fast as one with few."""
 
 from ..clients import RedisBenchmark, fill_strings
-from ..context import Context, Side, median_us
-from ..lines import Line, Target, compare
+from ..context import Context, Side
+from ..lines import Line, Target
 from ..servers import EngramNode, Redis
 from ..sizes import LARGE_HEAP
 
@@ -34,16 +34,7 @@ def growth(context: Context) -> list[Line]:
             ("Engram", measured[0], measured[1], Target(0.8)),
             ("Redis", measured[2], measured[3], None),
         ):
-            line = compare(
-                context.row,
-                f"{who}: {loads[0].label()}, {counts[0]:,} keys",
-                "/s",
-                [sample.rate for sample in many],
-                f"itself, {counts[1]:,} keys",
-                [sample.rate for sample in few],
-                target,
-            )
-            line.ours_us_per_op, line.peer_us_per_op = median_us(many), median_us(few)
-            line.rounds = {"ours": many, "peer": few}
-            lines.append(line)
+            work = f"{who}: {loads[0].label()}, {counts[0]:,} keys"
+            peer = f"itself, {counts[1]:,} keys"
+            lines.append(context.compare_rates(work, many, peer, few, target))
     return lines

@@ -6,8 +6,8 @@ from dataclasses import replace
 from pathlib import Path
 from statistics import median
 
-from ..clients import Load, RedisBenchmark, Sample
-from ..context import Context, Side, median_us
+from ..clients import Load, RedisBenchmark
+from ..context import Context, Side, rates
 from ..lines import Line, Target, compare
 from ..processes import free_ports
 from ..servers import EngramNode, EngramZones, Front, Redis, Server
@@ -85,14 +85,7 @@ def against_faster(
 ) -> Line:
     own, *others = context.samples([Side(server, load) for server in (ours, *peers)])
     peer, theirs = max(zip(peers, others, strict=True), key=lambda pair: median(rates(pair[1])))
-    line = compare(context.row, load.label(), "/s", rates(own), peer.name, rates(theirs), target)
-    line.ours_us_per_op, line.peer_us_per_op = median_us(own), median_us(theirs)
-    line.rounds = {"ours": own, "peer": theirs}
-    return line
-
-
-def rates(samples: list[Sample]) -> list[float]:
-    return [sample.rate for sample in samples]
+    return context.compare_rates(load.label(), own, peer.name, theirs, target)
 
 
 def tail(line: Line, target: Target | None) -> Line:
