@@ -56,39 +56,29 @@ public record LoadedSnapshot(SnapshotHead head, Keyspaces keyspaces) {
       Transport transport)
       throws IOException {
     try {
-      return fill(manifest, file, into, loader, transport);
+      into.observe(KeyspaceObserver.NONE);
+      RdbDigest digest = new RdbDigest();
+      SnapshotHead.Reader remarks = new SnapshotHead.Reader();
+      loader.expectKeys(manifest.keys());
+      transport.run(to -> file.read(new RdbTee(to, digest, remarks::aux).withSizeHints()), loader);
+      loader.end();
+      into.endCommand();
+      into.users().load(remarks.users());
+      remarks.scripts().forEach(into.scripts()::addScript);
+      into.source().load(remarks.source());
+      into.slots().load(remarks.slots());
+      SnapshotDirectory.compare(manifest, digest);
+      SnapshotHead head = remarks.head();
+      SnapshotHead said = SnapshotHead.of(manifest);
+      if (!head.equals(said) || loader.keys() != manifest.keys()) {
+        throw new IOException("the snapshot says " + head + ", its manifest " + said);
+      }
+      return new LoadedSnapshot(head, into);
     } catch (IOException | RuntimeException failure) {
       // The collector would free their memory, but not their records on flash.
       into.resetKeys();
       throw failure;
     }
-  }
-
-  private static LoadedSnapshot fill(
-      SnapshotManifest manifest,
-      File file,
-      Keyspaces into,
-      RdbToKeyspace loader,
-      Transport transport)
-      throws IOException {
-    into.observe(KeyspaceObserver.NONE);
-    RdbDigest digest = new RdbDigest();
-    SnapshotHead.Reader remarks = new SnapshotHead.Reader();
-    loader.expectKeys(manifest.keys());
-    transport.run(to -> file.read(new RdbTee(to, digest, remarks::aux).withSizeHints()), loader);
-    loader.end();
-    into.endCommand();
-    into.users().load(remarks.users());
-    remarks.scripts().forEach(into.scripts()::addScript);
-    into.source().load(remarks.source());
-    into.slots().load(remarks.slots());
-    SnapshotDirectory.compare(manifest, digest);
-    SnapshotHead head = remarks.head();
-    SnapshotHead said = SnapshotHead.of(manifest);
-    if (!head.equals(said) || loader.keys() != manifest.keys()) {
-      throw new IOException("the snapshot says " + head + ", its manifest " + said);
-    }
-    return new LoadedSnapshot(head, into);
   }
 
   /** Position of the newest entry that it contains. */
