@@ -123,12 +123,16 @@ public final class MemoryBudget {
 
   /** The {@code maxmemory} that all deployment tools configure. */
   public static long defaultMaxMemoryBytes(long heapBytes, boolean hasFlashTier) {
-    return isDense(heapBytes, hasFlashTier) ? heapBytes / 4 * 3 : heapBytes / 100 * 50;
+    return isDense(heapBytes, hasFlashTier) ? denseDataLimitBytes(heapBytes) : heapBytes / 100 * 50;
   }
 
   /** A flash tier keeps memory full and turns it over, for which it needs the room. */
   private static boolean isDense(long heapBytes, boolean hasFlashTier) {
     return heapBytes >= MIN_DENSE_HEAP_BYTES && !hasFlashTier;
+  }
+
+  private static long denseDataLimitBytes(long heapBytes) {
+    return heapBytes / 4 * 3;
   }
 
   // --- limits
@@ -162,7 +166,7 @@ public final class MemoryBudget {
 
   /** The largest effective {@code maxmemory}. */
   public long dataLimitBytes() {
-    return dense ? heapBytes / 4 * 3 : worstCaseDataLimitBytes();
+    return dense ? denseDataLimitBytes(heapBytes) : worstCaseDataLimitBytes();
   }
 
   /** The limit for data that need that much of the capacity besides their size and garbage. */
