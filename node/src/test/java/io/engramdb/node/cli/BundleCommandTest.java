@@ -60,6 +60,13 @@ class BundleCommandTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, 1610612736", "0mb, 1610612736", "4gb, 1073741800"})
+  void aFlashTierLeavesLessOfTheHeapToData(String flashSize, String maxMemory) throws Exception {
+    succeed(HOSTS + "--heap 2g --set flash-size=" + flashSize);
+    assertEquals(List.of(maxMemory), values("db1", "maxmemory"));
+  }
+
   @Test
   void laterRunsKeepIdentitiesAndSecrets() throws Exception {
     succeed(HOSTS + "--set maxclients=7 --set lua-time-limit=9");

@@ -66,7 +66,7 @@ final class BundleConfig {
             .set("tls-cluster", "yes")
             .set("tls-auth-clients", "no")
             .login(settings.user(), password)
-            .maxMemory(HeapSize.bytes(settings.heap()), hasFlashTier())
+            .maxMemory(HeapSize.bytes(settings.heap()), settings.hasFlashTier())
             .set("stall-exit-timeout-ms", STALL_EXIT_MS);
     addListeners(lines, host, shard);
     if (settings.shards() > 1) {
@@ -80,10 +80,6 @@ final class BundleConfig {
       overrides.computeIfPresent("snapshot-store", (_, store) -> StoreUrl.within(store, name));
     }
     return lines.setAll(overrides).text();
-  }
-
-  private boolean hasFlashTier() {
-    return !settings.directives().getOrDefault("flash-size", "0").equals("0");
   }
 
   private void addListeners(MemberDirectives lines, Host host, int shard) {

@@ -69,6 +69,10 @@ public record BundleSettings(
     return port + LOG_PORT_DISTANCE;
   }
 
+  boolean hasFlashTier() {
+    return load(directives).number("flash-size") > 0;
+  }
+
   /** Refuses what cannot be installed one host at a time. */
   void checkChangeTo(BundleSettings next) {
     require(next.shards >= shards, "--shards cannot fall below " + shards);
