@@ -289,6 +289,13 @@ class EngramZones(Server):
         os.kill(self._pids.pop(), signal.SIGKILL)
         return self._ports.pop()
 
+    def kill_all(self) -> list[int]:
+        """Ends all nodes at once; returns their ports."""
+        for pid in self._pids:
+            os.kill(pid, signal.SIGKILL)
+        self._pids = []
+        return self._ports
+
     def start_missing(self) -> None:
         self._cli("up")
         self._look()

@@ -2,7 +2,11 @@
 
 import re
 import time
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import closing
 from dataclasses import dataclass
+from functools import partial
+from http.client import HTTPConnection
 from pathlib import Path
 
 from ..clients import Load
@@ -10,7 +14,7 @@ from ..context import Context
 from ..lines import Line, Target, alone, compare
 from ..processes import BenchError, Child, await_true, free_ports
 from ..resp import Resp, RespError, info
-from ..servers import START_SECONDS, EngramNode, launcher
+from ..servers import START_SECONDS, EngramNode, EngramZones, launcher
 from ..sizes import HEAP
 
 FULL_KEYS, QUICK_KEYS = 8_000_000, 100_000
@@ -18,6 +22,7 @@ HSET = "100 HSET key:{seq} f1 v1 f2 v2 f3 v3 f4 v4 f5 v5"
 FIRST_KEY = "key:000000000000"
 PIPELINE = 16
 MAX_ROUNDS = 3
+NODES = 3
 POLL_SECONDS = 0.05
 INFO_SECONDS = 0.5
 ELECTION_TIMEOUT_MS = 300.0
@@ -64,8 +69,7 @@ class Restartable:
         if self.child is not None:
             self.child.process.kill()
             self.child.process.wait()
-            # The kernel closes a socket that io_uring has used shortly after its process has ended.
-            await_true(lambda: not _listens(self.port), "the port closes", START_SECONDS)
+            _await_closed(self.port)
 
 
 def hashes(context: Context) -> list[Line]:
@@ -82,6 +86,8 @@ def hashes(context: Context) -> list[Line]:
     engram.stop()
     _save_with_redis(redis, directory)
     peer = [redis.restart() for _ in rounds]
+    redis.stop()
+    zones = _restart_zones(context, _snapshot(directory), keys, rounds)
     context.say(
         " ".join(f"{a.seconds:.1f} s (Redis {b.seconds:.1f} s)" for a, b in zip(ours, peer))
     )
@@ -121,6 +127,18 @@ def hashes(context: Context) -> list[Line]:
         ),
         alone(
             context.row,
+            "restart of three nodes at once, until `engram up` returns",
+            "s",
+            [each.seconds for each in zones],
+        ),
+        alone(
+            context.row,
+            "slowest INFO or health check during that restart",
+            "ms",
+            [each.slowest_info_ms for each in zones],
+        ),
+        alone(
+            context.row,
             f"data limit of a heap of {HEAP}",
             "%",
             [100 * data_share],
@@ -146,14 +164,61 @@ def _fill(context: Context, directory: Path, keys: int) -> tuple[float, float]:
     return _longest_pause_ms(log), share
 
 
+def _snapshot(directory: Path) -> Path:
+    (snapshot,) = (directory / "engram" / "snapshots").glob("*.rdb")
+    return snapshot
+
+
 def _save_with_redis(redis: Restartable, directory: Path) -> None:
     """Has Redis write its own file of the same data; loading ours is quicker than a second fill."""
-    (snapshot,) = (directory / "engram" / "snapshots").glob("*.rdb")
     (directory / "redis").mkdir()
-    (directory / "redis" / "dump.rdb").hardlink_to(snapshot)
+    (directory / "redis" / "dump.rdb").hardlink_to(_snapshot(directory))
     redis.restart()
     with Resp(redis.port) as resp:
         resp.ask("SAVE")
+
+
+def _restart_zones(context: Context, snapshot: Path, keys: int, rounds: range) -> list[Restart]:
+    """Kills and starts a cluster of three, while a monitor polls each node."""
+    first = free_ports(NODES)
+    flags = ("--heap", HEAP, "--metrics-port", str(first), "--from-rdb", str(snapshot))
+    cluster = context.run_server(lambda: EngramZones(context.disk() / "cluster", *flags))
+    restarts = []
+    for _ in rounds:
+        ports = list(zip(sorted(cluster.kill_all()), range(first, first + NODES), strict=True))
+        for port, _ in ports:
+            _await_closed(port)
+        began = time.monotonic()
+        with ThreadPoolExecutor(1 + NODES) as threads:
+            start = threads.submit(cluster.start_missing)
+            monitors = [threads.submit(_slowest_answer_ms, *pair, start) for pair in ports]
+            start.result()
+            seconds = time.monotonic() - began
+        restarts.append(Restart(seconds, max(monitor.result() for monitor in monitors)))
+        with Resp(cluster.port) as resp:
+            if (loaded := resp.ask("DBSIZE")) != keys:
+                raise BenchError(f"the cluster has loaded {loaded} of {keys} keys")
+    return restarts
+
+
+def _slowest_answer_ms(port: int, metrics_port: int, start: Future[None]) -> float:
+    """Polls INFO and the readiness of a node, as soon as its ports are open."""
+    for each in (port, metrics_port):
+        await_true(partial(_listens, each), f"port {each} opens", START_SECONDS)
+    slowest = 0.0
+    while not start.done():
+        for probe in (partial(info, port), partial(_check_readiness, metrics_port)):
+            asked = time.monotonic()
+            probe()
+            slowest = max(slowest, time.monotonic() - asked)
+        time.sleep(INFO_SECONDS)
+    return 1_000 * slowest
+
+
+def _check_readiness(metrics_port: int) -> None:
+    with closing(HTTPConnection("127.0.0.1", metrics_port, START_SECONDS)) as connection:
+        connection.request("GET", "/health/ready")
+        connection.getresponse().read()
 
 
 def _await_read(child: Child, port: int, keys: int, began: float) -> Restart:
@@ -176,6 +241,11 @@ def _await_read(child: Child, port: int, keys: int, began: float) -> Restart:
         if (loaded := resp.ask("DBSIZE")) != keys:
             raise BenchError(f"{child.name} has loaded {loaded} of {keys} keys")
     return restart
+
+
+def _await_closed(port: int) -> None:
+    """The kernel closes a socket that io_uring has used shortly after its process has ended."""
+    await_true(lambda: not _listens(port), f"port {port} closes", START_SECONDS)
 
 
 def _listens(port: int) -> bool:
