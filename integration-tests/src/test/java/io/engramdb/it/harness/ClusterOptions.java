@@ -44,6 +44,11 @@ public record ClusterOptions(
         tls, user, password, clusterEnabled, replicas, List.copyOf(all), environment);
   }
 
+  /** A store without daily snapshots, whose default window would change a test once a day. */
+  public ClusterOptions withStore(String url) {
+    return with("--snapshot-store", url, "--set", "snapshot-window=");
+  }
+
   /** Several shards, whose data nodes have neighbouring client ports. */
   public ClusterOptions withShards(int count) {
     return with(SHARDS, "" + count);

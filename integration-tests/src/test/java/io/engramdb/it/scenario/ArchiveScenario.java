@@ -103,7 +103,8 @@ class ArchiveScenario {
   private static ClusterOptions archiving(String store) {
     return ClusterOptions.plain()
         .withoutClusterMode()
-        .with("--snapshot-store", store, "--set", "archive-interval-ms=500");
+        .withStore(store)
+        .with("--set", "archive-interval-ms=500");
   }
 
   private static void rest() {

@@ -86,7 +86,7 @@ class FlashCapacityScenario {
     int half = data.countIn((5 * MEMORY_MB) << 20);
     String store = "file:" + temp.resolve("store");
     Instant atHalf;
-    try (Cluster cluster = Cluster.start(TIERED.with("--snapshot-store", store))) {
+    try (Cluster cluster = Cluster.start(TIERED.withStore(store))) {
       loadAndKill(cluster, data, 0, half);
       atHalf = Instant.now();
       loadAndKill(cluster, data, half, 2 * half);

@@ -40,10 +40,7 @@ class LastSnapshotScenario {
     Path store = temp.resolve("store");
     long acknowledged;
     try (Cluster cluster =
-        Cluster.start(
-            options()
-                .with("--snapshot-store", "file:" + store)
-                .with("--set", "snapshot-window=", "--set", "archive=no"))) {
+        Cluster.start(options().withStore("file:" + store).with("--set", "archive=no"))) {
       cluster.awaitHealthy();
       withoutItsStoreItGoesOn(cluster, store);
       Counter counter = new Counter(cluster);

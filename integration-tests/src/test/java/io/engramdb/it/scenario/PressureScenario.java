@@ -176,7 +176,9 @@ class PressureScenario {
 
   private void assertAlive() {
     for (NodeProcess process : cluster.processes()) {
-      assertTrue(process.isAlive(), "a node has ended; seed " + seed);
+      assertTrue(
+          process.isAlive(),
+          "a node has ended; seed " + seed + ". -Dengram.test.keep=1 keeps its log");
     }
   }
 

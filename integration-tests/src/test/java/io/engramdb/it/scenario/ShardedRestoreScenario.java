@@ -87,7 +87,7 @@ class ShardedRestoreScenario {
     try (S3Service s3 = S3Service.start()) {
       String store = s3.url("shop");
       Instant archived;
-      try (Cluster cluster = Cluster.start(small.withShards(2).with("--snapshot-store", store))) {
+      try (Cluster cluster = Cluster.start(small.withShards(2).withStore(store))) {
         flush(cluster, 0);
         writeAll(cluster, "before");
         // Longer than one broadcast may take.

@@ -37,8 +37,7 @@ class ShardsScenario {
     String store = "file:" + temp.resolve("store");
     ClusterOptions options = ClusterOptions.plain().withReplicas(1);
     long keys;
-    try (Cluster cluster =
-        Cluster.start(options.withShards(SHARDS).with("--snapshot-store", store))) {
+    try (Cluster cluster = Cluster.start(options.withShards(SHARDS).withStore(store))) {
       for (int i = 0; i < KEYS; i++) {
         assertTrue(call(cluster, i, "SET", "key" + i, "first").isOk());
       }

@@ -149,7 +149,8 @@ class SnapshotterScenario {
 
   private static ClusterOptions options(String store) {
     return ClusterOptions.plain()
-        .with("--snapshotter", "--snapshot-store", store)
+        .with("--snapshotter")
+        .withStore(store)
         .with("--set", "archive-interval-ms=1000");
   }
 

@@ -38,6 +38,10 @@ final class LoneNode implements AutoCloseable {
     List<String> words = new ArrayList<>(List.of("--bind", "127.0.0.1", "--port", "" + port));
     words.addAll(List.of("--dir", directory.toString()));
     words.addAll(List.of(more));
+    if (words.contains("--snapshot-store") && !words.contains("--snapshot-window")) {
+      // The default window would add a daily snapshot to tests that run in that hour.
+      words.addAll(List.of("--snapshot-window", ""));
+    }
     words.replaceAll(word -> word.equals("METRICS_PORT") ? "" + metricsPort : word);
     server = new DataMember(ServerArguments.load(words, Map.of()));
     server.start();
