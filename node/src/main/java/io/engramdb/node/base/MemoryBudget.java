@@ -191,6 +191,14 @@ public final class MemoryBudget {
     return Math.max(worstCaseDataLimitBytes() + heapBytes / 16, limitBytes + heapBytes / 32);
   }
 
+  /**
+   * What a rebuild may take. Replaying a large write needs as much as executing it did, and the
+   * rebuild's thread cannot reclaim memory. A dense heap has no room for clients beside that.
+   */
+  public long rebuildBytes() {
+    return dense ? capacityBytes - overdraftBytes() : dataCeilingBytes();
+  }
+
   /** What the Lua interpreter may allocate outside the heap. */
   public long luaLimitBytes() {
     return heapBytes / 2;

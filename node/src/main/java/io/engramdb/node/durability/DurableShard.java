@@ -136,7 +136,14 @@ public final class DurableShard {
             snapshots == null ? null : snapshots.restorer(),
             loadProgress);
     rebuilder =
-        new Rebuilder(shard, disk, scheduler, parts.background(), this::rebuilt, this::fail);
+        new Rebuilder(
+            shard,
+            disk,
+            scheduler,
+            parts.background(),
+            this::afterSnapshot,
+            this::rebuilt,
+            this::fail);
     reloader = new MemoryReload(shard.keyspaces(), disk);
     snapshotter =
         snapshots == null
@@ -454,6 +461,14 @@ public final class DurableShard {
     appliedIndex = heardIndex;
     aheadIndex = -1;
     rebuilder.start(Math.max(0, firstIndex), heardIndex, heardTerm, shard.pipeline().epoch());
+  }
+
+  private void afterSnapshot(Runnable task) {
+    if (snapshotter == null) {
+      task.run();
+    } else {
+      snapshotter.afterLargeValues(task);
+    }
   }
 
   private void rebuilt() {

@@ -33,6 +33,10 @@ final class Rebuilder {
   private final ReplayedMemory.Source source;
   private final ShardScheduler scheduler;
   private final Executor background;
+
+  /** Runs a task on the shard thread once no snapshot keeps the discarded data in the heap. */
+  private final Executor afterSnapshot;
+
   private final Runnable onDone;
   private final Consumer<Throwable> onFailure;
 
@@ -59,12 +63,14 @@ final class Rebuilder {
       ReplayedMemory.Source source,
       ShardScheduler scheduler,
       Executor background,
+      Executor afterSnapshot,
       Runnable onDone,
       Consumer<Throwable> onFailure) {
     this.shard = shard;
     this.source = source;
     this.scheduler = scheduler;
     this.background = background;
+    this.afterSnapshot = afterSnapshot;
     this.onDone = onDone;
     this.onFailure = onFailure;
   }
@@ -89,6 +95,12 @@ final class Rebuilder {
     heardIndex = newestHeard;
     ledTerm = newLedTerm;
     settled = newestTerm > newLedTerm;
+    afterSnapshot.execute(this::firstRound);
+  }
+
+  private void firstRound() {
+    // Unread replies can hold values of the discarded data.
+    shard.memory().budget().reclaim(0);
     nextRound();
   }
 

@@ -372,6 +372,15 @@ final class ShardSnapshotter {
     }
   }
 
+  /** Runs a task now, or when the snapshot thread has finished with the large values it holds. */
+  void afterLargeValues(Runnable task) {
+    if (run != null && run.holdsLargeValues()) {
+      settings.writer().execute(() -> scheduler.execute(task));
+    } else {
+      task.run();
+    }
+  }
+
   SlotExporter exporter() {
     return exporter;
   }

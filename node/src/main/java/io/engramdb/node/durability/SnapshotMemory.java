@@ -63,6 +63,11 @@ final class SnapshotMemory {
     return scratchBytes;
   }
 
+  /** The size of the values whose images are not written yet. */
+  long imagedBytes() {
+    return imagedBytes.get();
+  }
+
   /** What only the images keep alive. */
   long retainedBytes() {
     return indexBytes.get() + Math.clamp(releasedBytes() - releasedAtStart, 0, imagedBytes.get());

@@ -63,7 +63,9 @@ final class SnapshotRun {
    */
   private static final int IMAGES_HEAP_SHARE = 8;
 
-  /** How long the shard thread waits for the end of a snapshot whose memory it needs. */
+  /**
+   * How long the shard thread waits for a snapshot whose memory it needs: to end, and then to stop.
+   */
   private static final long RECLAIM_WAIT_MS = 3000;
 
   /** Entries between two looks at what a slice has cost. */
@@ -299,6 +301,11 @@ final class SnapshotRun {
         + (writing ? scratchBytes() : 0);
   }
 
+  /** Whether the snapshot thread needs much of the heap, even if the data are discarded. */
+  boolean holdsLargeValues() {
+    return publishing && held.imagedBytes() + scratchBytes() >= memory.budget().overdraftBytes();
+  }
+
   private long scratchBytes() {
     return Math.max(held.scratchBytes(), cold.scratchBytes());
   }
@@ -319,6 +326,7 @@ final class SnapshotRun {
     try {
       if (!published.await(RECLAIM_WAIT_MS, TimeUnit.MILLISECONDS)) {
         cancelled = true;
+        var _ = published.await(RECLAIM_WAIT_MS, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -410,9 +418,7 @@ final class SnapshotRun {
   private SnapshotUpload writeRest() throws IOException {
     stream.handOver();
     while (!images.isEmpty()) {
-      if (cancelled) {
-        throw new CancellationException("its memory is needed");
-      }
+      stopIfCancelled();
       images.removeFirst().say(keys);
     }
     releaseImages();
@@ -423,12 +429,18 @@ final class SnapshotRun {
     return stream.complete();
   }
 
+  private void stopIfCancelled() {
+    if (cancelled) {
+      throw new CancellationException("its memory is needed");
+    }
+  }
+
   private SnapshotManifest write(UUID shard, long nowMs) throws IOException {
     SnapshotUpload upload = writeRest();
     upload.complete();
     SnapshotManifest manifest =
         head.manifest(shard, digest, upload, writer.version().number(), nowMs);
-    directory.verify(upload, manifest);
+    directory.verify(upload, manifest, _ -> stopIfCancelled());
     directory.publish(upload, manifest);
     return manifest;
   }

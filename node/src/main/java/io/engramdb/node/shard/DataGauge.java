@@ -18,7 +18,7 @@ final class DataGauge {
   private static long dataBytes(MemoryBudget budget, Keyspaces keyspaces, ShardState state) {
     if (state == ShardState.TAINTED || state == ShardState.ROLLING_BACK) {
       // A rebuild fills other keyspaces on another thread, so assume the maximum.
-      return budget.dataCeilingBytes();
+      return budget.rebuildBytes();
     }
     return keyspaces.usedBytes()
         + keyspaces.scripts().scriptBytes()

@@ -39,6 +39,7 @@ final class SimSnapshots {
 
   private final SimWorld world;
   private final Path root;
+  private long stalledUntilNs;
 
   SimSnapshots(SimWorld world) {
     this.world = world;
@@ -47,6 +48,11 @@ final class SimSnapshots {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Delays the tasks that the snapshot threads receive from now on. */
+  void stallWriters(long ms) {
+    stalledUntilNs = world.log().nowNs() + ms * 1_000_000;
   }
 
   private SnapshotDirectory directory(SimNode node) {
@@ -65,7 +71,8 @@ final class SimSnapshots {
         task -> {
           // One task after the other, each after a while, as on a thread of its own.
           long now = world.log().nowNs();
-          busyUntilNs[0] = Math.max(now, busyUntilNs[0]) + random.nextLong(MAX_PAUSE_NANOS) + 1;
+          long free = Math.max(busyUntilNs[0], stalledUntilNs);
+          busyUntilNs[0] = Math.max(now, free) + random.nextLong(MAX_PAUSE_NANOS) + 1;
           world.log().schedule(busyUntilNs[0] - now, () -> scheduler.execute(task));
         },
         new ShardRestorer(directory, SHARD, node::emptyKeyspaces, new ValueLimits()),

@@ -116,10 +116,24 @@ public final class SnapshotDirectory {
    * @throws IOException if it is something else
    */
   public void verify(SnapshotUpload upload, SnapshotManifest manifest) throws IOException {
-    check(upload.file(), manifest);
+    verify(upload, manifest, offset -> {});
+  }
+
+  /** As {@link #verify(SnapshotUpload, SnapshotManifest)}, and reports the bytes parsed so far. */
+  public void verify(SnapshotUpload upload, SnapshotManifest manifest, LongConsumer onOffset)
+      throws IOException {
+    verifyChecksum(upload, manifest);
     RdbDigest digest = new RdbDigest();
-    readKeys(upload.file(), digest, offset -> {});
+    readKeys(upload.file(), digest, onOffset);
     compare(manifest, digest);
+  }
+
+  /**
+   * Compares only size and checksum. That is enough for the copy of a verified file, and needs no
+   * memory for large values.
+   */
+  public void verifyChecksum(SnapshotUpload upload, SnapshotManifest manifest) throws IOException {
+    check(upload.file(), manifest);
   }
 
   /**

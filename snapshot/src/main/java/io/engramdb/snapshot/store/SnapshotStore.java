@@ -17,6 +17,7 @@ import io.engramdb.snapshot.rdb.ReadWatcher;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,6 +108,33 @@ public final class SnapshotStore implements Closeable {
    */
   public StoredSnapshot publish(SnapshotSeries series, SnapshotManifest manifest, Path file)
       throws IOException {
+    return publish(series, manifest, file, this::verify);
+  }
+
+  /**
+   * As {@link #publish}, for a file whose keys have been compared with the manifest before. The
+   * stored copy is compared by size and checksum, which needs no memory for large values.
+   */
+  public StoredSnapshot publishVerified(SnapshotSeries series, SnapshotManifest manifest, Path file)
+      throws IOException {
+    return publish(series, manifest, file, this::verifyChecksum);
+  }
+
+  private interface Verification {
+    void run(StoredSnapshot stored) throws IOException;
+  }
+
+  private void verifyChecksum(StoredSnapshot snapshot) throws IOException {
+    CRC32C sum = new CRC32C();
+    try (InputStream in = new CheckedInputStream(openFile(snapshot), sum)) {
+      long sizeBytes = in.transferTo(OutputStream.nullOutputStream());
+      compare(snapshot, sizeBytes, (int) sum.getValue());
+    }
+  }
+
+  private StoredSnapshot publish(
+      SnapshotSeries series, SnapshotManifest manifest, Path file, Verification verification)
+      throws IOException {
     StoredSnapshot stored = new StoredSnapshot(path(series, manifest), manifest);
     if (objects.find(stored.manifestName()) != null) {
       try {
@@ -118,7 +147,7 @@ public final class SnapshotStore implements Closeable {
       }
     }
     objects.put(stored.rdb(), Content.of(file), false);
-    verify(stored);
+    verification.run(stored);
     try {
       objects.put(stored.manifestName(), Content.of(manifest.encode()), true);
     } catch (StoreException e) {

@@ -94,6 +94,24 @@ class SnapshotStoreTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"file", "file sealed", "s3", "s3 sealed"})
+  void aVerifiedFileIsComparedByItsChecksum(String kind) throws IOException {
+    try (SnapshotStore store = open(kind)) {
+      SampleSnapshot sample = SampleSnapshot.make(directory.resolve("1.rdb"), 1, 1000);
+      SnapshotManifest manifest = sample.manifest();
+      byte[] bytes = Files.readAllBytes(sample.file());
+      bytes[bytes.length / 2] ^= 1;
+      Path damaged = Files.write(directory.resolve("damaged.rdb"), bytes);
+      assertThrows(
+          IOException.class, () -> store.publishVerified(SnapshotSeries.MANUAL, manifest, damaged));
+      assertEquals(List.of(), store.list());
+      StoredSnapshot stored = store.publishVerified(SnapshotSeries.MANUAL, manifest, sample.file());
+      assertEquals(List.of(stored), store.list());
+      assertEquals(manifest.keys(), store.verify(stored).keys());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"file", "file sealed", "s3", "s3 sealed"})
   void aFileThatIsNotWhatItsManifestSaysNeverBecomesASnapshot(String kind) throws IOException {
     try (SnapshotStore store = open(kind)) {
       SampleSnapshot one = SampleSnapshot.make(directory.resolve("1.rdb"), 1, 1000);
