@@ -74,7 +74,7 @@ public final class ArchiveFeed {
   private static final int GENESIS_WITHIN = 64;
 
   /** What it asks of the node. */
-  public interface Member extends ReadingMemory {
+  public interface Member {
     /** How things are; asks the shard's thread. */
     Standing standing();
 
@@ -475,13 +475,11 @@ public final class ArchiveFeed {
   /** An archive is worth nothing without a state to begin with. */
   private void bring(SnapshotStore store, SnapshotManifest base) throws IOException {
     Path link = directory.root().resolve("archive-" + UUID.randomUUID() + ".tmp");
-    Runnable release = member.reserveForReading();
     try {
       Files.createLink(link, directory.file(base));
-      StoredSnapshot stored = store.publish(SnapshotSeries.AUTOMATIC, base, link);
+      StoredSnapshot stored = store.publishVerified(SnapshotSeries.AUTOMATIC, base, link);
       LOG.info("the archive begins behind snapshot {}", stored.path());
     } finally {
-      release.run();
       Files.deleteIfExists(link);
     }
   }

@@ -82,7 +82,7 @@ public final class FinalSnapshot {
     Path file = directory.root().resolve("final-" + UUID.randomUUID() + ".tmp");
     try (SnapshotStore store = SnapshotStore.open(url)) {
       Files.createLink(file, directory.file(newest));
-      StoredSnapshot stored = store.publish(SnapshotSeries.MANUAL, newest, file);
+      StoredSnapshot stored = store.publishVerified(SnapshotSeries.MANUAL, newest, file);
       LOG.info("snapshot {} is in {}, read back and equal", stored.path(), store.description());
     } finally {
       Files.deleteIfExists(file);

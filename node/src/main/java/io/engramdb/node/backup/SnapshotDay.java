@@ -52,7 +52,7 @@ public final class SnapshotDay {
   private static final long MAX_STAGGER_MS = 300_000;
 
   /** What it asks of the node. */
-  public interface Member extends ReadingMemory {
+  public interface Member {
     /** Which of the shard's histories this is; null before that is known. */
     @Nullable UUID incarnation();
 
@@ -247,11 +247,10 @@ public final class SnapshotDay {
       throws IOException {
     // A second name: the node deletes its older snapshots whenever it likes.
     Path file = directory.root().resolve("upload-" + UUID.randomUUID() + ".tmp");
-    Runnable release = member.reserveForReading();
     status = status.uploading(true);
     try {
       Files.createLink(file, directory.file(own));
-      StoredSnapshot stored = store.publish(SnapshotSeries.AUTOMATIC, manifest, file);
+      StoredSnapshot stored = store.publishVerified(SnapshotSeries.AUTOMATIC, manifest, file);
       status = status.stored(manifest.createdMs());
       LOG.info("snapshot {} is in {}, read back and equal", stored.path(), store.description());
       RetentionPlan plan =
@@ -259,7 +258,6 @@ public final class SnapshotDay {
       plan.text().forEach(line -> LOG.info("retention: {}", line));
       plan.run(store);
     } finally {
-      release.run();
       status = status.uploading(false);
       Files.deleteIfExists(file);
     }

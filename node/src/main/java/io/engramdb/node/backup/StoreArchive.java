@@ -5,7 +5,6 @@ import io.engramdb.node.command.ArchiveStatus;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.durability.ArchiveHold;
-import io.engramdb.node.durability.BackgroundReservation;
 import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.durability.SnapshotSettings;
 import io.engramdb.node.shard.Shard;
@@ -272,11 +271,6 @@ public final class StoreArchive implements AutoCloseable {
   }
 
   private final class Node implements ArchiveFeed.Member {
-    @Override
-    public Runnable reserveForReading() {
-      return new BackgroundReservation(durable.shard(), shard).forReading();
-    }
-
     @Override
     public ArchiveFeed.Standing standing() {
       long firstIndex = log.status().firstIndex();

@@ -4,7 +4,6 @@ import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.command.SnapshotStoreStatus;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
-import io.engramdb.node.durability.BackgroundReservation;
 import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.durability.Genesis;
 import io.engramdb.node.durability.SnapshotSettings;
@@ -132,11 +131,6 @@ public final class StoreDay implements AutoCloseable {
 
   /** Asks the shard on its own thread. */
   private final class Node implements SnapshotDay.Member {
-    @Override
-    public Runnable reserveForReading() {
-      return new BackgroundReservation(durable.shard(), shard).forReading();
-    }
-
     @Override
     public @Nullable UUID incarnation() {
       return shard.ask(

@@ -17,14 +17,6 @@ public final class BackgroundMemory {
     budget = shard.memory().budget();
   }
 
-  /** Holds what a reader of a snapshot needs, one element at a time, taking it from others. */
-  public void holdForReading() {
-    release();
-    long bytes = elementBytes();
-    shard.memory().force(bytes);
-    hold(bytes);
-  }
-
   /** What converting a snapshot of that size needs; the writer keeps each stream whole. */
   public long convertingBytes(long fileBytes) {
     return Math.max(elementBytes(), Math.min(fileBytes, shard.keyspaces().largest().streamBytes()));

@@ -19,12 +19,6 @@ public final class BackgroundReservation {
     this.question = question;
   }
 
-  /** Reserves memory for reading a snapshot, and returns the action that releases it. */
-  public Runnable forReading() {
-    question.execute(memory::holdForReading);
-    return this::release;
-  }
-
   public void forConverting(long fileBytes) throws IOException {
     resize(question.ask(() -> memory.convertingBytes(fileBytes)));
   }

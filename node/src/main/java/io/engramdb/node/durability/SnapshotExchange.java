@@ -108,7 +108,7 @@ final class SnapshotExchange {
     primaryAsk = -(scheduler.wallMs() << ASKS_PER_MS_BITS);
     round = new SnapshotRound(scheduler, peers);
     sender = new SnapshotSender(scheduler, settings.directory(), peers, () -> kept);
-    fetch = new SnapshotFetch(scheduler, settings, peers, shard);
+    fetch = new SnapshotFetch(scheduler, settings, peers);
     announcer =
         new SnapshotAnnouncer(
             shard,

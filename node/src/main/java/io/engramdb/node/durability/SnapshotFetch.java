@@ -1,7 +1,6 @@
 package io.engramdb.node.durability;
 
 import io.engramdb.node.durability.SnapshotMessage.Piece;
-import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.snapshot.store.SnapshotUpload;
@@ -34,7 +33,6 @@ final class SnapshotFetch {
   private final ShardScheduler scheduler;
   private final SnapshotSettings settings;
   private final SnapshotPeers peers;
-  private final Shard shard;
 
   private @Nullable String from;
   private @Nullable SnapshotManifest what;
@@ -51,9 +49,7 @@ final class SnapshotFetch {
   private long fetched;
   private long fetchedBytes;
 
-  SnapshotFetch(
-      ShardScheduler scheduler, SnapshotSettings settings, SnapshotPeers peers, Shard shard) {
-    this.shard = shard;
+  SnapshotFetch(ShardScheduler scheduler, SnapshotSettings settings, SnapshotPeers peers) {
     this.scheduler = scheduler;
     this.settings = settings;
     this.peers = peers;
@@ -178,15 +174,7 @@ final class SnapshotFetch {
       }
       return;
     }
-    BackgroundMemory memory = new BackgroundMemory(shard);
-    memory.holdForReading();
-    settings
-        .writer()
-        .execute(
-            () -> {
-              publish(wanted, complete);
-              scheduler.execute(memory::release);
-            });
+    settings.writer().execute(() -> publish(wanted, complete));
   }
 
   /** Until the bytes so far are no more than was allowed for the time so far. */
@@ -203,7 +191,7 @@ final class SnapshotFetch {
   private void publish(SnapshotManifest wanted, SnapshotUpload complete) {
     try {
       complete.complete();
-      settings.directory().verify(complete, wanted);
+      settings.directory().verifyChecksum(complete, wanted);
       settings.directory().publish(complete, wanted);
       List<SnapshotManifest> kept =
           settings.directory().retain(wanted.incarnation(), ShardSnapshotter.KEPT);
