@@ -54,13 +54,6 @@ public final class PollingLoop extends SingleThreadIoEventLoop {
   }
 
   @Override
-  protected void run() {
-    super.run();
-    // Netty leaves the channels open if the shutdown begins while the loop runs its tasks.
-    ioHandler().prepareToDestroy();
-  }
-
-  @Override
   protected int runIo() {
     looking = true;
     try {
