@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
-import java.util.zip.CheckedInputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -126,7 +125,7 @@ public final class SnapshotStore implements Closeable {
 
   private void verifyChecksum(StoredSnapshot snapshot) throws IOException {
     CRC32C sum = new CRC32C();
-    try (InputStream in = new CheckedInputStream(openFile(snapshot), sum)) {
+    try (InputStream in = new SummedStream(openFile(snapshot), sum)) {
       long sizeBytes = in.transferTo(OutputStream.nullOutputStream());
       compare(snapshot, sizeBytes, (int) sum.getValue());
     }
