@@ -28,6 +28,9 @@ final class CommitFeed implements LogListener {
   /** Bytes of committed records that wait for the shard; fewer on a small heap. */
   static final int MAX_QUEUED_BYTES = 64 << 20;
 
+  /** Bytes of further entries that wait in the log's memory; fewer on a small heap. */
+  private static final int MAX_BACKLOG_BYTES = 1 << 30;
+
   /** What a notice without payload counts for, bytes. */
   private static final int NOTICE_BYTES = 64;
 
@@ -82,6 +85,7 @@ final class CommitFeed implements LogListener {
   private final Queue<Queued> queue = new ConcurrentLinkedQueue<>();
   private final Semaphore room;
   private final int limitBytes;
+  private final int maxBacklogBytes;
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final AtomicLong heardIndex = new AtomicLong(-1);
   private final Runnable drain = this::drain;
@@ -99,6 +103,7 @@ final class CommitFeed implements LogListener {
       @Nullable ShardTier tier) {
     prefetch = tier == null ? null : new ReplayPrefetch(tier, drain);
     limitBytes = budget.queueLimitBytes(MAX_QUEUED_BYTES);
+    maxBacklogBytes = budget.queueLimitBytes(MAX_BACKLOG_BYTES);
     room = new Semaphore(limitBytes);
     this.scheduler = scheduler;
     this.handler = handler;
@@ -185,6 +190,11 @@ final class CommitFeed implements LogListener {
   @Override
   public void onLogFailed(Throwable cause) {
     onFailure.accept(cause);
+  }
+
+  @Override
+  public long maxBacklogBytes() {
+    return maxBacklogBytes;
   }
 
   private void put(Notice notice) {

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * <p>An implementation must not call back into the {@link TxLog} and must not throw: an exception
  * stops the process, because the log cannot go on without its reader. It must not block either,
  * with one exception: {@link #onCommitted} of records that are not its own, and {@link
- * #onInternalEntry}, may wait for room in the reader's queue. Then delivery pauses and nothing else
- * does; elections, votes and appends go on. That is how a replica that replays a long log is kept
- * from drowning.
+ * #onInternalEntry}, may wait for room in the reader's queue. Then delivery pauses; elections and
+ * votes go on, and so do appends up to {@link #maxBacklogBytes}. That is how a replica that replays
+ * a long log is kept from drowning.
  */
 public interface LogListener {
 
@@ -86,4 +86,12 @@ public interface LogListener {
    * - 1}.
    */
   default void onTooFarBehind(long firstAvailableIndex) {}
+
+  /**
+   * The heap that the log may use for entries that this listener has not taken yet. Beyond it, the
+   * member accepts no more entries until the listener catches up. Read once, at the start.
+   */
+  default long maxBacklogBytes() {
+    return 8L << 20;
+  }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -27,6 +28,8 @@ import org.slf4j.LoggerFactory;
  * has in its log already for done, also if they still wait for the disk; entries that are sent
  * again over a new connection would so be acknowledged before they are on disk. Here they wait
  * behind the append that brought them first, and for {@link AppendGuard#mayLeave}.
+ *
+ * <p>Reading pauses while too many appends are unanswered, or the {@link ApplyBacklog} is full.
  */
 final class AppendInbox implements FrameListener {
   private static final Logger LOG = LoggerFactory.getLogger(AppendInbox.class);
@@ -39,6 +42,9 @@ final class AppendInbox implements FrameListener {
   /** Pause before the disk is asked again for what Ratis believes to be there already. */
   private static final long DISK_POLL_US = 500;
 
+  /** Interval at which a full backlog is checked. */
+  private static final long BACKLOG_POLL_US = 1_000;
+
   /** One append that Ratis has, with where its reply goes. */
   private record Unanswered(
       WireConnection from,
@@ -50,6 +56,8 @@ final class AppendInbox implements FrameListener {
   private final WireLoop loop;
   private final RaftServer server;
   private final AppendGuard guard;
+  private final Supplier<ApplyBacklog> backlog;
+  private boolean pollingBacklog;
   private final ArrayDeque<Unanswered> unanswered = new ArrayDeque<>();
   private long unansweredBytes;
   private final Set<WireConnection> stopped = new HashSet<>();
@@ -58,10 +66,11 @@ final class AppendInbox implements FrameListener {
   /** Whether a look at the queue is under way; set by whoever completes an append. */
   private final AtomicBoolean lookComes = new AtomicBoolean();
 
-  AppendInbox(WireLoop loop, RaftServer server, AppendGuard guard) {
+  AppendInbox(WireLoop loop, RaftServer server, AppendGuard guard, Supplier<ApplyBacklog> backlog) {
     this.loop = loop;
     this.server = server;
     this.guard = guard;
+    this.backlog = backlog;
   }
 
   @Override
@@ -81,19 +90,30 @@ final class AppendInbox implements FrameListener {
     }
     CompletableFuture<AppendEntriesReplyProto> outcome;
     try {
-      outcome = guard.append(server, request);
+      outcome = append(request, body.length);
     } catch (IOException | RuntimeException e) {
       // Also in order: who sent it takes what came before for answered.
       outcome = CompletableFuture.failedFuture(e);
     }
     unanswered.add(new Unanswered(from, callId, request, body.length, outcome));
     unansweredBytes += body.length;
-    if (unanswered.size() >= MAX_UNANSWERED || unansweredBytes >= MAX_UNANSWERED_BYTES) {
+    if (unanswered.size() >= MAX_UNANSWERED
+        || unansweredBytes >= MAX_UNANSWERED_BYTES
+        || backlog.get().isFull()) {
       from.read(false);
       stopped.add(from);
     }
     // On this thread if it is complete already, else on the one that completes it.
     outcome.whenComplete((reply, failure) -> look());
+  }
+
+  private CompletableFuture<AppendEntriesReplyProto> append(
+      AppendEntriesRequestProto request, int sizeBytes) throws IOException {
+    if (backlog.get().isOverfull()) {
+      throw new IOException("this member must first apply the entries that it has");
+    }
+    backlog.get().add(request, sizeBytes);
+    return guard.append(server, request);
   }
 
   private void look() {
@@ -118,12 +138,27 @@ final class AppendInbox implements FrameListener {
       to.flush();
     }
     written.clear();
-    if (!stopped.isEmpty()
-        && unanswered.size() < MAX_UNANSWERED / 2
-        && unansweredBytes < MAX_UNANSWERED_BYTES / 2) {
+    resumeReading();
+  }
+
+  private void resumeReading() {
+    if (stopped.isEmpty()
+        || unanswered.size() >= MAX_UNANSWERED / 2
+        || unansweredBytes >= MAX_UNANSWERED_BYTES / 2) {
+      return;
+    }
+    if (!backlog.get().isFull()) {
       stopped.forEach(from -> from.read(true));
       stopped.clear();
+    } else if (!pollingBacklog) {
+      pollingBacklog = true;
+      loop.schedule(this::pollBacklog, BACKLOG_POLL_US, TimeUnit.MICROSECONDS);
     }
+  }
+
+  private void pollBacklog() {
+    pollingBacklog = false;
+    resumeReading();
   }
 
   /** Returns whether it was answered; not while what it says is on disk is not. */

@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -70,6 +71,7 @@ final class MemberRpc implements RaftServerRpc {
   private final MemberAddresses addresses;
   private final Map<RaftPeerId, PeerLinks> peers = new ConcurrentHashMap<>();
   private volatile Runnable membershipChanged = () -> {};
+  private volatile @Nullable ApplyBacklog backlog;
 
   MemberRpc(
       RpcType type,
@@ -101,7 +103,9 @@ final class MemberRpc implements RaftServerRpc {
                 Lane.CONTROL,
                 new Reader(control, controlInbox),
                 Lane.APPENDS,
-                new Reader(appends, new AppendInbox(appends, server, guard)),
+                new Reader(
+                    appends,
+                    new AppendInbox(appends, server, guard, () -> Objects.requireNonNull(backlog))),
                 Lane.MESSAGES,
                 new Reader(messages.loop(), messages),
                 Lane.CLUSTER,
@@ -114,6 +118,11 @@ final class MemberRpc implements RaftServerRpc {
     boolean newcomer =
         hello.lane() == Lane.CONTROL && MemberGate.find(gate.members(), hello.from()) == null;
     return !refusal.isEmpty() || newcomer ? refusal : authenticator.refusal(hello, certificate);
+  }
+
+  /** Must be called before the start. */
+  void backlog(ApplyBacklog applyBacklog) {
+    backlog = applyBacklog;
   }
 
   MemberAuthenticator authenticator() {

@@ -203,6 +203,7 @@ public final class RatisTxLog implements TxLog {
     }
     MemberRpc rpc = (MemberRpc) server.getServerRpc();
     patches.beforeStart(division, rpc.appends());
+    rpc.backlog(new ApplyBacklog(division, listener.maxBacklogBytes()));
     config.members().forEach(rpc.authenticator()::add);
     MemberGate gate = rpc.gate();
     gate.onReplaced(why -> end(listener, new MemberRefusedException(why)));

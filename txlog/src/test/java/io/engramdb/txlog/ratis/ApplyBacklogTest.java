@@ -1,0 +1,123 @@
+package io.engramdb.txlog.ratis;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.txlog.api.LogPosition;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.TimeDuration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A follower whose listener is blocked takes a bounded number of entries. The tests block a
+ * listener by holding its monitor.
+ */
+@Timeout(value = 120, unit = TimeUnit.SECONDS)
+class ApplyBacklogTest {
+  private static final String RECORD = "x".repeat(1 << 20);
+
+  /** The default limit, and the point of refusal, in such records. */
+  private static final int LIMIT = 8;
+
+  private static final int REFUSAL = 16;
+
+  @TempDir Path root;
+
+  private RatisLogCluster start(String names, int requestTimeoutMs) throws IOException {
+    RatisLogCluster cluster = new RatisLogCluster(root, names);
+    cluster.timeoutMinMs = 1500;
+    cluster.timeoutMaxMs = 3000;
+    cluster.overrides =
+        properties ->
+            RaftServerConfigKeys.Rpc.setRequestTimeout(
+                properties, TimeDuration.valueOf(requestTimeoutMs, TimeUnit.MILLISECONDS));
+    return cluster.startAll();
+  }
+
+  private static LogPosition write(RatisLogCluster cluster, String leader, int records) {
+    LogPosition last = null;
+    for (int i = 0; i < records; i++) {
+      last = cluster.propose(leader, RECORD);
+      cluster.awaitCommitted(leader, last);
+    }
+    return last;
+  }
+
+  private static long unapplied(RatisLogCluster cluster, String name) {
+    RaftServer.Division division = RatisLogCluster.division(cluster.logs.get(name));
+    return division.getRaftLog().getNextIndex() - 1 - division.getInfo().getLastAppliedIndex();
+  }
+
+  private static void assertCatchesUp(RatisLogCluster cluster, String leader, LogPosition last) {
+    cluster.awaitCommittedEverywhere(last);
+    for (String name : cluster.logs.keySet()) {
+      assertEquals(cluster.heard.get(leader).positions(), cluster.heard.get(name).positions());
+    }
+  }
+
+  @Test
+  void aBlockedFollowerPausesWhileTheOthersCommit() throws Exception {
+    try (RatisLogCluster cluster = start("abc", 60_000)) {
+      String leader = cluster.awaitLeader();
+      String follower = cluster.other(leader);
+      cluster.awaitCommittedEverywhere(cluster.write(leader, 1));
+      LogPosition last;
+
+      synchronized (cluster.heard.get(follower)) {
+        last = write(cluster, leader, 4 * LIMIT);
+        RatisLogCluster.await("a full backlog", () -> unapplied(cluster, follower) >= LIMIT);
+        long held = unapplied(cluster, follower);
+        assertTrue(held < REFUSAL, held + " records");
+      }
+
+      assertCatchesUp(cluster, leader, last);
+    }
+  }
+
+  @Test
+  void commitsResumeWhenTheQuorumHasCaughtUp() throws Exception {
+    try (RatisLogCluster cluster = start("ab", 60_000)) {
+      String leader = cluster.awaitLeader();
+      String follower = cluster.other(leader);
+      cluster.awaitCommittedEverywhere(cluster.write(leader, 1));
+      LogPosition last = null;
+
+      synchronized (cluster.heard.get(follower)) {
+        write(cluster, leader, LIMIT);
+        // More than the limit is uncommitted, so the follower must read on to learn of commits.
+        for (int i = 0; i < 2 * LIMIT; i++) {
+          last = cluster.propose(leader, RECORD);
+        }
+      }
+
+      assertCatchesUp(cluster, leader, last);
+    }
+  }
+
+  @Test
+  void newConnectionsDoNotLiftTheBound() throws Exception {
+    // The leader reconnects after ten of these timeouts, and sends one more append each time.
+    try (RatisLogCluster cluster = start("abc", 50)) {
+      String leader = cluster.awaitLeader();
+      String follower = cluster.other(leader);
+      cluster.awaitCommittedEverywhere(cluster.write(leader, 1));
+      LogPosition last;
+
+      synchronized (cluster.heard.get(follower)) {
+        last = write(cluster, leader, 2 * REFUSAL);
+        RatisLogCluster.await("reconnections", () -> unapplied(cluster, follower) >= REFUSAL);
+        Thread.sleep(2000);
+        long held = unapplied(cluster, follower);
+        assertTrue(held <= REFUSAL + 1, held + " records");
+      }
+
+      assertCatchesUp(cluster, leader, last);
+    }
+  }
+}
