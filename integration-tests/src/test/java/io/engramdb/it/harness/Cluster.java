@@ -2,6 +2,7 @@ package io.engramdb.it.harness;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +42,7 @@ public final class Cluster implements AutoCloseable {
   private final int firstPort;
   private final ClusterOptions options;
   private final Map<Integer, NodeProcess> processes = new LinkedHashMap<>();
+  private final Map<Integer, Path> logs = new HashMap<>();
   private final List<NodeProcess> everStarted = new CopyOnWriteArrayList<>();
   private @Nullable Endpoint endpoint;
 
@@ -175,6 +177,7 @@ public final class Cluster implements AutoCloseable {
       if (node.pid() > 0 && isNew && ProcessHandle.of(node.pid()).isPresent()) {
         NodeProcess process = NodeProcess.of(node.pid());
         processes.put(name, process);
+        logs.put(name, directory.resolve(node.name(), "engram.log"));
         everStarted.add(process);
       }
     }
@@ -318,6 +321,25 @@ public final class Cluster implements AutoCloseable {
 
   public List<NodeProcess> processes() {
     return List.copyOf(processes.values());
+  }
+
+  /** Fails with the end of its log if a node has ended. */
+  public void assertAllAlive() {
+    processes.forEach(
+        (port, process) -> {
+          if (!process.isAlive()) {
+            throw new AssertionError("the node on port " + port + " has ended:\n" + logTail(port));
+          }
+        });
+  }
+
+  private String logTail(int port) {
+    try {
+      List<String> lines = Files.readAllLines(logs.get(port), StandardCharsets.ISO_8859_1);
+      return String.join("\n", lines.subList(Math.max(0, lines.size() - 40), lines.size()));
+    } catch (IOException e) {
+      return e.toString();
+    }
   }
 
   /** kill -9 of the primary; gives its port. */

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Cluster;
 import io.engramdb.it.harness.ClusterOptions;
-import io.engramdb.it.harness.NodeProcess;
 import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Settings;
@@ -174,17 +173,9 @@ class PressureScenario {
     outcomes.merge(outcome, 1L, Long::sum);
   }
 
-  private void assertAlive() {
-    for (NodeProcess process : cluster.processes()) {
-      assertTrue(
-          process.isAlive(),
-          "a node has ended; seed " + seed + ". -Dengram.test.keep=1 keeps its log");
-    }
-  }
-
   /** The digest that all nodes have once the last short-lived keys have expired. */
   private String awaitAgreement() {
-    assertAlive();
+    cluster.assertAllAlive();
     cluster.awaitPrimary();
     Await.passes(Duration.ofMillis(500));
     TreeSet<String> digests = new TreeSet<>();
@@ -192,7 +183,7 @@ class PressureScenario {
         () -> "the digests agree: " + digests,
         HUNG,
         () -> {
-          assertAlive();
+          cluster.assertAllAlive();
           digests.clear();
           for (int port : cluster.dataPorts()) {
             try (RespClient client = cluster.connect(port, HUNG)) {
@@ -214,7 +205,7 @@ class PressureScenario {
       String outcome = "ok";
       try {
         if (connection == null) {
-          assertAlive();
+          cluster.assertAllAlive();
           connection = cluster.connect(cluster.awaitPrimary(), HUNG);
         }
         send(connection, requests);
