@@ -4,6 +4,7 @@ import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.StringValue;
 import org.jspecify.annotations.Nullable;
 
@@ -28,11 +29,12 @@ final class Allocations {
   }
 
   /** Call before a string is created or changed in place, to have at least that length. */
-  static void string(ExecutionContext cx, @Nullable StringValue present, long length) {
+  static void string(
+      ExecutionContext cx, @Nullable Entry entry, @Nullable StringValue present, long length) {
     CommandMemory memory = cx.memory();
     int capacity = present == null ? 0 : present.array().length;
-    long copy =
-        present != null && cx.keyspaces().isKept(present.array()) ? HeapCost.ofArray(capacity) : 0;
+    boolean copies = entry != null && present != null && cx.db().editWouldCopy(entry, present);
+    long copy = copies ? HeapCost.ofArray(capacity) : 0;
     if (length <= capacity) {
       memory.replace(copy);
       return;

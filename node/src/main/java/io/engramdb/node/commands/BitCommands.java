@@ -108,7 +108,7 @@ final class BitCommands implements CommandFamily {
   /** The string to change, at least that long, announced as edited; made if there is none. */
   static StringValue edit(ExecutionContext cx, Args args, @Nullable Entry entry, int length) {
     Allocations.checkStringLength(cx, length);
-    Allocations.string(cx, Typed.string(entry), length);
+    Allocations.string(cx, entry, Typed.string(entry), length);
     if (entry == null) {
       StringValue string = StringValue.zeros(length);
       cx.db().add(args.array(), args.offset(1), args.length(1), string);

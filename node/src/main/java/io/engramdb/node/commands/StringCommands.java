@@ -524,7 +524,7 @@ final class StringCommands implements CommandFamily {
       return;
     }
     checkLength(cx, (long) string.length() + added);
-    Allocations.string(cx, string, (long) string.length() + added);
+    Allocations.string(cx, entry, string, (long) string.length() + added);
     cx.db().edit(entry, string);
     string.append(args.array(), args.offset(2), added);
     reply.integer(string.length());
@@ -547,7 +547,7 @@ final class StringCommands implements CommandFamily {
       return;
     }
     checkLength(cx, offset > Long.MAX_VALUE - written ? Long.MAX_VALUE : offset + written);
-    Allocations.string(cx, string, offset + written);
+    Allocations.string(cx, entry, string, offset + written);
     if (entry == null || string == null) {
       string = StringValue.zeros((int) offset + written);
       entry = cx.db().add(args.array(), args.offset(1), args.length(1), string);

@@ -492,6 +492,15 @@ public final class Keyspace {
     entry.openString(string);
   }
 
+  /**
+   * Whether {@link #edit(Entry, StringValue)} would copy the string. A running snapshot takes the
+   * entry now if it has not yet, because only that decides it.
+   */
+  public boolean editWouldCopy(Entry entry, StringValue string) {
+    saveFirst(entry);
+    return owner.isKept(string.array());
+  }
+
   /** Exchanges the string of a present key, in place if there is room; its expiry stays. */
   public void assign(Entry entry, byte[] source, int offset, int length) {
     changing(entry);

@@ -339,6 +339,14 @@ final class Listpack {
   }
 
   private int removeRange(int from, int to, int elements) {
+    if (to - from == end - start && bytes.length > SMALL_ARRAY_BYTES) {
+      // Do not copy a shared array only to empty it: one element may take hundreds of megabytes.
+      bytes = EMPTY;
+      start = 0;
+      end = 0;
+      count = 0;
+      return 0;
+    }
     own();
     int offset = from - start;
     count -= elements;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -129,6 +130,27 @@ class ListValueTest {
         check();
       }
     }
+  }
+
+  @Test
+  void replacingOrRemovingASharedLargeElementDoesNotCopyIt() {
+    ByteRange large = ByteRange.of(new byte[8 << 20]);
+    ByteRange small = ByteRange.of(new byte[1]);
+    ListValue original = new ListValue();
+    original.pushTail(large, limits);
+    ListValue replaced = (ListValue) original.copy();
+    ListValue removed = (ListValue) original.copy();
+    var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+    long before = threads.getCurrentThreadAllocatedBytes();
+    replaced.set(0, small, limits);
+    assertEquals(1, removed.remove(large, 1, false));
+    long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+
+    assertTrue(allocated < large.length(), allocated + " bytes");
+    assertTrue(replaced.contains(small));
+    assertTrue(original.contains(large));
+    replaced.validate();
   }
 
   @Test
