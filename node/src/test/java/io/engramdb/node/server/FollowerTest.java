@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.rdb.StockRedis;
 import io.engramdb.node.rdb.TextClient;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -145,6 +147,7 @@ class FollowerTest {
   void aSnapshotThatBreaksOffLeavesNothing() throws Exception {
     try (StockRedis redis = redis("--repl-diskless-sync-delay", "0", "--rdbcompression", "no");
         CutRelay relay = new CutRelay(redis.port(), 3_000_000);
+        ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         LoneNode node = node("node")) {
       redis.call("DEBUG", "POPULATE", "20000", "key", "1000");
       node.client.ask("SET own 1");
@@ -157,7 +160,8 @@ class FollowerTest {
       assertEquals(":0|", node.client.ask("DBSIZE"));
 
       node.client.ask("CONFIG SET replica-serve-stale-data no");
-      follow(node, relay.port());
+      // A source that answers would start a load, during which the error is -LOADING.
+      follow(node, silent.getLocalPort());
       assertEquals(
           "-MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.|",
           node.client.ask("GET own"));
