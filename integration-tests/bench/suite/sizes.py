@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 
+NODES = 3
 VALUE_BYTES = 64
 CONNECTIONS = 50
 MANY_CONNECTIONS = 200

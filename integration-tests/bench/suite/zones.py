@@ -7,8 +7,8 @@ from pathlib import Path
 from . import resp
 from .processes import Child, await_true, free_ports
 from .servers import START_SECONDS, Server, launcher
+from .sizes import NODES
 
-NODES = 3
 RELAY = Path(__file__).with_name("delay.py")
 
 

@@ -6,9 +6,9 @@ from ..context import Context, Side
 from ..lines import Line, Target
 from ..processes import Child, await_true, free_ports
 from ..servers import START_SECONDS, EngramZones, Front, Server
+from ..sizes import NODES
 
 PIPELINE = 16
-NODES = 3
 
 
 def nutcracker(context: Context, cluster: Server) -> Front:

@@ -15,14 +15,13 @@ from ..lines import Line, Target, alone, compare
 from ..processes import BenchError, Child, await_true, free_ports
 from ..resp import Resp, RespError, info
 from ..servers import START_SECONDS, EngramNode, EngramZones, launcher
-from ..sizes import HEAP
+from ..sizes import HEAP, NODES
 
 FULL_KEYS, QUICK_KEYS = 8_000_000, 100_000
 HSET = "100 HSET key:{seq} f1 v1 f2 v2 f3 v3 f4 v4 f5 v5"
 FIRST_KEY = "key:000000000000"
 PIPELINE = 16
 MAX_ROUNDS = 3
-NODES = 3
 POLL_SECONDS = 0.05
 INFO_SECONDS = 0.5
 ELECTION_TIMEOUT_MS = 300.0
@@ -196,8 +195,7 @@ def _restart_zones(context: Context, snapshot: Path, keys: int, rounds: range) -
             seconds = time.monotonic() - began
         restarts.append(Restart(seconds, max(monitor.result() for monitor in monitors)))
         with Resp(cluster.port) as resp:
-            if (loaded := resp.ask("DBSIZE")) != keys:
-                raise BenchError(f"the cluster has loaded {loaded} of {keys} keys")
+            _check_loaded("the cluster", resp, keys)
     return restarts
 
 
@@ -238,9 +236,13 @@ def _await_read(child: Child, port: int, keys: int, began: float) -> Restart:
             except RespError:
                 time.sleep(POLL_SECONDS)
         restart = Restart(time.monotonic() - began, 1_000 * max(info_seconds))
-        if (loaded := resp.ask("DBSIZE")) != keys:
-            raise BenchError(f"{child.name} has loaded {loaded} of {keys} keys")
+        _check_loaded(child.name, resp, keys)
     return restart
+
+
+def _check_loaded(name: str, resp: Resp, keys: int) -> None:
+    if (loaded := resp.ask("DBSIZE")) != keys:
+        raise BenchError(f"{name} has loaded {loaded} of {keys} keys")
 
 
 def _await_closed(port: int) -> None:

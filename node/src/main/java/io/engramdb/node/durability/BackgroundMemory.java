@@ -19,12 +19,9 @@ public final class BackgroundMemory {
 
   /** What converting a snapshot of that size needs; the writer keeps each stream whole. */
   public long convertingBytes(long fileBytes) {
-    return Math.max(elementBytes(), Math.min(fileBytes, shard.keyspaces().largest().streamBytes()));
-  }
-
-  private long elementBytes() {
     long bound = Math.min(shard.keyspaces().largest().valueBytes(), budget.valueLimitBytes());
-    return Math.clamp(budget.workingBytes(), 0, bound);
+    long elementBytes = Math.clamp(budget.workingBytes(), 0, bound);
+    return Math.max(elementBytes, Math.min(fileBytes, shard.keyspaces().largest().streamBytes()));
   }
 
   /** Holds that much in total, if it is available now. */
