@@ -2,6 +2,12 @@ package io.engramdb.node.rdb;
 
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.value.DecimalLong;
+import io.engramdb.node.engine.value.ListValue;
+import io.engramdb.node.engine.value.StreamId;
+import io.engramdb.node.engine.value.StreamValue;
+import io.engramdb.node.engine.value.StreamVisitor;
+import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.snapshot.rdb.KeyVisitor;
 import io.engramdb.snapshot.rdb.RdbKey;
@@ -38,6 +44,7 @@ public final class DatasetDigest extends KeyVisitor {
 
   private final MessageDigest sha1;
   private final RdbKey nameless = new RdbKey();
+  private final Sequence sequence = new Sequence();
   private byte[] digest = new byte[DIGEST_BYTES];
 
   private DatasetDigest() {
@@ -86,13 +93,23 @@ public final class DatasetDigest extends KeyVisitor {
 
   private void value(Value value, boolean expires) {
     mix(bigEndian(typeNumber(value)));
+    // RDB events would copy the elements of these types, and the heap may have no room for that.
+    switch (value) {
+      case StringValue string -> mix(string.array(), 0, string.length());
+      case ListValue list -> list.forEach(sequence);
+      case StreamValue stream -> stream.visitRange(StreamId.MIN, StreamId.MAX, 0, sequence);
+      default -> unordered(value);
+    }
+    if (expires) {
+      add(EXPIRES);
+    }
+  }
+
+  private void unordered(Value value) {
     try {
       ValueToRdb.say(nameless, value, this);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-    if (expires) {
-      add(EXPIRES);
     }
   }
 
@@ -123,7 +140,12 @@ public final class DatasetDigest extends KeyVisitor {
   }
 
   private void mix(byte[] part) {
-    add(part);
+    mix(part, 0, part.length);
+  }
+
+  private void mix(byte[] array, int offset, int length) {
+    sha1.update(array, offset, length);
+    combine(digest, sha1.digest());
     digest = sha1.digest(digest);
   }
 
@@ -164,16 +186,6 @@ public final class DatasetDigest extends KeyVisitor {
   protected void begin(RdbKey key, Kind kind, long count) {}
 
   @Override
-  public void string(RdbKey key, byte[] value) {
-    mix(value);
-  }
-
-  @Override
-  public void element(byte[] element) {
-    mix(element);
-  }
-
-  @Override
   public void member(byte[] member) {
     add(member);
   }
@@ -197,12 +209,25 @@ public final class DatasetDigest extends KeyVisitor {
     add(pair);
   }
 
-  @Override
-  public void streamEntry(long ms, long sequence, byte[][] fieldsAndValues) {
-    String id = Long.toUnsignedString(ms) + '.' + Long.toUnsignedString(sequence);
-    mix(id.getBytes(StandardCharsets.US_ASCII));
-    for (byte[] word : fieldsAndValues) {
-      mix(word);
+  /** Mixes in the elements of a list or the entries of a stream, in place. */
+  private final class Sequence implements StreamVisitor {
+    @Override
+    public boolean entry(long ms, long seq, int pairs) {
+      String id = Long.toUnsignedString(ms) + '.' + Long.toUnsignedString(seq);
+      mix(id.getBytes(StandardCharsets.US_ASCII));
+      return true;
+    }
+
+    @Override
+    public boolean text(byte[] array, int offset, int length) {
+      mix(array, offset, length);
+      return true;
+    }
+
+    @Override
+    public boolean integer(long value) {
+      mix(DecimalLong.bytes(value));
+      return true;
     }
   }
 }

@@ -7,6 +7,7 @@ import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.ConfigSources;
 import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.config.Configuration;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,26 @@ class DebugCommandsTest {
     assertTrue(open("no").run("DEBUG", "HELP").startsWith(refusal));
     assertTrue(open("local").run("DEBUG", "HELP").startsWith(refusal));
     assertTrue(harness.run("DEBUG", "HELP").startsWith("*"));
+  }
+
+  @Test
+  void aDigestCopiesNoLargeElement() {
+    String large = "v".repeat(4 << 20);
+    harness.run("SET", "string", large);
+    harness.run("APPEND", "string", "spare room");
+    harness.run("RPUSH", "list", large);
+    harness.run("XADD", "stream", "1-1", "f", large);
+    harness.run("HSET", "hash", large, large);
+    harness.run("SADD", "set", large);
+    harness.run("ZADD", "zset", "1", large);
+    var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+    long before = threads.getCurrentThreadAllocatedBytes();
+    String digest = harness.run("DEBUG", "DIGEST");
+    long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+
+    assertEquals(41, digest.length(), digest);
+    assertTrue(allocated < large.length(), allocated + " bytes");
   }
 
   /** The digests were asked of redis-server 7.0. */
