@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.TimeDuration;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,19 +29,29 @@ class ApplyBacklogTest {
   private static final int REFUSAL = 16;
 
   @TempDir Path root;
+  private RatisLogCluster cluster;
+  private String leader;
+  private String follower;
 
-  private RatisLogCluster start(String names, int requestTimeoutMs) throws IOException {
-    RatisLogCluster cluster = new RatisLogCluster(root, names);
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private void start(String names, int requestTimeoutMs) throws IOException {
+    cluster = new RatisLogCluster(root, names);
     cluster.timeoutMinMs = 1500;
     cluster.timeoutMaxMs = 3000;
     cluster.overrides =
         properties ->
             RaftServerConfigKeys.Rpc.setRequestTimeout(
                 properties, TimeDuration.valueOf(requestTimeoutMs, TimeUnit.MILLISECONDS));
-    return cluster.startAll();
+    leader = cluster.startAll().awaitLeader();
+    follower = cluster.other(leader);
+    cluster.awaitCommittedEverywhere(cluster.write(leader, 1));
   }
 
-  private static LogPosition write(RatisLogCluster cluster, String leader, int records) {
+  private LogPosition write(int records) {
     LogPosition last = null;
     for (int i = 0; i < records; i++) {
       last = cluster.propose(leader, RECORD);
@@ -49,12 +60,12 @@ class ApplyBacklogTest {
     return last;
   }
 
-  private static long unapplied(RatisLogCluster cluster, String name) {
-    RaftServer.Division division = RatisLogCluster.division(cluster.logs.get(name));
+  private long unapplied() {
+    RaftServer.Division division = RatisLogCluster.division(cluster.logs.get(follower));
     return division.getRaftLog().getNextIndex() - 1 - division.getInfo().getLastAppliedIndex();
   }
 
-  private static void assertCatchesUp(RatisLogCluster cluster, String leader, LogPosition last) {
+  private void assertCatchesUp(LogPosition last) {
     cluster.awaitCommittedEverywhere(last);
     for (String name : cluster.logs.keySet()) {
       assertEquals(cluster.heard.get(leader).positions(), cluster.heard.get(name).positions());
@@ -63,61 +74,50 @@ class ApplyBacklogTest {
 
   @Test
   void aBlockedFollowerPausesWhileTheOthersCommit() throws Exception {
-    try (RatisLogCluster cluster = start("abc", 60_000)) {
-      String leader = cluster.awaitLeader();
-      String follower = cluster.other(leader);
-      cluster.awaitCommittedEverywhere(cluster.write(leader, 1));
-      LogPosition last;
+    start("abc", 60_000);
+    LogPosition last;
 
-      synchronized (cluster.heard.get(follower)) {
-        last = write(cluster, leader, 4 * LIMIT);
-        RatisLogCluster.await("a full backlog", () -> unapplied(cluster, follower) >= LIMIT);
-        long held = unapplied(cluster, follower);
-        assertTrue(held < REFUSAL, held + " records");
-      }
-
-      assertCatchesUp(cluster, leader, last);
+    synchronized (cluster.heard.get(follower)) {
+      last = write(4 * LIMIT);
+      RatisLogCluster.await("a full backlog", () -> unapplied() >= LIMIT);
+      long held = unapplied();
+      assertTrue(held < REFUSAL, held + " records");
     }
+
+    assertCatchesUp(last);
   }
 
   @Test
   void commitsResumeWhenTheQuorumHasCaughtUp() throws Exception {
-    try (RatisLogCluster cluster = start("ab", 60_000)) {
-      String leader = cluster.awaitLeader();
-      String follower = cluster.other(leader);
-      cluster.awaitCommittedEverywhere(cluster.write(leader, 1));
-      LogPosition last = null;
+    start("ab", 60_000);
+    LogPosition last = null;
 
-      synchronized (cluster.heard.get(follower)) {
-        write(cluster, leader, LIMIT);
-        // More than the limit is uncommitted, so the follower must read on to learn of commits.
-        for (int i = 0; i < 2 * LIMIT; i++) {
-          last = cluster.propose(leader, RECORD);
-        }
+    synchronized (cluster.heard.get(follower)) {
+      write(LIMIT);
+      // More than the limit is uncommitted, so the follower must read on to learn of commits.
+      for (int i = 0; i < 2 * LIMIT; i++) {
+        last = cluster.propose(leader, RECORD);
       }
-
-      assertCatchesUp(cluster, leader, last);
     }
+
+    assertCatchesUp(last);
   }
 
   @Test
   void newConnectionsDoNotLiftTheBound() throws Exception {
     // The leader reconnects after ten of these timeouts, and sends one more append each time.
-    try (RatisLogCluster cluster = start("abc", 50)) {
-      String leader = cluster.awaitLeader();
-      String follower = cluster.other(leader);
-      cluster.awaitCommittedEverywhere(cluster.write(leader, 1));
-      LogPosition last;
+    start("abc", 50);
+    LogPosition last;
 
-      synchronized (cluster.heard.get(follower)) {
-        last = write(cluster, leader, 2 * REFUSAL);
-        RatisLogCluster.await("reconnections", () -> unapplied(cluster, follower) >= REFUSAL);
-        Thread.sleep(2000);
-        long held = unapplied(cluster, follower);
-        assertTrue(held <= REFUSAL + 1, held + " records");
-      }
-
-      assertCatchesUp(cluster, leader, last);
+    synchronized (cluster.heard.get(follower)) {
+      last = write(2 * REFUSAL);
+      RatisLogCluster.await("reconnections", () -> unapplied() >= REFUSAL);
+      // Four more reconnections, none of which may add an entry.
+      Thread.sleep(2000);
+      long held = unapplied();
+      assertTrue(held <= REFUSAL + 1, held + " records");
     }
+
+    assertCatchesUp(last);
   }
 }
