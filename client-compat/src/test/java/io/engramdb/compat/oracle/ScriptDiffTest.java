@@ -1,5 +1,6 @@
 package io.engramdb.compat.oracle;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.engramdb.it.harness.Cluster;
@@ -33,6 +34,46 @@ class ScriptDiffTest {
   private static final int SCRIPTS_PER_ROUND = 100;
   private static final int DIFFERENCES_SHOWN = 30;
   private static final Duration REPLY_LIMIT = Duration.ofSeconds(30);
+
+  /** Numbers that JSON or C's {@code strtod} accepts, and near misses. */
+  private static final String NUMBER_FORMS =
+      """
+      7 0 00 007 08 0.5 00.5 1. .5 . 1.e2 .e2 1.5.2 1e 1e+ 1e2 1E-2 1e+02 1e2.5 1e400 1e-400
+      4.9e-324 12345678901234567890 0.1234567890123456789 1x 1f 1d 1_0 0b1 0x 0X1f 0xg 0x. 0x.8
+      0x1. 0x1.8p1 0x1p 0x1P-2 0x1e+2 0x1p99999999999 0xffffffffffffffffff 00x1 i in inf INF
+      infinit Infinity infinityx n na nan NaN nanx nan() nan(a_1) nan(a nan(-) null e5 true
+      """;
+
+  private static final String DECODE_NUMBER =
+      """
+      local json, results = cjson.new(), {}
+      json.decode_invalid_numbers(ARGV[1])
+      for i, frame in ipairs({'@', ' @ ', '@\\0x', '[@]', '[1,@,2]', '{"a":@}', '{@:1}'}) do
+        local ok, value = pcall(json.decode, (frame:gsub('@', ARGV[2])))
+        value = type(value) == 'table' and (value.a or value[2] or value[1]) or value
+        results[i] = value ~= value and 'nan'
+          or type(value) == 'number' and string.format('%.17g', value)
+          or ok and type(value) or value
+      end
+      return results
+      """;
+
+  @ParameterizedTest(name = "decode_invalid_numbers {0}")
+  @ValueSource(strings = {"on", "off"})
+  void jsonNumbersDecodeTheSame(String setting, Cluster cluster) throws IOException {
+    try (RedisServer redis = RedisServer.start();
+        RespClient theirs = redis.connect();
+        RespClient ours = cluster.connect(cluster.awaitWritable(), REPLY_LIMIT)) {
+      for (String sign : List.of("", "+", "-", "+-", "--", "+ ")) {
+        for (String form : NUMBER_FORMS.split("\\s", -1)) {
+          Reply their = theirs.call("EVAL", DECODE_NUMBER, "0", setting, sign + form);
+          assertFalse(their.isError(), their::toString);
+          assertEquals(
+              their, ours.call("EVAL", DECODE_NUMBER, "0", setting, sign + form), sign + form);
+        }
+      }
+    }
+  }
 
   @ParameterizedTest(name = "RESP{0}")
   @ValueSource(ints = {2, 3})

@@ -302,13 +302,12 @@ final class CjsonLibrary extends LuaLibrary {
         mode = lua.toBoolean(stack, 1) ? InvalidNumbers.ALLOWED : InvalidNumbers.REFUSED;
       } else {
         String word = lua.text(stack, 1);
-        switch (word) {
-          case "on" -> mode = InvalidNumbers.ALLOWED;
-          case "off" -> mode = InvalidNumbers.REFUSED;
-          case "null" -> mode = InvalidNumbers.AS_NULL;
-          default -> {
-            return badArgument(stack, 1, name, "invalid option '" + word + "'");
-          }
+        if (word.equals("on") || word.equals("off")) {
+          mode = word.equals("on") ? InvalidNumbers.ALLOWED : InvalidNumbers.REFUSED;
+        } else if (encoding && word.equals("null")) {
+          mode = InvalidNumbers.AS_NULL;
+        } else {
+          return badArgument(stack, 1, name, "invalid option '" + word + "'");
         }
       }
       encodeInvalid = encoding ? mode : encodeInvalid;

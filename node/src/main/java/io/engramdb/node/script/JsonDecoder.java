@@ -3,9 +3,11 @@ package io.engramdb.node.script;
 import io.engramdb.node.script.CjsonLibrary.InvalidNumbers;
 import io.engramdb.node.script.LuaLibrary.Failure;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 
-/** Reads a JSON text and pushes what it says; errors are worded as lua-cjson words them. */
+/**
+ * Reads a JSON text and pushes what it says; errors are worded as lua-cjson words them. The text is
+ * read in place and, as in lua-cjson, ends at its first zero byte.
+ */
 final class JsonDecoder {
 
   private static final int PLACES_PER_LEVEL = 6;
@@ -43,8 +45,8 @@ final class JsonDecoder {
   private final Lua lua;
   private final CjsonLibrary settings;
   private final long stack;
-  private final byte[] text;
   private final long textAddress;
+  private final long textLength;
   private int at;
 
   // The token that was read last.
@@ -60,13 +62,13 @@ final class JsonDecoder {
     this.lua = lua;
     this.settings = settings;
     this.stack = stack;
-    text = lua.bytes(stack, 1);
     textAddress = lua.stringAddress(stack, 1);
+    textLength = lua.nativeLength();
     string = new ByteSink(lua);
   }
 
   void decode() {
-    if (text.length >= 2 && (text[0] == 0 || text[1] == 0)) {
+    if (textLength >= 2 && (byteAt(0) == 0 || byteAt(1) == 0)) {
       throw new Failure("JSON parser does not support UTF-16 or UTF-32");
     }
     read();
@@ -88,7 +90,7 @@ final class JsonDecoder {
     switch (token) {
       case STRING -> pushString();
       case NUMBER -> lua.push(stack, number);
-      case BOOLEAN -> lua.push(stack, text[tokenStart] == 't');
+      case BOOLEAN -> lua.push(stack, byteAt(tokenStart) == 't');
       case NULL -> lua.pushNullPointer(stack);
       case OBJECT_BEGIN, ARRAY_BEGIN -> container(depth + 1);
       default -> throw unexpected("value");
@@ -185,8 +187,13 @@ final class JsonDecoder {
 
   // --- tokens
 
+  /** Callers read no further than the first zero byte. */
+  private int byteAt(int offset) {
+    return LuaApi.byteAt(textAddress + offset);
+  }
+
   private int peek(int ahead) {
-    return at + ahead < text.length ? text[at + ahead] & 0xFF : -1;
+    return byteAt(at + ahead);
   }
 
   private void read() {
@@ -197,7 +204,7 @@ final class JsonDecoder {
     }
     tokenStart = at;
     switch (next) {
-      case -1 -> token = Token.END;
+      case 0 -> token = Token.END;
       case '{' -> single(Token.OBJECT_BEGIN);
       case '}' -> single(Token.OBJECT_END);
       case '[' -> single(Token.ARRAY_BEGIN);
@@ -206,7 +213,9 @@ final class JsonDecoder {
       case ':' -> single(Token.COLON);
       case '"' -> readString();
       case '-', '0', '1', '2', '3', '4', '5', '6', '7', '8', '9' -> {
-        if (!readShortDecimal()) {
+        if (settings.decodeInvalid == InvalidNumbers.REFUSED && isInvalidNumber()) {
+          error("invalid number");
+        } else if (!readShortDecimal()) {
           readNumber();
         }
       }
@@ -236,46 +245,53 @@ final class JsonDecoder {
   private void readWord() {
     if (follows("true") || follows("false")) {
       token = Token.BOOLEAN;
-      at += text[at] == 't' ? 4 : 5;
+      at += peek(0) == 't' ? 4 : 5;
     } else if (follows("null")) {
       token = Token.NULL;
       at += 4;
-    } else if (settings.decodeInvalid != InvalidNumbers.REFUSED && isWordNumber()) {
+    } else if (settings.decodeInvalid != InvalidNumbers.REFUSED && isInvalidNumber()) {
       readNumber();
     } else {
       error("invalid token");
     }
   }
 
-  /** Infinity, inf or nan, in any case. */
-  private boolean isWordNumber() {
-    int shown = Math.min(8, text.length - at);
-    String word = new String(text, at, shown, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
-    return word.startsWith("inf") || word.startsWith("nan");
+  /**
+   * Whether {@code decode_invalid_numbers} governs what follows: a plus sign, a leading zero,
+   * hexadecimal, infinity or nan. It does not govern {@code 1.} and {@code -.5}.
+   */
+  private boolean isInvalidNumber() {
+    int bare = peek(0) == '-' ? at + 1 : at;
+    if (byteAt(bare) == '0') {
+      return Character.isDigit(byteAt(bare + 1)) || (byteAt(bare + 1) | 0x20) == 'x';
+    }
+    return peek(0) == '+'
+        || CNumber.startsWith(textAddress + bare, "inf")
+        || CNumber.startsWith(textAddress + bare, "nan");
   }
 
   /**
-   * Reads a valid JSON number of few digits without an exponent. The digits and the power of ten
-   * are exact doubles, so their quotient is correctly rounded.
+   * Reads a decimal number of few digits without an exponent. The digits and the power of ten are
+   * exact doubles, so their quotient is correctly rounded.
    */
   private boolean readShortDecimal() {
-    boolean negative = text[at] == '-';
+    boolean negative = peek(0) == '-';
     int start = negative ? at + 1 : at;
     int point = -1;
     long digits = 0;
     int end = start;
-    for (; end < text.length && isNumberPart(text[end]); end++) {
-      if (text[end] >= '0' && text[end] <= '9') {
-        digits = 10 * digits + (text[end] - '0');
-      } else if (text[end] == '.' && point < 0) {
+    int next = byteAt(end);
+    for (; (next >= '0' && next <= '9') || (next == '.' && point < 0); next = byteAt(++end)) {
+      if (next == '.') {
         point = end;
       } else {
-        return false;
+        digits = 10 * digits + (next - '0');
       }
     }
     int whole = (point < 0 ? end : point) - start;
     int decimals = point < 0 ? 0 : end - point - 1;
-    if (whole == 0 || (whole > 1 && text[start] == '0') || whole + decimals > MAX_EXACT_DIGITS) {
+    boolean continues = (next | 0x20) == 'e' || (next | 0x20) == 'x';
+    if (whole == 0 || continues || whole + decimals > MAX_EXACT_DIGITS) {
       return false;
     }
     double size = (double) digits / CNumber.powerOfTen(decimals);
@@ -286,44 +302,18 @@ final class JsonDecoder {
   }
 
   private void readNumber() {
-    int end = at;
-    while (end < text.length && isNumberPart(text[end])) {
-      end++;
-    }
-    lua.memory().require(4L * (end - at));
-    String word = new String(text, at, end - at, StandardCharsets.ISO_8859_1);
-    int used = CNumber.length(word);
-    boolean refused = settings.decodeInvalid == InvalidNumbers.REFUSED && isInvalid(word);
-    if (used == 0 || refused) {
+    long start = textAddress + at;
+    int length = (int) (CNumber.end(start) - start);
+    if (length == 0) {
       error("invalid number");
       return;
     }
-    number = CNumber.parse(word.substring(0, used));
+    lua.memory().require(4L * length);
+    byte[] word = new byte[length];
+    Lua.copyString(start, word, 0, length);
+    number = CNumber.parse(new String(word, StandardCharsets.ISO_8859_1));
     token = Token.NUMBER;
-    at += used;
-  }
-
-  /** What C reads as a number and JSON does not: leading zeros, hexadecimal, infinity, nan. */
-  private static boolean isInvalid(String word) {
-    String bare = word.startsWith("-") ? word.substring(1) : word;
-    if (bare.isEmpty()) {
-      return true;
-    }
-    char first = bare.charAt(0);
-    if (first == '0') {
-      return bare.length() > 1
-          && (Character.isDigit(bare.charAt(1)) || (bare.charAt(1) | 0x20) == 'x');
-    }
-    return !Character.isDigit(first);
-  }
-
-  private static boolean isNumberPart(byte b) {
-    return (b >= '0' && b <= '9')
-        || (b >= 'a' && b <= 'z')
-        || (b >= 'A' && b <= 'Z')
-        || b == '+'
-        || b == '-'
-        || b == '.';
+    at += length;
   }
 
   private void readString() {
@@ -331,12 +321,17 @@ final class JsonDecoder {
     out.clear();
     int from = at + 1;
     int i = from;
-    while (i < text.length && text[i] != '"') {
-      if (text[i] != '\\') {
+    for (int next = byteAt(i); next != '"'; next = byteAt(i)) {
+      if (next == 0) {
+        tokenStart = i;
+        error("unexpected end of string");
+        return;
+      }
+      if (next != '\\') {
         i++;
         continue;
       }
-      out.write(text, from, i - from);
+      out.writeNative(textAddress + from, textAddress + i);
       tokenStart = i;
       int used = escape(i + 1, out);
       if (used == 0) {
@@ -345,14 +340,9 @@ final class JsonDecoder {
       i += 1 + used;
       from = i;
     }
-    if (i >= text.length) {
-      tokenStart = i;
-      error("unexpected end of string");
-      return;
-    }
     hasEscapes = from != at + 1;
     if (hasEscapes) {
-      out.write(text, from, i - from);
+      out.writeNative(textAddress + from, textAddress + i);
     }
     token = Token.STRING;
     at = i + 1;
@@ -360,7 +350,7 @@ final class JsonDecoder {
 
   /** Reads what stands behind a backslash; 0 if it is wrong. */
   private int escape(int place, ByteSink out) {
-    int letter = place < text.length ? text[place] : -1;
+    int letter = byteAt(place);
     switch (letter) {
       case '"', '\\', '/' -> out.write(letter);
       case 'b' -> out.write('\b');
@@ -383,7 +373,7 @@ final class JsonDecoder {
     int unit = hexadecimal(place);
     int used = 5;
     if (unit >= 0xD800 && unit <= 0xDBFF) {
-      boolean pair = place + 5 < text.length && text[place + 4] == '\\' && text[place + 5] == 'u';
+      boolean pair = byteAt(place + 4) == '\\' && byteAt(place + 5) == 'u';
       int low = pair ? hexadecimal(place + 6) : -1;
       if (low >= 0xDC00 && low <= 0xDFFF) {
         unit = Character.toCodePoint((char) unit, (char) low);
@@ -403,12 +393,9 @@ final class JsonDecoder {
   }
 
   private int hexadecimal(int place) {
-    if (place + 4 > text.length) {
-      return -1;
-    }
     int value = 0;
     for (int i = place; i < place + 4; i++) {
-      int digit = Character.digit(text[i], 16);
+      int digit = Character.digit(byteAt(i), 16);
       if (digit < 0) {
         return -1;
       }
