@@ -54,7 +54,7 @@ final class CmsgpackLibrary extends LuaLibrary {
   private void value(long stack, ByteSink out, int level) {
     lua.limits().check(stack);
     switch (lua.type(stack, -1)) {
-      case Lua.STRING -> string(lua.bytes(stack, -1), out);
+      case Lua.STRING -> string(stack, out);
       case Lua.NUMBER -> number(lua.toNumber(stack, -1), out);
       case Lua.BOOLEAN -> out.write(lua.toBoolean(stack, -1) ? 0xC3 : 0xC2);
       case Lua.TABLE -> {
@@ -70,13 +70,15 @@ final class CmsgpackLibrary extends LuaLibrary {
     }
   }
 
-  private static void string(byte[] bytes, ByteSink out) {
-    if (bytes.length < 32) {
-      out.write(0xA0 | bytes.length);
+  private void string(long stack, ByteSink out) {
+    long address = lua.stringAddress(stack, -1);
+    int length = lua.stringLength();
+    if (length < 32) {
+      out.write(0xA0 | length);
     } else {
-      sized(bytes.length, 0xD9, 0xDA, 0xDB, out);
+      sized(length, 0xD9, 0xDA, 0xDB, out);
     }
-    out.write(bytes);
+    out.writeNative(address, address + length);
   }
 
   /** A length in one, two or four bytes behind the tag of that form; no one-byte form: -1. */

@@ -79,6 +79,8 @@ enum LuaApi {
           FunctionDescriptor.of(
               ValueLayout.JAVA_DOUBLE, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG));
 
+  private static final long MEMCHR = LINKER.defaultLookup().findOrThrow("memchr").address();
+
   private final long address;
 
   LuaApi(String symbol) {
@@ -169,6 +171,11 @@ enum LuaApi {
 
   static void setLong(long address, long value) {
     MEMORY.set(ValueLayout.JAVA_LONG_UNALIGNED, address, value);
+  }
+
+  /** The address of the first such byte between two addresses; 0 if there is none. */
+  static long findByte(long from, long to, int value) {
+    return from < to ? invoke(MEMCHR, from, value, to - from, 0, 0) : 0;
   }
 
   /** A zero-terminated name, cut off after 1024 bytes. */

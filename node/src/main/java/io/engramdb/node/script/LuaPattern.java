@@ -83,8 +83,15 @@ final class LuaPattern {
   /** Searches for the pattern as plain text. */
   boolean findPlain(long from) {
     int first = byteAt(pattern);
-    for (long s = from; s + patternLength <= subjectEnd; s++) {
-      if (patternLength == 0 || (byteAt(s) == first && isEqual(s, pattern, patternLength))) {
+    long lastStart = subjectEnd - patternLength;
+    for (long s = from; s <= lastStart; s++) {
+      if (patternLength > 0 && byteAt(s) != first) {
+        s = LuaApi.findByte(s, lastStart + 1, first);
+        if (s == 0) {
+          return false;
+        }
+      }
+      if (isEqual(s, pattern, patternLength)) {
         matchStart = s;
         matchEnd = s + patternLength;
         return true;

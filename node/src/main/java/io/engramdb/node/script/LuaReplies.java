@@ -186,7 +186,7 @@ final class LuaReplies {
     }
     boolean written = false;
     if (has(stack, FORMAT, Lua.STRING)) {
-      String format = (lua.text(stack, -1) + "   ").substring(0, 3);
+      String format = (LuaApi.nameAt(lua.stringAddress(stack, -1)) + "   ").substring(0, 3);
       lua.pop(stack, 1);
       if (has(stack, STRING, Lua.STRING)) {
         reply.verbatim(format, counted(lua.bytes(stack, -1)));

@@ -1,5 +1,7 @@
 package io.engramdb.node.script;
 
+import static io.engramdb.node.script.LuaApi.byteAt;
+
 import java.nio.ByteOrder;
 
 /** The table {@code struct}: numbers and strings from and to bytes, after a format. */
@@ -10,11 +12,13 @@ final class StructLibrary extends LuaLibrary {
   private static final int INT_BYTES = 4;
   private static final int LONG_BYTES = 8;
 
-  /** A format that is being read. */
+  /** A string argument, read in place: a call must not cost more for bytes that it does not use. */
+  private record Data(long address, long length) {}
+
+  /** A format that is being read. It ends at its first zero byte. */
   private final class Format {
-    private final String text;
     private final String function;
-    private int at;
+    private long at;
     private boolean little = ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN;
     private int alignment = 1;
 
@@ -22,16 +26,17 @@ final class StructLibrary extends LuaLibrary {
     private char option;
     private int size;
 
-    Format(String text, String function) {
-      this.text = text;
+    Format(long address, String function) {
+      this.at = address;
       this.function = function;
     }
 
     boolean next() {
-      if (at >= text.length()) {
+      if (byteAt(at) == 0) {
         return false;
       }
-      option = text.charAt(at++);
+      lua.limits().checkTime();
+      option = (char) byteAt(at++);
       size =
           switch (option) {
             case 'b', 'B', 'x' -> 1;
@@ -56,10 +61,10 @@ final class StructLibrary extends LuaLibrary {
     }
 
     private int number(int otherwise) {
-      int from = at;
+      long from = at;
       long value = 0;
-      while (at < text.length() && Character.isDigit(text.charAt(at))) {
-        value = value * 10 + text.charAt(at++) - '0';
+      while (Character.isDigit(byteAt(at))) {
+        value = value * 10 + byteAt(at++) - '0';
         if (value > Integer.MAX_VALUE) {
           throw new Failure("integral size overflow");
         }
@@ -120,7 +125,11 @@ final class StructLibrary extends LuaLibrary {
 
   private Format format(long stack, String function) {
     needs(stack, 1, function, false);
-    return new Format(lua.text(stack, 1), function);
+    return new Format(lua.stringAddress(stack, 1), function);
+  }
+
+  private Data data(long stack, int argument) {
+    return new Data(lua.stringAddress(stack, argument), lua.nativeLength());
   }
 
   // --- pack
@@ -150,7 +159,7 @@ final class StructLibrary extends LuaLibrary {
         }
         case 'c', 's' -> {
           needs(stack, argument, "pack", false);
-          string(lua.bytes(stack, argument++), argument, format, out);
+          string(data(stack, argument++), argument, format, out);
         }
         default -> format.control();
       }
@@ -159,12 +168,12 @@ final class StructLibrary extends LuaLibrary {
     return 1;
   }
 
-  private static void string(byte[] bytes, int argument, Format format, ByteSink out) {
-    int size = format.size == 0 ? bytes.length : format.size;
-    if (bytes.length < size) {
+  private static void string(Data data, int argument, Format format, ByteSink out) {
+    long size = format.size == 0 ? data.length() : format.size;
+    if (data.length() < size) {
       throw bad(argument, "pack", "string too short");
     }
-    out.write(bytes, 0, size);
+    out.writeNative(data.address(), data.address() + size);
     if (format.option == 's') {
       out.write(0);
     }
@@ -189,7 +198,7 @@ final class StructLibrary extends LuaLibrary {
   private int unpack(long stack) {
     Format format = format(stack, "unpack");
     needs(stack, 2, "unpack", false);
-    byte[] data = lua.bytes(stack, 2);
+    Data data = data(stack, 2);
     boolean placed = lua.top(stack) >= 3 && lua.type(stack, 3) != Lua.NIL;
     if (placed) {
       needs(stack, 3, "unpack", true);
@@ -206,7 +215,7 @@ final class StructLibrary extends LuaLibrary {
       if (!lua.reserve(stack, 4)) {
         throw new Failure("too many results");
       }
-      lua.limits().check(stack);
+      lua.limits().require(stack, 0);
       int from = (int) at;
       switch (format.option) {
         case 'b', 'B', 'h', 'H', 'l', 'L', 'T', 'i', 'I' ->
@@ -228,14 +237,14 @@ final class StructLibrary extends LuaLibrary {
     return values + 1;
   }
 
-  private static void check(long at, long size, byte[] data) {
-    if (size > data.length || at > data.length - size) {
+  private static void check(long at, long size, Data data) {
+    if (size > data.length() || at > data.length() - size) {
       throw bad(2, "unpack", "data string too short");
     }
   }
 
   /** A string of a given size, or of the size that was read before; returns values it has used. */
-  private int counted(long stack, byte[] data, int from, Format format, int values) {
+  private int counted(long stack, Data data, int from, Format format, int values) {
     int used = 0;
     if (format.size == 0) {
       if (values == 0 || !lua.isNumber(stack, -1)) {
@@ -244,35 +253,33 @@ final class StructLibrary extends LuaLibrary {
       double wanted = lua.toNumber(stack, -1);
       lua.pop(stack, 1);
       used = 1;
-      check(from, wanted >= 0 && wanted <= data.length ? (long) wanted : Long.MAX_VALUE, data);
+      check(from, wanted >= 0 && wanted <= data.length() ? (long) wanted : Long.MAX_VALUE, data);
       format.size = (int) wanted;
     }
-    lua.push(stack, data, from, format.size);
+    lua.pushSlice(stack, data.address() + from, data.address() + from + format.size);
     return used;
   }
 
-  private void terminated(long stack, byte[] data, int from, Format format) {
-    int end = from;
-    while (end < data.length && data[end] != 0) {
-      end++;
-    }
-    if (end == data.length) {
+  private void terminated(long stack, Data data, int from, Format format) {
+    long start = data.address() + from;
+    long end = LuaApi.findByte(start, data.address() + data.length(), 0);
+    if (end == 0) {
       throw new Failure("unfinished string in data");
     }
-    lua.push(stack, data, from, end - from);
-    format.size = end - from + 1;
+    lua.pushSlice(stack, start, end);
+    format.size = (int) (end - start + 1);
   }
 
-  private static long bits(byte[] data, int from, Format format) {
+  private static long bits(Data data, int from, Format format) {
     long value = 0;
     for (int i = 0; i < format.size; i++) {
       int place = format.little ? from + format.size - 1 - i : from + i;
-      value = value << 8 | data[place] & 0xFF;
+      value = value << 8 | byteAt(data.address() + place);
     }
     return value;
   }
 
-  private static double number(byte[] data, int from, Format format) {
+  private static double number(Data data, int from, Format format) {
     long value = bits(data, from, format);
     if (Character.isLowerCase(format.option)) {
       int unused = Long.SIZE - 8 * Math.min(Long.BYTES, format.size);
