@@ -13,6 +13,7 @@ local raise, bad_argument, scan = host.raise, host.bad_argument, patterns.scan
 local MAX_C_DEPTH = 200
 local MAX_ORDERED_KEYS = 128
 local LARGE_STRING = 65536
+local MAX_GSUB_PARTS = 4096
 
 local function is_text(value)
   local kind = type(value)
@@ -164,6 +165,8 @@ function table.setn()
   raise("'setn' is obsolete")
 end
 
+local long_key_cache = setmetatable({}, {__mode = 'v'}) -- See LongKeyCache.
+
 -- Small tables without an array part are traversed in a repeatable order; see TableOrder.
 function _G.pairs(...)
   local t = ...
@@ -180,7 +183,7 @@ function _G.pairs(...)
   if count < 2 then
     return pairs(t)
   end
-  local keys, position = host.ordered_keys(t), 0
+  local keys, position = host.ordered_keys(t, long_key_cache), 0
   return function(_, previous)
     for i = previous == nil and 1 or position + 1, count do
       local value = rawget(t, keys[i])
@@ -308,6 +311,7 @@ function string.gsub(...)
     most = 1
   end
   local parts, size, copied, offset, count = {}, 0, 0, 0, 0
+  local joined = 0 -- The first parts are joined runs, so that memory follows the result's length.
   while count + 1 <= most do
     local first, last, value = replaced(replacement, scan(text, pattern, offset, true))
     if not first then
@@ -315,13 +319,17 @@ function string.gsub(...)
     elseif is_text(value) then
       parts[size + 1], parts[size + 2] = sub(text, copied + 1, first - 1), value
       size, copied = size + 2, last
+      if size - joined >= MAX_GSUB_PARTS then
+        joined = joined + 1
+        parts[joined], size = concat(parts, '', joined, size), joined
+      end
     elseif value then
       raise('invalid replacement value (a ' .. type(value) .. ')')
     end
     count, offset = count + 1, last < first and first or last
   end
   parts[size + 1] = sub(text, copied + 1)
-  return concat(parts), count
+  return concat(parts, '', 1, size + 1), count
 end
 
 -- Returns loadstring and load for code that lives in the given globals.

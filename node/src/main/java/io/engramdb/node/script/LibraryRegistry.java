@@ -5,6 +5,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.LibraryHead;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -28,6 +29,7 @@ final class LibraryRegistry {
 
   private final Lua lua;
   private List<Registered> collected = new ArrayList<>();
+  private Set<String> foldedNames = new HashSet<>();
   private boolean open;
   private long textBytes;
 
@@ -51,6 +53,7 @@ final class LibraryRegistry {
   List<Registered> take() {
     List<Registered> taken = collected;
     collected = new ArrayList<>();
+    foldedNames = new HashSet<>();
     return taken;
   }
 
@@ -88,8 +91,7 @@ final class LibraryRegistry {
     if (textBytes > MAX_TEXT_BYTES) {
       throw CommandError.err("names and descriptions of a library's functions exceed 4 MB");
     }
-    String folded = folded(chosen);
-    if (collected.stream().anyMatch(each -> folded(each.name()).equals(folded))) {
+    if (!foldedNames.add(folded(chosen))) {
       throw CommandError.err("Function already exists in the library");
     }
     collected.add(new Registered(chosen, description, flags, lua.keep(stack)));

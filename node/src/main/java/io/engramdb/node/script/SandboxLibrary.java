@@ -3,8 +3,11 @@ package io.engramdb.node.script;
 /** The Java functions from which the sandbox builds the standard library. Hidden from scripts. */
 final class SandboxLibrary extends LuaLibrary {
 
+  private final LongKeyCache longKeys;
+
   SandboxLibrary(Lua lua) {
     super(lua);
+    longKeys = new LongKeyCache(lua);
   }
 
   @Override
@@ -55,18 +58,21 @@ final class SandboxLibrary extends LuaLibrary {
     return 2;
   }
 
-  /** {@code ordered_keys(table)}: its keys as an array, in {@link TableOrder}. */
+  /** {@code ordered_keys(table, weak_holder)}: its keys as an array, in {@link TableOrder}. */
   private int orderedKeys(long stack) {
     lua.newTable(stack, 4, 0);
     lua.insert(stack, 1);
-    TableOrder order = new TableOrder(lua, stack);
+    longKeys.open(stack);
+    lua.pushCopy(stack, 2);
+    TableOrder order = new TableOrder(lua, stack, longKeys);
+    longKeys.close();
     lua.pushNil(stack);
     for (int i = 1; order.next(); i++) {
       lua.pop(stack, 1);
       lua.pushCopy(stack, -1);
       lua.rawSet(stack, 1, i);
     }
-    lua.pop(stack, 1);
+    lua.top(stack, 1);
     return 1;
   }
 

@@ -1,9 +1,6 @@
 package io.engramdb.node.script;
 
-import java.lang.foreign.MemorySegment;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,13 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class TableOrder {
 
   private static final int KEY_OVERHEAD_BYTES = 64;
-  private static final Comparator<NumberKey> ASCENDING =
-      Comparator.comparingDouble(NumberKey::number);
-
-  private record NumberKey(int position, double number) {}
-
-  /** {@code prefix} holds the first eight bytes, which decide most comparisons. */
-  private record StringKey(int position, long address, int length, long prefix, int hash) {}
+  private static final int HASHED_BYTES_PER_CHECK = 4096;
+  private static final int FREE = -1;
 
   private final Lua lua;
   private final long stack;
@@ -40,10 +32,15 @@ final class TableOrder {
 
   /** Prepares the traversal of the table on top of the stack. Needs two free stack slots. */
   TableOrder(Lua lua, long stack) {
+    this(lua, stack, null);
+  }
+
+  /** With a cache, for a traversal that does not read the bytes of the keys itself. */
+  TableOrder(Lua lua, long stack, @Nullable LongKeyCache cache) {
     this.lua = lua;
     this.stack = stack;
     entries = lua.entries(stack, -1);
-    order = sortedPositions();
+    order = sortedPositions(cache);
   }
 
   /** As {@link Lua#next}, for the table below the key on top, which is nil at first. */
@@ -63,93 +60,85 @@ final class TableOrder {
     return false;
   }
 
-  private int @Nullable [] sortedPositions() {
-    List<NumberKey> numbers = new ArrayList<>();
-    List<StringKey> strings = new ArrayList<>();
-    for (int position = 0; position < entries.positions(); position++) {
-      if (entries.value(position) == LuaLayout.NIL) {
-        continue;
-      }
-      lua.limits().checkTime();
-      lua.memory().reserve(KEY_OVERHEAD_BYTES);
-      reservedBytes += KEY_OVERHEAD_BYTES;
-      long key = entries.key(position);
-      if (LuaLayout.isString(key)) {
-        strings.add(stringKey(position, key));
-      } else if (LuaLayout.isNumber(key)) {
-        numbers.add(new NumberKey(position, LuaLayout.number(key)));
-      } else {
-        return null;
-      }
-    }
-    numbers.sort(ASCENDING);
-    strings.sort(this::compare);
-    int[] positions = new int[numbers.size() + strings.size()];
+  private int @Nullable [] sortedPositions(@Nullable LongKeyCache cache) {
+    int numbers = 0;
     int count = 0;
-    for (NumberKey key : numbers) {
-      positions[count++] = key.position();
-    }
-    for (StringKey key : arrange(strings)) {
-      if (key != null) {
-        positions[count++] = key.position();
+    for (int position = 0; position < entries.positions(); position++) {
+      if (entries.value(position) != LuaLayout.NIL) {
+        long key = entries.key(position);
+        if (LuaLayout.isNumber(key)) {
+          numbers++;
+        } else if (!LuaLayout.isString(key)) {
+          return null;
+        }
+        count++;
       }
+    }
+    reservedBytes = (long) count * KEY_OVERHEAD_BYTES;
+    lua.memory().reserve(reservedBytes);
+    int[] positions = new int[count];
+    int nextNumber = 0;
+    int nextString = numbers;
+    for (int position = 0; nextNumber < numbers || nextString < count; position++) {
+      if (entries.value(position) != LuaLayout.NIL) {
+        boolean isNumber = LuaLayout.isNumber(entries.key(position));
+        positions[isNumber ? nextNumber++ : nextString++] = position;
+      }
+    }
+    KeySorter sorter = new KeySorter(lua.limits(), entries, positions, cache);
+    sorter.sortNumbers(0, numbers);
+    if (count - numbers > 1) {
+      sorter.sortStrings(numbers, count);
+      arrange(positions, numbers, cache);
     }
     return positions;
   }
 
-  private StringKey stringKey(int position, long key) {
-    long address = LuaLayout.stringAddress(key);
-    int length = LuaLayout.stringLength(key);
-    if (length > lua.maxBytes()) {
-      throw ByteSink.TOO_LONG;
-    }
-    long prefix = 0;
-    int hash = length;
-    for (int i = length - 1; i >= 0; i--) {
-      int next = LuaApi.byteAt(address + i);
-      hash ^= (hash << 5) + (hash >>> 2) + next;
-      prefix = (prefix >>> Byte.SIZE) | ((long) next << (Long.SIZE - Byte.SIZE));
-    }
-    return new StringKey(position, address, length, prefix, hash);
-  }
-
-  private int compare(StringKey first, StringKey second) {
-    lua.limits().checkTime();
-    return first.prefix() != second.prefix()
-        ? Long.compareUnsigned(first.prefix(), second.prefix())
-        : compareBytes(first, second);
-  }
-
-  private static int compareBytes(StringKey first, StringKey second) {
-    long a = first.address();
-    long b = second.address();
-    int common = Math.min(first.length(), second.length());
-    long at = MemorySegment.mismatch(LuaApi.MEMORY, a, a + common, LuaApi.MEMORY, b, b + common);
-    return at < 0
-        ? first.length() - second.length()
-        : LuaApi.byteAt(a + at) - LuaApi.byteAt(b + at);
-  }
-
-  /** A key takes its home slot unless another key is at home there; the loser takes a free one. */
-  private static @Nullable StringKey[] arrange(List<StringKey> sorted) {
-    int size = Integer.highestOneBit(Math.max(1, sorted.size() - 1)) * 2;
-    @Nullable StringKey[] slots = new StringKey[size];
-    int free = size - 1;
-    for (StringKey key : sorted) {
-      int home = key.hash() & (size - 1);
-      StringKey displaced = slots[home];
-      if (displaced != null && (displaced.hash() & (size - 1)) == home) {
-        displaced = key;
-      } else {
-        slots[home] = key;
+  /** The hash that Redis gives a string. */
+  static int hash(long string, LuaLimits limits) {
+    long address = LuaLayout.stringAddress(string);
+    int hash = LuaLayout.stringLength(string);
+    for (int end = hash; end > 0; end -= HASHED_BYTES_PER_CHECK) {
+      limits.checkTime();
+      int start = Math.max(0, end - HASHED_BYTES_PER_CHECK);
+      for (int i = end - 1; i >= start; i--) {
+        hash ^= (hash << 5) + (hash >>> 2) + LuaApi.byteAt(address + i);
       }
-      if (displaced != null) {
-        while (slots[free] != null) {
+    }
+    return hash;
+  }
+
+  /**
+   * Reorders the sorted strings from an index on. A key takes its home slot unless another key is
+   * at home there; the loser takes a free one.
+   */
+  private void arrange(int[] positions, int from, @Nullable LongKeyCache cache) {
+    int size = Integer.highestOneBit(positions.length - from - 1) * 2;
+    int[] slots = new int[size];
+    Arrays.fill(slots, FREE);
+    boolean[] atHome = new boolean[size];
+    int free = size - 1;
+    for (int i = from; i < positions.length; i++) {
+      long key = entries.key(positions[i]);
+      int home = (cache == null ? hash(key, lua.limits()) : cache.hash(key)) & (size - 1);
+      int loser = positions[i];
+      if (!atHome[home]) {
+        loser = slots[home];
+        slots[home] = positions[i];
+        atHome[home] = true;
+      }
+      if (loser != FREE) {
+        while (slots[free] != FREE) {
           free--;
         }
-        slots[free] = displaced;
+        slots[free] = loser;
       }
     }
-    return slots;
+    int next = from;
+    for (int position : slots) {
+      if (position != FREE) {
+        positions[next++] = position;
+      }
+    }
   }
 }

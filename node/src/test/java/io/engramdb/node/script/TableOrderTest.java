@@ -29,9 +29,9 @@ class TableOrderTest {
     Random random = new Random(1);
     for (int round = 0; round < 300; round++) {
       SortedSet<String> keys = new TreeSet<>();
-      for (int i = random.nextInt(40); i > 0; i--) {
-        StringBuilder key = new StringBuilder("prefix:0".substring(0, random.nextInt(2) * 7));
-        for (int length = random.nextInt(4); length > 0; length--) {
+      for (int i = random.nextInt(round % 10 == 0 ? 1000 : 40); i > 0; i--) {
+        StringBuilder key = new StringBuilder("prefix:".repeat(random.nextInt(3)));
+        for (int length = random.nextInt(round % 2 == 0 ? 10 : 4); length > 0; length--) {
           key.append("\0a\177\200\377".charAt(random.nextInt(5)));
         }
         keys.add(key.toString());
@@ -58,6 +58,20 @@ class TableOrderTest {
     lua.push(stack, false);
     lua.setRawField(stack, 1, Lua.ascii("a"));
     assertEquals(List.of("-3", "0", "1", "1.5", "2", "1000", "a"), traverse());
+  }
+
+  @Test
+  void manyNumbersAscendToo() {
+    double[] keys = new Random(1).doubles(500, -1e6, 1e6).toArray();
+    lua.newTable(stack, 0, 0);
+    for (double key : keys) {
+      lua.push(stack, key);
+      lua.push(stack, true);
+      lua.rawSet(stack, 1);
+    }
+    assertEquals(
+        Arrays.stream(keys).sorted().mapToObj(key -> LuaNumbers.general(key, 14)).toList(),
+        traverse());
   }
 
   private List<String> traverse() {

@@ -1,0 +1,165 @@
+package io.engramdb.node.scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.management.ThreadMXBean;
+import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.script.ScriptHost;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The work of a library function grows with its input as it does in Redis. Work is counted twice:
+ * as bytes allocated on the Java heap, and as polls of the time limit, which every loop in Lua or
+ * Java makes in proportion to its steps.
+ */
+@NullMarked
+class ScriptGrowthTest {
+
+  private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+  /** Covers what the JVM allocates for itself while it links and compiles. */
+  private static final long TOLERATED_BYTES = 2 << 20;
+
+  private record Work(long bytes, long polls) {
+    Work minus(Work other) {
+      return new Work(bytes - other.bytes, polls - other.polls);
+    }
+  }
+
+  private long polls;
+  private final ScriptHost scripts = new ScriptHost(() -> ++polls, 16 << 20);
+  private final TestShard shard = new TestShard(2, ScriptFile.DEFAULT_CLOCK_MS, 1, scripts);
+
+  @AfterEach
+  void close() {
+    scripts.close();
+  }
+
+  /** {@code s} has {@code n} bytes; {@code a} and {@code b} differ only in the middle. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "struct.unpack('dd', s, n - 20)",
+        "struct.unpack('sc2Bc0', records, 5)",
+        "struct.pack('c4', s)",
+        "pcall(struct.unpack, s, '')",
+        "cmsgpack.unpack_one(s, n - 5) cmsgpack.unpack_limit(s, 3, 7)",
+        "pcall(cjson.decode, s) pcall(cjson.decode, records)",
+        "s:find('x', n - 5, true) s:find('x+', -5) s:match('^x', n / 2) s:gmatch('x')()",
+        "s:sub(n - 5, n) s:byte(-1) s:rep(0) string.format('%.3s', s)",
+        "tostring(s) tonumber(s) assert(s, s) pcall(error, s, 0) redis.status_reply(s)",
+        "for _ in pairs({[a] = 1, [b] = 2, [i] = 3}) do end"
+      })
+  void unusedBytesOfAStringCostNothing(String statement) {
+    String setUp =
+        """
+        local s = ('x'):rep(n)
+        local a, b, records = s .. 'a' .. s, s .. 'b' .. s, ('1ab\\0'):rep(n / 4 + 50)
+        """;
+    expectNoGrowth(loop(setUp, statement, 300, 500), loop(setUp, statement, 100_000, 500));
+  }
+
+  /**
+   * {@code list} has {@code n} elements, {@code map} as many strings and {@code sparse} numbers.
+   */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "cjson.decode(cjson.encode(list))",
+        "cjson.decode(cjson.encode(map))",
+        "cmsgpack.unpack(cmsgpack.pack(map))",
+        "cmsgpack.unpack(cmsgpack.pack(sparse))",
+        "for _ in pairs(map) do end",
+        "for _ in text:gmatch('%d+') do end",
+        "text:gsub('%d+', '<%0>') text:gsub('%d+', tonumber)"
+      })
+  void eachElementCostsTheSame(String statement) {
+    String setUp =
+        """
+        local list, map, sparse = {}, {}, {}
+        for i = 1, n do
+          list[i] = 100000 + i * 7919 % 100003
+          map['user:' .. list[i]], sparse[list[i]] = 1, 1
+        end
+        local text = table.concat(list, ' ')
+        """;
+    expectNoGrowth(loop(setUp, statement, 250, 32), loop(setUp, statement, 8000, 1));
+  }
+
+  @Test
+  void registeringAFunctionIgnoresTheOthers() {
+    String text =
+        """
+        #!lua name=l
+        for i = 1, %d do redis.register_function('F' .. i, function() end) end
+        """;
+    measure("FUNCTION", "LOAD", text.formatted(1));
+    Work few = measure("FUNCTION", "LOAD", "REPLACE", text.formatted(200));
+    Work many = measure("FUNCTION", "LOAD", "REPLACE", text.formatted(2000));
+    expectNoGrowth(new Work(10 * few.bytes(), 10 * few.polls()), many);
+  }
+
+  @Test
+  void gsubWithAFunctionNeedsMemoryForItsResultOnly() {
+    scripts.start(new MemoryBudget(8 << 20));
+    String script =
+        "return ('ab'):rep(1e5):gsub('.', {a = 'xy', b = 1}) == ('xy1'):rep(1e5) and 'same'";
+    assertEquals("\"same\"", call("EVAL", script, "0"));
+  }
+
+  /** Each round drops its keys, which together exceed Lua's memory. */
+  @Test
+  void longKeysKeepTheirOrderAndAreCollected() {
+    scripts.start(new MemoryBudget(16 << 20));
+    String script =
+        """
+        for round = 1, 150 do
+          local t, prefix = {}, round .. ('x'):rep(20000)
+          for i = 1, 6 do t[prefix .. i * round] = i end
+          t[prefix], t.short = 7, 8
+          local expected = cjson.encode(t):gsub('"[^"]*":', '')
+          for pass = 1, 2 do
+            local values = {}
+            for _, value in pairs(t) do values[#values + 1] = value end
+            assert('{' .. table.concat(values, ',') .. '}' == expected)
+          end
+        end
+        return 1
+        """;
+    assertEquals(":1", call("EVAL", script, "0"));
+  }
+
+  private static void expectNoGrowth(Work small, Work large) {
+    String message = small + " for the small input, " + large + " for the large one";
+    assertTrue(large.bytes() <= 2 * small.bytes() + TOLERATED_BYTES, message);
+    assertTrue(large.polls() <= small.polls() * 1.2 + 10, message);
+  }
+
+  /** The work of repeating a statement, without that of its set-up. */
+  private Work loop(String setUp, String statement, int size, int rounds) {
+    String script =
+        "local n = tonumber(ARGV[1]) %s for i = 1, ARGV[2] do %s end".formatted(setUp, statement);
+    measure("EVAL", script, "0", "300", "1");
+    Work idle = measure("EVAL", script, "0", "" + size, "0");
+    return measure("EVAL", script, "0", "" + size, "" + rounds).minus(idle);
+  }
+
+  private Work measure(String... request) {
+    Work before = new Work(THREADS.getCurrentThreadAllocatedBytes(), polls);
+    String reply = call(request);
+    assertFalse(reply.startsWith("-"), reply);
+    return new Work(THREADS.getCurrentThreadAllocatedBytes(), polls).minus(before);
+  }
+
+  private String call(String... request) {
+    return shard.execute(TestShard.args(List.of(request))).toString();
+  }
+}
