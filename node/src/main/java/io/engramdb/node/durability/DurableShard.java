@@ -71,6 +71,8 @@ public final class DurableShard {
 
   private @Nullable ArchiveHold archive;
   private Runnable onApplied = () -> {};
+  private Runnable onRollback = () -> {};
+  private Consumer<Boolean> onNewTerm = _ -> {};
   private long timeWrittenMs;
   private long heardBytes;
   private long handOverCount;
@@ -361,6 +363,19 @@ public final class DurableShard {
     onApplied = listener;
   }
 
+  /** Sets the listener for the start of a rollback's rebuild. */
+  void onRollback(Runnable listener) {
+    onRollback = listener;
+  }
+
+  /**
+   * Sets the listener for the first committed entry of each term, which is told whether a planned
+   * transfer preceded it. It runs mid-commit and may only schedule work.
+   */
+  public void onNewTerm(Consumer<Boolean> listener) {
+    onNewTerm = listener;
+  }
+
   /** Newest index whose effect memory holds. */
   public long appliedIndex() {
     return appliedIndex;
@@ -420,13 +435,20 @@ public final class DurableShard {
    * @return false if this node does not lead, or hands over already
    */
   public boolean handOver(@Nullable String target, long timeoutMs, Consumer<Boolean> whenEnded) {
-    if (shard.state() != ShardState.LEADING || handOver.isRunning()) {
+    if (!shard.state().leads() || handOver.isRunning()) {
       return false;
     }
-    wasLeadingAtHandOver = shard.pipeline().epoch();
     handOverCount++;
-    handOver.start(target, timeoutMs, whenEnded);
+    transferLeadership(target, timeoutMs, whenEnded);
     return true;
+  }
+
+  /**
+   * Starts a transfer without counting it, so that spreading does not take it for an operator's.
+   */
+  void transferLeadership(@Nullable String target, long timeoutMs, Consumer<Boolean> whenEnded) {
+    wasLeadingAtHandOver = shard.pipeline().epoch();
+    handOver.start(target, timeoutMs, whenEnded);
   }
 
   /** How many hand-overs this node has begun. */
@@ -449,6 +471,7 @@ public final class DurableShard {
         && appliedIndex == heardIndex) {
       // No record of this epoch is undecided, so the rebuilder need not wait for a later term.
       rebuilder.start(Math.max(0, firstIndex), heardIndex, heardTerm, -1);
+      onRollback.run();
     }
   }
 
@@ -473,7 +496,7 @@ public final class DurableShard {
 
   private void rebuilt() {
     if (shard.state() == ShardState.ROLLING_BACK) {
-      shard.rollback().finish();
+      shard.rollback().finish(handOver.isRunning());
       return;
     }
     shard.enter(ShardState.FOLLOWING);
@@ -599,6 +622,9 @@ public final class DurableShard {
       heardIndex = index;
       appliedIndex = Math.max(appliedIndex, index);
       onApplied.run();
+      if (term > heardTerm) {
+        onNewTerm.accept(gate.followsRelease(index));
+      }
       heardTerm = term;
       if (firstIndex < 0) {
         firstIndex = index;

@@ -58,7 +58,7 @@ final class HandOver {
   }
 
   /**
-   * Begins; only while LEADING.
+   * Begins; only while LEADING or ROLLING_BACK, which holds commands already and stays.
    *
    * @param newTarget member to lead, or null for any
    * @param whenEnded told whether leadership was handed over
@@ -70,14 +70,16 @@ final class HandOver {
     deadlineNanos = scheduler.nanoTime() + timeoutMs * 1_000_000;
     phase = Phase.DRAINING;
     long mine = ++attempt;
-    shard.enter(ShardState.HANDING_OVER);
+    if (shard.state() != ShardState.ROLLING_BACK) {
+      shard.enter(ShardState.HANDING_OVER);
+    }
     scheduler.schedule(() -> timeOut(mine), timeoutMs);
     progressed();
   }
 
   /** Something was committed, or may be. */
   void progressed() {
-    if (shard.state() != ShardState.HANDING_OVER) {
+    if (shard.state() != ShardState.HANDING_OVER && shard.state() != ShardState.ROLLING_BACK) {
       // A primary that has stepped down must not submit the lease release as a replica.
       return;
     }
@@ -140,6 +142,7 @@ final class HandOver {
     attempt++;
     if (shard.state() == ShardState.HANDING_OVER) {
       shard.takeBack();
+      shard.serveBlocked();
     }
     onEnd.accept(false);
   }

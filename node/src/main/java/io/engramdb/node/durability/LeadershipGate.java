@@ -126,6 +126,11 @@ final class LeadershipGate {
     releasedIndex = index;
   }
 
+  /** Whether the entry before this index released a lease. */
+  boolean followsRelease(long index) {
+    return releasedIndex == index - 1;
+  }
+
   /** What is known of this node's clock. */
   ClockSkew clock() {
     return clock;

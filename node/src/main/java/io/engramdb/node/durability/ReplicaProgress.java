@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Tracks how far reads on each data replica see the log, for WAIT. The primary queries a replica
- * for an index; the replica reports once it has applied that index and serves reads. Each replica
- * has at most one query outstanding.
+ * Tracks how far reads on each data replica see the log, for WAIT and {@link RollbackFailover}. The
+ * primary queries a replica for an index; the replica reports once it has applied that index and
+ * serves reads. Each replica has at most one query outstanding.
  *
  * <p>A query is a {@link SnapshotMessage#ASK} numbered {@code Long.MIN_VALUE + index}. Releases
  * without this class echo the number in a {@link SnapshotMessage#HAVE}. They then count as soon as
@@ -82,6 +82,11 @@ public final class ReplicaProgress {
       messages.send(member, SnapshotMessage.ask(Long.MIN_VALUE + index));
     }
     return false;
+  }
+
+  /** Makes {@link #confirm} query every replica again. */
+  void forgetReports() {
+    replicas.clear();
   }
 
   /** Called periodically, so that a WAIT that does not block also gets a recent count. */

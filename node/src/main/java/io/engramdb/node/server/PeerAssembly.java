@@ -5,6 +5,7 @@ import io.engramdb.node.config.MemberSetting;
 import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.durability.ReadBarriers;
 import io.engramdb.node.durability.ReplicaProgress;
+import io.engramdb.node.durability.RollbackFailover;
 import io.engramdb.node.membership.SeatTakeover;
 import io.engramdb.node.peer.ClusterNews;
 import io.engramdb.node.peer.EndpointExchange;
@@ -65,6 +66,7 @@ record PeerAssembly(
             members::otherDataMembers,
             () -> durable.shard().state().showsData() ? durable.appliedIndex() : -1);
     context.tasks().add(() -> progress.refresh(sampler.newest()));
+    RollbackFailover.install(durable, context.scheduler(), progress, members::otherDataMembers);
     ClusterNews news =
         new ClusterNews(
             log.cluster(), context.configuration().words("cluster-peers"), System::nanoTime);

@@ -68,6 +68,7 @@ final class ShardPicture implements ShardStatus {
   private List<ShardMember> members = List.of();
 
   private long leaderSeenMs;
+  private @Nullable SlotSet lastOwned;
   private @Nullable String lastPrimary;
   private @Nullable ViewKey viewKey;
   private @Nullable ClusterView view;
@@ -403,6 +404,9 @@ final class ShardPicture implements ShardStatus {
 
   /** The newest picture; the same object as long as nothing has changed. */
   ClusterView view() {
+    if (shard().state() != ShardState.TAINTED) {
+      lastOwned = ownedInMemory();
+    }
     ViewKey key =
         new ViewKey(
             shard().state() == ShardState.LEADING,
@@ -428,9 +432,14 @@ final class ShardPicture implements ShardStatus {
     return shard().state() == ShardState.LEADING && slots().contains(slot);
   }
 
-  /** The slots of this shard. */
+  /** The slots of this shard; the last known ones while its memory is rebuilt. */
   private SlotSet slots() {
-    return Objects.requireNonNullElse(shard().keyspaces().slots().owned(), slotsAtBirth);
+    SlotSet owned = shard().state() == ShardState.TAINTED ? lastOwned : ownedInMemory();
+    return Objects.requireNonNullElse(owned, slotsAtBirth);
+  }
+
+  private @Nullable SlotSet ownedInMemory() {
+    return shard().keyspaces().slots().owned();
   }
 
   /** What the other shards are to know of this one. */

@@ -19,9 +19,17 @@ public final class Rollback implements AtomicBatch.Host {
     shard.keyspaces().resetKeys();
   }
 
-  /** Resumes service in the same epoch, after memory has been rebuilt from the log. */
-  public void finish() {
-    shard.takeBack();
+  /**
+   * Resumes service in the same epoch, after memory has been rebuilt from the log.
+   *
+   * @param handingOver whether a leadership transfer is running, whose outcome clients must await
+   */
+  public void finish(boolean handingOver) {
+    if (handingOver) {
+      shard.enter(ShardState.HANDING_OVER);
+    } else {
+      shard.takeBack();
+    }
     for (int i = 0; i < shard.keyspaces().count(); i++) {
       shard.blocked().signalAll(i);
     }

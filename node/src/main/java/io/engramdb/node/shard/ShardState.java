@@ -24,7 +24,8 @@ public enum ShardState {
   HANDING_OVER,
   /**
    * Still the primary, but commands on data wait: an {@link AtomicBatch} was aborted, and memory is
-   * rebuilt from the log. Entered from LEADING; ends in LEADING, or in TAINTED at a demotion.
+   * rebuilt from the log. Entered from LEADING; ends in LEADING, in HANDING_OVER if a leadership
+   * transfer is running by then, or in TAINTED at a demotion.
    */
   ROLLING_BACK,
   /** Deposed with records in flight whose fate is open: memory is speculative and hidden. */
@@ -46,7 +47,7 @@ public enum ShardState {
       case LEADING ->
           next == HANDING_OVER || next == ROLLING_BACK || next == FOLLOWING || next == RESOLVING;
       case HANDING_OVER -> next == LEADING || next == FOLLOWING || next == RESOLVING;
-      case ROLLING_BACK -> next == LEADING;
+      case ROLLING_BACK -> next == LEADING || next == HANDING_OVER;
       case RESOLVING, TAINTED -> next == FOLLOWING;
     };
   }

@@ -43,8 +43,8 @@ class RebuildMemoryTest {
   @Test
   void aRebuildWaitsForASnapshotThatHoldsLargeValues() {
     rollBackDuringASnapshot(3 * MB);
-    assertEquals(ShardState.ROLLING_BACK, primary.shard().state());
-    await(ShardState.LEADING);
+    assertTrue(primary.durable().isRebuilding());
+    await(ShardState.FOLLOWING);
     assertEquals("" + 3 * MB, new TestClient(world, primary).call("STRLEN", "value"));
   }
 

@@ -9,6 +9,8 @@ import io.engramdb.node.commands.AllCommands;
 import io.engramdb.node.commands.TransactionCommands;
 import io.engramdb.node.durability.DurabilitySettings;
 import io.engramdb.node.durability.DurableShard;
+import io.engramdb.node.durability.ReplicaProgress;
+import io.engramdb.node.durability.RollbackFailover;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.MemoryColdStore;
 import io.engramdb.node.engine.value.ValueLimits;
@@ -19,6 +21,7 @@ import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.session.Session;
 import io.engramdb.node.session.SessionRegistry;
 import io.engramdb.node.shard.Shard;
+import io.engramdb.txlog.api.MemberMessages;
 import io.engramdb.txlog.api.TxLog;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -51,6 +54,7 @@ final class SimNode {
   private DurableShard durable;
   private MemoryColdStore flash;
   private long heapBytes = Runtime.getRuntime().maxMemory();
+  private long rebuildNanos;
   private SessionRegistry sessions;
   private boolean running;
   private int starts;
@@ -142,6 +146,11 @@ final class SimNode {
     heapBytes = bytes;
   }
 
+  /** Makes each round of a rebuild take at least this long, as with much data. */
+  void slowRebuilds(long roundMs) {
+    rebuildNanos = roundMs * 1_000_000;
+  }
+
   Keyspaces emptyKeyspaces() {
     Keyspaces keyspaces = world.emptyKeyspaces();
     if (world.spillsAll()) {
@@ -170,7 +179,8 @@ final class SimNode {
                     world
                         .log()
                         .schedule(
-                            random.nextLong(MAX_REBUILD_PAUSE_NANOS), () -> mine.execute(task)),
+                            rebuildNanos + random.nextLong(MAX_REBUILD_PAUSE_NANOS),
+                            () -> mine.execute(task)),
                 new SplittableRandom(random.nextLong()),
                 () -> new UUID(random.nextLong(), random.nextLong()),
                 new NodeMetrics(),
@@ -179,6 +189,7 @@ final class SimNode {
                 cause -> world.fatal(this, cause),
                 new MemoryBudget(heapBytes)));
     durable.shard().start(world.commands(this));
+    connectToPeers(durable, mine);
     Resp2ReplyWriter writer = new Resp2ReplyWriter();
     sessions =
         new SessionRegistry(
@@ -195,6 +206,28 @@ final class SimNode {
     } catch (IOException failure) {
       throw new AssertionError(failure);
     }
+  }
+
+  private void connectToPeers(DurableShard own, SimScheduler thread) {
+    MemberMessages messages = world.log().messages(name);
+    ReplicaProgress progress =
+        new ReplicaProgress(
+            messages,
+            thread,
+            settings.otherDataMembers(),
+            () -> own.shard().state().showsData() ? own.appliedIndex() : -1);
+    RollbackFailover.install(own, thread, progress, settings.otherDataMembers());
+    messages.receive(
+        (from, message, done) ->
+            thread.execute(
+                () -> {
+                  if (ReplicaProgress.takes(message)) {
+                    progress.received(from, message);
+                  } else {
+                    own.received(from, message);
+                  }
+                  done.run();
+                }));
   }
 
   /** The process dies; clients notice. */

@@ -83,13 +83,6 @@ final class SimSnapshots {
 
   private SnapshotPeers peers(SimNode node, SimScheduler scheduler, Random random) {
     MemberMessages messages = world.log().messages(node.name());
-    messages.receive(
-        (from, message, done) ->
-            scheduler.execute(
-                () -> {
-                  node.durable().received(from, message);
-                  done.run();
-                }));
     return new SnapshotPeers(
         messages,
         () ->
