@@ -27,6 +27,11 @@ public interface DeferredReply {
     return false;
   }
 
+  /** Whether a demotion closes the connection without a reply, as for a wait on keys. */
+  default boolean disconnectsAtDemotion() {
+    return false;
+  }
+
   /**
    * Whether the wait goes on when the client closes its side. True for commands that Redis executes
    * without blocking the client, such as SAVE.

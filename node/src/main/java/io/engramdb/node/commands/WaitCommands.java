@@ -129,6 +129,11 @@ final class WaitCommands {
       return true;
     }
 
+    @Override
+    public boolean disconnectsAtDemotion() {
+      return true;
+    }
+
     /** A client that has written nothing has lost nothing: every voter that answers counts. */
     private int copies() {
       int voters =

@@ -88,6 +88,15 @@ final class AccessAssembly {
     return reads;
   }
 
+  static boolean sentinelNamesClientPort(ShardContext context, Shard shard) {
+    Configuration configuration = context.configuration();
+    boolean namesEndpoint =
+        configuration.flag("sentinel-use-endpoint") && configuration.number("endpoint-port") != 0;
+    return hasSentinelPort(context)
+        && !namesEndpoint
+        && shard.keyspaces().slots().visible().size() == SlotSet.COUNT;
+  }
+
   private static boolean hasSentinelPort(ShardContext context) {
     return context.configuration().number("sentinel-port") != 0;
   }

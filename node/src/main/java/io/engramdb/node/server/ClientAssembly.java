@@ -35,6 +35,7 @@ record ClientAssembly(
             shard, context.scheduler(), new RespWriters(), AccessAssembly.greeting(context, users));
     AccessAssembly.configureLogins(context, users);
     sessions.serveReplicaReads(AccessAssembly.replicaReads(context, shard, peers.barriers()));
+    sessions.expectSentinelClients(() -> AccessAssembly.sentinelNamesClientPort(context, shard));
     context.tasks().add(sessions::closeExpiredLogins);
     context.tasks().add(sessions::closeOverdue);
     users.log().countBy(reason -> countRefusal(metrics, reason));

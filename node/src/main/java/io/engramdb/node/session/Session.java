@@ -50,6 +50,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
   private boolean held; // a request waits until the shard can take it
   private boolean paused; // the held request waits for a pause to end; Redis calls that blocked
   private boolean waitNeedsPeer; // the current wait is abandoned when the client closes its side
+  private boolean waitNeedsPrimary; // a demotion ends the current wait by closing the connection
   private boolean peerClosed;
   private boolean inputClosed;
   private boolean executing;
@@ -71,6 +72,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
     this.executor = shard.executor();
     this.writers = writers;
     this.registry = registry;
+    closeAfterRedirect = registry.sentinelClients().mayBeMisdirected();
     readGate = registry.newReadGate(connection, this::resume);
     prefetch =
         shard.tier() instanceof ShardTier tier
@@ -322,8 +324,15 @@ public final class Session extends ObservedSession implements ShardClient, Reque
     if (outcome.blocked != null) {
       deferring = true;
       waitNeedsPeer = true;
+      waitNeedsPrimary = true;
       shard.block(this, client, relay == null ? outcome.blocked : relay.blocking(outcome.blocked));
       return;
+    }
+    if (closeAfterRedirect
+        && outcome.error != null
+        && registry.sentinelClients().closesInsteadOf(outcome.error, spec, client)) {
+      writer.rewind(mark);
+      client.closeAfterReply = true;
     }
     close(start, writer, mark);
     shard.serveBlocked();
@@ -379,15 +388,11 @@ public final class Session extends ObservedSession implements ShardClient, Reque
     } else if (client.transaction.open) {
       registry.memory().count(this);
     }
-    if (closeAfterRedirect && outcome.error != null && needsOtherNode(outcome.error)) {
+    if (closeAfterRedirect
+        && outcome.error != null
+        && SentinelClients.closesAfter(outcome.error, client)) {
       client.closeAfterReply = true;
     }
-  }
-
-  /** A Sentinel client of an isolated former primary looks for the new one only after a close. */
-  private boolean needsOtherNode(CommandError error) {
-    boolean isolated = error.code().equals("TRYAGAIN") || error.code().equals("CLUSTERDOWN");
-    return error.isRedirect() || (isolated && client.inLinearizableRead);
   }
 
   private void awaitCatalog(CatalogReplies gaps, long start, boolean silenced) {
@@ -449,8 +454,8 @@ public final class Session extends ObservedSession implements ShardClient, Reque
   @Override
   public void unblockedByDemotion() {
     boolean repeated = relay != null && relay.repeatsWait();
-    cancelDeferred(CommandError.UNBLOCKED);
     client.closeAfterReply |= !repeated;
+    cancelDeferred(CommandError.UNBLOCKED);
   }
 
   // --- pushes
@@ -483,6 +488,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
   private void defer(DeferredReply deferred) {
     deferring = true;
     waitNeedsPeer = !deferred.outlivesInput();
+    waitNeedsPrimary = deferred.disconnectsAtDemotion();
     shard.deferrals().add(this, client, deferred, expired -> attempt(deferred, expired));
   }
 
@@ -696,6 +702,11 @@ public final class Session extends ObservedSession implements ShardClient, Reque
       doom();
     } else if (settled > 0) {
       send(settled);
+    }
+    if (deferring && waitNeedsPrimary && relay == null && !doomed) {
+      // As under Redis Sentinel: job workers reconnect after a close, but exit after an error.
+      abandonRequests();
+      closeIfDone();
     }
     countParked(replies.sizeBytes());
   }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ public final class SessionRegistry implements ClientDirectory {
   private final ReplyPages pages;
   private Consumer<ConnectedClient> farewell = client -> {};
   private @Nullable ReplicaReads replicaReads;
+  private SentinelClients sentinelClients;
   private Map<CommandSpec, CommandSpec> sentinelCommands = Map.of();
   private long nextLoginCheckMs;
   private Relay.Handshake handshake = (_, _, _) -> false;
@@ -54,6 +56,7 @@ public final class SessionRegistry implements ClientDirectory {
     limits = new OutputLimits(shard.metrics());
     memory = new ClientMemory(byId.values(), shard.metrics(), shard.memory().budget());
     pages = new ReplyPages(shard.memory());
+    sentinelClients = new SentinelClients(shard, () -> false);
   }
 
   /** A client has connected. */
@@ -95,6 +98,15 @@ public final class SessionRegistry implements ClientDirectory {
   /** Sets what each command means on the {@code sentinel-port}; the others are unknown there. */
   public void serveSentinelPort(Map<CommandSpec, CommandSpec> commands) {
     sentinelCommands = commands;
+  }
+
+  /** Sets whether a Sentinel port directs clients to the client port. */
+  public void expectSentinelClients(BooleanSupplier expected) {
+    sentinelClients = new SentinelClients(shard, expected);
+  }
+
+  SentinelClients sentinelClients() {
+    return sentinelClients;
   }
 
   @Nullable CommandSpec commandFor(ClientState client, @Nullable CommandSpec spec) {

@@ -95,6 +95,7 @@ public final class Shard {
   private ShardState state = ShardState.LOADING;
   private boolean inTurn;
   private long nowMs;
+  private long demotedAtMs = Long.MIN_VALUE / 2;
   private long turnStartNanos;
   private long turnCount;
   private boolean stopped;
@@ -536,18 +537,25 @@ public final class Shard {
     boolean unsent = pipeline.hasUnsent() || state == ShardState.ROLLING_BACK;
     whenSent = null;
     metrics.demotions++;
+    demotedAtMs = clock.readMs();
     tracker.follow();
     lease.drop();
     watched.breakAll();
     pipeline.forgetWaiters();
     clients.leadershipLost();
-    endWaits();
     if (unsent) {
       taint();
     } else {
       enter(pipeline.inFlightCount() == 0 ? ShardState.FOLLOWING : ShardState.RESOLVING);
     }
+    // Last, because it resumes the requests that clients have pipelined after their waits.
+    endWaits();
     return state;
+  }
+
+  /** Shard time since the last demotion; very long if there was none. */
+  public long msSinceDemotion() {
+    return nowMs - demotedAtMs;
   }
 
   /** Memory holds something that the log does not: it is thrown away. */

@@ -845,7 +845,7 @@ final class Schedules {
     check(call(primary, "GET", "b").equals(SimReply.NIL), "the pipeline went on behind it");
   }
 
-  /** Who waits for a key on a primary that is deposed is told, and disconnected. */
+  /** Who waits for a key on a primary that is deposed is disconnected without a reply. */
   void whoIsBlockedIsDisconnectedWithTheEpoch() {
     begin();
     TestClient waiter = send(primary, "BLPOP", "k", "0");
@@ -856,7 +856,7 @@ final class Schedules {
     world.log().heal();
     follow(primary);
     check(world.runUntil(waiter::isDisconnected, 5_000), "its connection is still open");
-    check(waiter.replies().toString().contains("UNBLOCKED"), "it was told: " + waiter.replies());
+    check(waiter.replies().isEmpty(), "it was told: " + waiter.replies());
     check(call(second, "RPUSH", "k", "v").equals("1"), "the new primary serves");
     check(call(second, "LLEN", "k").equals("1"), "somebody who is gone took it");
   }
