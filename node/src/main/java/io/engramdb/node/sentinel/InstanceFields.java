@@ -46,9 +46,7 @@ final class InstanceFields {
 
   static InstanceFields ofReplica(SentinelView view, Instance replica) {
     Endpoint master = view.masterAddress();
-    String host = replica.address().host();
-    String name = (host.contains(":") ? "[" + host + "]" : host) + ':' + replica.address().port();
-    return new InstanceFields(view, replica, name, "slave")
+    return new InstanceFields(view, replica, replicaName(replica), "slave")
         .put("master-link-down-time", 0)
         .put("master-link-status", master != null && replica.up() ? "ok" : "err")
         .put("master-host", master == null ? "?" : master.host())
@@ -56,6 +54,11 @@ final class InstanceFields {
         .put("slave-priority", 100)
         .put("slave-repl-offset", 0)
         .put("replica-announced", 1);
+  }
+
+  static String replicaName(Instance replica) {
+    String host = replica.address().host();
+    return (host.contains(":") ? "[" + host + "]" : host) + ':' + replica.address().port();
   }
 
   static InstanceFields ofSentinel(SentinelView view, Instance sentinel) {

@@ -15,9 +15,9 @@ import io.engramdb.node.net.RestoreSockets;
 import io.engramdb.node.security.AclCheck;
 import io.engramdb.node.security.AuthCheck;
 import io.engramdb.node.security.UserRegistry;
+import io.engramdb.node.sentinel.EventPublisher;
 import io.engramdb.node.sentinel.SentinelCommands;
 import io.engramdb.node.sentinel.SentinelPort;
-import io.engramdb.node.sentinel.SwitchNotifier;
 import io.engramdb.node.shard.CommandSet;
 import io.engramdb.node.shard.Shard;
 import java.nio.file.Path;
@@ -66,7 +66,7 @@ record CommandAssembly(ShardServices services, CommandSet commands) {
     families.forEach(family -> family.register(builder));
     CommandTable table = renamed(builder.build(), configuration);
     clients.sessions().serveSentinelPort(SentinelPort.commands(table, sentinel));
-    context.tasks().add(new SwitchNotifier(sentinel, clients.hub())::poll);
+    publishEvents(context, storage, new EventPublisher(sentinel, clients.hub()));
 
     // ACL rules name commands, so they cannot be parsed earlier.
     users.speakOf(table);
@@ -75,6 +75,18 @@ record CommandAssembly(ShardServices services, CommandSet commands) {
         new MeasuredExecution(context.metrics(), shard::nowMs, clients.hub(), clients.scripts());
     return new CommandAssembly(
         services, new CommandSet(table, checks(context, shard, clients, status), listener));
+  }
+
+  private static void publishEvents(
+      ShardContext context, StorageAssembly storage, EventPublisher events) {
+    context.tasks().add(events::poll);
+    storage
+        .durable()
+        .onNewTerm(
+            planned -> {
+              events.termBegan(planned);
+              context.scheduler().execute(events::poll);
+            });
   }
 
   private static CommandTable renamed(CommandTable original, Configuration configuration)

@@ -151,13 +151,37 @@ class SentinelTest {
   @Test
   void failoverIsPublishedOnBothPorts() throws Exception {
     try (RespSocket byPattern = sentinel(primary);
-        RespSocket byName = new RespSocket(replica.port)) {
+        RespSocket byName = new RespSocket(replica.port);
+        RespSocket byEventPattern = new RespSocket(replica.port);
+        RespSocket application = new RespSocket(replica.port)) {
+      byEventPattern.ask("PSUBSCRIBE +slave");
+      application.ask("PSUBSCRIBE *");
       byPattern.ask("PSUBSCRIBE *");
       byName.ask("SUBSCRIBE +switch-master");
       assertEquals("+OK|", primary.ask("FAILOVER TO 127.0.0.1 " + replica.port));
       String event = "|mymaster 127.0.0.1 " + primary.port + " 127.0.0.1 " + replica.port + "|";
       Eventually.holds(event, () -> byPattern.reply().endsWith(event));
       Eventually.holds(event, () -> byName.reply().endsWith(event));
+      String demoted =
+          "|slave 127.0.0.1:%1$d 127.0.0.1 %1$d @ mymaster 127.0.0.1 %2$d|"
+              .formatted(primary.port, replica.port);
+      Eventually.holds(demoted, () -> byPattern.reply().endsWith(demoted));
+      Eventually.holds(demoted, () -> byEventPattern.reply().endsWith(demoted));
+      assertHas("|+switch-master|", application.reply());
+    }
+  }
+
+  @Test
+  void failoverDisconnectsBlockedClientsWithoutAReply() throws Exception {
+    try (RespSocket worker = new RespSocket(primary.port);
+        RespSocket waiter = new RespSocket(primary.port)) {
+      worker.send("BRPOP jobs 0\r\n");
+      waiter.send("WAIT 9 0\r\n");
+      primary.await("INFO clients", "blocked_clients:2");
+      assertEquals("+OK|", primary.ask("FAILOVER TO 127.0.0.1 " + replica.port));
+      assertEquals("", worker.rest());
+      assertEquals("", waiter.rest());
+      replica.await("INFO raft", "raft_state:leading");
     }
   }
 
