@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * role changes and commits never overtake each other.
  *
  * <p>Records of other members count against {@link #MAX_QUEUED_BYTES}; when those wait, delivery
- * pauses until the shard has caught up. Own records carry no bytes here and are bounded by what the
- * shard may have in flight.
+ * pauses, and the log keeps further records on disk. Own records carry no bytes here and are
+ * bounded by what the shard may have in flight.
  */
 final class CommitFeed implements LogListener {
 
@@ -138,10 +138,19 @@ final class CommitFeed implements LogListener {
       byte @Nullable [] payload,
       boolean mine) {
     heardIndex.set(index);
-    int bytes = payload == null ? 0 : Math.min(limitBytes, payload.length + NOTICE_BYTES);
+    int bytes = payload == null ? 0 : cost(payload.length);
     room.acquireUninterruptibly(bytes);
     Notice notice = to -> to.committed(term, index, epoch, kind, payload, mine);
     enqueue(new Queued(notice, bytes, kind == RecordKind.DATA ? payload : null));
+  }
+
+  @Override
+  public boolean hasRoom(int payloadBytes) {
+    return room.availablePermits() >= cost(payloadBytes);
+  }
+
+  private int cost(int payloadBytes) {
+    return Math.min(limitBytes, payloadBytes + NOTICE_BYTES);
   }
 
   @Override

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * stops the process, because the log cannot go on without its reader. It must not block either,
  * with one exception: {@link #onCommitted} of records that are not its own, and {@link
  * #onInternalEntry}, may wait for room in the reader's queue. Then delivery pauses; elections and
- * votes go on, and so do appends up to {@link #maxBacklogBytes}. That is how a replica that replays
- * a long log is kept from drowning.
+ * votes go on. So do appends: without a limit in memory if {@link #hasRoom} announced the wait, and
+ * otherwise up to {@link #maxBacklogBytes}.
  */
 public interface LogListener {
 
@@ -88,8 +88,18 @@ public interface LogListener {
   default void onTooFarBehind(long firstAvailableIndex) {}
 
   /**
-   * The heap that the log may use for entries that this listener has not taken yet. Beyond it, the
-   * member accepts no more entries until the listener catches up. Read once, at the start.
+   * Whether {@link #onCommitted} would take a payload of this size without waiting. If not, the log
+   * leaves this and all further entries on disk, and delivers them from there until the listener
+   * has caught up. Any thread may call this at any time. Must not block.
+   */
+  default boolean hasRoom(int payloadBytes) {
+    return true;
+  }
+
+  /**
+   * The heap that the log may use for entries that it has neither delivered nor left on disk.
+   * Beyond it, the member accepts no more entries until the listener catches up. Read once, at the
+   * start.
    */
   default long maxBacklogBytes() {
     return 8L << 20;

@@ -75,6 +75,14 @@ public interface TxLog extends AutoCloseable {
   LogStatus status();
 
   /**
+   * The commit index that the leader of the current term last reported, or -1 if it has not done so
+   * yet. Unlike {@link LogStatus#commitIndex}, it may lie beyond this member's log.
+   */
+  default long leaderCommitIndex() {
+    return status().commitIndex();
+  }
+
+  /**
    * Hands leadership to another member.
    *
    * @param target the member to lead, or null for "anyone but me" (step down)

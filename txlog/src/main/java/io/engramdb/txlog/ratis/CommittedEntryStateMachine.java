@@ -7,6 +7,7 @@ import io.engramdb.txlog.api.RecordKind;
 import io.engramdb.txlog.patch.SegmentMemory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -79,6 +80,9 @@ class CommittedEntryStateMachine extends BaseStateMachine {
   /** Set before Ratis starts. */
   private volatile @Nullable StorageGuard storage;
 
+  /** Null until {@link #deferWhenBusy} is called. */
+  private volatile @Nullable DeferredDelivery deferred;
+
   /** Whether this is the only member. */
   private volatile boolean alone;
 
@@ -140,6 +144,27 @@ class CommittedEntryStateMachine extends BaseStateMachine {
       throws IOException {
     RaftGroupId group = RaftGroupId.valueOf(request.getRaftGroupId().getId());
     return (CommittedEntryStateMachine) server.getDivision(group).getStateMachine();
+  }
+
+  /** Enables delivery from the disk; to be called before Ratis starts. */
+  void deferWhenBusy(RaftServer.Division division, Path segmentFiles, LongSupplier freeDiskBytes) {
+    deferred =
+        new DeferredDelivery(division, segmentFiles, freeDiskBytes, this::deliver, this::failed);
+  }
+
+  /** Ends delivery from the disk; to be called after the lane was closed. */
+  void closeDeferred() {
+    DeferredDelivery later = deferred;
+    if (later != null) {
+      later.close();
+    }
+  }
+
+  /** The newest index that the listener of a member has received. */
+  static long deliveredIndex(RaftServer.Division division) {
+    long applied = division.getInfo().getLastAppliedIndex();
+    DeferredDelivery later = ((CommittedEntryStateMachine) division.getStateMachine()).deferred;
+    return later == null ? applied : later.deliveredIndex(applied);
   }
 
   void logOpened(RaftLog log) {
@@ -217,13 +242,34 @@ class CommittedEntryStateMachine extends BaseStateMachine {
     LogEntryProto entry = context.getLogEntry();
     long term = entry.getTerm();
     long index = entry.getIndex();
-    guard.committed(term);
     SegmentMemory memory = segments;
     if (memory != null) {
       memory.look();
-      if (alone) {
-        memory.appliedAlone(index);
-      }
+    }
+    int sizeBytes = entry.getStateMachineLogEntry().getLogData().size();
+    if (!defers(index, sizeBytes, guard.isOwn(term) || listener.hasRoom(sizeBytes))) {
+      deliver(entry);
+    }
+    updateLastAppliedTermIndex(term, index);
+    return DONE;
+  }
+
+  private boolean defers(long index, int sizeBytes, boolean listenerHasRoom) {
+    DeferredDelivery later = deferred;
+    return later != null && later.defer(index, sizeBytes, listenerHasRoom);
+  }
+
+  private void deliver(LogEntryProto entry) {
+    long term = entry.getTerm();
+    long index = entry.getIndex();
+    if (!entry.hasStateMachineLogEntry()) {
+      deliverInternal(term, index);
+      return;
+    }
+    guard.committed(term);
+    SegmentMemory memory = segments;
+    if (memory != null && alone) {
+      memory.appliedAlone(index);
     }
     try {
       deliver(term, index, entry.getStateMachineLogEntry().getLogData());
@@ -235,8 +281,6 @@ class CommittedEntryStateMachine extends BaseStateMachine {
       failed(cause);
       throw new IllegalStateException(cause);
     }
-    updateLastAppliedTermIndex(term, index);
-    return DONE;
   }
 
   private void deliver(long term, long index, ByteString logData) throws IOException {
@@ -268,6 +312,13 @@ class CommittedEntryStateMachine extends BaseStateMachine {
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
     super.notifyTermIndexUpdated(term, index);
+    leadership.internalEntryApplied(index);
+    if (!defers(index, 0, true)) {
+      deliverInternal(term, index);
+    }
+  }
+
+  private void deliverInternal(long term, long index) {
     guard.committed(term);
     lane.deliver(() -> listener.onInternalEntry(term, index));
     leadership.internalEntryHeard(term, index);

@@ -19,6 +19,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
@@ -48,6 +49,7 @@ final class ControlInbox implements FrameListener, AutoCloseable {
   private final MemberAddresses addresses;
   private final ThreadPoolExecutor requests;
   private final LeaderWatch watch;
+  private final LeaderCommit leaderCommit = new LeaderCommit();
   private volatile long heartbeatNs = System.nanoTime();
 
   ControlInbox(
@@ -76,6 +78,10 @@ final class ControlInbox implements FrameListener, AutoCloseable {
   /** When the last heartbeat arrived. */
   long heartbeatNs() {
     return heartbeatNs;
+  }
+
+  LeaderCommit leaderCommit() {
+    return leaderCommit;
   }
 
   @Override
@@ -200,6 +206,12 @@ final class ControlInbox implements FrameListener, AutoCloseable {
       return;
     }
     heartbeatNs = System.nanoTime();
+    RaftGroupId group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
+    leaderCommit.report(
+        request.getLeaderTerm(),
+        LeaderCommit.reportedBy(request),
+        CommittedEntryStateMachine.deliveredIndex(server.getDivision(group)),
+        heartbeatNs);
     server
         .appendEntriesAsync(AppendGuard.withProvenCommit(request))
         .whenComplete(

@@ -26,7 +26,7 @@ final class DivisionStatus {
         info.isLeader(),
         log.getStartIndex(),
         log.getLastCommittedIndex(),
-        info.getLastAppliedIndex(),
+        CommittedEntryStateMachine.deliveredIndex(division),
         log.getFlushIndex(),
         disk.sizeBytes(),
         info.isLeader() ? asLeader(info, membership) : asFollower(membership));

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
  * term's first entry was heard) ready, then lost.
  *
  * <p>{@link #elected}, {@link #lost} and {@link #leaderChanged} come under Ratis' server lock;
- * {@link #ready} and {@link #internalEntryHeard} from the applying thread. The fields marked so
- * belong to whoever runs the lane.
+ * {@link #ready} and {@link #internalEntryApplied} from the applying thread, and {@link
+ * #internalEntryHeard} from the thread that delivers entries. The fields marked so belong to
+ * whoever runs the lane.
  */
 final class LeadershipTracker {
   private final NoticeLane lane;
@@ -21,6 +22,9 @@ final class LeadershipTracker {
 
   /** Applying thread only: Ratis said "ready" and the entry that made it so is still to be told. */
   private boolean readyIsDue;
+
+  /** The first entry of the newest term in which Ratis reported "ready"; -1 if none. */
+  private volatile long readyIndex = -1;
 
   /** Lane only: newest term of which the listener heard that it is lost. */
   private long lostTerm;
@@ -60,11 +64,18 @@ final class LeadershipTracker {
   }
 
   /** Ratis calls "ready" from within the entry that causes it, before it tells of that entry. */
+  void internalEntryApplied(long index) {
+    if (readyIsDue) {
+      readyIsDue = false;
+      readyIndex = index;
+    }
+  }
+
+  /** The listener has received an internal entry, possibly long after Ratis applied it. */
   void internalEntryHeard(long term, long index) {
-    if (!readyIsDue) {
+    if (index != readyIndex) {
       return;
     }
-    readyIsDue = false;
     // If the loss comes between, or came before, nothing wrong is told: see there.
     commits.leads(term, index);
     lane.deliver(

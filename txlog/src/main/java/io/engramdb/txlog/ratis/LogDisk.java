@@ -82,7 +82,7 @@ final class LogDisk {
    * follower for ever to install a snapshot.
    */
   synchronized void purge(long lastIndex) {
-    long allowed = Math.min(lastIndex, division.getInfo().getLastAppliedIndex());
+    long allowed = Math.min(lastIndex, CommittedEntryStateMachine.deliveredIndex(division));
     try {
       List<SegmentFile> obsolete =
           SegmentFile.list(directory.segments()).stream()

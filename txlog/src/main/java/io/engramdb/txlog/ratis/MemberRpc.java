@@ -125,6 +125,10 @@ final class MemberRpc implements RaftServerRpc {
     backlog = applyBacklog;
   }
 
+  LeaderCommit leaderCommit() {
+    return controlInbox.leaderCommit();
+  }
+
   MemberAuthenticator authenticator() {
     return authenticator;
   }

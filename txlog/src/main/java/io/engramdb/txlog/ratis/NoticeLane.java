@@ -19,10 +19,7 @@ import java.util.function.Consumer;
  * So a slow listener delays delivery and never a vote.
  */
 final class NoticeLane {
-  /** Above so many waiting notices the applying thread waits. */
-  static final int MAX_WAITING_NOTICES = 1024;
-
-  private static final long WAIT_NS = 100_000;
+  private static final long WAIT_NS = 1_000_000;
 
   private final ConcurrentLinkedQueue<Runnable> queue = new ConcurrentLinkedQueue<>();
 
@@ -45,17 +42,21 @@ final class NoticeLane {
             Thread.ofPlatform().name("log-notices-" + name).daemon().factory());
   }
 
-  /** From the applying thread, which may wait: runs the notice, after those before it. */
+  /**
+   * From the thread that delivers committed entries: runs the notice, after those before it.
+   * Returns only when it has run, so that records never accumulate here.
+   */
   void deliver(Runnable notice) {
-    while (waiting.get() >= MAX_WAITING_NOTICES && !closed) {
-      LockSupport.parkNanos(WAIT_NS);
-    }
     if (closed) {
       return;
     }
     queue.add(notice);
     if (waiting.getAndIncrement() == 0) {
       drain();
+      return;
+    }
+    while (waiting.get() > 0 && !closed) {
+      LockSupport.parkNanos(WAIT_NS);
     }
   }
 

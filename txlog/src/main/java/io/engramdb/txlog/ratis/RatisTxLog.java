@@ -47,6 +47,9 @@ import org.slf4j.LoggerFactory;
 public final class RatisTxLog implements TxLog {
   private static final Logger LOG = LoggerFactory.getLogger(RatisTxLog.class);
 
+  /** The lag that {@link #isCurrent} accepts beyond one election timeout. */
+  private static final long MAX_LAG_MS = 2000;
+
   private volatile TxLogConfig config;
   private final FlushListener flushListener;
   private final AppendGuard appendGuard = new AppendGuard();
@@ -204,6 +207,8 @@ public final class RatisTxLog implements TxLog {
     MemberRpc rpc = (MemberRpc) server.getServerRpc();
     patches.beforeStart(division, rpc.appends());
     rpc.backlog(new ApplyBacklog(division, listener.maxBacklogBytes()));
+    bridge.deferWhenBusy(
+        division, directory.segments(), directory.segments().toFile()::getUsableSpace);
     config.members().forEach(rpc.authenticator()::add);
     MemberGate gate = rpc.gate();
     gate.onReplaced(why -> end(listener, new MemberRefusedException(why)));
@@ -333,6 +338,31 @@ public final class RatisTxLog implements TxLog {
   }
 
   @Override
+  public long leaderCommitIndex() {
+    Running now = running;
+    return now == null || !serverStarted ? -1 : leaderCommit(now).index(term());
+  }
+
+  /**
+   * Whether this member leads, or has delivered all that the leader had committed a moment ago. It
+   * is false for a member that is cut off or catching up. For health checks, never as a proof.
+   */
+  public boolean isCurrent() {
+    Running now = running;
+    if (now == null || !serverStarted) {
+      return false;
+    }
+    long delivered = CommittedEntryStateMachine.deliveredIndex(now.division);
+    return now.division.getInfo().isLeader()
+        || leaderCommit(now).lagMs(delivered, System.nanoTime())
+            <= MAX_LAG_MS + config.electionTimeoutMaxMs();
+  }
+
+  private static LeaderCommit leaderCommit(Running member) {
+    return ((MemberRpc) member.server.getServerRpc()).leaderCommit();
+  }
+
+  @Override
   public CompletableFuture<Void> transferLeadership(@Nullable String target, long timeoutMs) {
     Running now = running;
     return now == null ? closedFuture() : now.membership.transfer(target, timeoutMs);
@@ -420,6 +450,7 @@ public final class RatisTxLog implements TxLog {
     LogMetrics.forget(memberId());
     now.bridge.closing();
     now.lane.close();
+    now.bridge.closeDeferred();
     try {
       now.server.close();
     } catch (IOException e) {

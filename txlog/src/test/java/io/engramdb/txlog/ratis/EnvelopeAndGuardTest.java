@@ -155,7 +155,7 @@ class EnvelopeAndGuardTest {
   }
 
   @Test
-  void aFullLaneMakesTheApplyingThreadWaitAndNobodyElse() throws Exception {
+  void aBusyLaneMakesTheApplyingThreadWaitAndNobodyElse() throws Exception {
     NoticeLane lane = new NoticeLane("test", failure -> {});
     CountDownLatch gate = new CountDownLatch(1);
     CountDownLatch entered = new CountDownLatch(1);
@@ -169,17 +169,18 @@ class EnvelopeAndGuardTest {
           }
         });
     assertTrue(entered.await(20, TimeUnit.SECONDS));
-    CountDownLatch all = new CountDownLatch(NoticeLane.MAX_WAITING_NOTICES + 200);
+    CountDownLatch all = new CountDownLatch(200);
     Thread applying =
         Thread.ofPlatform()
             .start(
                 () -> {
-                  for (int i = 0; i < NoticeLane.MAX_WAITING_NOTICES + 100; i++) {
+                  for (int i = 0; i < 100; i++) {
                     lane.deliver(all::countDown);
                   }
                 });
     RatisLogCluster.await(
-        "a full lane", () -> lane.waitingCount() >= NoticeLane.MAX_WAITING_NOTICES);
+        "a waiting thread", () -> applying.getState() == Thread.State.TIMED_WAITING);
+    assertEquals(2, lane.waitingCount(), "one delivered notice is queued at a time");
     for (int i = 0; i < 100; i++) {
       lane.hand(all::countDown);
     }

@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
@@ -66,6 +67,7 @@ public final class RatisLogCluster implements AutoCloseable {
 
   private final Map<String, long[]> sequences = new LinkedHashMap<>();
   private final Path root;
+  Supplier<NoticeRecorder> recorders = NoticeRecorder::new;
   public int timeoutMinMs = 400;
   public int timeoutMaxMs = 800;
   public Consumer<RaftProperties> overrides = properties -> {};
@@ -201,7 +203,7 @@ public final class RatisLogCluster implements AutoCloseable {
 
   public NoticeRecorder start(TxLogConfig config) throws IOException {
     RatisTxLog log = new RatisTxLog(config, flushesNs::add, overrides);
-    NoticeRecorder recorder = new NoticeRecorder();
+    NoticeRecorder recorder = recorders.get();
     log.start(recorder);
     logs.put(config.self(), log);
     heard.put(config.self(), recorder);

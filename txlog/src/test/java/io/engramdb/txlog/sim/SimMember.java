@@ -66,6 +66,8 @@ final class SimMember {
   private Role role = Role.FOLLOWER;
   private @Nullable String leader;
   private long commitIndex;
+  private long leaderCommitIndex = -1;
+  private long leaderCommitTerm = -1;
   private long appliedIndex;
   private List<Member> members = List.of();
 
@@ -555,6 +557,10 @@ final class SimMember {
 
   // ---- follower
 
+  long leaderCommitIndex() {
+    return leaderCommitTerm == disk.term ? leaderCommitIndex : -1;
+  }
+
   private void onAppend(
       String from,
       long term,
@@ -575,6 +581,8 @@ final class SimMember {
       leader = from;
       listener.onLeaderChanged(from, term);
     }
+    leaderCommitIndex = Math.max(leaderCommitIndex, leaderCommit);
+    leaderCommitTerm = term;
     long ownLast = disk.lastIndex();
     if (previous > ownLast || disk.termAt(previous) != previousTerm) {
       long hint = Math.max(commitIndex, Math.min(ownLast, previous - 1));

@@ -101,6 +101,11 @@ public final class SimTxLog implements TxLog {
   }
 
   @Override
+  public long leaderCommitIndex() {
+    return member == null ? -1 : member.leaderCommitIndex();
+  }
+
+  @Override
   public CompletableFuture<Void> transferLeadership(@Nullable String target, long timeoutMs) {
     if (member == null) {
       return CompletableFuture.failedFuture(new IOException("log of " + name + " is closed"));
