@@ -11,6 +11,7 @@ import io.engramdb.node.config.MemberSetting;
 import io.engramdb.node.net.TlsSettings;
 import io.engramdb.txlog.api.LogStatus;
 import io.engramdb.txlog.voter.LogVoterServer;
+import io.engramdb.txlog.voter.VoterState;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -123,7 +124,7 @@ public final class VoterAdmin implements AdminBackend {
   @Override
   public MemberStatus status() {
     LogStatus log = voter.status();
-    boolean recovering = voter.isRecovering();
+    VoterState state = voter.state();
     MemberStatus.Builder status =
         StatusReader.ofProcess()
             .setHeapBytes(Runtime.getRuntime().maxMemory())
@@ -131,8 +132,8 @@ public final class VoterAdmin implements AdminBackend {
             .addAllRetired(voter.retired())
             .setShardId(shardId)
             .setName(self.name())
-            .setServing(log.leader() != null && !recovering)
-            .setState(recovering ? "recovering" : log.leader() == null ? "no leader" : "voting")
+            .setServing(state.isReady())
+            .setState(state.label())
             .setTerm(log.term())
             .setCommitIndex(log.commitIndex())
             .setAppliedIndex(-1);

@@ -53,7 +53,8 @@ record MonitoringAssembly(MonitoringPages pages, StallWatchdog watchdog, Collect
             new MemberGauges(storage.log(), tls),
             new HealthMetrics(
                 context.configuration(), status, context.budget(), storage.diskWatch()),
-            watchdog),
+            watchdog,
+            storage.log()::isCurrent),
         watchdog,
         new CollectorPauses(ms -> metrics.paused(ms, System.currentTimeMillis())));
   }

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -45,6 +46,7 @@ final class MonitoringPages {
   private final MemberGauges gauges;
   private final HealthMetrics health;
   private final StallWatchdog watchdog;
+  private final BooleanSupplier logIsCurrent;
 
   MonitoringPages(
       ShardServices services,
@@ -52,13 +54,15 @@ final class MonitoringPages {
       ShardScheduler scheduler,
       MemberGauges gauges,
       HealthMetrics health,
-      StallWatchdog watchdog) {
+      StallWatchdog watchdog,
+      BooleanSupplier logIsCurrent) {
     this.services = services;
     this.keyspaces = keyspaces;
     this.scheduler = scheduler;
     this.gauges = gauges;
     this.health = health;
     this.watchdog = watchdog;
+    this.logIsCurrent = logIsCurrent;
   }
 
   Map<String, Supplier<Page>> byPath() {
@@ -78,6 +82,9 @@ final class MonitoringPages {
           ShardStatus status = services.status();
           boolean serves = status.isPrimary();
           boolean follows = status.stateName().equals("following") && status.primary() != null;
+          if (follows && !logIsCurrent.getAsBoolean()) {
+            return Page.text(503, "lagging");
+          }
           return Page.text(serves || follows ? 200 : 503, status.stateName() + progress(status));
         });
   }

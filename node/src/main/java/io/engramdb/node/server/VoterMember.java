@@ -26,6 +26,7 @@ final class VoterMember implements MemberRuntime {
   private final MemberExit exit;
   private final LogVoterServer voter;
   private final VoterAdmin admin;
+  private final VoterHealth health;
   private final Path statusFile;
   private long nextReportNanos = System.nanoTime();
   private boolean reportFailed;
@@ -36,6 +37,7 @@ final class VoterMember implements MemberRuntime {
     voter =
         new LogVoterServer(settings.log(), cause -> exit.logFailed(ProcessEnd.LOG_FAILED, cause));
     admin = newAdmin(configuration, settings, voter);
+    health = new VoterHealth(configuration, voter);
     statusFile = Path.of(configuration.text("dir"), "status.json");
   }
 
@@ -58,6 +60,7 @@ final class VoterMember implements MemberRuntime {
     voter.start();
     LOG.info("Ready to vote, log port {}", settings.self().log().port());
     admin.start();
+    health.start();
   }
 
   @Override
@@ -84,7 +87,8 @@ final class VoterMember implements MemberRuntime {
     String text =
         ("{\"pid\":%d,\"writtenMs\":%d,\"term\":%d,\"leader\":%s,\"leading\":%b,"
                 + "\"commitIndex\":%d,\"flushedIndex\":%d,\"firstIndex\":%d,\"logBytes\":%d,"
-                + "\"handOvers\":%d,\"recovering\":%b,\"certificateExpiryMs\":%d}%n")
+                + "\"handOvers\":%d,\"recovering\":%b,\"certificateExpiryMs\":%d,"
+                + "\"ready\":%b}%n")
             .formatted(
                 ProcessHandle.current().pid(),
                 System.currentTimeMillis(),
@@ -97,7 +101,8 @@ final class VoterMember implements MemberRuntime {
                 status.sizeBytes(),
                 voter.handOverCount(),
                 voter.isRecovering(),
-                expiry == null ? null : expiry.toEpochMilli());
+                expiry == null ? null : expiry.toEpochMilli(),
+                voter.state().isReady());
     Path fresh = statusFile.resolveSibling("status.json.new");
     Files.writeString(fresh, text);
     Files.move(
@@ -113,6 +118,7 @@ final class VoterMember implements MemberRuntime {
 
   @Override
   public void close() {
+    health.close();
     admin.close();
     voter.close();
   }

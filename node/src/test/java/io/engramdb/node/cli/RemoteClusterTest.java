@@ -20,6 +20,10 @@ import io.engramdb.node.server.MemberGroup;
 import io.engramdb.txlog.api.Member;
 import io.engramdb.txlog.ratis.RatisLogCluster;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,13 +66,23 @@ class RemoteClusterTest {
   void statusFailoverAndReplacementWithALogVoter() throws Exception {
     plan(ClusterPlan.create(settings(1, false)), _ -> true);
     String voterPort = "" + freePort();
+    int healthPort = freePort();
     group.startVoter(
-        config("log-c"), HeapSize.OF_LOG_VOTER, "--log-create", "yes", "--admin-port", voterPort);
+        config("log-c"),
+        HeapSize.OF_LOG_VOTER,
+        "--log-create",
+        "yes",
+        "--admin-port",
+        voterPort,
+        "--metrics-port",
+        "" + healthPort);
+    RatisLogCluster.await("an unready voter", () -> readiness(healthPort).equals("503 no leader"));
     group.startNode(config("node-a"), "--log-create", "yes");
     group.startNode(config("node-b"), "--log-create", "yes");
     options = seed("node-a") + LOGIN;
     JsonNode status = awaitStatus("ok", json -> json.at("/shards/0/nodes/2/pid").isNumber());
     assertEquals(1, status.get("zoneFailuresTolerated").asInt());
+    RatisLogCluster.await("a ready voter", () -> readiness(healthPort).equals("200 voting"));
     assertTrue(status.get("lastVerifiedBackupAgeSeconds").isNull());
     assertDiagnosis(
         "PASS availability",
@@ -119,6 +133,17 @@ class RemoteClusterTest {
     JsonNode nodes = awaitStatus("degraded", _ -> true).at("/shards/0/nodes");
     assertEquals(
         "down", nodes.get(nodes.findValuesAsText("name").indexOf("log-c")).get("state").asText());
+  }
+
+  private static String readiness(int port) {
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      URI page = URI.create("http://" + HOST + ":" + port + "/health/ready");
+      HttpResponse<String> response =
+          client.send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString());
+      return response.statusCode() + " " + response.body().strip();
+    } catch (IOException | InterruptedException e) {
+      return e.toString();
+    }
   }
 
   @Test

@@ -130,6 +130,18 @@ public final class LogVoterServer implements AutoCloseable {
     return run.log.isRecovering();
   }
 
+  /** Returns whether this voter can take part in commits and elections now, or why not. */
+  public VoterState state() {
+    RatisTxLog log = run.log;
+    if (log.isRecovering()) {
+      return VoterState.RECOVERING;
+    }
+    if (log.status().leader() == null) {
+      return VoterState.NO_LEADER;
+    }
+    return log.isCurrent() ? VoterState.VOTING : VoterState.LAGGING;
+  }
+
   /** See {@link RatisTxLog#certificateExpiry}. */
   public @Nullable Instant certificateExpiry() {
     return run.log.certificateExpiry();

@@ -42,6 +42,8 @@ class LogVoterServerTest {
         String other = cluster.other(leader);
         cluster.awaitCommittedEverywhere(cluster.propose(leader, "on all"));
 
+        RatisLogCluster.await("a ready voter", () -> voter.state() == VoterState.VOTING);
+
         network.isolate(other);
         LogPosition onlyVoter = cluster.propose(leader, "on leader and voter");
         cluster.awaitCommitted(leader, onlyVoter);
@@ -53,6 +55,9 @@ class LogVoterServerTest {
         RatisLogCluster.await("the hand-over", () -> voter.handOverCount() > 0);
         cluster.awaitCommitted(other, cluster.propose(other, "served again"));
         RatisLogCluster.await("the voter's status", () -> !voter.status().leading());
+
+        network.isolate("v");
+        RatisLogCluster.await("an unready voter", () -> !voter.state().isReady());
         assertNull(failure.get());
       }
     }

@@ -62,7 +62,7 @@ public record MemberPod(Inventory inventory, MemberEntry member) {
       prepare(draft);
     }
     // A preparing pod fails this probe, which keeps it out of Services and disruption budgets.
-    draft.container.withReadinessProbe(probe("/health/ready", 2, Duration.ofSeconds(6)));
+    draft.container.withReadinessProbe(readinessProbe());
     MemberConfiguration configuration = new MemberConfiguration(inventory, member);
     String settings = configuration.settings();
     return draft
@@ -189,6 +189,19 @@ public record MemberPod(Inventory inventory, MemberEntry member) {
         .withContainerPort(number)
         .withProtocol("TCP")
         .build();
+  }
+
+  private Probe readinessProbe() {
+    Probe probe = probe("/health/ready", 2, Duration.ofSeconds(6));
+    return member.holdsData()
+        ? probe
+        : probe
+            .edit()
+            .withTcpSocket(null)
+            .withNewExec()
+            .withCommand(VoterReadiness.command(MemberConfiguration.DIRECTORY))
+            .endExec()
+            .build();
   }
 
   private Probe probe(String path, int periodSeconds, Duration tolerance) {

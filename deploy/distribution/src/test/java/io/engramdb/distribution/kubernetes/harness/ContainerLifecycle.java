@@ -59,12 +59,13 @@ final class ContainerLifecycle {
   void startIfDue(RuntimeSpec spec, ContainerRuntime runtime, PodNetwork network)
       throws IOException {
     if (run == null && !isFinished() && Instant.now().isAfter(nextStart)) {
+      ContainerRuntime.Instance instance = runtime.start(spec);
       run =
           new Run(
-              runtime.start(spec),
-              new Prober(container.getStartupProbe(), spec, network),
-              new Prober(container.getLivenessProbe(), spec, network),
-              new Prober(container.getReadinessProbe(), spec, network));
+              instance,
+              new Prober(container.getStartupProbe(), spec, network, instance),
+              new Prober(container.getLivenessProbe(), spec, network, instance),
+              new Prober(container.getReadinessProbe(), spec, network, instance));
       state = new ContainerStateBuilder().withNewRunning(run.instance.started.toString()).build();
       starts++;
     }

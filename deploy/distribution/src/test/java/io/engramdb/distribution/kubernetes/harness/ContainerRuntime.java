@@ -66,10 +66,7 @@ final class ContainerRuntime implements AutoCloseable {
             .filter(each -> each.pod.equals(pod) && each.isAlive())
             .findFirst()
             .orElseThrow();
-    return run(Stream.concat(Stream.of("exec", instance.id), Stream.of(command))
-            .toArray(String[]::new))
-        .orFail()
-        .out();
+    return instance.exec(List.of(command)).orFail().out();
   }
 
   void killAll() {
@@ -111,6 +108,10 @@ final class ContainerRuntime implements AutoCloseable {
 
     boolean isAlive() {
       return runc.isAlive();
+    }
+
+    Command.Result exec(List<String> command) {
+      return run(Stream.concat(Stream.of("exec", id), command.stream()).toArray(String[]::new));
     }
 
     void signal(String name) {

@@ -11,20 +11,26 @@ import java.time.Instant;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one HTTP or TCP probe of a started container. An absent probe always passes. */
+/** Runs one HTTP, TCP or exec probe of a started container. An absent probe always passes. */
 @NullMarked
 final class Prober {
   private final @Nullable Probe probe;
   private final RuntimeSpec target;
   private final PodNetwork network;
+  private final ContainerRuntime.Instance instance;
   private Instant due = Instant.now();
   private int failures;
   private boolean passing;
 
-  Prober(@Nullable Probe probe, RuntimeSpec target, PodNetwork network) {
+  Prober(
+      @Nullable Probe probe,
+      RuntimeSpec target,
+      PodNetwork network,
+      ContainerRuntime.Instance instance) {
     this.probe = probe;
     this.target = target;
     this.network = network;
+    this.instance = instance;
     if (probe != null && probe.getInitialDelaySeconds() != null) {
       due = due.plusSeconds(probe.getInitialDelaySeconds());
     }
@@ -47,6 +53,9 @@ final class Prober {
   }
 
   private boolean succeeds(Probe action) {
+    if (action.getExec() != null) {
+      return instance.exec(action.getExec().getCommand()).exitCode() == 0;
+    }
     HTTPGetAction http = action.getHttpGet();
     String address = target.sandbox().address();
     int port = number(http == null ? action.getTcpSocket().getPort() : http.getPort());
