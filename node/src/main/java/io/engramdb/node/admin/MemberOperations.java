@@ -37,15 +37,21 @@ public record MemberOperations(
       throw new AdminException(
           Reason.OPERATION_FAILED, target + " did not take over; the primary is unchanged");
     }
-    // Until the election ends, this node may still list itself as the last known leader.
-    invoker.until(
-        () ->
-            status.isPrimary()
-                || (status.primary() != null && !status.self().equals(status.primary())));
-    if (!invoker.call(() -> primaryName(status)).equals(target)) {
-      throw new AdminException(Reason.OPERATION_FAILED, target + " did not win the election");
-    }
+    invoker.until(() -> hasWon(target));
     return true;
+  }
+
+  /** Returns false while the election is open, and throws if another member has won it. */
+  private boolean hasWon(String target) {
+    String winner = primaryName(status);
+    if (winner.equals(target)) {
+      return true;
+    }
+    // This node also lists itself while it is elected but may still pass the role on.
+    if (winner.isEmpty() || (winner.equals(status.self().name()) && !status.isPrimary())) {
+      return false;
+    }
+    throw new AdminException(Reason.OPERATION_FAILED, target + " did not win the election");
   }
 
   private boolean startTransfer(String target, CompletableFuture<Boolean> transferred) {
