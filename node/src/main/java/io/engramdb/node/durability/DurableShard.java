@@ -67,6 +67,7 @@ public final class DurableShard {
   private final @Nullable ShardSnapshotter snapshotter;
   private final @Nullable SnapshotExchange exchange;
   private final NodeMetrics metrics;
+  private final StartupCatchUp catchUp = new StartupCatchUp();
   private final Events events = new Events();
 
   private @Nullable ArchiveHold archive;
@@ -662,6 +663,8 @@ public final class DurableShard {
 
     @Override
     public void elected(long term, long electedNanos) {
+      // The log reports only other leaders, so the previous one would outlast this term.
+      leader = null;
       gate.elected(term, electedNanos);
     }
 
@@ -748,15 +751,16 @@ public final class DurableShard {
     }
 
     /**
-     * A restarted member has what the cluster had when it came back once an entry of the leader's
-     * own term has arrived: everything committed before stands in front of it.
+     * A new leader may not know yet what earlier terms committed, so a restarted member needs both
+     * an entry of the leader's own term and the leader's commit index.
      */
     private void followIfCaughtUp() {
       LogStatus status = log.status();
       if (leader != null
           && heardTerm == status.term()
           && heardTerm > 0
-          && appliedIndex >= status.commitIndex()) {
+          && catchUp.isDone(
+              heardTerm, log.leaderCommitIndex(), appliedIndex, scheduler.nanoTime())) {
         LOG.info("follows {} in term {}, at index {}", leader, leaderTerm, appliedIndex);
         shard.enter(ShardState.FOLLOWING);
       }
