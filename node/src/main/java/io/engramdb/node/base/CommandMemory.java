@@ -27,6 +27,7 @@ public final class CommandMemory {
   private long uncheckedBytes;
   private long reservedBytes;
   private long grownBytes;
+  private long leastSpareBytes = Long.MAX_VALUE;
 
   /** Growth of the data that is known to stay below their ceiling. */
   private long dataRoomBytes;
@@ -75,6 +76,7 @@ public final class CommandMemory {
       if (changed == null || demandBytes <= ALLOWANCE_BYTES) {
         reclaimIfOverdrawn(bytes);
       } else {
+        leastSpareBytes = Math.min(leastSpareBytes, budget.availableBytes() - bytes);
         check(bytes, changed.getAsBoolean());
       }
     }
@@ -143,6 +145,16 @@ public final class CommandMemory {
   /** Releases everything that was reserved after the mark. */
   public void releaseTo(long mark) {
     reservedBytes = mark;
+  }
+
+  /**
+   * The least memory that a refusable request has left available since the last call, or {@link
+   * Long#MAX_VALUE} if all were within the allowance. Tests derive a command's peak demand from it.
+   */
+  public long takeLeastSpareBytes() {
+    long bytes = leastSpareBytes;
+    leastSpareBytes = Long.MAX_VALUE;
+    return bytes;
   }
 
   private boolean isCheckDue(long bytes) {
