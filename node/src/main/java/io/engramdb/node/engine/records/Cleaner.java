@@ -18,7 +18,7 @@ public final class Cleaner {
   /** Units that may be wasted in any case. */
   private static final int GONE_UNITS = 512;
 
-  /** Units that are looked at for each one that was written since, and in any case. */
+  /** Units that are looked at for each one that was written or removed since, and in any case. */
   private static final int PACE = 8;
 
   private static final int LEAST_UNITS = 256;
@@ -51,6 +51,9 @@ public final class Cleaner {
 
   private long seenUnits;
 
+  /** The units that had been removed or moved by then. */
+  private long seenRetiredUnits;
+
   public Cleaner(Records records, KeyIndex index, Listener listener) {
     this.records = records;
     this.index = index;
@@ -59,13 +62,22 @@ public final class Cleaner {
 
   /** Whether there is enough to gain. */
   public boolean isNeeded() {
-    return records.goneUnits() > GONE_UNITS + records.livingUnits() / garbageDivisor;
+    return excessUnits() > 0;
   }
 
-  /** Goes on, if it is needed, in proportion to what was written since it had to stop. */
+  private long excessUnits() {
+    return records.goneUnits() - GONE_UNITS - records.livingUnits() / garbageDivisor;
+  }
+
+  private long retiredUnits() {
+    return records.allocatedUnits() - records.livingUnits();
+  }
+
+  /** Continues, if it is needed, in proportion to what was written or removed since it stopped. */
   public void clean() {
     long writtenUnits = isBehind ? records.allocatedUnits() - seenUnits : 0;
-    cleanUnits(LEAST_UNITS + PACE * writtenUnits);
+    long removedUnits = Math.min(retiredUnits() - seenRetiredUnits, excessUnits());
+    cleanUnits(LEAST_UNITS + PACE * Math.max(writtenUnits, removedUnits));
   }
 
   /** Continues over about that many bytes, and returns how many of them were not needed. */
@@ -80,6 +92,7 @@ public final class Cleaner {
     }
     isBehind = left <= 0;
     seenUnits = records.allocatedUnits();
+    seenRetiredUnits = retiredUnits();
     return left;
   }
 
