@@ -1,6 +1,7 @@
 package io.engramdb.node.pubsub;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.ShrinkingMap;
 import io.engramdb.node.command.ConnectedClient;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -10,7 +11,7 @@ import java.util.Set;
 /** Who listens to which channel, in the order of subscription. Shard thread only. */
 final class ChannelDirectory {
 
-  private final Map<Bytes, Set<ConnectedClient>> byName = new HashMap<>();
+  private final Map<Bytes, Set<ConnectedClient>> byName = new ShrinkingMap<>(HashMap::new);
 
   void add(Bytes channel, ConnectedClient client) {
     byName.computeIfAbsent(channel, unused -> new LinkedHashSet<>(2)).add(client);

@@ -1,6 +1,7 @@
 package io.engramdb.node.pubsub;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.ShrinkingMap;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.GlobPattern;
 import java.util.Collection;
@@ -22,7 +23,7 @@ final class PatternIndex {
     }
   }
 
-  private final Map<Bytes, Listened> byText = new LinkedHashMap<>();
+  private final Map<Bytes, Listened> byText = new ShrinkingMap<>(LinkedHashMap::new);
 
   void add(Bytes pattern, ConnectedClient client) {
     byText.computeIfAbsent(pattern, Listened::new).clients().add(client);

@@ -2,6 +2,7 @@ package io.engramdb.node.pubsub;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.base.ShrinkingMap;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandFlag;
@@ -49,7 +50,7 @@ final class TrackingTable {
   private final NodeMetrics metrics;
 
   /** Numbers of clients by key, the longest remembered first. Numbers may be of the departed. */
-  private final LinkedHashMap<Bytes, Set<Long>> readers = new LinkedHashMap<>();
+  private final Map<Bytes, Set<Long>> readers = new ShrinkingMap<>(LinkedHashMap::new);
 
   /** Who hears of all keys that begin so. */
   private final Map<Bytes, Set<ConnectedClient>> broadcasts = new TreeMap<>();

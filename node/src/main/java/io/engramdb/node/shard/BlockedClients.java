@@ -4,6 +4,7 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.base.ShrinkingMap;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
@@ -87,7 +88,7 @@ public final class BlockedClients {
   private final ShardScheduler scheduler;
   private final Host host;
   private final MemoryBudget budget;
-  private final Map<Place, Line> lines = new HashMap<>();
+  private final Map<Place, Line> lines = new ShrinkingMap<>(HashMap::new);
   private final Map<ShardClient, Waiter> byClient = new LinkedHashMap<>();
 
   /** Those for whom time matters. */

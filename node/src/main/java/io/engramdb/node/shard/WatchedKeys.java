@@ -1,6 +1,7 @@
 package io.engramdb.node.shard;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.ShrinkingMap;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.command.TransactionState.WatchedKey;
@@ -17,7 +18,7 @@ import java.util.function.Predicate;
 /** Which clients watch which keys (WATCH). Shard thread only. */
 public final class WatchedKeys {
 
-  private final Map<WatchedKey, List<TransactionState>> watchers = new HashMap<>();
+  private final Map<WatchedKey, List<TransactionState>> watchers = new ShrinkingMap<>(HashMap::new);
   private final Set<TransactionState> all = new HashSet<>();
 
   /** WATCH one key of the client's database. */
