@@ -23,6 +23,9 @@ public final class CommandMemory {
   private @Nullable BooleanSupplier hasChanged;
 
   private boolean mayReclaim;
+  private @Nullable Exceeded refusal;
+  private long largestBytes;
+  private boolean overdrawn;
   private long demandBytes;
   private long uncheckedBytes;
   private long reservedBytes;
@@ -55,6 +58,8 @@ public final class CommandMemory {
   public void begin(BooleanSupplier changed, boolean reclaim) {
     hasChanged = changed;
     mayReclaim = reclaim;
+    refusal = null;
+    largestBytes = 0;
     demandBytes = 0;
   }
 
@@ -120,7 +125,7 @@ public final class CommandMemory {
       long room = budget.currentDataCeilingBytes(bytes) - budget.usedBytes(Use.DATA) - bytes;
       dataRoomBytes = Math.min(room, ALLOWANCE_BYTES / 8);
       if (room < 0) {
-        throw Exceeded.permanently();
+        throw refuse(new Exceeded(Long.MAX_VALUE, bytes, -room));
       }
     }
     grownBytes += bytes;
@@ -157,6 +162,23 @@ public final class CommandMemory {
     return bytes;
   }
 
+  /** The last refusal since {@link #begin}, even if a script has turned it into its own error. */
+  public @Nullable Exceeded refusal() {
+    return refusal;
+  }
+
+  /** Whether more was granted than was available, since the last call. */
+  public boolean takeOverdrawn() {
+    boolean was = overdrawn;
+    overdrawn = false;
+    return was;
+  }
+
+  private Exceeded refuse(Exceeded exceeded) {
+    refusal = exceeded;
+    return exceeded;
+  }
+
   private boolean isCheckDue(long bytes) {
     demandBytes += bytes;
     uncheckedBytes += bytes;
@@ -168,21 +190,24 @@ public final class CommandMemory {
   }
 
   private boolean reclaimIfOverdrawn(long bytes) {
-    boolean overdrawn = bytes - budget.availableBytes() > budget.overdraftBytes();
-    if (overdrawn) {
+    long missing = bytes - budget.availableBytes();
+    overdrawn |= missing > 0;
+    if (missing > budget.overdraftBytes()) {
       budget.reclaim(bytes);
     }
-    return overdrawn;
+    return missing > budget.overdraftBytes();
   }
 
   private void check(long bytes, boolean midway) {
+    largestBytes = Math.max(largestBytes, bytes);
     long wanted = midway ? bytes - budget.overdraftBytes() : bytes;
     if ((midway || mayReclaim) && reservedBytes + wanted <= budget.workingBytes()) {
       budget.reclaim(wanted);
     }
     long missing = wanted - budget.availableBytes();
     if (missing > 0) {
-      throw new Exceeded(missing);
+      throw refuse(new Exceeded(missing, largestBytes, 0));
     }
+    overdrawn |= midway && missing > -budget.overdraftBytes();
   }
 }

@@ -62,20 +62,34 @@ public final class MemoryBudget {
   /** A command does not fit. Handlers let it pass; the executor answers {@code -OOM}. */
   public static final class Exceeded extends RuntimeException {
     private final long missingBytes;
+    private final long largestBytes;
+    private final long excessDataBytes;
 
-    Exceeded(long missingBytes) {
+    Exceeded(long missingBytes, long largestBytes, long excessDataBytes) {
       super("not enough memory", null, false, false);
       this.missingBytes = missingBytes;
+      this.largestBytes = largestBytes;
+      this.excessDataBytes = excessDataBytes;
     }
 
     /** For a command that exceeds a fixed limit, so that waiting cannot help it. */
     public static Exceeded permanently() {
-      return new Exceeded(Long.MAX_VALUE);
+      return new Exceeded(Long.MAX_VALUE, 0, 0);
     }
 
     /** How much more the command would have needed, at least. */
     public long missingBytes() {
       return missingBytes;
+    }
+
+    /** The largest single allocation that the command has asked for. */
+    public long largestBytes() {
+      return largestBytes;
+    }
+
+    /** How far the data would have passed their ceiling; 0 if that was not the reason. */
+    public long excessDataBytes() {
+      return excessDataBytes;
     }
   }
 
@@ -101,6 +115,9 @@ public final class MemoryBudget {
   private final long capacityBytes;
   private final Map<Use, Account> accounts = new EnumMap<>(Use.class);
   private final List<LongConsumer> reclaimers = new ArrayList<>();
+  private final List<LongConsumer> clientReclaimers = new ArrayList<>();
+
+  private RoomMaker roomMaker = RoomMaker.NONE;
 
   /** See {@link #trackHeadroom}. */
   private LongUnaryOperator headroom = growthBytes -> 0;
@@ -292,18 +309,50 @@ public final class MemoryBudget {
 
   // --- reclaiming
 
+  /** What shrinks the data for a request. It is asked before memory is taken from other users. */
+  public RoomMaker roomMaker() {
+    return roomMaker;
+  }
+
+  public void roomMaker(RoomMaker newRoomMaker) {
+    roomMaker = newRoomMaker;
+  }
+
   /**
-   * Registers a component that can give memory back. It receives the number of bytes that should be
-   * {@linkplain #availableBytes available} afterwards. Later registrations are asked first.
+   * Registers a background task that can give memory back. It receives the number of bytes that
+   * should be {@linkplain #availableBytes available} afterwards. Later registrations are asked
+   * first.
    */
   public void addReclaimer(LongConsumer reclaimer) {
     reclaimers.addFirst(reclaimer);
   }
 
+  /** As {@link #addReclaimer}, for a component that disconnects clients. */
+  public void addClientReclaimer(LongConsumer reclaimer) {
+    clientReclaimers.addFirst(reclaimer);
+  }
+
   /** Takes memory from other users until that much is available, as far as possible. */
   public void reclaim(long bytes) {
-    for (int i = 0; i < reclaimers.size() && availableBytes() < bytes; i++) {
-      reclaimers.get(i).accept(bytes);
+    reclaimEvictedValues(bytes);
+    ask(clientReclaimers, bytes);
+    ask(reclaimers, bytes);
+  }
+
+  /**
+   * A running snapshot keeps evicted values alive. Once it holds more than the clients do, it
+   * yields before them.
+   */
+  public void reclaimEvictedValues(long bytes) {
+    if (roomMaker.isActive()
+        && usedBytes(Use.SNAPSHOT) > usedBytes(Use.REPLIES) + usedBytes(Use.CLIENTS)) {
+      ask(reclaimers, bytes);
+    }
+  }
+
+  private void ask(List<LongConsumer> users, long bytes) {
+    for (int i = 0; i < users.size() && availableBytes() < bytes; i++) {
+      users.get(i).accept(bytes);
     }
   }
 }

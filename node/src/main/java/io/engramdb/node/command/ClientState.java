@@ -135,6 +135,9 @@ public final class ClientState {
   /** The running command may be submitted again if it does not fit into memory now. */
   public boolean mayWaitForMemory;
 
+  /** The running command has waited for memory before. */
+  public boolean hasWaitedForMemory;
+
   public ClientState(long id, String address, String localAddress, long createdMs) {
     this.id = id;
     this.address = address;

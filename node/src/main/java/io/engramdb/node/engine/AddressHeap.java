@@ -60,6 +60,11 @@ abstract class AddressHeap extends DueHeap {
     forEachPlaceDue(nowMs, place -> visitor.test(addresses[place]));
   }
 
+  /** The key at a place below {@link #size}. */
+  final long addressAt(int place) {
+    return addresses[place];
+  }
+
   /** A key at random, or {@link Records#NONE}. */
   final long random(RandomGenerator random) {
     return size() == 0 ? Records.NONE : addresses[random.nextInt(size())];

@@ -114,7 +114,7 @@ public final class ColdTier {
   }
 
   /** Whether the store or the disk is full, or memory is full of what cannot be spilled. */
-  boolean isFull() {
+  public boolean isFull() {
     long usedBytes = keyspaces.usedBytes();
     return (isAtCapacity() && !hasSpareCopies())
         || usedBytes - movableBytes() > limitBytes() - slackBytes()
@@ -165,6 +165,11 @@ public final class ColdTier {
   /** Spills a little if memory is above the limit, and returns whether more should follow. */
   public boolean spillSlice() {
     return spiller.spillSlice();
+  }
+
+  /** Spills until memory is at the target, even below the limit, and waits for a busy store. */
+  public void spillBelow(long targetBytes) {
+    spiller.spillTo(targetBytes, 0, 0);
   }
 
   /** How often a value has become cold. */

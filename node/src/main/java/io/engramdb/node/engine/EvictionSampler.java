@@ -1,6 +1,9 @@
 package io.engramdb.node.engine;
 
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.RoomMaker.SparedKey;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +32,7 @@ final class EvictionSampler {
   private final long[] ranks = new long[POOL_SIZE];
   private int pooled;
   private int nextDatabase;
+  private Set<SparedKey> spared = Set.of();
 
   EvictionSampler(Keyspace[] databases, AccessRecord access, RandomGenerator random) {
     this.databases = databases;
@@ -37,17 +41,21 @@ final class EvictionSampler {
   }
 
   /**
-   * Evicts one key.
+   * Evicts one key, but none of the spared ones.
    *
    * @return false if there is none that may go
    */
-  boolean evictOne(long nowMs) {
-    return switch (access.policy.order) {
-      case NONE -> false;
-      case RANDOM -> evictAny();
-      case EXPIRY -> evictSoonest();
-      case IDLE, FREQUENCY -> evictWorst(nowMs);
-    };
+  boolean evictOne(long nowMs, Set<SparedKey> sparedKeys) {
+    spared = sparedKeys;
+    boolean evicted =
+        switch (access.policy.order) {
+          case NONE -> false;
+          case RANDOM -> evictAny();
+          case EXPIRY -> evictSoonest();
+          case IDLE, FREQUENCY -> evictWorst(nowMs);
+        };
+    spared = Set.of();
+    return evicted;
   }
 
   private @Nullable Entry sample(Keyspace database) {
@@ -55,11 +63,17 @@ final class EvictionSampler {
     for (int i = 0; i < MAX_REDRAWS && entry != null && isPoorVictim(database, entry); i++) {
       entry = database.sample(random, access.policy.expiringOnly);
     }
-    return entry;
+    return entry == null || isSpared(database, entry) ? null : entry;
   }
 
-  private static boolean isPoorVictim(Keyspace database, Entry entry) {
-    return database.table().cold instanceof ColdTable cold && cold.isPoorVictim(entry);
+  private boolean isPoorVictim(Keyspace database, Entry entry) {
+    return isSpared(database, entry)
+        || (database.table().cold instanceof ColdTable cold && cold.isPoorVictim(entry));
+  }
+
+  private boolean isSpared(Keyspace database, Entry entry) {
+    return !spared.isEmpty()
+        && spared.contains(new SparedKey(database.index(), Bytes.wrap(entry.key())));
   }
 
   private boolean evictAny() {
@@ -101,7 +115,7 @@ final class EvictionSampler {
         keys[pooled] = null;
         Keyspace home = databases[homes[pooled]];
         Entry entry = key == null ? null : home.entryOf(key, access.policy.expiringOnly);
-        if (entry != null) {
+        if (entry != null && !isSpared(home, entry)) {
           home.evict(entry);
           return true;
         }

@@ -2,9 +2,11 @@ package io.engramdb.node.engine;
 
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.base.RoomMaker;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.WeakHashMap;
 import java.util.random.RandomGenerator;
@@ -350,8 +352,13 @@ public final class Keyspaces {
    * @return false if there is none that may go
    */
   public boolean evictOne() {
+    return evictOneExcept(Set.of());
+  }
+
+  /** As {@link #evictOne}, but none of these keys. */
+  public boolean evictOneExcept(Set<RoomMaker.SparedKey> spared) {
     Invariant.check(expiryMode == ExpiryMode.PRIMARY, "eviction off the primary");
-    return eviction.evictOne(nowMs);
+    return eviction.evictOne(nowMs, spared);
   }
 
   /** Users that the log knows; they are replicated with the data, but are no part of it. */

@@ -110,7 +110,11 @@ final class Spiller {
    * @return false if nothing more can be spilled for now
    */
   private boolean spillDownTo(long targetBytes, long urgentBytes, long waitBytes) {
-    long goalBytes = Math.max(targetBytes, tier.limitBytes());
+    return spillTo(Math.max(targetBytes, tier.limitBytes()), urgentBytes, waitBytes);
+  }
+
+  /** As {@link #spillDownTo}, regardless of the limit. */
+  boolean spillTo(long goalBytes, long urgentBytes, long waitBytes) {
     settledBytes = keyspaces.usedBytes();
     int steps = 0;
     while (settledBytes > goalBytes && (steps < MAX_STEPS || settledBytes > urgentBytes)) {

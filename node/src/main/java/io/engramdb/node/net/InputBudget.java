@@ -3,6 +3,8 @@ package io.engramdb.node.net;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.MemoryBudget.Use;
+import io.engramdb.node.base.RoomMaker;
+import io.engramdb.node.base.RoomMaker.Shortage;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -30,6 +32,9 @@ final class InputBudget {
     /** Cost of the buffer that was granted; 0 while the connection has none. */
     private long grantedBytes;
 
+    /** The value of {@link #advances} when {@link #hasAdvanced} was last asked. */
+    private long seenAdvances;
+
     Ticket(Runnable retry) {
       this.retry = retry;
     }
@@ -49,6 +54,7 @@ final class InputBudget {
   /** Incomplete large requests, oldest first. */
   private final LinkedHashSet<Ticket> queue = new LinkedHashSet<>();
 
+  private long advances;
   private int waitingCount;
   private boolean retryScheduled;
   private long smallBytes;
@@ -94,6 +100,35 @@ final class InputBudget {
     return costBytes <= budget.requestLimitBytes();
   }
 
+  /** Shrinks the data until a buffer of that cost {@link #couldFit}; false if that cannot work. */
+  boolean makeRoom(long costBytes) {
+    return makeRoom(costBytes, 0);
+  }
+
+  private boolean makeRoom(long shareBytes, long availableBytes) {
+    // Requests may take half of the working memory.
+    Shortage shortage = Shortage.ofBuffer(2 * shareBytes, availableBytes, true);
+    return budget.roomMaker().makeRoom(shortage) != RoomMaker.Result.IMPOSSIBLE;
+  }
+
+  /** Shrinks the data for a waiting request, if it is the oldest; false if they have not shrunk. */
+  boolean makeRoomFor(Ticket ticket, long costBytes) {
+    if (!ticket.equals(queue.getFirst())) {
+      return false;
+    }
+    // Complete requests release their buffers by themselves; those in the queue wait for this one.
+    long queuedBytes = queue.stream().skip(1).mapToLong(other -> other.grantedBytes).sum();
+    return makeRoom(queuedBytes + costBytes, costBytes);
+  }
+
+  /** Shrinks the data for a client that takes no replies until it has sent its whole pipeline. */
+  void makeRoomForBacklog() {
+    long shareBytes = budget.usedBytes(Use.REQUESTS) + budget.overdraftBytes() / 2;
+    if (shareBytes <= budget.valueLimitBytes()) {
+      makeRoom(shareBytes, RequestInput.MAX_READ_BYTES);
+    }
+  }
+
   /**
    * Asks for a buffer that replaces the ticket's present one.
    *
@@ -135,6 +170,13 @@ final class InputBudget {
         : !couldFit(costBytes);
   }
 
+  /** Whether another request has become the oldest since the last call for this ticket. */
+  boolean hasAdvanced(Ticket ticket) {
+    boolean advanced = ticket.seenAdvances != advances;
+    ticket.seenAdvances = advances;
+    return advanced;
+  }
+
   /** Whether a waiting request holds memory while the oldest waits too. */
   boolean obstructsOldest(Ticket ticket) {
     return ticket.grantedBytes > 0 && !ticket.equals(queue.getFirst()) && queue.getFirst().waiting;
@@ -151,6 +193,7 @@ final class InputBudget {
   void dequeue(Ticket ticket) {
     if (ticket.queued) {
       ticket.queued = false;
+      advances += ticket.equals(queue.getFirst()) ? 1 : 0;
       setWaiting(ticket, false);
       queue.remove(ticket);
       retrySoon();

@@ -68,6 +68,9 @@ final class ReadThrottle {
     knownReader |= moved && backlog.sizeBytes() > READER_BACKLOG_BYTES;
     outputStalledMs = outputWaits && !moved ? outputStalledMs + TICK_MS : 0;
     deadlockedMs = outputStalledMs > 0 && isFull() ? deadlockedMs + TICK_MS : 0;
+    if (deadlockedMs > READER_PATIENCE_MS) {
+      server.inputBudget().makeRoomForBacklog();
+    }
   }
 
   /** The backlog has drained. */

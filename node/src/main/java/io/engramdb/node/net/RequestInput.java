@@ -45,7 +45,7 @@ final class RequestInput {
 
   private static final long STALL_MS = 2000;
 
-  /** A request that has waited this long for memory is skipped. */
+  /** A request that has waited this long for memory, in a queue that stands still, is skipped. */
   private static final long MAX_WAIT_MS = 20_000;
 
   private static final byte[] NONE = new byte[0];
@@ -151,7 +151,7 @@ final class RequestInput {
     if (least <= smallLimit() && ticket.grantedBytes() == 0) {
       size = Math.min(size, smallLimit());
       budget.dequeue(ticket);
-    } else if (needed > largest || !budget.couldFit(cost(least))) {
+    } else if (needed > largest || !hasRoom(least, size)) {
       skip();
       return false;
     } else {
@@ -170,6 +170,13 @@ final class RequestInput {
     ownEnd = pending;
     decoder.window(own, 0, ownEnd);
     return true;
+  }
+
+  /** Makes room for the preferred size, so that a request of many arguments is copied rarely. */
+  private boolean hasRoom(long least, long preferred) {
+    return budget.couldFit(cost(least))
+        || budget.makeRoom(cost(preferred))
+        || budget.makeRoom(cost(least));
   }
 
   private long cost(long size) {
@@ -196,9 +203,14 @@ final class RequestInput {
    */
   boolean skipIfOverdue(long elapsedMs) {
     if (isWaiting()) {
+      if (budget.hasAdvanced(ticket)) {
+        waitedMs = 0;
+        stalledMs = 0;
+      }
       waitedMs += elapsedMs;
       stalledMs = budget.obstructsOldest(ticket) ? stalledMs + elapsedMs : 0;
-      if (waitedMs > STALL_MS) {
+      boolean shrunk = waitedMs > elapsedMs && budget.makeRoomFor(ticket, wantedBytes);
+      if (waitedMs > STALL_MS && !shrunk) {
         budget.reclaimFor(ticket, wantedBytes);
       }
     } else if (recentBytes >= PROGRESS_BYTES) {

@@ -48,7 +48,7 @@ public final class ClientMemory {
     this.budget = budget;
     budget.track(Use.CLIENTS, () -> stateBytes);
     budget.track(Use.SOCKETS, () -> socketBytes);
-    budget.addReclaimer(
+    budget.addClientReclaimer(
         bytes ->
             evict(
                 () -> budget.availableBytes() < bytes,

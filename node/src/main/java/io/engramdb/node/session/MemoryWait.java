@@ -13,12 +13,16 @@ final class MemoryWait {
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long POLL_MS = 10;
 
+  /** How long a request waits for other work before the data shrink for it, where they may. */
+  private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final MemoryBudget budget;
   private final ShardScheduler scheduler;
   private final Runnable retry;
   private final long deadlineNanos;
   private long wantedBytes;
   private boolean pending;
+  private boolean retried;
 
   MemoryWait(MemoryBudget budget, ShardScheduler scheduler, Runnable retry) {
     this.budget = budget;
@@ -47,11 +51,18 @@ final class MemoryWait {
   }
 
   private void poll() {
-    pending = !isOver() && budget.availableBytes() < wantedBytes;
+    pending = !isOver() && budget.availableBytes() < wantedBytes && !mayShrinkData();
     if (pending) {
       scheduler.schedule(this::poll, POLL_MS);
     } else {
+      retried = true;
       retry.run();
     }
+  }
+
+  private boolean mayShrinkData() {
+    long waitedNanos = scheduler.nanoTime() - (deadlineNanos - MAX_WAIT_NANOS);
+    return budget.roomMaker().isActive()
+        && (budget.roomMaker().isUnfinished() || (!retried && waitedNanos >= PATIENCE_NANOS));
   }
 }

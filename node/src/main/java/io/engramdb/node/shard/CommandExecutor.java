@@ -45,6 +45,9 @@ public final class CommandExecutor implements TransactionPort {
   private static final Logger LOG = LoggerFactory.getLogger(CommandExecutor.class);
   private static final byte[] QUEUED = {'Q', 'U', 'E', 'U', 'E', 'D'};
 
+  /** How often a request starts again in a row because the data have shrunk for it. */
+  private static final int MAX_REPEATS = 16;
+
   private final Keyspaces keyspaces;
   private final AccessTracker tracker;
   private final CommitPipeline pipeline;
@@ -54,6 +57,7 @@ public final class CommandExecutor implements TransactionPort {
   private final RandomGenerator random;
   private final CommandMemory memory;
   private final RequestCosts costs;
+  private final CommandRoom room;
   private final BooleanSupplier batchHasChanged;
   private final Context context = new Context();
   private final Outcome outcome = new Outcome();
@@ -80,6 +84,11 @@ public final class CommandExecutor implements TransactionPort {
 
   private boolean executing;
 
+  /**
+   * Whether the running request may start again, if it does not fit, after the data have shrunk.
+   */
+  private boolean repeatable;
+
   /** Set while a linearizable read runs on a replica. */
   private @Nullable ReadBarrier barrier;
 
@@ -101,6 +110,7 @@ public final class CommandExecutor implements TransactionPort {
     this.random = random;
     this.memory = memory;
     this.costs = new RequestCosts(memory);
+    this.room = new CommandRoom(memory.budget(), costs, outcome);
     this.batchHasChanged = batch::hasChanged;
     install(CommandSet.EMPTY);
   }
@@ -178,15 +188,16 @@ public final class CommandExecutor implements TransactionPort {
       return;
     }
     client.lastCommand = spec;
-    if (client.transaction.open && TransactionState.queues(spec)) {
+    if (!client.transaction.open || !TransactionState.queues(spec)) {
+      runTopLevel(spec, args, client, reply);
+    } else if (outcome.missingBytes == 0) {
       if (!client.transaction.failed) {
         client.transaction.enqueue(spec, args.detached());
       }
       reply.simple(QUEUED);
-    } else {
-      runTopLevel(spec, args, client, reply);
     }
-    if (outcome.missingBytes > 0) {
+    client.hasWaitedForMemory = outcome.missingBytes > 0;
+    if (client.hasWaitedForMemory) {
       client.commandCount--;
       return;
     }
@@ -319,15 +330,24 @@ public final class CommandExecutor implements TransactionPort {
     refusal = refusal != null ? refusal : stateCheck.refuse(spec, client);
     refusal = refusal != null ? refusal : SubscriberMode.refuse(spec, client);
     refusal = refusal != null || barrier == null ? refusal : barrier.refuse(spec, keyspaces);
-    return refusal != null ? refusal : refuseToQueue(spec, args, client.transaction);
+    return refusal != null ? refusal : refuseToQueue(spec, args, client);
   }
 
-  private @Nullable CommandError refuseToQueue(
-      CommandSpec spec, Args args, TransactionState transaction) {
+  private @Nullable CommandError refuseToQueue(CommandSpec spec, Args args, ClientState client) {
+    TransactionState transaction = client.transaction;
     if (!transaction.open
         || !TransactionState.queues(spec)
         || costs.admitsQueued(transaction, args)) {
       return null;
+    }
+    for (int i = 0; i < MAX_REPEATS && !transaction.failed; i++) {
+      CommandRoom.Next next = room.forQueue(args, client);
+      if (next == CommandRoom.Next.GIVE_UP) {
+        break;
+      }
+      if (next == CommandRoom.Next.WAIT || costs.admitsQueued(transaction, args)) {
+        return null;
+      }
     }
     transaction.dropQueue();
     return CommandError.DOES_NOT_FIT;
@@ -346,14 +366,49 @@ public final class CommandExecutor implements TransactionPort {
 
   // --- running
 
+  /** Runs a request, and again each time that the data have shrunk because it did not fit. */
   private void runTopLevel(CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {
+    if (memory.takeOverdrawn()) {
+      room.repayOverdraft(spec, args, client);
+    }
+    if ((spec.isExec() || spec.runsScript())
+        && room.beforeBatch(spec, args, client) == CommandRoom.Next.WAIT) {
+      return;
+    }
+    repeatable = true;
+    MemoryBudget.Exceeded refusal = attempt(spec, args, client, reply);
+    for (int repeats = 1; refusal != null; repeats++) {
+      outcome.clear();
+      CommandRoom.Next next = room.afterRefusal(refusal, spec, args, client);
+      if (next == CommandRoom.Next.WAIT) {
+        return;
+      }
+      repeatable = next == CommandRoom.Next.RUN && repeats < MAX_REPEATS;
+      refusal = attempt(spec, args, client, reply);
+    }
+  }
+
+  /** Whether the running request has failed for memory that the data may yield. */
+  private boolean repeats() {
+    return mayRepeat() && (outcome.error != null || batch.isAborted());
+  }
+
+  private boolean mayRepeat() {
+    return memory.refusal() != null && repeatable && !batch.hasChanged() && room.isActive();
+  }
+
+  /** Returns the refusal if the request has left no trace and is to be repeated; otherwise null. */
+  private MemoryBudget.@Nullable Exceeded attempt(
+      CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {
     context.client = client;
     context.depth = 0;
     int effectsBefore = pipeline.recorder().effectCount();
     int database = client.database;
     int mark = reply.mark();
     batch.begin();
-    memory.begin(batchHasChanged, !client.mayWaitForMemory && !spec.onlyReads());
+    boolean reclaims =
+        !client.mayWaitForMemory && !spec.onlyReads() && !(repeatable && room.isActive());
+    memory.begin(batchHasChanged, reclaims);
     executing = true;
     try {
       run(spec, args, client, reply);
@@ -362,8 +417,18 @@ public final class CommandExecutor implements TransactionPort {
       memory.end();
     }
     clockedRequests--;
+    boolean repeats = repeats();
+    if (repeats && (spec.runsScript() || spec.isExec())) {
+      // Discards the messages that it has published.
+      batch.abort(CommandError.DOES_NOT_FIT);
+    }
+    ShardState stateBefore = stateCheck.state();
     CommandError abortReason = batch.end();
-    if (abortReason != null) {
+    repeats &= stateCheck.state() == stateBefore;
+    if (repeats) {
+      client.database = database;
+      reply.rewind(mark);
+    } else if (abortReason != null) {
       CommandError error = spec.isExec() ? abortReason.asExecAbort() : abortReason;
       client.database = database;
       replaceReply(reply, mark, error);
@@ -380,6 +445,7 @@ public final class CommandExecutor implements TransactionPort {
     } else if (abortReason == null) {
       dependOnWhatWasSeen();
     }
+    return repeats ? memory.refusal() : null;
   }
 
   private void dependOnWhatWasSeen() {
@@ -443,6 +509,9 @@ public final class CommandExecutor implements TransactionPort {
       changes.ran(spec, args, client);
     }
     clockNanos = System.nanoTime();
+    if (repeats()) {
+      return;
+    }
     if (!outcome.isUnfinished()) {
       listener.executed(spec, args, client, clockNanos - startNanos, failure);
     }
@@ -480,6 +549,9 @@ public final class CommandExecutor implements TransactionPort {
       batch.abort(CommandError.DOES_NOT_FIT);
       return CommandError.DOES_NOT_FIT;
     }
+    if (mayRepeat()) {
+      return CommandError.DOES_NOT_FIT;
+    }
     if (client.mayWaitForMemory && costs.waitingHelps(args, exceeded.missingBytes())) {
       outcome.missingBytes = exceeded.missingBytes();
       return null;
@@ -507,16 +579,23 @@ public final class CommandExecutor implements TransactionPort {
       return;
     }
     var queue = List.copyOf(client.transaction.queue());
+    // A repetition would miss changes of watched keys, and repeat changes of the connection.
+    repeatable &= client.transaction.watched().isEmpty();
     end(client);
     reply.array(queue.size());
     context.depth++;
     for (var queued : queue) {
+      repeatable &= queued.spec().usesData();
       runQueued(queued.spec(), queued.args(), client, reply);
       if (batch.isAborted()) {
         break;
       }
     }
     context.depth--;
+    if (repeats()) {
+      client.transaction.open = true;
+      queue.forEach(queued -> client.transaction.enqueue(queued.spec(), queued.args()));
+    }
   }
 
   private void runQueued(CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {

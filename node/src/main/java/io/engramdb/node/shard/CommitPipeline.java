@@ -174,6 +174,13 @@ public final class CommitPipeline {
     }
   }
 
+  /** Ends the open record between two batches, so that the next batch starts a new one. */
+  void endRecord() {
+    if (!open.isEmpty()) {
+      sealOpen();
+    }
+  }
+
   /** Sends what can be sent; called at the end of each turn and when a place becomes free. */
   void submit() {
     while (!refused) {

@@ -124,6 +124,7 @@ public final class Shard {
     rollback = new Rollback(this);
     executor = executor(parts, tracker, memory);
     heldKeys = new HeldKeys(keyspaces);
+    parts.budget().roomMaker(new DataShrinker(this, scheduler));
     tier = keyspaces.tier() instanceof ColdTier cold ? new ShardTier(this, scheduler, cold) : null;
     replicated = new ReplicatedCommands(parts, pipeline, executor, memory, rollback);
     AccessTracker unused = new AccessTracker(keyspaces, dirty, watched, blocked);
