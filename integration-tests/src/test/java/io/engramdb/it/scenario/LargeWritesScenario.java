@@ -1,0 +1,52 @@
+package io.engramdb.it.scenario;
+
+import static io.engramdb.it.scenario.CacheChecks.HUNG;
+import static io.engramdb.it.scenario.CacheChecks.OPTIONS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.it.harness.Cluster;
+import io.engramdb.it.harness.RespClient;
+import java.io.IOException;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Three full nodes take values that need more memory than their data leave. */
+@NullMarked
+@Tag("long")
+class LargeWritesScenario {
+  private static final int MB = 1_000_000;
+
+  @Test
+  void replicasApplyTheLargestValuesThatACacheEvictsFor() throws IOException {
+    try (Cluster cluster = Cluster.start(OPTIONS.with("--set", "maxmemory-policy=allkeys-lru"));
+        RespClient client = cluster.connect(cluster.awaitPrimary(), HUNG)) {
+      CacheChecks.fillUntilGrowthOf(client, "evicted_keys", 8000);
+      writeAndRead(client, 42 * MB);
+      CacheChecks.awaitAgreement(cluster);
+    }
+  }
+
+  @Test
+  @Tag("flash")
+  void aFlashTierSpillsInsteadOfEvicting() throws IOException {
+    try (Cluster cluster =
+            Cluster.start(
+                OPTIONS.with("--flash-size", "1g", "--set", "maxmemory-policy=allkeys-lru"));
+        RespClient client = cluster.connect(cluster.awaitPrimary(), HUNG)) {
+      CacheChecks.fillUntilGrowthOf(client, "flash_writes", 8000);
+      writeAndRead(client, 16 * MB);
+      assertEquals(0, NodeInfo.of(client).number("evicted_keys"));
+      CacheChecks.awaitAgreement(cluster);
+    }
+  }
+
+  private static void writeAndRead(RespClient client, int length) throws IOException {
+    for (String key : new String[] {"a", "b", "c"}) {
+      String value = key.repeat(length);
+      client.call("SET", key, value).orFail();
+      assertTrue(value.equals(client.call("GET", key).text()));
+    }
+  }
+}
