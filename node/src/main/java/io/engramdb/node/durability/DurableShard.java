@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -450,6 +451,11 @@ public final class DurableShard {
   void transferLeadership(@Nullable String target, long timeoutMs, Consumer<Boolean> whenEnded) {
     wasLeadingAtHandOver = shard.pipeline().epoch();
     handOver.start(target, timeoutMs, whenEnded);
+  }
+
+  /** Sets which replicas a transfer without a target chooses only as a last resort. */
+  public void avoidAsSuccessor(Predicate<String> lagging) {
+    handOver.avoid(lagging);
   }
 
   /** How many hand-overs this node has begun. */

@@ -6,6 +6,7 @@ import io.engramdb.node.shard.ShardState;
 import io.engramdb.txlog.api.TxLog;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +35,7 @@ final class HandOver {
   private final ShardScheduler scheduler;
   private final Supplier<List<String>> candidates;
 
+  private Predicate<String> lagging = _ -> false;
   private Phase phase = Phase.NONE;
   private long attempt;
   private @Nullable String target;
@@ -96,7 +98,7 @@ final class HandOver {
     long mine = attempt;
     long leftMs = Math.max(1, (deadlineNanos - scheduler.nanoTime()) / 1_000_000);
     // Named, because a mere step-down would cost an election time-out.
-    String successor = target != null ? target : Successor.furthest(log.status(), candidates.get());
+    String successor = target != null ? target : chooseSuccessor();
     log.transferLeadership(successor, Math.min(leftMs, transferTimeoutMs))
         .whenComplete(
             (unused, failure) ->
@@ -106,6 +108,18 @@ final class HandOver {
                         fail("transfer failed: " + failure.getMessage());
                       }
                     }));
+  }
+
+  /** A busy replica has the whole log too, but could not serve. */
+  private @Nullable String chooseSuccessor() {
+    List<String> all = candidates.get();
+    String prompt =
+        Successor.furthest(log.status(), all.stream().filter(lagging.negate()).toList());
+    return prompt != null ? prompt : Successor.furthest(log.status(), all);
+  }
+
+  void avoid(Predicate<String> laggingReplicas) {
+    lagging = laggingReplicas;
   }
 
   /** Leadership is gone, by this hand-over or otherwise. */

@@ -31,6 +31,9 @@ public final class ReplicaProgress {
   /** Messages can be lost: after this long the replica drops a query and the primary repeats it. */
   private static final long QUERY_LIFETIME_NS = 100_000_000;
 
+  /** A replica that has not reached a queried index for this long is busy or behind. */
+  private static final long LAGGING_NS = 3 * QUERY_LIFETIME_NS;
+
   private static final long POLL_MS = 1;
 
   private final MemberMessages messages;
@@ -43,6 +46,9 @@ public final class ReplicaProgress {
     long reportedIndex = -1;
     long queriedIndex = -1;
     long queriedAtNs;
+
+    /** When the first query since the last answered one was sent. */
+    long unansweredSinceNs;
   }
 
   /**
@@ -75,13 +81,24 @@ public final class ReplicaProgress {
       return true;
     }
     long nowNs = scheduler.nanoTime();
-    if (replica.reportedIndex >= replica.queriedIndex
-        || nowNs - replica.queriedAtNs >= QUERY_LIFETIME_NS) {
+    boolean answered = replica.reportedIndex >= replica.queriedIndex;
+    if (answered) {
+      replica.unansweredSinceNs = nowNs;
+    }
+    if (answered || nowNs - replica.queriedAtNs >= QUERY_LIFETIME_NS) {
       replica.queriedIndex = index;
       replica.queriedAtNs = nowNs;
       messages.send(member, SnapshotMessage.ask(Long.MIN_VALUE + index));
     }
     return false;
+  }
+
+  /** Whether a replica is known to apply the log late, although it may have all of it on disk. */
+  public boolean isLagging(String member) {
+    Replica replica = replicas.get(member);
+    return replica != null
+        && replica.reportedIndex < replica.queriedIndex
+        && scheduler.nanoTime() - replica.unansweredSinceNs >= LAGGING_NS;
   }
 
   /** Makes {@link #confirm} query every replica again. */

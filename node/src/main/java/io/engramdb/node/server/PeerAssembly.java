@@ -66,6 +66,7 @@ record PeerAssembly(
             members::otherDataMembers,
             () -> durable.shard().state().showsData() ? durable.appliedIndex() : -1);
     context.tasks().add(() -> progress.refresh(sampler.newest()));
+    durable.avoidAsSuccessor(progress::isLagging);
     RollbackFailover.install(durable, context.scheduler(), progress, members::otherDataMembers);
     ClusterNews news =
         new ClusterNews(

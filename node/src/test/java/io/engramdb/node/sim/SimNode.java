@@ -58,6 +58,7 @@ final class SimNode {
   private SessionRegistry sessions;
   private boolean running;
   private int starts;
+  private ReplicaProgress progress;
 
   SimNode(
       SimWorld world,
@@ -210,24 +211,31 @@ final class SimNode {
 
   private void connectToPeers(DurableShard own, SimScheduler thread) {
     MemberMessages messages = world.log().messages(name);
-    ReplicaProgress progress =
+    ReplicaProgress tracker =
         new ReplicaProgress(
             messages,
             thread,
             settings.otherDataMembers(),
             () -> own.shard().state().showsData() ? own.appliedIndex() : -1);
-    RollbackFailover.install(own, thread, progress, settings.otherDataMembers());
+    progress = tracker;
+    own.avoidAsSuccessor(tracker::isLagging);
+    RollbackFailover.install(own, thread, tracker, settings.otherDataMembers());
     messages.receive(
         (from, message, done) ->
             thread.execute(
                 () -> {
                   if (ReplicaProgress.takes(message)) {
-                    progress.received(from, message);
+                    tracker.received(from, message);
                   } else {
                     own.received(from, message);
                   }
                   done.run();
                 }));
+  }
+
+  /** Queries the replicas, as a server does periodically. */
+  void refreshReplicaProgress() {
+    progress.refresh(durable().log().status());
   }
 
   /** The process dies; clients notice. */
