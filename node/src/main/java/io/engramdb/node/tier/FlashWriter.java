@@ -2,7 +2,6 @@ package io.engramdb.node.tier;
 
 import java.io.File;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -17,24 +16,15 @@ final class FlashWriter implements Runnable {
 
   private static final long INTERVAL_MS = 100;
 
-  /** A full compaction rewrites everything, so it needs this share of deleted data to pay. */
-  private static final int GARBAGE_SHARE = 16;
-
-  /** Retrying a compaction that ran out of space soon would only repeat the failure. */
-  private static final Duration COMPACTION_RETRY = Duration.ofSeconds(10);
-
   /** Half a minute of failed writes on a disk that has room: RocksDB will not resume. */
   private static final int MAX_STUCK_STEPS = 300;
 
   private final FlashSettings settings;
   private final RocksRecords records;
   private final WriteQueue queue;
+  private final FlashCompactor.Ledger ledger;
   private final Consumer<IOException> onFailure;
 
-  /** What has been deleted since the last full compaction, at most. */
-  private long garbageBytes;
-
-  private long compactAfterNanos = System.nanoTime();
   private int stuckSteps;
   private volatile boolean full;
   private volatile long fileBytes;
@@ -44,11 +34,13 @@ final class FlashWriter implements Runnable {
       FlashSettings settings,
       RocksRecords records,
       WriteQueue queue,
+      FlashCompactor.Ledger ledger,
       Consumer<IOException> onFailure)
       throws IOException {
     this.settings = settings;
     this.records = records;
     this.queue = queue;
+    this.ledger = ledger;
     this.onFailure = onFailure;
     measure(true);
   }
@@ -94,13 +86,9 @@ final class FlashWriter implements Runnable {
       return;
     }
     stuckSteps = 0;
+    ledger.count(batch);
     measure(true);
     queue.completed(batch);
-    if (full
-        && garbageBytes >= Math.max(settings.fileBytes(), fileBytes / GARBAGE_SHARE)
-        && System.nanoTime() - compactAfterNanos >= 0) {
-      compact();
-    }
   }
 
   private void write(WriteQueue.Batch batch) throws IOException {
@@ -109,21 +97,9 @@ final class FlashWriter implements Runnable {
     }
     for (WriteQueue.Deletion deletion : batch.deletions) {
       records.delete(deletion.key(), deletion.length());
-      garbageBytes += deletion.length();
     }
     for (long partition : batch.droppedPartitions) {
       records.dropPartition(partition);
-      garbageBytes = Math.max(garbageBytes, fileBytes);
-    }
-  }
-
-  /** RocksDB compacts only as writes arrive, and a full store has none. */
-  private void compact() throws IOException {
-    try {
-      records.compact();
-      garbageBytes = 0;
-    } catch (RocksRecords.DiskFullException noSpace) {
-      compactAfterNanos = System.nanoTime() + COMPACTION_RETRY.toNanos();
     }
   }
 

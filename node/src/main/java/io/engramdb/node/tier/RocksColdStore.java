@@ -30,6 +30,7 @@ public final class RocksColdStore implements ColdStore, AutoCloseable {
   private final WriteQueue queue;
   private final FlashWriter writer;
   private final Thread writerThread;
+  private final Thread compactorThread;
   private final ReaderPool readers;
   private final LongConsumer onRead;
   private final Runnable onFailure;
@@ -46,8 +47,11 @@ public final class RocksColdStore implements ColdStore, AutoCloseable {
     this.onRead = onRead;
     this.onFailure = onFailure;
     queue = new WriteQueue(settings.queueBytes());
-    writer = new FlashWriter(settings, records, queue, this::fail);
+    FlashCompactor.Ledger ledger = new FlashCompactor.Ledger();
+    writer = new FlashWriter(settings, records, queue, ledger, this::fail);
     writerThread = Thread.ofPlatform().name("flash-write").daemon().unstarted(writer);
+    FlashCompactor compactor = new FlashCompactor(records, ledger, writer::isFull, this::fail);
+    compactorThread = Thread.ofPlatform().name("flash-compact").daemon().unstarted(compactor);
     readers = new ReaderPool(this::findOrFail);
   }
 
@@ -64,6 +68,7 @@ public final class RocksColdStore implements ColdStore, AutoCloseable {
       records = RocksRecords.create(settings);
       RocksColdStore store = new RocksColdStore(settings, records, onRead, onFailure);
       store.writerThread.start();
+      store.compactorThread.start();
       return store;
     } catch (IOException e) {
       if (records != null) {
@@ -204,6 +209,7 @@ public final class RocksColdStore implements ColdStore, AutoCloseable {
   public void close() {
     ended.set(true);
     writerThread.interrupt();
+    compactorThread.interrupt();
     readers.close();
     try {
       records.close();

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -158,6 +159,14 @@ final class RocksRecords implements AutoCloseable {
 
   long fileBytes() throws IOException {
     return call(() -> database.getLongProperty("rocksdb.total-sst-files-size"));
+  }
+
+  /** The uncompressed bytes of the records in the files, including the deleted ones. */
+  long storedValueBytes() throws IOException {
+    String bytes =
+        call(() -> database.getMapProperty("rocksdb.aggregated-table-properties"))
+            .get("raw_value_size");
+    return Long.parseLong(Objects.requireNonNull(bytes, "raw_value_size"));
   }
 
   long nativeBytes() throws IOException {

@@ -28,6 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @NullMarked
 @Timeout(120)
@@ -157,6 +159,38 @@ class RocksColdStoreTest {
     reserveBytes.set(0);
     await(() -> store.space() == Space.AVAILABLE);
     assertEquals(0, failures.get());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"200, 10", "4096, 2", "600000, 10"})
+  void anIdleStoreFreesTheSpaceOfDeletedRecords(int length, int keepEvery) throws Exception {
+    int count = (20 << 20) / length;
+    for (int id = 0; id < count; id++) {
+      write(new ColdStore.Key(1, id), length);
+    }
+    await(() -> store.queuedBytes() == 0 && store.diskBytes() > 15 << 20);
+    for (int id = 0; id < count; id++) {
+      if (id % keepEvery != 0) {
+        store.delete(new ColdStore.Key(1, id), length);
+      }
+    }
+    await(() -> store.diskBytes() < (24 << 20) / keepEvery);
+    for (int id = 0; id < count; id += keepEvery) {
+      assertArrayEquals(
+          record(id, length), store.read(List.of(new ColdStore.Key(1, id))).getFirst());
+    }
+    assertEquals(0, failures.get());
+  }
+
+  @Test
+  void aDroppedPartitionFreesTheFilesThatItSharesWithAnother() throws Exception {
+    for (int id = 1; id <= RECORDS; id++) {
+      write(new ColdStore.Key(id % 16 == 0 ? 1 : 2, id), RECORD_BYTES);
+    }
+    await(() -> store.queuedBytes() == 0 && store.diskBytes() > RECORDS * RECORD_BYTES / 2);
+    store.dropPartition(2);
+    await(() -> store.diskBytes() < RECORDS * RECORD_BYTES / 8);
+    assertArrayEquals(record(16, RECORD_BYTES), readAsync(new ColdStore.Key(1, 16)));
   }
 
   @Test
