@@ -172,8 +172,9 @@ public final class ArchiveFeed {
       }
       note(now, nowMs);
       tell(lagBytes(now));
-      if (isDue(nowMs) && nowMs >= nextTryMs) {
-        work(now, nowMs, false);
+      boolean urgent = hold.isUrgent() && (lastError.isEmpty() || nowMs >= nextTryMs);
+      if ((isDue(nowMs) && nowMs >= nextTryMs) || urgent) {
+        work(now, nowMs, urgent);
         lastError = "";
       }
       tell(lagBytes(now));
@@ -230,6 +231,7 @@ public final class ArchiveFeed {
   }
 
   private void tell(long lagBytes) {
+    hold.failing(!lastError.isEmpty());
     SegmentHead head = newest;
     status =
         new ArchiveStatus(

@@ -14,12 +14,19 @@ public final class ArchiveHold {
    */
   private static final long DEFAULT_LIMIT_BYTES = 16L << 30;
 
+  /** How long a full disk waits for an upload that it has requested. */
+  private static final long URGENT_UPLOAD_MS = 3000;
+
   private final LongSupplier limitBytes;
   private final long markEveryMs;
   private LongSupplier freeBytes = () -> Long.MAX_VALUE;
   private volatile long index = -1;
   private volatile boolean asked;
   private volatile boolean letGo;
+  private volatile boolean urgent;
+  private volatile boolean failing;
+  private long urgentIndex;
+  private long urgentSinceMs;
 
   /**
    * A hold.
@@ -57,6 +64,30 @@ public final class ArchiveHold {
     }
     // Before the archive was looked at once nobody knows that it lags.
     return asked && logBytes > Math.max(limit(), ownBytes);
+  }
+
+  /** Requests an upload up to an index ahead of schedule, or withdraws the request. */
+  public void urge(boolean needed, long upToIndex, long nowMs) {
+    if (needed && (!urgent || index >= urgentIndex)) {
+      urgentIndex = upToIndex;
+      urgentSinceMs = nowMs;
+    }
+    urgent = needed;
+  }
+
+  /** Whether the archive should upload now, whatever its interval and this member's turn. */
+  public boolean isUrgent() {
+    return urgent;
+  }
+
+  /** Whether the requested upload may still prevent a gap. */
+  boolean isCatchingUp(long nowMs) {
+    return urgent && !failing && !letGo && nowMs - urgentSinceMs < URGENT_UPLOAD_MS;
+  }
+
+  /** Records whether the last attempt to upload has failed. */
+  public void failing(boolean now) {
+    failing = now;
   }
 
   long markEveryMs() {

@@ -79,6 +79,7 @@ final class ShardSnapshotter {
   private BooleanSupplier copying = () -> false;
   private BooleanSupplier snapshottersAway = () -> false;
   private final SlotExporter exporter;
+  private final DiskPressure pressure;
   private @Nullable SnapshotRun run;
 
   /** All entries were met; the file ends once everything that it contains is committed. */
@@ -124,6 +125,7 @@ final class ShardSnapshotter {
     this.rebuilding = rebuilding;
     SnapshotRun.track(shard.memory().budget(), () -> run);
     exporter = new SlotExporter(shard, scheduler, settings.writer(), new ForExports());
+    pressure = new DiskPressure(shard, settings.disk());
     lastSavedMs = scheduler.wallMs();
   }
 
@@ -143,11 +145,20 @@ final class ShardSnapshotter {
     snapshottersAway = areAway;
   }
 
+  DiskPressure pressure() {
+    return pressure;
+  }
+
+  /** The configured interval, or less if a disk is too small for it. */
+  long intervalBytes() {
+    return pressure.limitInterval(configuredIntervalBytes());
+  }
+
   /**
    * Bytes of records between two snapshots: the setting, but at least as much as the next one will
    * be large, so that a shard never writes more for snapshots than for its log. 0: none by itself.
    */
-  long intervalBytes() {
+  long configuredIntervalBytes() {
     return intervalBytes(
         settings.logSizeBytes().getAsLong(),
         shard.limits().logDiskLow,
@@ -177,6 +188,7 @@ final class ShardSnapshotter {
     bytesSince = Math.min(bytesSince, marks.bytesBehind(copy.index()));
     savedIndex = copy.index();
     savedSizeBytes = copy.sizeBytes();
+    pressure.snapshotCopied(copy.sizeBytes());
     lastSavedMs = scheduler.wallMs();
     savedChanges = shard.keyspaces().writes().total();
   }
@@ -190,14 +202,24 @@ final class ShardSnapshotter {
     marks.begin(head.index());
     savedIndex = head.index();
     savedSizeBytes = newestSizeBytes;
+    pressure.snapshotLoaded(newestSizeBytes);
     savedChanges = shard.keyspaces().writes().total();
     lastSavedMs = head.timeMs();
+  }
+
+  /** Whether a snapshot runs or is about to begin. */
+  boolean isBusy() {
+    return run != null || wantedUntilMs > 0 || another;
+  }
+
+  boolean isRebuilding() {
+    return rebuilding.getAsBoolean();
   }
 
   SnapshotStatus status() {
     SnapshotRun running = run;
     return new SnapshotStatus(
-        running != null || wantedUntilMs > 0 || another,
+        isBusy(),
         running == null ? 0 : running.startedMs,
         running == null ? 0 : running.shownKeys(),
         running == null ? 0 : running.totalKeys,
@@ -214,6 +236,7 @@ final class ShardSnapshotter {
 
   /** A record of that size was heard as committed. */
   void heard(int sizeBytes) {
+    pressure.committed(sizeBytes);
     marks.heard(heardIndex.getAsLong(), sizeBytes, markEveryBytes);
     // A primary may begin with records in the snapshot that it has not heard in order yet.
     boolean within = run != null && heardIndex.getAsLong() <= run.head.index();
@@ -248,6 +271,7 @@ final class ShardSnapshotter {
     if (limit > 0
         && bytesSince >= limit
         && itsTurn
+        && pressure.allowsScheduledSnapshot()
         && run == null
         && wantedUntilMs == 0
         && nowMs - failedMs >= RETRY_MS) {
@@ -345,6 +369,7 @@ final class ShardSnapshotter {
     }
     SnapshotRun begun = newRun(head, null);
     run = begun;
+    pressure.snapshotBegan();
     LogPosition at = new LogPosition(head.term(), head.index());
     LOG.info("snapshot at {} begins, {} keys", at, shard.keyspaces().keyCount());
     scheduler.execute(() -> begun.walk(scheduler, this::walkEnded));
@@ -442,6 +467,7 @@ final class ShardSnapshotter {
     run = null;
     walked = false;
     dropped.release();
+    pressure.snapshotFailed(dropped.guard);
     noted(why);
     settings.writer().execute(dropped::discard);
   }
@@ -459,7 +485,7 @@ final class ShardSnapshotter {
       List<SnapshotManifest> kept = settings.directory().retain(manifest.incarnation(), KEPT);
       scheduler.execute(() -> published(complete, manifest, kept));
     } catch (IOException | RuntimeException e) {
-      if (!(e instanceof CancellationException)) {
+      if (!(e instanceof CancellationException) && complete.guard.stoppedAtBytes() < 0) {
         LOG.error("a snapshot could not be written, or did not hold", e);
       }
       scheduler.execute(() -> drop(complete, String.valueOf(e.getMessage())));
@@ -475,6 +501,7 @@ final class ShardSnapshotter {
     savedIndex = manifest.index();
     savedChanges = complete.changeCount;
     savedSizeBytes = manifest.sizeBytes();
+    pressure.snapshotTaken(manifest.sizeBytes());
     lastSavedMs = scheduler.wallMs();
     lastTookMs = (scheduler.nanoTime() - complete.startedNanos) / NANOS_PER_MS;
     LOG.info(

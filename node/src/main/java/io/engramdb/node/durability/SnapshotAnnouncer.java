@@ -5,6 +5,7 @@ import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.txlog.api.LogPosition;
+import io.engramdb.txlog.api.LogStatus;
 import io.engramdb.txlog.api.SnapshotFloor;
 import io.engramdb.txlog.api.TxLog;
 import java.nio.ByteBuffer;
@@ -33,7 +34,8 @@ import org.slf4j.LoggerFactory;
  * snapshotter may keep the floor down as long as it makes progress, but never raises it: what it
  * has is gone with its one disk. Every data node cuts below the floor, but only below the older of
  * its own two snapshots: if the newest does not hold, the log behind the other one is all there.
- * Voters without data cut at the floor. A node alone needs no record. Shard thread only.
+ * Voters without data cut at the floor. A node alone needs no record, and one under {@link
+ * DiskPressure} does not wait for it. Shard thread only.
  */
 final class SnapshotAnnouncer {
 
@@ -56,9 +58,20 @@ final class SnapshotAnnouncer {
   /** Pause between two looks whether the archive lets the log go. */
   private static final long LOOK_MS = 1000;
 
+  /** Pause between two rounds while a disk needs the floor raised. */
+  private static final long URGENT_ROUND_MS = 500;
+
+  /** A follower that has answered within this time still receives the log. */
+  private static final long FOLLOWER_SILENCE_MS = 2000;
+
+  /** A purge can fail on a full disk, so it is repeated while the space is needed. */
+  private static final long PURGE_AGAIN_MS = 5000;
+
   private final Shard shard;
   private final TxLog log;
   private final SnapshotSettings settings;
+  private final DiskPressure pressure;
+  private final LongSupplier appliedIndex;
   private final LongSupplier intervalBytes;
   private final LongSupplier exportLimit;
   private final Supplier<@Nullable Genesis> genesis;
@@ -83,6 +96,8 @@ final class SnapshotAnnouncer {
   private @Nullable ArchiveHold archive;
   private boolean held;
   private long nextLookMs;
+  private long lastRoundMs;
+  private long nextPurgeMs;
 
   /** A hold, and how much this node had heard when it was new. */
   private record Progress(long index, long atBytes) {}
@@ -91,6 +106,8 @@ final class SnapshotAnnouncer {
       Shard shard,
       TxLog log,
       SnapshotSettings settings,
+      DiskPressure pressure,
+      LongSupplier appliedIndex,
       LongSupplier intervalBytes,
       LongSupplier exportLimit,
       Supplier<@Nullable Genesis> genesis,
@@ -99,6 +116,8 @@ final class SnapshotAnnouncer {
     this.shard = shard;
     this.log = log;
     this.settings = settings;
+    this.pressure = pressure;
+    this.appliedIndex = appliedIndex;
     this.intervalBytes = intervalBytes;
     this.exportLimit = exportLimit;
     this.genesis = genesis;
@@ -117,9 +136,13 @@ final class SnapshotAnnouncer {
 
   void tick(long nowMs) {
     ArchiveHold hold = archive;
-    if (hold != null && (held || hold.hasLetGo()) && nowMs >= nextLookMs) {
+    boolean waits = hold != null && (held || hold.hasLetGo()) && nowMs >= nextLookMs;
+    if (waits || needsSpace()) {
       nextLookMs = nowMs + LOOK_MS;
       cut();
+    }
+    if (pressure.isCritical() && cutIndex >= 0 && nowMs >= nextPurgeMs) {
+      purge();
     }
   }
 
@@ -138,15 +161,19 @@ final class SnapshotAnnouncer {
   }
 
   /** Whether the primary should look again what the others have; if so, not soon again. */
-  boolean isRoundDue() {
-    long limit = intervalBytes.getAsLong();
+  boolean isRoundDue(long nowMs) {
+    long limit = pressure.limitInterval(intervalBytes.getAsLong());
+    boolean urgent =
+        (pressure.isCritical() || pressure.isVoterShort())
+            && nowMs - lastRoundMs >= URGENT_ROUND_MS;
     if (limit == 0
         || settings.peers().alone().getAsBoolean()
         || shard.state() != ShardState.LEADING
-        || bytesSinceRound < Math.max(1, limit / ROUNDS_PER_SIZE)) {
+        || (!urgent && bytesSinceRound < Math.max(1, limit / ROUNDS_PER_SIZE))) {
       return false;
     }
     bytesSinceRound = 0;
+    lastRoundMs = nowMs;
     return true;
   }
 
@@ -159,9 +186,12 @@ final class SnapshotAnnouncer {
     return least == null ? LogPosition.NONE : SnapshotMessage.position(least);
   }
 
-  /** The older of the two newest snapshots of this node, if there are two. */
+  /** The older of the two newest snapshots of this node, or the only one if the other made room. */
   private @Nullable SnapshotManifest older() {
     List<SnapshotManifest> all = kept.get();
+    if (pressure.compactsToNewest()) {
+      return all.getFirst();
+    }
     return all.size() < ShardSnapshotter.KEPT ? null : all.get(ShardSnapshotter.KEPT - 1);
   }
 
@@ -187,7 +217,7 @@ final class SnapshotAnnouncer {
             progressing.add(have.hold());
           }
         });
-    boolean full = log.status().sizeBytes() > HOLD_FACTOR * limit;
+    boolean full = log.status().sizeBytes() > HOLD_FACTOR * limit || pressure.isVoterShort();
     LogPosition next = next(floor, data, progressing, full);
     if (next.index() <= floor.index()) {
       return;
@@ -269,13 +299,41 @@ final class SnapshotAnnouncer {
   /** Floor or snapshots are new: cuts the log as far as both allow. */
   void cut() {
     long own = Math.min(hold().index(), retainedForExports());
-    long to =
-        archived(settings.peers().alone().getAsBoolean() ? own : Math.min(floor.index(), own));
+    long to = archived(settings.peers().alone().getAsBoolean() ? own : Math.min(shared(), own));
     if (to > cutIndex) {
       cutIndex = to;
-      long upTo = to;
-      settings.writer().execute(() -> log.purge(upTo));
+      purge();
     }
+  }
+
+  private void purge() {
+    nextPurgeMs = shard.nowMs() + PURGE_AGAIN_MS;
+    long upTo = cutIndex;
+    settings.writer().execute(() -> log.purge(upTo));
+  }
+
+  private boolean needsSpace() {
+    return pressure.isTight() || pressure.compactsToNewest();
+  }
+
+  /**
+   * How far the other members let this node compact: to the floor, unless it needs the space. Then
+   * a primary keeps only what its followers have yet to receive, and nothing if that would cost it
+   * the reserve. A member that lacks compacted records fetches a snapshot.
+   */
+  private long shared() {
+    if (!needsSpace()) {
+      return floor.index();
+    }
+    long index = appliedIndex.getAsLong();
+    if (!pressure.isCritical()) {
+      for (LogStatus.Peer peer : log.status().peers()) {
+        if (peer.lastHeardMs() >= 0 && peer.lastHeardMs() < FOLLOWER_SILENCE_MS) {
+          index = Math.min(index, peer.matchIndex());
+        }
+      }
+    }
+    return Math.max(floor.index(), index);
   }
 
   /** A slot move that falls too far behind loses its log and fails, before the disk fills. */
@@ -283,7 +341,7 @@ final class SnapshotAnnouncer {
     long limit = exportLimit.getAsLong();
     boolean retains =
         limit < Long.MAX_VALUE
-            && !shard.limits().logDiskLow
+            && !pressure.isCritical()
             && log.status().sizeBytes()
                 <= Math.max(EXPORT_LOG_BYTES, HOLD_FACTOR * intervalBytes.getAsLong());
     return retains ? limit : Long.MAX_VALUE;
@@ -297,6 +355,7 @@ final class SnapshotAnnouncer {
     }
     boolean behind = hold.index() < wanted;
     held = behind && wanted > cutIndex;
+    hold.urge(held && pressure.isShort(), wanted, shard.nowMs());
     if (!behind) {
       hold.letGo(false);
     }
@@ -307,7 +366,7 @@ final class SnapshotAnnouncer {
         hold.isFull(
             log.status().sizeBytes(),
             HOLD_FACTOR * intervalBytes.getAsLong(),
-            shard.limits().logDiskLow);
+            pressure.isCritical() && !hold.isCatchingUp(shard.nowMs()));
     if (full && !hold.hasLetGo()) {
       LOG.error(
           "THE LOG IS CUT BEFORE IT IS ARCHIVED: the archive ends at {}, the disk needs room up to"

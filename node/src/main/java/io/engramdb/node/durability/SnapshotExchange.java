@@ -61,6 +61,8 @@ final class SnapshotExchange {
   private final SnapshotSender sender;
   private final SnapshotFetch fetch;
   private final SnapshotAnnouncer announcer;
+  private final DiskPressure pressure;
+  private final DiskReclaimer reclaimer;
 
   /** This node's verified snapshots, the newest first. */
   private List<SnapshotManifest> kept = List.of();
@@ -108,13 +110,17 @@ final class SnapshotExchange {
     primaryAsk = -(scheduler.wallMs() << ASKS_PER_MS_BITS);
     round = new SnapshotRound(scheduler, peers);
     sender = new SnapshotSender(scheduler, settings.directory(), peers, () -> kept);
-    fetch = new SnapshotFetch(scheduler, settings, peers);
+    pressure = snapshotter.pressure();
+    fetch = new SnapshotFetch(scheduler, settings, peers, pressure::newGuard);
+    reclaimer = new DiskReclaimer(shard, scheduler, log, settings, snapshotter, new ForReclaimer());
     announcer =
         new SnapshotAnnouncer(
             shard,
             log,
             settings,
-            snapshotter::intervalBytes,
+            pressure,
+            heardIndex,
+            snapshotter::configuredIntervalBytes,
             snapshotter.exporter()::compactionLimit,
             genesis,
             () -> kept,
@@ -131,7 +137,45 @@ final class SnapshotExchange {
   /** These exist now, the newest first. */
   private void nowKept(List<SnapshotManifest> snapshots) {
     kept = snapshots;
+    pressure.keep(snapshots, snapshotter.bytesSince());
     announcer.cut();
+  }
+
+  private final class ForReclaimer implements DiskReclaimer.Host {
+    @Override
+    public List<SnapshotManifest> kept() {
+      return kept;
+    }
+
+    @Override
+    public void keep(List<SnapshotManifest> snapshots) {
+      nowKept(snapshots);
+    }
+
+    @Override
+    public boolean isFetching() {
+      return fetch.isRunning();
+    }
+
+    @Override
+    public void cancelFetch() {
+      fetch.cancel("the disk cannot wait for it");
+    }
+
+    @Override
+    public boolean isBehind() {
+      return SnapshotExchange.this.isBehind();
+    }
+
+    @Override
+    public long appliedIndex() {
+      return heard();
+    }
+
+    @Override
+    public @Nullable String leader() {
+      return leader.get();
+    }
   }
 
   void archive(ArchiveHold hold) {
@@ -182,13 +226,14 @@ final class SnapshotExchange {
   }
 
   void tick(long nowMs) {
-    sender.tick(nowMs);
+    reclaimer.tick(nowMs);
+    sender.tick(nowMs, pressure.isCritical());
     announcer.tick(nowMs);
     releaseLoaded();
     if (isBehind() && nowMs >= nextTryMs) {
       catchUp();
     }
-    if (!round.isRunning() && announcer.isRoundDue()) {
+    if (!round.isRunning() && announcer.isRoundDue(nowMs)) {
       round.begin(this::othersAnswered);
     }
     if (peers.copiesAsReplica()) {
@@ -257,7 +302,7 @@ final class SnapshotExchange {
   }
 
   private void copy(@Nullable Offer best) {
-    if (best != null) {
+    if (best != null && reclaimer.allowsCopy(best.snapshot())) {
       fetch.start(best.member(), best.snapshot(), (got, why) -> copied(best, got));
     }
   }
@@ -354,6 +399,10 @@ final class SnapshotExchange {
       nextTryMs = shard.nowMs() + PAUSE_MS;
       return;
     }
+    if (!reclaimer.hasRoomFor(best.snapshot())) {
+      nextTryMs = shard.nowMs() + PAUSE_MS;
+      return;
+    }
     fetch.start(
         best.member(),
         best.snapshot(),
@@ -446,6 +495,7 @@ final class SnapshotExchange {
   /** Whether a message is for {@link #received}. */
   static boolean isOurs(byte[] message) {
     return FloorMessages.isQuestion(message)
+        || DiskReclaimer.takes(message)
         || (message.length > 0
             && message[0] >= SnapshotMessage.ASK
             && message[0] <= SnapshotMessage.DONE);
@@ -457,6 +507,10 @@ final class SnapshotExchange {
       if (begin.index() >= 0) {
         peers.messages().send(from, FloorMessages.answer(begin));
       }
+      return;
+    }
+    if (DiskReclaimer.takes(message)) {
+      reclaimer.received(from, message);
       return;
     }
     try {

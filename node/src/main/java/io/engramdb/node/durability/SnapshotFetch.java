@@ -8,6 +8,7 @@ import io.engramdb.txlog.api.LogPosition;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +34,9 @@ final class SnapshotFetch {
   private final ShardScheduler scheduler;
   private final SnapshotSettings settings;
   private final SnapshotPeers peers;
+  private final Supplier<SpaceGuard> guards;
 
+  private SpaceGuard guard;
   private @Nullable String from;
   private @Nullable SnapshotManifest what;
   private @Nullable SnapshotUpload upload;
@@ -49,10 +52,16 @@ final class SnapshotFetch {
   private long fetched;
   private long fetchedBytes;
 
-  SnapshotFetch(ShardScheduler scheduler, SnapshotSettings settings, SnapshotPeers peers) {
+  SnapshotFetch(
+      ShardScheduler scheduler,
+      SnapshotSettings settings,
+      SnapshotPeers peers,
+      Supplier<SpaceGuard> guards) {
     this.scheduler = scheduler;
     this.settings = settings;
     this.peers = peers;
+    this.guards = guards;
+    guard = guards.get();
   }
 
   boolean isRunning() {
@@ -79,6 +88,7 @@ final class SnapshotFetch {
       SnapshotManifest snapshot,
       BiConsumer<@Nullable List<SnapshotManifest>, String> whenOver) {
     LOG.info("fetching snapshot {} of {}, {} bytes", snapshot.name(), member, snapshot.sizeBytes());
+    guard = guards.get();
     from = member;
     what = snapshot;
     onEnd = whenOver;
@@ -142,11 +152,13 @@ final class SnapshotFetch {
     }
     long mine = ++turn;
     writing = true;
+    SpaceGuard space = guard;
     settings
         .writer()
         .execute(
             () -> {
               try {
+                space.beforeWrite(bytes.length);
                 to.write(bytes, bytes.length);
                 scheduler.execute(() -> written(bytes.length));
               } catch (IOException e) {
@@ -221,6 +233,13 @@ final class SnapshotFetch {
         && member.equals(from)
         && SnapshotMessage.position(wanted).equals(position)) {
       fail(member + " has it no more");
+    }
+  }
+
+  /** Gives up, unless the snapshot thread is working on the file just now. */
+  void cancel(String why) {
+    if (what != null && upload != null && !writing && offset < what.sizeBytes()) {
+      fail(why);
     }
   }
 

@@ -95,6 +95,7 @@ final class SnapshotRun {
   final long startedNanos;
   final long totalKeys;
   final long changeCount;
+  final SpaceGuard guard;
 
   private final SnapshotDirectory directory;
   private final SnapshotStream stream;
@@ -155,7 +156,8 @@ final class SnapshotRun {
     startedNanos = clock.nanoTime();
     totalKeys = keyspaces.keyCount();
     changeCount = keyspaces.writes().total();
-    stream = new SnapshotStream(directory, settings.writer());
+    guard = new SpaceGuard(settings.disk(), shard.limits().logDiskLow);
+    stream = new SnapshotStream(directory, settings.writer(), guard);
     // Neither compressed nor summed: that would be the shard's time. The newer version only where
     // it
     // is needed: fewer servers read it.
@@ -362,6 +364,9 @@ final class SnapshotRun {
 
   /** Visits all entries in slices, between which commands run. */
   void walk(ShardScheduler scheduler, Runnable whenDone) {
+    if (stream.failure() instanceof IOException failure) {
+      abandon(String.valueOf(failure.getMessage()));
+    }
     if (mustPause()) {
       scheduler.schedule(() -> walk(scheduler, whenDone), 1);
       return;
@@ -435,12 +440,19 @@ final class SnapshotRun {
     }
   }
 
+  private void stopVerifyingIfNeeded() {
+    stopIfCancelled();
+    if (!guard.hasRoom()) {
+      throw new CancellationException(SpaceGuard.NO_ROOM);
+    }
+  }
+
   private SnapshotManifest write(UUID shard, long nowMs) throws IOException {
     SnapshotUpload upload = writeRest();
     upload.complete();
     SnapshotManifest manifest =
         head.manifest(shard, digest, upload, writer.version().number(), nowMs);
-    directory.verify(upload, manifest, _ -> stopIfCancelled());
+    directory.verify(upload, manifest, _ -> stopVerifyingIfNeeded());
     directory.publish(upload, manifest);
     return manifest;
   }

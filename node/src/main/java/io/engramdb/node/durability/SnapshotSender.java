@@ -29,6 +29,8 @@ final class SnapshotSender {
   /** How long a snapshot is kept for a reader that does not ask: it may be loading it. */
   private static final long PIN_MS = 600_000;
 
+  private static final long SHORT_PIN_MS = 5000;
+
   private final ShardScheduler scheduler;
   private final SnapshotDirectory directory;
   private final SnapshotPeers peers;
@@ -71,11 +73,13 @@ final class SnapshotSender {
     return oldest;
   }
 
-  void tick(long nowMs) {
+  /** Releases the snapshots of silent readers; much sooner if the disk is needed. */
+  void tick(long nowMs, boolean diskIsNeeded) {
+    long expiredBeforeMs = diskIsNeeded ? nowMs + PIN_MS - SHORT_PIN_MS : nowMs;
     Iterator<Map.Entry<Reader, Long>> all = pins.entrySet().iterator();
     while (all.hasNext()) {
       Map.Entry<Reader, Long> pin = all.next();
-      if (pin.getValue() < nowMs) {
+      if (pin.getValue() < expiredBeforeMs) {
         all.remove();
         directory.unpin(pin.getKey().snapshot());
       }

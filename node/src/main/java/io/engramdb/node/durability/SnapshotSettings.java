@@ -15,6 +15,7 @@ import java.util.function.LongSupplier;
  * @param logSizeBytes bytes of records after which the next one is made, at least; 0: only when
  *     asked
  * @param peers the other members
+ * @param disk the disk of the log
  */
 public record SnapshotSettings(
     SnapshotDirectory directory,
@@ -22,4 +23,5 @@ public record SnapshotSettings(
     ShardRestorer restorer,
     UUID shard,
     LongSupplier logSizeBytes,
-    SnapshotPeers peers) {}
+    SnapshotPeers peers,
+    DiskSpace disk) {}

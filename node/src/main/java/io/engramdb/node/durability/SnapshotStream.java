@@ -23,6 +23,7 @@ final class SnapshotStream extends OutputStream {
 
   private final SnapshotDirectory directory;
   private final Executor writer;
+  private final SpaceGuard guard;
   private final AtomicLong waitingBytes = new AtomicLong();
   private byte[] chunk = new byte[CHUNK_BYTES];
 
@@ -31,8 +32,8 @@ final class SnapshotStream extends OutputStream {
 
   private int used;
 
-  /** What went wrong; nothing is written any more. Thread of snapshots. */
-  private @Nullable IOException failure;
+  /** What went wrong; nothing is written any more. Set by the thread of snapshots. */
+  private volatile @Nullable IOException failure;
 
   /** Over all bytes; thread of snapshots. */
   private long checksum;
@@ -40,14 +41,20 @@ final class SnapshotStream extends OutputStream {
   /** Made with the first bytes; thread of snapshots. */
   private @Nullable SnapshotUpload upload;
 
-  SnapshotStream(SnapshotDirectory directory, Executor writer) {
+  SnapshotStream(SnapshotDirectory directory, Executor writer, SpaceGuard guard) {
     this.directory = directory;
     this.writer = writer;
+    this.guard = guard;
   }
 
   /** Bytes that were given to the writing thread and are not written yet. */
   long waitingBytes() {
     return waitingBytes.get();
+  }
+
+  /** Why the file cannot be completed, or null. */
+  @Nullable IOException failure() {
+    return failure;
   }
 
   @Override
@@ -100,11 +107,14 @@ final class SnapshotStream extends OutputStream {
   private void store(byte[] bytes, int length) {
     try {
       if (failure == null) {
+        guard.beforeWrite(length);
         checksum = RdbChecksum.update(checksum, bytes, 0, length);
         upload().write(bytes, length);
       }
     } catch (IOException e) {
       failure = e;
+      // At once, since the log may need the space.
+      abort();
     } finally {
       waitingBytes.addAndGet(-length);
     }

@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.durability.DiskSpace;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -7,84 +8,83 @@ import java.nio.file.Path;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Watches the free space of the log's disk, so that writes that grow are refused while there is
- * still room for removals and for what is in flight. Clears by itself, with a distance so that it
- * does not flap.
- */
-final class DiskWatch implements AutoCloseable {
+/** Measures the free space of the log's disk on its own thread, more often when it is scarce. */
+final class DiskWatch implements DiskSpace, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
   private static final long INTERVAL_MS = 500;
+  private static final long SCARCE_INTERVAL_MS = 50;
 
-  /** Beyond the reserve so much more must be free before writes are accepted again, percent. */
-  private static final int CLEARANCE_PERCENT = 10;
+  /** More than the log and a snapshot write in one long interval. */
+  private static final long SCARCE_BYTES = 1L << 30;
 
   private final Path directory;
+  private final Path snapshots;
   private final LongSupplier reserveBytes;
-  private final Consumer<Boolean> listener;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("disk-watch").daemon().factory());
-  private @Nullable FileStore store;
-  private boolean low;
+  private volatile @Nullable FileStore store;
+  private volatile boolean holdsSnapshots = true;
   private volatile long freeBytes = Long.MAX_VALUE;
 
-  /**
-   * @param reserveBytes free space below which the disk counts as low; 0 switches the watch off
-   * @param listener told each time that it changes, on the watch's thread
-   */
-  DiskWatch(Path directory, LongSupplier reserveBytes, Consumer<Boolean> listener) {
+  DiskWatch(Path directory, Path snapshots, LongSupplier reserveBytes) {
     this.directory = directory;
+    this.snapshots = snapshots;
     this.reserveBytes = reserveBytes;
-    this.listener = listener;
   }
 
   void start() {
-    thread.scheduleWithFixedDelay(this::look, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
+    var _ = thread.submit(this::look);
   }
 
   private void look() {
+    freeBytes = measureFreeBytes();
+    long pauseMs = freeBytes - reserveBytes() < SCARCE_BYTES ? SCARCE_INTERVAL_MS : INTERVAL_MS;
+    // After close() this throws, and the executor discards the exception.
+    var _ = thread.schedule(this::look, pauseMs, TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public long measureFreeBytes() {
     try {
-      if (store == null) {
+      FileStore known = store;
+      if (known == null) {
         // Finding it parses the mount table.
-        store = Files.getFileStore(directory);
+        known = Files.getFileStore(directory);
+        holdsSnapshots = device(directory).equals(device(snapshots));
+        store = known;
       }
-      freeBytes = store.getUsableSpace();
-      judge(freeBytes, reserveBytes.getAsLong());
+      return known.getUsableSpace();
     } catch (IOException e) {
       // The log notices a broken disk by itself, and ends the process.
       LOG.debug("free space of {}", directory, e);
+      return freeBytes;
     }
   }
 
-  /** What was free when it looked last; any thread. */
-  long freeBytes() {
+  /** Two mounts of one file system are different file stores, but share their device. */
+  private static Object device(Path path) throws IOException {
+    return Files.getAttribute(path, "unix:dev");
+  }
+
+  @Override
+  public long freeBytes() {
     return freeBytes;
   }
 
-  /** Draws the conclusion from a measurement; called by one thread. */
-  void judge(long freeBytes, long reserve) {
-    long limit = low ? reserve + reserve / 100 * CLEARANCE_PERCENT : reserve;
-    boolean nowLow = freeBytes < limit;
-    if (nowLow == low) {
-      return;
-    }
-    low = nowLow;
-    if (nowLow) {
-      LOG.warn(
-          "the log's disk has {} MiB left, its reserve is {} MiB: writes that grow are refused",
-          freeBytes >> 20,
-          reserve >> 20);
-    } else {
-      LOG.info("the log's disk has {} MiB free again: writes are accepted", freeBytes >> 20);
-    }
-    listener.accept(nowLow);
+  @Override
+  public long reserveBytes() {
+    return reserveBytes.getAsLong();
+  }
+
+  @Override
+  public boolean holdsSnapshots() {
+    return holdsSnapshots;
   }
 
   @Override

@@ -20,6 +20,7 @@ import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.txlog.api.TxLogConfig;
 import io.engramdb.txlog.ratis.RatisTxLog;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -56,7 +57,12 @@ record StorageAssembly(
             () -> configuration.number("snapshot-fetch-rate"),
             requestRestart);
     Supplier<Keyspaces> keyspaces = () -> flash.attach(emptyKeyspaces(context));
-    SnapshotSettings snapshots = snapshotSettings(context, keyspaces, limits, peers);
+    DiskWatch diskWatch =
+        new DiskWatch(
+            settings.log().directory(),
+            snapshotDirectory(settings.log()),
+            () -> configuration.number("log-disk-reserve"));
+    SnapshotSettings snapshots = snapshotSettings(context, keyspaces, limits, peers, diskWatch);
     DurableShard durable =
         new DurableShard(
             new DurableShard.Parts(
@@ -71,11 +77,6 @@ record StorageAssembly(
                 snapshots,
                 failure -> fail(context, failure, requestRestart),
                 context.budget()));
-    DiskWatch diskWatch =
-        new DiskWatch(
-            settings.log().directory(),
-            () -> configuration.number("log-disk-reserve"),
-            low -> context.scheduler().execute(() -> durable.shard().limits().logDiskLow = low));
     return new StorageAssembly(log, members, limits, snapshots, durable, diskWatch);
   }
 
@@ -112,18 +113,26 @@ record StorageAssembly(
   }
 
   private static SnapshotSettings snapshotSettings(
-      ShardContext context, Supplier<Keyspaces> keyspaces, ValueLimits limits, SnapshotPeers peers)
+      ShardContext context,
+      Supplier<Keyspaces> keyspaces,
+      ValueLimits limits,
+      SnapshotPeers peers,
+      DiskWatch disk)
       throws IOException {
     TxLogConfig log = context.settings().log();
-    SnapshotDirectory directory =
-        SnapshotDirectory.open(log.directory().resolveSibling(StorageNames.SNAPSHOT_DIRECTORY));
+    SnapshotDirectory directory = SnapshotDirectory.open(snapshotDirectory(log));
     return new SnapshotSettings(
         directory,
         context.threads().snapshotWriter(),
         new ShardRestorer(directory, log.shardId(), keyspaces, limits),
         log.shardId(),
         () -> context.configuration().number("snapshot-log-size"),
-        peers);
+        peers,
+        disk);
+  }
+
+  private static Path snapshotDirectory(TxLogConfig log) {
+    return log.directory().resolveSibling(StorageNames.SNAPSHOT_DIRECTORY);
   }
 
   private static DurabilitySettings durabilitySettings(ShardContext context, ShardMembers members) {

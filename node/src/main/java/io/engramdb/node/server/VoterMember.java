@@ -27,6 +27,7 @@ final class VoterMember implements MemberRuntime {
   private final LogVoterServer voter;
   private final VoterAdmin admin;
   private final VoterHealth health;
+  private final VoterDiskReporter disk;
   private final Path statusFile;
   private long nextReportNanos = System.nanoTime();
   private boolean reportFailed;
@@ -38,6 +39,9 @@ final class VoterMember implements MemberRuntime {
         new LogVoterServer(settings.log(), cause -> exit.logFailed(ProcessEnd.LOG_FAILED, cause));
     admin = newAdmin(configuration, settings, voter);
     health = new VoterHealth(configuration, voter);
+    disk =
+        new VoterDiskReporter(
+            voter, settings.log().directory(), () -> configuration.number("log-disk-reserve"));
     statusFile = Path.of(configuration.text("dir"), "status.json");
   }
 
@@ -61,6 +65,7 @@ final class VoterMember implements MemberRuntime {
     LOG.info("Ready to vote, log port {}", settings.self().log().port());
     admin.start();
     health.start();
+    disk.start();
   }
 
   @Override
@@ -118,6 +123,7 @@ final class VoterMember implements MemberRuntime {
 
   @Override
   public void close() {
+    disk.close();
     health.close();
     admin.close();
     voter.close();

@@ -196,6 +196,19 @@ class ArchiveFeedTest {
     assertEquals(1, two.feed.status(nowMs).segments());
   }
 
+  @Test
+  void aMemberThatNeedsItsDiskUploadsOutOfTurn() throws IOException {
+    born();
+    FakeMember two = new FakeMember("two", 1);
+    two.feed.tick(nowMs);
+    write(10, 10);
+    two.feed.tick(nowMs);
+    assertEquals(List.of(), dataIndexes());
+    two.hold.urge(true, 10, nowMs);
+    two.feed.tick(nowMs);
+    assertEquals(range(1, 10), dataIndexes());
+  }
+
   /** Without conditional writes a slow put replaces what another member has brought meanwhile. */
   @Test
   void whoReplacedALongerSegmentBringsWhatIsMissing() throws IOException {

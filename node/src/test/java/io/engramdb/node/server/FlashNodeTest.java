@@ -19,8 +19,6 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** One node with a flash tier on RocksDB. */
 @NullMarked
@@ -110,14 +108,14 @@ class FlashNodeTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"DEL key%d", "PEXPIRE key%d 50", "SET key%d short"})
-  void theFilesOfAnIdleNodeShrinkWhenValuesGo(String removal) throws Exception {
+  @Test
+  void theFilesOfAnIdleNodeShrinkAfterDeletionsExpiryAndOverwrites() throws Exception {
+    String[] removals = {"DEL key%d", "PEXPIRE key%d 50", "SET key%d short"};
     try (LoneNode node = new LoneNode(directory, TIERED)) {
       load(node.client);
       node.await("flash", fields -> Long.parseLong(fields.get("flash_disk_bytes")) > 8 << 20);
       for (int key = BATCH; key < KEYS; key++) {
-        node.client.send(removal.formatted(key) + "\r\n");
+        node.client.send(removals[key % removals.length].formatted(key) + "\r\n");
       }
       for (int key = BATCH; key < KEYS; key++) {
         assertFalse(node.client.reply().startsWith("-"));

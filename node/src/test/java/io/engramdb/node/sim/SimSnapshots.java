@@ -40,6 +40,8 @@ final class SimSnapshots {
   private final SimWorld world;
   private final Path root;
   private long stalledUntilNs;
+  private SimDisks disks = new SimDisks();
+  private long logSizeBytes = LOG_SIZE_BYTES;
 
   SimSnapshots(SimWorld world) {
     this.world = world;
@@ -48,6 +50,13 @@ final class SimSnapshots {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Nodes that start from now on use these disks and this snapshot interval. */
+  SimSnapshots on(SimDisks newDisks, long newLogSizeBytes) {
+    disks = newDisks;
+    logSizeBytes = newLogSizeBytes;
+    return this;
   }
 
   /** Delays the tasks that the snapshot threads receive from now on. */
@@ -77,8 +86,9 @@ final class SimSnapshots {
         },
         new ShardRestorer(directory, SHARD, node::emptyKeyspaces, new ValueLimits()),
         SHARD,
-        () -> LOG_SIZE_BYTES,
-        peers(node, scheduler, random));
+        () -> logSizeBytes,
+        peers(node, scheduler, random),
+        disks.attach(node, directory.root()));
   }
 
   private SnapshotPeers peers(SimNode node, SimScheduler scheduler, Random random) {

@@ -136,6 +136,11 @@ public final class SnapshotDirectory {
     check(upload.file(), manifest);
   }
 
+  /** Compares the size and checksum of a published snapshot with its manifest. */
+  public void verifyChecksum(SnapshotManifest snapshot) throws IOException {
+    check(file(snapshot), snapshot);
+  }
+
   /**
    * Reads a snapshot and compares it with its manifest. Nothing that the visitor got is worth
    * anything unless this returns.
