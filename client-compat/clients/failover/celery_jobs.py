@@ -9,6 +9,9 @@ from celery import Celery, signals
 
 app = Celery(broker=os.environ["REDIS_URL"], backend=os.environ["REDIS_URL"])
 app.conf.task_default_queue = os.environ["QUEUE"]
+if os.environ["REDIS_URL"].startswith("sentinel:"):
+    app.conf.broker_transport_options = {"master_name": "mymaster"}
+    app.conf.result_backend_transport_options = {"master_name": "mymaster"}
 
 
 def report(event: str, detail: object) -> None:

@@ -6,6 +6,7 @@ import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Cluster;
 import io.engramdb.it.harness.ClusterOptions;
 import io.engramdb.it.harness.FreePorts;
+import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Worker;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisException;
@@ -23,17 +24,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisSentinelClient;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** Sentinel clients with default settings, which write while the primary is killed. */
+/** Sentinel clients with default settings, which work while the primary changes. */
 @NullMarked
 @Tag("long")
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
@@ -89,6 +93,82 @@ class SentinelClientsTest {
           .forEach(
               (name, time) ->
                   assertTrue(time.minus(election).compareTo(FOLLOW_LIMIT) < 0, name + ": " + time));
+    }
+  }
+
+  @ParameterizedTest(name = "cluster mode {0}")
+  @ValueSource(booleans = {false, true})
+  void clientsFollowFivePlannedFailovers(boolean clusterMode, @TempDir Path directory)
+      throws IOException {
+    int first = FreePorts.consecutive(Cluster.ZONES);
+    ClusterOptions options = ClusterOptions.plain().with("--sentinel-port", "" + first);
+    try (Cluster cluster = Cluster.start(clusterMode ? options : options.withoutClusterMode());
+        ClientPrograms programs = new ClientPrograms(directory)) {
+      programs.start(
+          "node-redis",
+          ClientPrograms.node("node-redis-sentinel.mjs"),
+          Map.of("SENTINELS", first + "," + (first + 1) + "," + (first + 2)));
+      if (!clusterMode) {
+        // Celery uses keys of different slots in one command.
+        String url =
+            IntStream.range(first, first + Cluster.ZONES)
+                .mapToObj(port -> "sentinel://127.0.0.1:" + port)
+                .collect(Collectors.joining(";"));
+        programs.start(
+            "celery",
+            ClientPrograms.python("celery_jobs.py"),
+            Map.of("REDIS_URL", url, "QUEUE", "jobs", "PRODUCER_GATE", "/", "WORKER_GATE", "/"));
+      }
+      awaitProgress(programs);
+      for (int i = 0; i < 5; i++) {
+        int former = cluster.awaitWritable();
+        cluster.cli("failover").orFail();
+        cluster.awaitWritable(cluster.othersThan(former));
+        awaitProgress(programs);
+      }
+    }
+  }
+
+  @Test
+  void aLostPrimaryAndItsReturnArePublished() throws IOException {
+    int first = FreePorts.consecutive(Cluster.ZONES);
+    try (Cluster cluster =
+        Cluster.start(ClusterOptions.plain().with("--sentinel-port", "" + first))) {
+      cluster.awaitHealthy();
+      int lost = cluster.awaitWritable();
+      int port = first + cluster.othersThan(lost).getFirst() - cluster.firstPort();
+      try (RespClient events = cluster.connect(port, Cluster.HEAL_LIMIT)) {
+        events.call("PSUBSCRIBE", "*");
+        cluster.process(lost).kill();
+        String master = " master mymaster 127.0.0.1 " + lost;
+        String replica = " slave 127.0.0.1:" + lost + " 127.0.0.1 " + lost + " @ mymaster";
+        awaitEvents(events, "+sdown" + master, "+odown" + master, "+failover-end" + master);
+        awaitEvents(events, "+switch-master", "+slave" + replica, "+sdown" + replica);
+        cluster.startMissing();
+        awaitEvents(events, "-sdown" + replica, "+convert-to-slave" + replica);
+      }
+    }
+  }
+
+  /** Reads events until some have begun with these texts, in this order. */
+  private static void awaitEvents(RespClient subscriber, String... expected) throws IOException {
+    for (int seen = 0; seen < expected.length; ) {
+      List<String> message = subscriber.receive().texts();
+      if ((message.get(2) + " " + message.get(3)).startsWith(expected[seen])) {
+        seen++;
+      }
+    }
+  }
+
+  /** Waits for new writes, and until the worker has finished jobs that were queued from now on. */
+  private static void awaitProgress(ClientPrograms programs) {
+    int written = programs.events("node-redis", "wrote").size();
+    programs.await("node-redis", "wrote", all -> all.size() > written + 10);
+    if (programs.names().contains("celery")) {
+      int queued = programs.events("celery", "queued").size();
+      List<String> jobs = programs.await("celery", "queued", all -> all.size() > queued + 5);
+      programs.await(
+          "celery", "finished", all -> all.containsAll(jobs.subList(queued + 1, jobs.size())));
     }
   }
 

@@ -139,6 +139,9 @@ class MemoryScenario {
     }
     Reply reply = client.call("EXEC");
     assertTrue(reply.toString().matches("-EXECABORT .* OOM .*"), reply::toString);
-    assertEquals(List.of("kept"), client.call("KEYS", "*").texts());
+    // A replica takes over if the rollback is slow. The pattern leaves out the harness's probe.
+    cluster.awaitHealthy();
+    primary = cluster.awaitPrimary();
+    assertEquals(List.of("kept"), connect().call("KEYS", "[^h]*").texts());
   }
 }
