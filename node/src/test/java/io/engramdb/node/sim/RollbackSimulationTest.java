@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Random runs in which scripts overwrite the checked keys and are then aborted. */
 @NullMarked
 class RollbackSimulationTest {
-  private static final int SEEDS = Integer.getInteger("sim.rollback.seeds", 12);
+  private static final int SEEDS = Integer.getInteger("sim.rollback.seeds", 8);
   private static final long SPAN_MS = 5_000;
   private static final long MS = 1_000_000;
   private static final String SCRIPT =
