@@ -66,17 +66,7 @@ class RemoteClusterTest {
   void statusFailoverAndReplacementWithALogVoter() throws Exception {
     plan(ClusterPlan.create(settings(1, false)), _ -> true);
     String voterPort = "" + freePort();
-    int healthPort = freePort();
-    group.startVoter(
-        config("log-c"),
-        HeapSize.OF_LOG_VOTER,
-        "--log-create",
-        "yes",
-        "--admin-port",
-        voterPort,
-        "--metrics-port",
-        "" + healthPort);
-    RatisLogCluster.await("an unready voter", () -> readiness(healthPort).equals("503 no leader"));
+    int healthPort = startUnreadyVoter(voterPort);
     group.startNode(config("node-a"), "--log-create", "yes");
     group.startNode(config("node-b"), "--log-create", "yes");
     options = seed("node-a") + LOGIN;
@@ -133,6 +123,22 @@ class RemoteClusterTest {
     JsonNode nodes = awaitStatus("degraded", _ -> true).at("/shards/0/nodes");
     assertEquals(
         "down", nodes.get(nodes.findValuesAsText("name").indexOf("log-c")).get("state").asText());
+  }
+
+  /** Returns the port of its health pages. */
+  private int startUnreadyVoter(String adminPort) throws IOException {
+    int healthPort = freePort();
+    group.startVoter(
+        config("log-c"),
+        HeapSize.OF_LOG_VOTER,
+        "--log-create",
+        "yes",
+        "--admin-port",
+        adminPort,
+        "--metrics-port",
+        "" + healthPort);
+    RatisLogCluster.await("an unready voter", () -> readiness(healthPort).equals("503 no leader"));
+    return healthPort;
   }
 
   private static String readiness(int port) {
