@@ -22,6 +22,15 @@ public interface ExecutionContext {
 
   ClientState client();
 
+  /** Whether cluster mode restricts which keys the client's command may reach. */
+  default boolean hasClusterLimits() {
+    if (!keyspaces().hasSlots()) {
+      return false;
+    }
+    EndpointScope scope = client().viaEndpoint ? scripts().endpointScope() : null;
+    return scope == null || !scope.hasAllSlots();
+  }
+
   EffectRecorder effects();
 
   /** Grants the memory for large results and temporaries. */

@@ -33,6 +33,9 @@ public interface ScriptPort {
     return false;
   }
 
+  /** Null unless the running client is connected through an endpoint. */
+  @Nullable EndpointScope endpointScope();
+
   /** What keeps writes back, the most important first. */
   Obstacle obstacle();
 

@@ -71,6 +71,10 @@ final class ServerReport {
   private final @Nullable CatalogPort catalog;
   private final long nowMs;
   private final boolean standalone;
+
+  /** Inside a transaction or script, the endpoint cannot add the keys of the other shards. */
+  private final boolean seesOneShard;
+
   private final StringBuilder text = new StringBuilder(4096);
 
   ServerReport(ShardServices services, ExecutionContext context) {
@@ -82,6 +86,8 @@ final class ServerReport {
     this.catalog = context.catalog();
     this.nowMs = context.nowMs();
     this.standalone = services.cluster() == null || context.client().viaEndpoint;
+    this.seesOneShard =
+        context.client().viaEndpoint && !context.mayDefer() && context.hasClusterLimits();
   }
 
   /**
@@ -103,7 +109,9 @@ final class ServerReport {
     section(wanted, "errorstats", "Errorstats", this::errorStats);
     section(wanted, "latencystats", "Latencystats", this::latencyStats);
     section(wanted, "cluster", "Cluster", this::cluster);
-    section(wanted, "keyspace", "Keyspace", this::keyspace);
+    if (!seesOneShard) {
+      section(wanted, "keyspace", "Keyspace", this::keyspace);
+    }
     ColdTier tier = keyspaces.tier();
     if (tier != null) {
       section(

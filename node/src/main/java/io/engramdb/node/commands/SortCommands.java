@@ -114,7 +114,7 @@ final class SortCommands implements CommandFamily {
         } else if (args.is(i, "BY") && left >= 1) {
           sortBy(cx, args, new SortPattern(args.copy(++i)));
         } else if (args.is(i, "GET") && left >= 1) {
-          if (cx.keyspaces().hasSlots()) {
+          if (cx.hasClusterLimits()) {
             throw NO_GET_IN_CLUSTER;
           }
           if (!readsEveryKey(cx, args)) {
@@ -137,7 +137,7 @@ final class SortCommands implements CommandFamily {
       by = pattern;
       if (!pattern.hasStar()) {
         unsorted = true;
-      } else if (cx.keyspaces().hasSlots()) {
+      } else if (cx.hasClusterLimits()) {
         throw NO_BY_IN_CLUSTER;
       } else if (!readsEveryKey(cx, args)) {
         throw BY_DENIED;

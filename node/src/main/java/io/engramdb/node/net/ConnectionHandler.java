@@ -63,6 +63,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
 
   private final RespServer server;
   private final SessionFactory sessions;
+  private final InputBudget budget;
   private final InputBacklog backlog;
   private final RequestPump pump;
   private final ReadThrottle throttle;
@@ -98,8 +99,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   ConnectionHandler(RespServer server, SessionFactory sessions) {
     this.sessions = sessions;
     this.server = server;
-    backlog = new InputBacklog(server.inputBudget());
-    pump = new RequestPump(server, this, backlog);
+    budget = server.inputBudget(sessions);
+    backlog = new InputBacklog(budget);
+    pump = new RequestPump(server, budget, this, backlog);
     throttle = new ReadThrottle(server, backlog);
   }
 
@@ -150,7 +152,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
     server.metrics().clientInput.sample(inputBytes() + bytes.readableBytes());
     pump.received(current, bytes);
     // After a client has closed, native transports deliver its whole socket buffer unasked.
-    if (stage == Stage.SERVING && lateBytes > LATE_BYTES && server.inputBudget().isOverdrawn()) {
+    if (stage == Stage.SERVING && lateBytes > LATE_BYTES && budget.isOverdrawn()) {
       overflow(current);
     }
     // Reading stops only here, where no read is in flight that io_uring would have to cancel.
@@ -187,7 +189,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   private void tick(RequestHandler current) {
     tickScheduled = false;
     if (!backlog.isEmpty()) {
-      throttle.tick(flushedBytes - unsentBytes(), unsentBytes() > 0);
+      // An endpoint pauses its links on purpose, and reads them without sending everything first.
+      boolean outputWaits = unsentBytes() > 0 && !current.state().viaEndpoint;
+      throttle.tick(flushedBytes - unsentBytes(), outputWaits);
       // The output allowance may have grown.
       current.writable();
     }
@@ -383,7 +387,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
     long executedBytes = receivedBytes - receivedMark - backlog.sizeBytes();
     return backlog.isEmpty() || executedBytes < 2 * (flushedBytes - flushedMark)
         ? 0
-        : Math.min(backlog.sizeBytes() / 2, server.inputBudget().maxOutputAllowanceBytes());
+        : Math.min(backlog.sizeBytes() / 2, budget.maxOutputAllowanceBytes());
   }
 
   @Override

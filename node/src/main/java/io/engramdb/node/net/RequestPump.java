@@ -34,11 +34,12 @@ final class RequestPump {
   private boolean sliceScheduled;
   private boolean stopped;
 
-  RequestPump(RespServer server, ConnectionHandler connection, InputBacklog backlog) {
+  RequestPump(
+      RespServer server, InputBudget budget, ConnectionHandler connection, InputBacklog backlog) {
     this.server = server;
     this.connection = connection;
     this.backlog = backlog;
-    input = new RequestInput(decoder, server.scratch(), server.inputBudget(), connection::resume);
+    input = new RequestInput(decoder, server.scratch(), budget, connection::resume);
   }
 
   /** Consumes the bytes of one read. */

@@ -71,6 +71,10 @@ public final class RespServer {
   private final EventLoop loop;
   private final RequestInput.Scratch scratch = new RequestInput.Scratch();
   private final InputBudget inputBudget;
+
+  /** Separate, so that the waiting clients of two endpoints cannot block each other's links. */
+  private final InputBudget endpointInputBudget;
+
   private final Set<ConnectionHandler> connections = new LinkedHashSet<>();
   private final ClientSockets sockets = new ClientSockets();
   private volatile ConnectionLimits limits;
@@ -81,6 +85,7 @@ public final class RespServer {
     this.limits = limits;
     this.loop = parts.loop().next();
     inputBudget = new InputBudget(parts.budget(), task -> schedule(task, 0));
+    endpointInputBudget = new InputBudget(parts.budget(), task -> schedule(task, 0));
     loop.scheduleWithFixedDelay(
         this::sweepIdle, IDLE_SWEEP_SECONDS, IDLE_SWEEP_SECONDS, TimeUnit.SECONDS);
     schedule(this::pollMemory, MEMORY_POLL_MS);
@@ -130,7 +135,7 @@ public final class RespServer {
         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
         .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, ReplyOutput.CHANNEL_BYTES)
-        .childOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadSizer(inputBudget))
+        .childOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadSizer(inputBudget(sessions)))
         .childHandler(new ConnectionInitializer(this, tls, sessions));
   }
 
@@ -243,6 +248,10 @@ public final class RespServer {
     return inputBudget;
   }
 
+  InputBudget inputBudget(SessionFactory sessions) {
+    return sessions.forwardsRequests() ? endpointInputBudget : inputBudget;
+  }
+
   /** Runs a task on the loop. Even without a delay, the sockets are served first. */
   void schedule(Runnable task, long delayMs) {
     loop.schedule(
@@ -261,11 +270,12 @@ public final class RespServer {
 
   private void pollMemory() {
     schedule(this::pollMemory, MEMORY_POLL_MS);
-    if (inputBudget.hasWaiters()) {
+    if (inputBudget.hasWaiters() || endpointInputBudget.hasWaiters()) {
       for (ConnectionHandler connection : List.copyOf(connections)) {
         connection.skipOverdueRequest(MEMORY_POLL_MS);
       }
       inputBudget.retrySoon();
+      endpointInputBudget.retrySoon();
     }
   }
 

@@ -13,4 +13,9 @@ public interface SessionFactory {
    * @param localAddress that it has connected to
    */
   RequestHandler open(Connection connection, String address, String localAddress);
+
+  /** Whether its requests wait for other nodes, as those of the endpoint do. */
+  default boolean forwardsRequests() {
+    return false;
+  }
 }

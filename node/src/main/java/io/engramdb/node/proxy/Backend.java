@@ -2,7 +2,6 @@ package io.engramdb.node.proxy;
 
 import static java.util.Objects.requireNonNull;
 
-import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.net.Link;
@@ -25,8 +24,8 @@ final class Backend implements Link.Listener, FrameReader.Handler {
     KILLED
   }
 
-  /** Replies up to this size are merged without asking the budget. */
-  private static final int SMALL_REPLY_BYTES = 1024;
+  /** A reply up to this size is included in {@link Operation#OVERHEAD_BYTES}. */
+  private static final int TINY_REPLY_BYTES = 32;
 
   final Route.Node node;
   final ArrayDeque<Request> pending = new ArrayDeque<>();
@@ -208,11 +207,7 @@ final class Backend implements Link.Listener, FrameReader.Handler {
     request.failed = false;
     follow(request.operation);
     if (request.operation.merges()) {
-      // Merging copies the reply twice.
-      long cost = 3 * HeapCost.ofArray(bytes);
-      boolean fits = bytes <= SMALL_REPLY_BYTES || dispatcher.client.fits(cost);
-      request.reply = fits ? new byte[bytes] : null;
-      order.charge(request.operation, fits ? cost : 0);
+      request.reply = request.operation.overflowed ? null : new CollectedReply(bytes);
     }
   }
 
@@ -233,7 +228,8 @@ final class Backend implements Link.Listener, FrameReader.Handler {
     if (request == null || !operation.merges()) {
       order.write(operation, bytes, offset, length, totalBytes);
     } else if (request.reply != null) {
-      System.arraycopy(bytes, offset, request.reply, receivedBytes, length);
+      int allocated = request.reply.append(bytes, offset, length);
+      order.collected(operation, totalBytes > TINY_REPLY_BYTES ? allocated : 0);
     }
     receivedBytes += length;
     if (!last) {

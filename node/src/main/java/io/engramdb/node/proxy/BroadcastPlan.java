@@ -1,5 +1,6 @@
 package io.engramdb.node.proxy;
 
+import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -8,11 +9,16 @@ import java.util.List;
 
 /** Sends a command to every shard that has slots. */
 final class BroadcastPlan implements Plan {
+  private static final int DEFAULT_LOG_ENTRIES = 10;
+
   private final String command;
+  private final long logEntries;
   private boolean single;
 
-  BroadcastPlan(CommandSpec spec) {
+  BroadcastPlan(CommandSpec spec, Args args) {
     command = spec.fullName();
+    long wanted = args.longOr(2, DEFAULT_LOG_ENTRIES);
+    logEntries = wanted < 0 ? Long.MAX_VALUE : wanted;
   }
 
   @Override
@@ -53,18 +59,28 @@ final class BroadcastPlan implements Plan {
 
   @Override
   public List<byte[]> merge(List<Request> parts) {
-    List<byte[]> replies = new ArrayList<>(Replies.of(parts));
     if (command.endsWith("|kill") || command.equals("script|show")) {
+      List<byte[]> replies = new ArrayList<>(Replies.of(parts));
       replies.sort(Comparator.comparing(Replies::isError));
       return Replies.prefer(replies, reply -> !Replies.text(reply).startsWith("-NOTBUSY"));
     }
-    if (replies.stream().anyMatch(Replies::isError)) {
-      return Replies.prefer(replies, Replies::isError);
+    List<byte[]> error = Replies.firstError(parts);
+    if (!error.isEmpty()) {
+      return error;
     }
+    if (command.equals("keys")) {
+      return Replies.concatenate(Replies.collected(parts));
+    }
+    List<byte[]> replies = new ArrayList<>(Replies.of(parts));
     return switch (command) {
-      case "keys" -> Replies.concatenate(replies);
-      case "dbsize", "client|unblock" -> Replies.reduce(replies, Long::sum);
-      case "script|exists", "wait", "waitaof" -> Replies.reduce(replies, Math::min);
+      case "dbsize", "client|unblock", "slowlog|len", "latency|reset" ->
+          Replies.reduce(replies, Long::sum);
+      case "script|exists", "wait", "waitaof", "lastsave" -> Replies.reduce(replies, Math::min);
+      case "slowlog|get" -> Replies.newest(replies, logEntries, entry -> entry.get(1));
+      case "acl|log" ->
+          replies.getFirst()[0] == '*'
+              ? Replies.newest(replies, logEntries, List::getLast)
+              : List.of(replies.getFirst());
       case "function|stats" ->
           Replies.prefer(replies, reply -> Replies.text(reply).contains("duration_ms"));
       case "randomkey" -> {

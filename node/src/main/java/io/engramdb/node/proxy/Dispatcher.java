@@ -315,18 +315,27 @@ final class Dispatcher {
     }
     if (!operation.merges() || request.reply != null) {
       answered(request);
-    } else if (operation.repeatable) {
-      fail(request, CommandError.DOES_NOT_FIT);
     } else {
-      client.abort();
+      fail(request, CommandError.DOES_NOT_FIT);
     }
+  }
+
+  /** Frees the replies that a read has collected. It fails once its other parts are answered. */
+  void overflow(Operation operation) {
+    CollectedReply error = CollectedReply.of(Replies.error(CommandError.DOES_NOT_FIT));
+    operation.overflowed = true;
+    for (Request part : operation.parts) {
+      part.reply = part.answered ? error : null;
+      part.failed = part.answered;
+    }
+    order.collected(operation, -operation.collectedBytes);
   }
 
   private void fail(Request request, CommandError error) {
     Operation operation = request.operation;
     request.failed = true;
     request.generation = null;
-    request.reply = Replies.error(error);
+    request.reply = CollectedReply.of(Replies.error(error));
     if (!operation.merges()) {
       order.write(operation, Replies.error(error));
     }
@@ -357,7 +366,7 @@ final class Dispatcher {
         hasUnsent = true;
         return;
       }
-      plan.merge(operation.parts).forEach(piece -> order.write(operation, piece));
+      operation.merged = operation.silent ? null : plan.merge(operation.parts).iterator();
     }
     order.complete(operation);
   }

@@ -7,20 +7,22 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.TransactionState;
+import io.engramdb.node.proxy.MemoryQueues.Verdict;
 import io.engramdb.node.session.Connection;
 import io.engramdb.node.session.RequestHandler;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One connection to the endpoint: admits its requests, applies backpressure, and ends it. */
-final class EndpointClient implements RequestHandler {
+final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   /** Output that may wait for the socket, or for an earlier reply, before links are paused. */
   private static final int OUTPUT_BYTES = 128 << 10;
 
+  /** The same while the buffers of all clients take much memory. */
+  private static final int SCARCE_OUTPUT_BYTES = 16 << 10;
+
   /** Memory beyond this is requested from the budget. */
   private static final int SMALL_BYTES = 8 << 10;
-
-  private static final long MEMORY_WAIT_MS = 3000;
 
   /** A request that waits longer than this is not just waiting for a new link. */
   private static final long CONNECT_MS = 100;
@@ -32,9 +34,15 @@ final class EndpointClient implements RequestHandler {
   private final ReplyOrder order;
   private final Dispatcher dispatcher;
   private final EndpointMemory.Share memory;
+  private final MemoryQueues queues;
 
   private @Nullable Operation barrier;
-  private long memoryWaitSinceMs;
+
+  /** The cost of the request that waits for its turn to start; 0 if none does. */
+  private long wantedBytes;
+
+  /** The oldest operation waits for its turn to collect more replies. */
+  private boolean waitsToCollect;
 
   /** The connection waits for {@link Connection#resume}. */
   private boolean held;
@@ -58,8 +66,9 @@ final class EndpointClient implements RequestHandler {
     this.connection = connection;
     mirror = new ClientMirror(state);
     planner = new Planner(endpoint, mirror);
-    order = new ReplyOrder(connection, endpoint.pages());
-    memory = endpoint.memory.open(connection, this::disconnect);
+    order = new ReplyOrder(connection, endpoint.pages(), this::fits);
+    memory = endpoint.memory.open(connection, this::dropReplies, this::disconnect);
+    queues = endpoint.memory.queues;
     dispatcher = new Dispatcher(endpoint, this, connection, mirror, planner, order);
   }
 
@@ -100,16 +109,17 @@ final class EndpointClient implements RequestHandler {
       return true;
     }
     long bytes = Operation.bytesOf(args);
-    Operation operation = new Operation(spec, Policy.of(spec, args), args);
-    boolean grows =
-        bytes > SMALL_BYTES
-            || (planner.heapBytes() > SMALL_BYTES
-                && (spec == null || TransactionState.queues(spec)));
-    // One copy stays for a repetition and one goes to the link, as may the whole transaction.
-    if (grows && !fits(2 * bytes + planner.heapBytes())) {
-      return awaitMemory();
+    Operation operation = new Operation(spec, endpoint.policyOf(spec, args), args);
+    Verdict verdict = admit(operation, bytes);
+    held = verdict == Verdict.WAIT;
+    if (held) {
+      return false;
     }
-    memoryWaitSinceMs = 0;
+    stopWaitingToStart();
+    if (verdict == Verdict.REFUSE) {
+      skipped(CommandError.DOES_NOT_FIT);
+      return true;
+    }
     operation.costBytes += bytes;
     operation.silent = mirror.state.silencesReply();
     start(operation);
@@ -128,7 +138,7 @@ final class EndpointClient implements RequestHandler {
         && mirror.state.replyMode == ClientState.ReplyMode.ON
         && !mirror.caching
         && !planner.hasTransaction()
-        && memoryWaitSinceMs == 0;
+        && wantedBytes == 0;
   }
 
   private void start(Operation operation) {
@@ -146,6 +156,9 @@ final class EndpointClient implements RequestHandler {
       answer(operation, Replies.error(error));
       return;
     }
+    if (!planner.inTransaction()) {
+      queues.endTransaction(this);
+    }
     barrier = operation.barrier ? operation : null;
     order.add(operation);
     dispatcher.start(operation);
@@ -154,20 +167,48 @@ final class EndpointClient implements RequestHandler {
     }
   }
 
-  private boolean awaitMemory() {
-    if (memoryWaitSinceMs == 0) {
-      memoryWaitSinceMs = endpoint.nowMs();
+  private Verdict admit(Operation operation, long argumentBytes) {
+    long splitBytes = planner.splitBytes(operation);
+    boolean grows =
+        argumentBytes + splitBytes > SMALL_BYTES
+            || (planner.heapBytes() > SMALL_BYTES
+                && (operation.spec == null || TransactionState.queues(operation.spec)));
+    if (!grows) {
+      return Verdict.PROCEED;
     }
-    held = endpoint.nowMs() - memoryWaitSinceMs < MEMORY_WAIT_MS && !planner.inTransaction();
-    if (!held) {
-      memoryWaitSinceMs = 0;
-      skipped(CommandError.DOES_NOT_FIT);
+    // One copy stays for a repetition and one goes to the link, as may the whole transaction.
+    wantedBytes = 2 * argumentBytes + splitBytes + planner.heapBytes();
+    account();
+    return askForTurn();
+  }
+
+  private Verdict askForTurn() {
+    return planner.inTransaction()
+        ? queues.addToTransaction(this, wantedBytes)
+        : queues.start(this, wantedBytes);
+  }
+
+  private void stopWaitingToStart() {
+    if (wantedBytes != 0) {
+      wantedBytes = 0;
+      queues.endStart(this);
     }
-    return !held;
+  }
+
+  private boolean dropReplies() {
+    long before = order.bufferedBytes();
+    for (Operation next = order.head(); next != null; next = next.next) {
+      if (next.collectsData() && next.collectedBytes > 0) {
+        dispatcher.overflow(next);
+      }
+    }
+    account();
+    advanceSoon();
+    return order.bufferedBytes() < before;
   }
 
   /** Whether the budget has room for that much more. */
-  boolean fits(long bytes) {
+  private boolean fits(long bytes) {
     account();
     return endpoint.memory.fits(bytes);
   }
@@ -230,6 +271,11 @@ final class EndpointClient implements RequestHandler {
     }
   }
 
+  @Override
+  public void wake() {
+    advanceSoon();
+  }
+
   void advanceSoon() {
     if (!advanceScheduled) {
       advanceScheduled = true;
@@ -272,16 +318,23 @@ final class EndpointClient implements RequestHandler {
       return;
     }
     boolean connected = dispatcher.backends.connect(endpoint.routes());
+    order.deliver();
     order.flush();
     serveLinks();
     account();
     endpoint.memory.enforce();
+    if (order.isDeliverable()) {
+      advanceSoon();
+    }
+    if (finishing || !accepts()) {
+      stopWaitingToStart();
+    }
     if (finishing && order.head() == null) {
       finish();
-    } else if (held && memoryWaitSinceMs == 0 && accepts()) {
+    } else if (held && accepts() && !waitsToStart()) {
       held = false;
       connection.resume();
-    } else if (!connected || dispatcher.hasUnsent() || memoryWaitSinceMs != 0) {
+    } else if (!connected || dispatcher.hasUnsent() || wantedBytes != 0 || waitsToCollect) {
       endpoint.retrySoon(this);
     }
     if (!held && !advanceAgain && !dispatcher.hasUnsent()) {
@@ -289,19 +342,45 @@ final class EndpointClient implements RequestHandler {
     }
   }
 
+  private boolean waitsToStart() {
+    return wantedBytes != 0 && askForTurn() == Verdict.WAIT;
+  }
+
   private void serveLinks() {
     slowReader = connection.unsentBytes() > OUTPUT_BYTES + connection.outputAllowanceBytes();
     Operation head = order.head();
+    waitsToCollect = !mayCollect(head);
     // An unsent head may wait until all other replies are in.
     boolean crowded =
         head != null
-            && order.bufferedBytes() > OUTPUT_BYTES
+            && !waitsToCollect
+            && isLarge(order.bufferedBytes())
             && head.parts.stream().noneMatch(Request::isUnsent);
     for (Backend backend : dispatcher.backends.all) {
-      backend.paused = slowReader || (crowded && !backend.serves(requireNonNull(head)));
+      boolean waits = waitsToCollect || (crowded && !backend.serves(requireNonNull(head)));
+      backend.paused = backend.attached && (slowReader || waits);
       backend.link.pause(backend.paused);
       backend.link.flush();
     }
+  }
+
+  private boolean isLarge(long bufferedBytes) {
+    return bufferedBytes > OUTPUT_BYTES
+        || (bufferedBytes > SCARCE_OUTPUT_BYTES && queues.areRepliesScarce());
+  }
+
+  /** A client that does not read gives up its turn, because it would keep the others waiting. */
+  private boolean mayCollect(@Nullable Operation head) {
+    if (head != null && !slowReader && isLarge(head.collectedBytes) && head.collectsData()) {
+      account();
+      Verdict verdict = queues.collect(this);
+      if (verdict != Verdict.REFUSE) {
+        return verdict == Verdict.PROCEED;
+      }
+      dispatcher.overflow(head);
+    }
+    queues.endCollecting(this);
+    return true;
   }
 
   void routesChanged() {
@@ -316,9 +395,6 @@ final class EndpointClient implements RequestHandler {
     dispatcher.trackLocalReads();
     dispatcher.localReads.release();
     dispatcher.backends.tick();
-    if (memoryWaitSinceMs != 0) {
-      connection.resume();
-    }
     advance();
   }
 
@@ -381,6 +457,9 @@ final class EndpointClient implements RequestHandler {
       finishing = true;
       dispatcher.backends.close();
     }
+    stopWaitingToStart();
+    queues.endCollecting(this);
+    queues.endTransaction(this);
     dispatcher.localReads.release();
     order.release();
   }
@@ -413,7 +492,8 @@ final class EndpointClient implements RequestHandler {
 
   @Override
   public boolean exemptFromTimeout() {
-    return !closed && ((order.head() != null && !slowReader) || mirror.awaitsMessages());
+    boolean awaitsServer = (order.head() != null || wantedBytes != 0) && !slowReader;
+    return !closed && (awaitsServer || mirror.awaitsMessages());
   }
 
   @Override

@@ -7,10 +7,12 @@ import io.engramdb.node.session.Connection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Charges the endpoint's buffers to the budget, and disconnects the largest clients if needed. */
+/** Charges the endpoint's buffers to the budget, and takes memory back if it is overdrawn. */
 final class EndpointMemory {
   private static final Logger LOG = LoggerFactory.getLogger(EndpointMemory.class);
   private static final int WINDOW_BYTES = 2 << 20;
@@ -23,18 +25,18 @@ final class EndpointMemory {
   /** The budget is checked each time that clients have grown by this much. */
   private static final int CHECK_BYTES = 256 << 10;
 
+  final MemoryQueues queues;
+
   private final MemoryBudget budget;
   private final NodeMetrics metrics;
   private final Set<Share> shares = new HashSet<>();
-  private long requestBytes;
-  private long replyBytes;
-  private long stateBytes;
   private long socketBytes;
   private long uncheckedBytes;
 
   /** What one client holds. */
   final class Share {
     private final Connection connection;
+    private final BooleanSupplier dropReplies;
     private final Runnable disconnect;
     private long requests;
     private long replies;
@@ -43,8 +45,9 @@ final class EndpointMemory {
     private long total;
     private boolean closed;
 
-    private Share(Connection connection, Runnable disconnect) {
+    private Share(Connection connection, BooleanSupplier dropReplies, Runnable disconnect) {
       this.connection = connection;
+      this.dropReplies = dropReplies;
       this.disconnect = disconnect;
     }
 
@@ -58,9 +61,7 @@ final class EndpointMemory {
     }
 
     private void set(long newRequests, long newReplies, long newState, long newSocket) {
-      requestBytes += newRequests - requests;
-      replyBytes += newReplies - replies;
-      stateBytes += newState - state;
+      queues.charge(newRequests - requests, newReplies - replies, newState - state);
       socketBytes += newSocket - socket;
       requests = newRequests;
       replies = newReplies;
@@ -75,24 +76,31 @@ final class EndpointMemory {
     }
   }
 
-  EndpointMemory(MemoryBudget budget, NodeMetrics metrics) {
+  EndpointMemory(
+      MemoryBudget budget, NodeMetrics metrics, LongSupplier clock, LongSupplier timeoutMs) {
+    queues = new MemoryQueues(budget, clock, timeoutMs);
     this.budget = budget;
     this.metrics = metrics;
-    budget.track(Use.REQUESTS, () -> requestBytes);
-    budget.track(Use.REPLIES, () -> replyBytes);
-    budget.track(Use.CLIENTS, () -> stateBytes);
+    budget.track(Use.REQUESTS, queues::requestBytes);
+    budget.track(Use.REPLIES, queues::replyBytes);
+    budget.track(Use.CLIENTS, queues::stateBytes);
     budget.track(Use.SOCKETS, () -> socketBytes);
   }
 
-  Share open(Connection connection, Runnable disconnect) {
-    Share share = new Share(connection, disconnect);
+  /**
+   * Registers a client.
+   *
+   * @param dropReplies fails its reads that have collected replies; false if there are none
+   */
+  Share open(Connection connection, BooleanSupplier dropReplies, Runnable disconnect) {
+    Share share = new Share(connection, dropReplies, disconnect);
     shares.add(share);
     return share;
   }
 
   /** How much the unanswered requests of one client may take before its next one waits. */
   int windowBytes() {
-    return requestBytes > budget.overdraftBytes() ? SCARCE_WINDOW_BYTES : WINDOW_BYTES;
+    return queues.requestBytes() > budget.overdraftBytes() ? SCARCE_WINDOW_BYTES : WINDOW_BYTES;
   }
 
   boolean fits(long bytes) {
@@ -110,6 +118,9 @@ final class EndpointMemory {
           shares.stream().max(Comparator.comparingLong(share -> share.total)).orElse(null);
       if (largest == null || largest.total < MODEST_BYTES) {
         return;
+      }
+      if (largest.dropReplies.getAsBoolean()) {
+        continue;
       }
       LOG.info(
           "endpoint client closed: it holds {} bytes, and the memory budget is exceeded",

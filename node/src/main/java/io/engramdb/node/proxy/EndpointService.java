@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Accepts the clients of the endpoint, and provides their routing table and their clock. */
@@ -49,6 +50,7 @@ public final class EndpointService implements SessionFactory {
   private final AclCheck acl;
   private final boolean clusterMode;
   private final LongSupplier timeoutMs;
+  private final Predicate<Args> configuresAllShards;
   private final Set<EndpointClient> clients = new LinkedHashSet<>();
   private final Set<EndpointClient> retrying = new LinkedHashSet<>();
   private Routes routes = new Routes(List.of());
@@ -61,21 +63,24 @@ public final class EndpointService implements SessionFactory {
    * Starts the endpoint. Shard thread only.
    *
    * @param broadcast sends a peer message to all other data nodes
+   * @param configuresAllShards whether a CONFIG SET must run on every primary
    */
   public EndpointService(
       RelayHost host,
       LinkDialer dialer,
       Consumer<byte[]> broadcast,
+      Predicate<Args> configuresAllShards,
       boolean clusterMode,
       LongSupplier timeoutMs) {
     parts = host.parts;
     this.clusterMode = clusterMode;
     this.timeoutMs = timeoutMs;
+    this.configuresAllShards = configuresAllShards;
     executor = parts.shard().executor();
     acl = new AclCheck(parts.users());
     primaries = new Primaries(host, dialer, broadcast, this::nowMs);
     MemoryBudget budget = parts.shard().memory().budget();
-    memory = new EndpointMemory(budget, parts.shard().metrics());
+    memory = new EndpointMemory(budget, parts.shard().metrics(), this::nowMs, timeoutMs);
     scripts = new ScriptTexts(budget.queueLimitBytes(SCRIPT_BYTES));
     budget.track(Use.CLIENTS, scripts::heapBytes);
     lastTickNanos = scheduler().nanoTime();
@@ -90,6 +95,11 @@ public final class EndpointService implements SessionFactory {
     clients.add(client);
     client.advanceSoon();
     return client;
+  }
+
+  @Override
+  public boolean forwardsRequests() {
+    return true;
   }
 
   private void tick() {
@@ -129,6 +139,14 @@ public final class EndpointService implements SessionFactory {
 
   @Nullable CommandSpec resolve(Args args) {
     return executor.resolve(args);
+  }
+
+  Policy policyOf(@Nullable CommandSpec spec, Args args) {
+    Policy policy = Policy.of(spec, args);
+    if (policy != Policy.CONFIGURE) {
+      return policy;
+    }
+    return configuresAllShards.test(args) ? Policy.ALL_SHARDS : Policy.KEYED;
   }
 
   /** Checks with this node's copy of the users. The primaries decide in any case. */

@@ -1,13 +1,16 @@
 package io.engramdb.node.proxy;
 
+import io.engramdb.node.command.Args;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Answers INFO with the text of one primary and the keyspace of all. Clients send INFO when they
- * connect, so an unavailable shard fails it only if the keyspace is requested by name.
+ * connect, so an unavailable shard fails it only if the keyspace is requested by name. Otherwise
+ * the reply lacks that section.
  */
 final class InfoPlan implements Plan {
   private static final String HEADING = "# Keyspace\r\n";
@@ -15,12 +18,16 @@ final class InfoPlan implements Plan {
       Pattern.compile(
           "(?m)^db0:keys=(\\d+),expires=(\\d+),avg_ttl=(\\d+)(?:,subexpiry=(\\d+))?\r\n");
 
+  private boolean coversAllSlots;
+
+  static boolean namesKeyspace(Args args) {
+    return IntStream.range(1, args.count()).anyMatch(i -> args.is(i, "KEYSPACE"));
+  }
+
   @Override
   public List<Request> split(Operation operation, Routes routes) {
-    boolean exact = false;
-    for (int i = 1; i < operation.args.count(); i++) {
-      exact |= operation.args.is(i, "KEYSPACE");
-    }
+    boolean exact = namesKeyspace(operation.args);
+    coversAllSlots = routes.complete;
     if (routes.nearest == null || (exact && !routes.complete)) {
       return List.of(new Request(operation, Request.NOWHERE));
     }
@@ -42,8 +49,11 @@ final class InfoPlan implements Plan {
     }
     byte[] first = replies.getFirst();
     String body = Replies.text(first).substring(Replies.lineEnd(first, 0));
+    String rest = COUNTS.matcher(body).replaceFirst("");
     String merged =
-        COUNTS.matcher(body).replaceFirst("").replace(HEADING, HEADING + total(replies));
+        coversAllSlots && replies.size() == parts.size()
+            ? rest.replace(HEADING, HEADING + total(replies))
+            : rest.replace("\r\n" + HEADING, "");
     return List.of(Replies.header((char) first[0], merged.length() - 2L), Words.of(merged));
   }
 

@@ -4,18 +4,30 @@ import static java.util.Objects.requireNonNull;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.ReplyPages;
+import io.engramdb.node.command.ReplyPages.Page;
 import io.engramdb.node.net.Link;
 import io.engramdb.node.session.Connection;
 import io.engramdb.node.shard.ShardScheduler;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** A link to the endpoint's own shard. Requests run as they were parsed, on the caller's stack. */
+/**
+ * A link to the endpoint's own shard. Requests run as they were parsed, on the caller's stack.
+ *
+ * <p>Like a socket, it delivers about one page between two calls of {@link #pause}. Further output
+ * stays in the shard's shared pages and counts as unsent, which applies backpressure to the
+ * session.
+ */
 final class LocalLink implements Link, Connection {
   private final Listener listener;
   private final Connection client;
   private final ShardScheduler scheduler;
   private final ArrayDeque<Args> waiting = new ArrayDeque<>(0);
+  private final ArrayDeque<Page> output = new ArrayDeque<>(0);
+  private long outputBytes;
+  private long deliveredBytes;
+  private boolean closeWhenDelivered;
   private @Nullable RelayedSession relayed;
   private boolean submitting;
   private boolean held;
@@ -86,6 +98,15 @@ final class LocalLink implements Link, Connection {
   @Override
   public void pause(boolean pause) {
     paused = pause;
+    deliveredBytes = 0;
+    while (!output.isEmpty() && !paused && deliveredBytes < ReplyPages.PAGE_BYTES) {
+      Page page = output.removeFirst();
+      outputBytes -= page.bytes().length;
+      deliver(page);
+    }
+    if (closeWhenDelivered && output.isEmpty()) {
+      close();
+    }
     if (!pause && relayed != null && !closed && !waiting.isEmpty()) {
       relayed.session.writable();
       drain();
@@ -103,7 +124,31 @@ final class LocalLink implements Link, Connection {
   @Override
   public void write(byte[] bytes, int offset, int length) {
     hasOutput = true;
+    deliveredBytes += length;
     listener.received(bytes, offset, length);
+  }
+
+  @Override
+  public void writePage(Page page) {
+    if (closed) {
+      page.release();
+    } else if (isBacklogged()) {
+      hasOutput = true;
+      output.add(page);
+      outputBytes += page.bytes().length;
+    } else {
+      deliver(page);
+    }
+  }
+
+  private void deliver(Page page) {
+    write(page.bytes(), 0, page.bytes().length);
+    page.release();
+  }
+
+  @Override
+  public boolean isBacklogged() {
+    return paused || deliveredBytes >= ReplyPages.PAGE_BYTES || !output.isEmpty();
   }
 
   @Override
@@ -117,7 +162,7 @@ final class LocalLink implements Link, Connection {
   /** The output limits of the session apply to the client's socket. */
   @Override
   public long unsentBytes() {
-    return client.unsentBytes();
+    return outputBytes + client.unsentBytes();
   }
 
   @Override
@@ -132,7 +177,10 @@ final class LocalLink implements Link, Connection {
 
   @Override
   public void closeAfterFlush() {
-    close();
+    closeWhenDelivered = true;
+    if (output.isEmpty()) {
+      close();
+    }
   }
 
   @Override
@@ -141,6 +189,9 @@ final class LocalLink implements Link, Connection {
       return;
     }
     closed = true;
+    output.forEach(Page::release);
+    output.clear();
+    outputBytes = 0;
     listener.closed("the session was closed");
     if (relayed != null) {
       // The session may be on the stack. Until the task runs, it must not be handed a job.

@@ -2,12 +2,12 @@ package io.engramdb.node.proxy;
 
 import static java.util.Objects.requireNonNull;
 
+import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Splits DEL, UNLINK, EXISTS, TOUCH, MGET and MSET into one request per slot. */
 final class MultiKeyPlan implements Plan {
+  /** An argument's range in its part, with room to grow, and its entry in the index. */
+  private static final int WORD_BYTES = 20;
+
   private final String command;
   private final int wordsPerKey;
   private final Predicate<Operation> permitted;
@@ -26,6 +29,13 @@ final class MultiKeyPlan implements Plan {
     command = spec.name();
     wordsPerKey = spec.keys().getFirst().step();
     this.permitted = permitted;
+  }
+
+  /** The most heap that the parts of a request take, without large replies. */
+  static long heapBytes(CommandSpec spec, Args args) {
+    long keys = args.count() / spec.keys().getFirst().step();
+    return Operation.OVERHEAD_BYTES * Math.min(keys, SlotSet.COUNT)
+        + (long) WORD_BYTES * args.count();
   }
 
   @Override
@@ -68,21 +78,15 @@ final class MultiKeyPlan implements Plan {
   }
 
   @Override
-  public List<byte[]> merge(List<Request> parts) {
-    List<byte[]> replies = Replies.of(parts);
-    if (command.equals("mset") || replies.stream().anyMatch(Replies::isError)) {
-      return Replies.prefer(replies, Replies::isError);
+  public Iterable<byte[]> merge(List<Request> parts) {
+    List<byte[]> error = Replies.firstError(parts);
+    if (!error.isEmpty()) {
+      return error;
     }
-    if (!command.equals("mget")) {
-      return Replies.reduce(replies, Long::sum);
-    }
-    List<Iterator<byte[]>> values =
-        replies.stream().map(reply -> Replies.elements(reply).iterator()).toList();
-    int[] sources = requireNonNull(partOfKey);
-    List<byte[]> pieces = new ArrayList<>(List.of(Replies.header('*', sources.length)));
-    for (int part : sources) {
-      pieces.add(values.get(part).next());
-    }
-    return pieces;
+    return switch (command) {
+      case "mset" -> Replies.of(parts.subList(0, 1));
+      case "mget" -> () -> new MergedValues(Replies.collected(parts), requireNonNull(partOfKey));
+      default -> Replies.reduce(Replies.of(parts), Long::sum);
+    };
   }
 }

@@ -2,6 +2,7 @@ package io.engramdb.node.proxy;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,16 @@ final class Operation {
   @Nullable Operation next;
   long sequence;
   @Nullable List<byte[]> buffered;
+
+  /** The rest of a merged reply that has not reached the connection. */
+  @Nullable Iterator<byte[]> merged;
+
+  /** The heap of the parts' replies. */
+  long collectedBytes;
+
+  /** The parts' replies did not fit and are discarded. */
+  boolean overflowed;
+
   boolean streaming;
   boolean complete;
   boolean delivered;
@@ -93,6 +104,14 @@ final class Operation {
 
   boolean merges() {
     return plan != null && !plan.passesThrough();
+  }
+
+  /** Whether this is an unanswered read whose parts' replies may be as large as the data. */
+  boolean collectsData() {
+    return !complete
+        && repeatable
+        && merges()
+        && (policy == Policy.MULTI_KEY || policy == Policy.ALL_SLOTS || policy == Policy.SCAN);
   }
 
   /** Copies the arguments out of the decoder's buffer. */

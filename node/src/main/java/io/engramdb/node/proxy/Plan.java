@@ -20,6 +20,6 @@ interface Plan {
     return false;
   }
 
-  /** Returns the pieces of the client's reply. */
-  List<byte[]> merge(List<Request> parts);
+  /** Returns the pieces of the client's reply, which are iterated once. */
+  Iterable<byte[]> merge(List<Request> parts);
 }

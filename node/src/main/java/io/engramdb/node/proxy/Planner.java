@@ -1,9 +1,9 @@
 package io.engramdb.node.proxy;
 
-import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.EndpointScope;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.commands.ScanCursor;
 import org.jspecify.annotations.Nullable;
@@ -95,16 +95,24 @@ final class Planner {
     } else {
       operation.plan =
           new MultiKeyPlan(spec, whole -> endpoint.permits(mirror.state, spec, whole.args));
-      operation.costBytes +=
-          (long) Operation.OVERHEAD_BYTES * Math.min(operation.args.count(), SlotSet.COUNT);
+      operation.costBytes += splitBytes(operation);
     }
+  }
+
+  /** The most heap that the parts of an operation take, if it is split by slot. */
+  long splitBytes(Operation operation) {
+    CommandSpec spec = operation.spec;
+    boolean splits = operation.policy == Policy.MULTI_KEY && !endpoint.routes().unsharded;
+    return splits && spec != null && !inTransaction()
+        ? MultiKeyPlan.heapBytes(spec, operation.args)
+        : 0;
   }
 
   private void planClusterWide(Operation operation, CommandSpec spec) {
     operation.barrier = true;
     operation.blocking = operation.policy == Policy.WAIT;
     if (operation.policy == Policy.REPLICATE && !endpoint.routes().unsharded) {
-      throw spansShards();
+      throw EndpointScope.SPANS_SHARDS;
     }
     if (!endpoint.clusterMode() || operation.policy == Policy.REPLICATE) {
       operation.sendTo(Request.NEAREST);
@@ -114,7 +122,7 @@ final class Planner {
         switch (operation.policy) {
           case SCAN -> new ScanPlan(ScanCursor.parse(operation.args, 1));
           case INFO -> new InfoPlan();
-          default -> new BroadcastPlan(spec);
+          default -> new BroadcastPlan(spec, operation.args);
         };
   }
 
@@ -124,8 +132,10 @@ final class Planner {
             || TransactionState.queues(operation.spec)
             || operation.policy == Policy.ANYWHERE;
     if (queues) {
-      if (operation.policy.spansShards() && endpoint.routes().serving.size() > 1) {
-        throw spansShards();
+      if (endpoint.routes().serving.size() > 1
+          && operation.spec != null
+          && operation.policy.spansShards(operation.spec, operation.args)) {
+        throw EndpointScope.SPANS_SHARDS;
       }
       open.slot = commonSlot(operation);
     }
@@ -202,9 +212,5 @@ final class Planner {
 
   long heapBytes() {
     return transaction == null ? 0 : transaction.heapBytes;
-  }
-
-  private static CommandError spansShards() {
-    return new CommandError("CROSSSLOT", "This command would reach only one of several shards");
   }
 }

@@ -41,13 +41,19 @@ enum Policy {
   ALL_SHARDS(
       "script|load script|exists script|show script|flush script|kill function|load function|delete"
           + " function|flush function|restore function|kill function|stats client|unblock"
-          + " client|pause client|unpause"),
+          + " client|pause client|unpause config|resetstat config|rewrite save bgsave bgrewriteaof"
+          + " lastsave slowlog|get slowlog|len slowlog|reset acl|log latency|reset memory|purge"),
+  /** Becomes {@link #ALL_SHARDS} or {@link #KEYED}, depending on the parameters. */
+  CONFIGURE("config|set"),
   WAIT("wait waitaof"),
   INFO("info");
 
   private static final Map<String, Policy> BY_NAME = byName();
   private static final Set<String> UNFLAGGED_EFFECTS =
       Set.of("script|flush", "script|kill", "function|kill");
+
+  /** Only the anchor has a session of every client. */
+  private static final Set<String> NEED_ANCHOR = Set.of("client|list", "client|kill");
 
   private final String commands;
 
@@ -98,7 +104,16 @@ enum Policy {
         || this == RESET;
   }
 
-  boolean spansShards() {
-    return this == SCAN || this == ALL_SLOTS || this == ALL_SHARDS || this == REPLICATE;
+  /**
+   * Whether a request of this policy would give a partial result inside a transaction or script,
+   * which runs on one of several shards.
+   */
+  boolean spansShards(CommandSpec spec, Args args) {
+    return switch (this) {
+      case SCAN, ALL_SLOTS, ALL_SHARDS, WAIT, REPLICATE -> true;
+      case INFO -> InfoPlan.namesKeyspace(args);
+      case KEYED -> spec.container() != null && NEED_ANCHOR.contains(spec.fullName());
+      default -> false;
+    };
   }
 }

@@ -47,6 +47,7 @@ public final class RelayHost implements Relay.Handshake {
       BooleanSupplier localOnly) {}
 
   final Parts parts;
+  final ShardScope scope;
   private final Map<Long, RelayedSession> attached = new HashMap<>();
 
   /**
@@ -57,6 +58,8 @@ public final class RelayHost implements Relay.Handshake {
 
   public RelayHost(Parts parts) {
     this.parts = parts;
+    scope = new ShardScope(parts);
+    parts.shard().limits().endpointScope = scope;
     parts.scheduler().schedule(this::sendHeartbeats, HEARTBEAT_MS);
   }
 

@@ -10,6 +10,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.KeyWait;
+import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.session.Connection;
 import io.engramdb.node.session.Relay;
 import io.engramdb.node.session.Session;
@@ -91,7 +92,17 @@ final class RelayedSession implements Relay {
       session.signal(Frame.REFUSED.encode());
     }
     policy = spec != null && spec.usesData() ? Policy.KEYED : Policy.of(spec, args);
+    if (policy == Policy.EXEC && !fenced) {
+      failPartialTransaction();
+    }
     return fenced;
+  }
+
+  /** Slots may have left the shard since the endpoint accepted the commands of a transaction. */
+  private void failPartialTransaction() {
+    for (TransactionState.Queued queued : client.transaction.queue()) {
+      client.transaction.failed |= host.scope.isPartial(queued.spec(), queued.args());
+    }
   }
 
   private boolean meetsExpectation() {

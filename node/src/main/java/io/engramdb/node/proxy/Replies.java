@@ -7,9 +7,13 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.Numbers;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.function.LongBinaryOperator;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Reads and combines the few shapes of replies that the endpoint merges. RESP2 and RESP3. */
 final class Replies {
@@ -51,17 +55,38 @@ final class Replies {
     return lineEnd(reply, at) + (length < 0 ? 0 : (int) length + 2);
   }
 
-  /** Returns the encoded elements of an array of scalars. */
+  /** Returns the index after an array, a map or a scalar. */
+  private static int valueEnd(byte[] reply, int at) {
+    if (reply[at] != '*' && reply[at] != '%') {
+      return scalarEnd(reply, at);
+    }
+    int end = lineEnd(reply, at);
+    for (long left = number(reply, at) * (reply[at] == '%' ? 2 : 1); left > 0; left--) {
+      end = valueEnd(reply, end);
+    }
+    return end;
+  }
+
+  /** Returns the encoded elements of an array, or the keys and values of a map. */
   static List<byte[]> elements(byte[] array) {
     List<byte[]> elements = new ArrayList<>();
     for (int at = lineEnd(array, 0); at < array.length; at += elements.getLast().length) {
-      elements.add(Arrays.copyOfRange(array, at, scalarEnd(array, at)));
+      elements.add(Arrays.copyOfRange(array, at, valueEnd(array, at)));
     }
     return elements;
   }
 
   static List<byte[]> of(List<Request> parts) {
+    return parts.stream().map(part -> requireNonNull(part.reply).bytes()).toList();
+  }
+
+  static List<CollectedReply> collected(List<Request> parts) {
     return parts.stream().map(part -> requireNonNull(part.reply)).toList();
+  }
+
+  /** Returns the reply of the first part that has failed, or nothing. */
+  static List<byte[]> firstError(List<Request> parts) {
+    return of(parts.stream().filter(part -> part.failed).limit(1).toList());
   }
 
   /** Returns the first reply that matches, or else the first. */
@@ -89,10 +114,24 @@ final class Replies {
     return pieces;
   }
 
-  static List<byte[]> concatenate(List<byte[]> arrays) {
+  static List<byte[]> concatenate(List<CollectedReply> arrays) {
     List<byte[]> pieces = new ArrayList<>();
-    pieces.add(header('*', arrays.stream().mapToLong(array -> number(array, 0)).sum()));
-    arrays.forEach(array -> pieces.add(Arrays.copyOfRange(array, lineEnd(array, 0), array.length)));
+    pieces.add(header('*', arrays.stream().mapToLong(array -> number(array.start(), 0)).sum()));
+    arrays.forEach(array -> pieces.addAll(array.piecesFrom(lineEnd(array.start(), 0))));
+    return pieces;
+  }
+
+  /** Merges the arrays of log entries, newest first. The function finds the time of an entry. */
+  static List<byte[]> newest(List<byte[]> logs, long limit, Function<List<byte[]>, byte[]> time) {
+    List<byte[]> pieces =
+        logs.stream()
+            .flatMap(log -> elements(log).stream())
+            .map(entry -> Map.entry(number(time.apply(elements(entry)), 0), entry))
+            .sorted(Map.Entry.comparingByKey(Comparator.reverseOrder()))
+            .limit(limit)
+            .map(Map.Entry::getValue)
+            .collect(Collectors.toCollection(ArrayList::new));
+    pieces.addFirst(header('*', pieces.size()));
     return pieces;
   }
 }

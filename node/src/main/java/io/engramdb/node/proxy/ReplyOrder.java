@@ -5,7 +5,9 @@ import io.engramdb.node.command.ReplyPages;
 import io.engramdb.node.session.Connection;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +20,11 @@ final class ReplyOrder {
 
   private static final int CHUNK_OVERHEAD_BYTES = 32;
 
+  /** While memory is short, a merged reply is copied only this far ahead of the socket. */
+  private static final int AHEAD_BYTES = 128 << 10;
+
   private final Connection connection;
+  private final LongPredicate fits;
   private final ReplyBuffer out;
   private @Nullable Operation head;
   private @Nullable Operation tail;
@@ -26,7 +32,8 @@ final class ReplyOrder {
   private long requestBytes;
   private long bufferedBytes;
 
-  ReplyOrder(Connection connection, ReplyPages pages) {
+  ReplyOrder(Connection connection, ReplyPages pages, LongPredicate fits) {
+    this.fits = fits;
     this.connection = connection;
     out = new ReplyBuffer(pages);
   }
@@ -74,10 +81,10 @@ final class ReplyOrder {
     }
   }
 
-  /** Accounts for memory that an operation holds until it is delivered. */
-  void charge(Operation operation, long bytes) {
-    operation.costBytes += bytes;
-    requestBytes += bytes;
+  /** Accounts for replies of parts, which an operation holds until it is delivered. */
+  void collected(Operation operation, long bytes) {
+    operation.collectedBytes += bytes;
+    bufferedBytes += bytes;
   }
 
   /** Takes a piece of an operation's output, which has the given total size. */
@@ -128,9 +135,15 @@ final class ReplyOrder {
     operation.dropArgs();
     operation.parts = List.of();
     operation.transaction = null;
-    while (head != null && head.complete) {
+    deliver();
+  }
+
+  /** Passes on the complete operations at the head. */
+  void deliver() {
+    while (head != null && head.complete && passMerged(head)) {
       Operation first = head;
       passBuffered(first);
+      collected(first, -first.collectedBytes);
       requestBytes -= first.costBytes;
       head = first.next;
       first.next = null;
@@ -139,6 +152,35 @@ final class ReplyOrder {
     if (head == null) {
       tail = null;
     }
+  }
+
+  /** Returns false if the rest of the merged reply has to wait for the client. */
+  private boolean passMerged(Operation operation) {
+    Iterator<byte[]> pieces = operation.merged;
+    if (pieces == null) {
+      return true;
+    }
+    // A whole copy is preferred, because clients with equal replies share its pages.
+    boolean whole = operation.collectedBytes <= AHEAD_BYTES || fits.test(operation.collectedBytes);
+    operation.streaming = true;
+    while (pieces.hasNext()) {
+      if (!whole && isAheadOfSocket()) {
+        return false;
+      }
+      byte[] piece = pieces.next();
+      out.append(piece, 0, piece.length);
+    }
+    operation.merged = null;
+    return true;
+  }
+
+  private boolean isAheadOfSocket() {
+    return out.sizeBytes() + connection.unsentBytes() > AHEAD_BYTES;
+  }
+
+  /** Whether {@link #deliver} can continue without waiting for the socket. */
+  boolean isDeliverable() {
+    return head != null && head.complete && !isAheadOfSocket();
   }
 
   void flush() {

@@ -45,7 +45,7 @@ final class Request {
   @Nullable Object generation;
 
   /** The reply, if the operation merges replies. */
-  byte @Nullable [] reply;
+  @Nullable CollectedReply reply;
 
   boolean answered;
   boolean failed;

@@ -2,7 +2,6 @@ package io.engramdb.node.proxy;
 
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.commands.ScanCursor;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -55,17 +54,18 @@ final class ScanPlan implements Plan {
 
   @Override
   public List<byte[]> merge(List<Request> parts) {
-    byte[] reply = Replies.of(parts).getFirst();
-    if (Replies.isError(reply)) {
-      return List.of(reply);
+    if (parts.getFirst().failed) {
+      return Replies.of(parts);
     }
+    CollectedReply page = Replies.collected(parts).getFirst();
+    byte[] reply = page.start();
     int digits = Replies.lineEnd(reply, Replies.lineEnd(reply, 0));
     int keys = Replies.lineEnd(reply, digits);
     long position = ScanCursor.positionOf(Numbers.parseLong(reply, digits, keys - digits - 2));
     int nextShard = position == 0 ? shard + 1 : shard;
     String next = Long.toString(nextShard == shards.size() ? 0 : encode(nextShard, position));
-    return List.of(
-        Words.of("*2\r\n$" + next.length() + "\r\n" + next + "\r\n"),
-        Arrays.copyOfRange(reply, keys, reply.length));
+    List<byte[]> pieces = page.piecesFrom(keys);
+    pieces.addFirst(Words.of("*2\r\n$" + next.length() + "\r\n" + next + "\r\n"));
+    return pieces;
   }
 }

@@ -316,7 +316,7 @@ public final class LuaRuntime implements AutoCloseable {
 
   /** After its own error a script's writes stay, as in Redis. After a stop they are discarded. */
   private void fail(ScriptRun run, CommandError error, ReplyWriter reply, int mark) {
-    if (lua.limits().stopReason() != null && run.changedData) {
+    if (lua.limits().stopReason() != null && run.changedData && !run.leftShard) {
       run.port.abort(error);
     }
     run.port.failed(error);

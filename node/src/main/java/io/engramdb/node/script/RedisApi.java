@@ -155,6 +155,12 @@ final class RedisApi extends LuaLibrary {
     if (refusal != null || spec == null) {
       CommandError error = refusal == null ? UNKNOWN : refusal;
       present.port.rejected(spec, error);
+      if (present.context.client().viaEndpoint && needsOtherShard(error)) {
+        // A script for a standalone server would catch this error and report a partial result.
+        present.leftShard = lua.limits().stopReason() == null;
+        lua.limits().stop(error);
+        return 0;
+      }
       LuaReplyWriter.pushCountedError(lua, stack, error.line());
       return raises ? Lua.RAISE : 1;
     }
@@ -169,6 +175,13 @@ final class RedisApi extends LuaLibrary {
       return 0;
     }
     return replies.failed() && raises ? Lua.RAISE : 1;
+  }
+
+  private static boolean needsOtherShard(CommandError error) {
+    return error.code().equals("CROSSSLOT")
+        || error.equals(CROSS_SLOT)
+        || error.equals(FOREIGN_SLOT)
+        || error.equals(CLUSTER_DOWN);
   }
 
   private int fail(long stack, CommandError error, boolean raises) {
@@ -194,7 +207,10 @@ final class RedisApi extends LuaLibrary {
       return STALE;
     }
     refusal = refuseWrite(spec, present);
-    return refusal != null ? refusal : refuseSlot(spec, args, present);
+    refusal = refusal != null ? refusal : refuseSlot(spec, args, present);
+    return refusal != null || present.boundary == null
+        ? refusal
+        : present.boundary.refuse(spec, args);
   }
 
   /** How a check's refusal is worded inside a script. */

@@ -9,7 +9,6 @@ import io.engramdb.node.proxy.RelayHost;
 import io.engramdb.node.shard.Shard;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -47,17 +46,6 @@ final class EndpointAssembly {
     if (configuration.number("endpoint-port") == 0 || context.isSnapshotter()) {
       return null;
     }
-    Consumer<byte[]> broadcast =
-        message -> {
-          storage
-              .members()
-              .otherDataMembers()
-              .forEach(name -> storage.log().messages().send(name, message));
-          peers
-              .news()
-              .addresses()
-              .forEach(address -> storage.log().cluster().send(address, message));
-        };
     EventLoop loop = context.threads().loop().next();
     // Links go to the client= port of a node, which may be the plain one of two.
     boolean secure =
@@ -75,10 +63,19 @@ final class EndpointAssembly {
                 new EndpointService(
                     host,
                     dialer,
-                    broadcast,
+                    message -> broadcast(storage, peers, message),
+                    new SharedParameters(configuration)::includes,
                     context.clusterEnabled(),
                     () -> configuration.number("endpoint-timeout-ms")),
             loop)
         .join();
+  }
+
+  private static void broadcast(StorageAssembly storage, PeerAssembly peers, byte[] message) {
+    storage
+        .members()
+        .otherDataMembers()
+        .forEach(name -> storage.log().messages().send(name, message));
+    peers.news().addresses().forEach(address -> storage.log().cluster().send(address, message));
   }
 }

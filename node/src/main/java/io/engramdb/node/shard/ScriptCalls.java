@@ -6,6 +6,7 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.EndpointScope;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.ScriptPort;
 import java.util.List;
@@ -81,6 +82,11 @@ final class ScriptCalls implements ScriptPort {
   @Override
   public boolean allowsAll() {
     return stateCheck.limits().scriptsMayAll;
+  }
+
+  @Override
+  public @Nullable EndpointScope endpointScope() {
+    return client.get().viaEndpoint ? stateCheck.limits().endpointScope : null;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.engramdb.node.shard;
 
 import io.engramdb.node.command.CatalogPort;
+import io.engramdb.node.command.EndpointScope;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,9 @@ public final class ShardLimits {
 
   /** The catalog; null on a node that belongs to no cluster. Set before the shard starts. */
   public @Nullable CatalogPort catalog;
+
+  /** Null if the shard serves no endpoints. Set before the shard starts. */
+  public @Nullable EndpointScope endpointScope;
 
   /**
    * Bytes of data above which keys are given up, or commands that grow it are refused; with 0 they

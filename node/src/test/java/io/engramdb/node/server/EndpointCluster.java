@@ -23,11 +23,18 @@ import org.jspecify.annotations.NullMarked;
 final class EndpointCluster implements AutoCloseable {
   final MemberArguments arguments;
   private final int size;
+  private final long heapBytes;
   private final Map<Integer, DataMember> members = new TreeMap<>();
-  private final List<RespSocket> sockets = new ArrayList<>();
+  private final List<RespSocket> sockets = Collections.synchronizedList(new ArrayList<>());
 
   EndpointCluster(Path root, int size) throws IOException {
+    this(root, size, Runtime.getRuntime().maxMemory());
+  }
+
+  /** The memory budget of each member is that of the given heap. */
+  EndpointCluster(Path root, int size, long heapBytes) throws IOException {
     this.size = size;
+    this.heapBytes = heapBytes;
     // The second half only reserves the endpoint ports.
     arguments = new MemberArguments(root, Collections.nCopies(2 * size, "127.0.0.1"));
   }
@@ -41,10 +48,30 @@ final class EndpointCluster implements AutoCloseable {
         .forEach(other -> lines.add("cluster-peers 127.0.0.1:" + arguments.logPorts[other]));
     DataMember member =
         new DataMember(
-            ServerArguments.load(
-                arguments.of(node, shard, lines.toArray(String[]::new)), Map.of()));
+            ServerArguments.load(arguments.of(node, shard, lines.toArray(String[]::new)), Map.of()),
+            new NodeRuntime(1, heapBytes),
+            MemberExit.PROCESS);
     members.put(node, member);
     member.start();
+  }
+
+  /** Starts one shard of one node for each range of slots, and waits until they know each other. */
+  void startShards(String... slots) throws Exception {
+    for (int node = 0; node < slots.length; node++) {
+      start(node, List.of(node), "cluster-enabled yes", "cluster-slots " + slots[node]);
+    }
+    for (int node = 0; node < slots.length; node++) {
+      await(node, "INFO catalog", "catalog_state:active");
+      await(node, "CLUSTER INFO", "cluster_known_nodes:" + slots.length);
+    }
+  }
+
+  /** Moves the slot of a key to a node's shard. */
+  boolean move(String key, int node) throws Exception {
+    TwoShards.Node target = new TwoShards.Node(0, direct(node));
+    String status = TwoShards.outcome(target, TwoShards.beginMove(target, key));
+    assertTrue(status.contains("|completed|"), status);
+    return true;
   }
 
   void stop(int node) {
@@ -56,13 +83,17 @@ final class EndpointCluster implements AutoCloseable {
   }
 
   RespSocket endpoint(int node) throws IOException {
-    sockets.add(new RespSocket(endpointPort(node)));
-    return sockets.getLast();
+    return connect(endpointPort(node));
   }
 
   RespSocket direct(int node) throws IOException {
-    sockets.add(new RespSocket(arguments.clientPorts[node]));
-    return sockets.getLast();
+    return connect(arguments.clientPorts[node]);
+  }
+
+  private RespSocket connect(int port) throws IOException {
+    RespSocket socket = new RespSocket(port);
+    sockets.add(socket);
+    return socket;
   }
 
   void await(int node, String command, String part) throws Exception {

@@ -84,6 +84,8 @@ class EndpointFaultsTest {
         assertTrue(reader.reply().startsWith("-CLUSTERDOWN"));
         assertTrue(transaction.rest().startsWith("-CLUSTERDOWN"));
         checkContains(reader, "INCR b; ".repeat(100) + "INCR a", "|:2|");
+        String info = reader.ask("INFO");
+        assertTrue(info.contains("# Server") && !info.contains("# Keyspace"), info);
       } finally {
         resume.release();
       }

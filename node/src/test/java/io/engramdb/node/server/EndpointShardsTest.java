@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Key b is on shard 0, a is on shard 1, and shard 2 starts without slots. */
 @NullMarked
@@ -39,15 +41,8 @@ class EndpointShardsTest {
 
   @BeforeAll
   static void start(@TempDir Path root) throws Exception {
-    List<String> slots = List.of("0-8191", "8192-16383", "\"\"");
-    cluster = new EndpointCluster(root, slots.size());
-    for (int node = 0; node < slots.size(); node++) {
-      cluster.start(node, List.of(node), "cluster-enabled yes", "cluster-slots " + slots.get(node));
-    }
-    for (int node = 0; node < slots.size(); node++) {
-      cluster.await(node, "INFO catalog", "catalog_state:active");
-      cluster.await(node, "CLUSTER INFO", "cluster_known_nodes:3");
-    }
+    cluster = new EndpointCluster(root, 3);
+    cluster.startShards("0-8191", "8192-16383", "\"\"");
   }
 
   @AfterEach
@@ -61,10 +56,7 @@ class EndpointShardsTest {
   }
 
   private static boolean move(String key, int node) throws Exception {
-    TwoShards.Node target = new TwoShards.Node(0, cluster.direct(node));
-    String status = TwoShards.outcome(target, TwoShards.beginMove(target, key));
-    assertTrue(status.contains("|completed|"), status);
-    return true;
+    return cluster.move(key, node);
   }
 
   @Test
@@ -122,9 +114,104 @@ class EndpointShardsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "KEYS *",
+        "KEYS *{b}",
+        "KEYS {a}*",
+        "KEYS {}*",
+        "SCAN 0",
+        "SCAN 0 MATCH {b}* MATCH *",
+        "DBSIZE",
+        "RANDOMKEY",
+        "FLUSHALL",
+        "FLUSHDB",
+        "INFO keyspace",
+        "WAIT 0 0",
+        "SLOWLOG LEN",
+        "LASTSAVE",
+        "GET a",
+        "DEL a",
+        "MGET a b",
+        "DEL c"
+      })
+  void aScriptCannotReportAPartialResult(String command) throws Exception {
+    String body = "pcall(redis.pcall, unpack(ARGV)) return 1";
+    check(client, "MSET a 1 b 2 c 3", "+OK|");
+    String sha = client.ask("SCRIPT LOAD \"" + body + "\"").split("\\|", -1)[1];
+    checkContains(
+        client,
+        "FUNCTION LOAD REPLACE \"#!lua name=any\\nredis.register_function('any', function(_, ARGV) "
+            + body
+            + " end)\"",
+        "any");
+    for (String call : List.of("EVAL \"" + body + "\"", "EVALSHA " + sha, "FCALL any")) {
+      for (String keys : List.of(" 0 ", " 1 b ")) {
+        checkContains(client, call + keys + command, "-");
+        checkContains(client, "MULTI; " + call + keys + command + "; EXEC", "*1|-");
+      }
+    }
+    check(client, "DBSIZE", ":3|");
+  }
+
+  @Test
+  void aScriptThatDeletesArbitraryKeysFailsBeforeTheFirst() throws Exception {
+    String purge = "EVAL \"for _, k in ipairs(ARGV) do redis.call('DEL', k) end return 1\" ";
+    check(client, "MSET a 1 b 2 c 3 {b}x 4", "+OK|");
+    checkContains(client, purge + "0 b c a", "-CROSSSLOT");
+    checkContains(client, purge + "1 b c a", "-CROSSSLOT");
+    check(client, "DBSIZE; " + purge + "1 b {b}x; DBSIZE", ":4|:1|:3|");
+    String optedIn = "#!lua flags=allow-cross-slot-keys\\nreturn redis.call('DEL', 'c')";
+    check(client, "EVAL \"" + optedIn + "\" 1 b", ":1|");
+  }
+
+  @Test
+  void aScriptListsTheKeysOfItsHashTag() throws Exception {
+    String call = "EVAL_RO \"return redis.call(unpack(ARGV))\" 1 a ";
+    check(client, "MSET x{a}1 1 x{b}1 2; " + call + "KEYS x{a}*", "+OK|*1|$5|x{a}1|");
+    checkContains(client, call + "SCAN 0 MATCH x{a}* COUNT 1000", "*1|$5|x{a}1|");
+    String info = client.ask(call + "INFO");
+    assertTrue(info.contains("# Server") && !info.contains("# Keyspace"), info);
+  }
+
+  @Test
+  void aRefusedScriptKeepsItsWritesAsAfterAnyError() throws Exception {
+    checkContains(
+        client, "EVAL \"redis.call('INCR', 'b') redis.call('DBSIZE')\" 1 b", "-CROSSSLOT");
+    check(client, "GET b", "$1|1|");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"INFO keyspace", "WAIT 1 0", "CLIENT LIST", "CONFIG SET maxmemory 0"})
+  void aTransactionCannotReportAPartialResult(String command) throws Exception {
+    checkContains(client, "MULTI; " + command + "; EXEC", "shards|-EXECABORT");
+  }
+
+  @Test
+  void administrationCoversAllShards() throws Exception {
+    check(client, "CONFIG SET slowlog-log-slower-than 0; STRLEN a; STRLEN b", "+OK|:0|:0|");
+    check(client, "CONFIG SET slowlog-log-slower-than -1", "+OK|");
+    for (String key : List.of("a", "b")) {
+      checkContains(client, "SLOWLOG GET -1", "STRLEN|$1|" + key + "|");
+    }
+    assertTrue(client.ask("SLOWLOG GET 1").startsWith("*1|*6|"));
+    check(client, "SLOWLOG RESET; SLOWLOG LEN; ACL LOG RESET", "+OK|:0|+OK|");
+    check(cluster.direct(1), "SLOWLOG LEN", ":0|");
+
+    checkContains(other, "ACL SETUSER none on nopass +@all; AUTH none x; GET a; GET b", "-NOPERM");
+    assertTrue(client.ask("ACL LOG").startsWith("*2|"));
+    checkContains(client, "HELLO 3; ACL LOG 1", "*1|%10|");
+
+    check(client, "CONFIG SET replica-announce-port 7", "+OK|");
+    checkContains(cluster.direct(1), "CONFIG GET replica-announce-port", "|0|");
+    check(client, "CONFIG SET replica-announce-port 0", "+OK|");
+  }
+
   @Test
   void messagesAndEventsArriveOnce() throws Exception {
     checkContains(client, "PSUBSCRIBE *; SSUBSCRIBE a", "ssubscribe");
+    check(other, "PUBSUB NUMPAT; PUBSUB SHARDNUMSUB a", ":1|*2|$1|a|:1|");
     for (String key : List.of("a", "b", "a")) {
       check(other, "SET " + key + " 1", "+OK|");
       assertTrue(client.reply().endsWith(":set|$1|" + key + "|"));

@@ -1,0 +1,56 @@
+package io.engramdb.node.proxy;
+
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.cluster.SlotHash;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.EndpointScope;
+import io.engramdb.node.engine.Keyspaces;
+
+/** Answers from the primary's own slots, because an endpoint's routing table may be outdated. */
+record ShardScope(RelayHost.Parts parts) implements EndpointScope {
+  @Override
+  public boolean hasAllSlots() {
+    return slots().size() == SlotSet.COUNT;
+  }
+
+  private SlotSet slots() {
+    Keyspaces keyspaces = parts.shard().keyspaces();
+    if (!keyspaces.hasSlots()) {
+      return SlotSet.ALL;
+    }
+    SlotSet owned = keyspaces.slots().owned();
+    return owned != null ? owned : parts.view().get().ownShard().slots();
+  }
+
+  @Override
+  public boolean isPartial(CommandSpec spec, Args args) {
+    if (!spec.keys().isEmpty() || !Policy.of(spec, args).spansShards(spec, args) || hasAllSlots()) {
+      return false;
+    }
+    int pattern = patternPlace(spec, args);
+    return pattern == 0
+        || !fixesSlot(args, pattern)
+        || !slots().contains(SlotHash.slotOf(args, pattern));
+  }
+
+  /** The place of the pattern of KEYS or SCAN; 0 if there is none. */
+  private static int patternPlace(CommandSpec spec, Args args) {
+    int place = spec.name().equals("keys") ? 1 : 0;
+    for (int i = 2; spec.name().equals("scan") && i + 1 < args.count(); i += 2) {
+      place = args.is(i, "MATCH") ? i + 1 : place;
+    }
+    return place;
+  }
+
+  /**
+   * Whether all keys that match have the slot of the pattern: no wildcard precedes its hash tag.
+   */
+  private static boolean fixesSlot(Args args, int pattern) {
+    String text = args.text(pattern);
+    int open = text.indexOf('{');
+    int close = open < 0 ? -1 : text.indexOf('}', open);
+    int end = close > open + 1 ? close : text.length();
+    return text.chars().limit(end).noneMatch(letter -> "*?[\\".indexOf(letter) >= 0);
+  }
+}

@@ -1,0 +1,187 @@
+package io.engramdb.node.server;
+
+import static io.engramdb.node.server.EndpointCluster.check;
+import static io.engramdb.node.server.EndpointCluster.checkContains;
+import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.node.net.RespSocket;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Requests of many clients that together need several times the budget of two small shards. */
+@NullMarked
+@Tag("long")
+class EndpointMemoryTest {
+  private static final int CLIENTS = 32;
+  private static EndpointCluster cluster;
+
+  private final RespSocket client = cluster.endpoint(0);
+
+  EndpointMemoryTest() throws IOException {
+    check(client, "FLUSHALL", "+OK|");
+  }
+
+  @BeforeAll
+  static void start(@TempDir Path root) throws Exception {
+    cluster = new EndpointCluster(root, 2, 40 << 20);
+    cluster.startShards("0-8191", "8192-16383");
+  }
+
+  @AfterEach
+  void noClientWasDisconnected() throws IOException {
+    for (int node = 0; node < 2; node++) {
+      checkContains(cluster.direct(node), "INFO stats", "evicted_clients:0");
+    }
+    cluster.disconnectClients();
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    cluster.close();
+  }
+
+  private static List<String> keys(int count) {
+    return IntStream.range(0, count).mapToObj(i -> "key" + i).toList();
+  }
+
+  private static String request(String command, List<String> arguments) {
+    return Stream.concat(Stream.of(command), arguments.stream())
+        .map(word -> "$" + word.length() + "\r\n" + word + "\r\n")
+        .collect(joining("", "*" + (arguments.size() + 1) + "\r\n", ""));
+  }
+
+  private static String value(String key, int repeats) {
+    return key.repeat(repeats);
+  }
+
+  private static String mset(List<String> keys, int repeats) {
+    return request(
+        "MSET", keys.stream().flatMap(key -> Stream.of(key, value(key, repeats))).toList());
+  }
+
+  private static List<String> replies(List<String> keys, int repeats) {
+    return keys.stream()
+        .map(key -> value(key, repeats))
+        .map(v -> "$" + v.length() + "|" + v + "|")
+        .toList();
+  }
+
+  private static String array(List<String> replies) {
+    return "*" + replies.size() + "|" + String.join("", replies);
+  }
+
+  private void store(List<String> keys, int repeats) throws IOException {
+    for (String key : keys) {
+      client.send(EndpointCluster.set(key, value(key, repeats)));
+      assertEquals("+OK|", client.reply());
+    }
+  }
+
+  /** Sends the requests from all clients at once, through both endpoints. */
+  private static void askTogether(String requests, List<String> expected) throws Exception {
+    List<Future<?>> results = new ArrayList<>();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int i = 0; i < CLIENTS; i++) {
+        RespSocket socket = cluster.endpoint(i % 4 == 0 ? 1 : 0);
+        results.add(
+            threads.submit(
+                () -> {
+                  socket.send(requests);
+                  for (String wanted : expected) {
+                    String reply = socket.reply();
+                    assertTrue(
+                        wanted.equals(reply), reply.substring(0, Math.min(200, reply.length())));
+                  }
+                  return null;
+                }));
+      }
+    }
+    for (Future<?> result : results) {
+      result.get();
+    }
+  }
+
+  @Test
+  void wideRequestsTakeTurns() throws Exception {
+    List<String> keys = keys(5000);
+    askTogether(
+        mset(keys, 8) + request("MGET", keys) + request("EXISTS", keys),
+        List.of("+OK|", array(replies(keys, 8)), ":5000|"));
+  }
+
+  @Test
+  void wideReadsStayCompleteWhileSlotsMove() throws Exception {
+    List<String> keys = keys(3000);
+    client.send(mset(keys, 30));
+    assertEquals("+OK|", client.reply());
+    FutureTask<?> moves =
+        new FutureTask<>(() -> cluster.move("key1", 0) && cluster.move("key1", 1));
+    Thread.ofPlatform().start(moves);
+    do {
+      askTogether(
+          request("MGET", keys) + "DBSIZE\r\n", List.of(array(replies(keys, 30)), ":3000|"));
+    } while (!moves.isDone());
+    moves.get();
+  }
+
+  @Test
+  void largeRepliesTakeTurns() throws Exception {
+    List<String> keys = keys(10);
+    store(keys, 40_000);
+    List<String> expected = new ArrayList<>(replies(keys, 40_000));
+    expected.add(array(expected));
+    askTogether(
+        keys.stream().map(key -> "GET " + key + "\r\n").collect(joining()) + request("MGET", keys),
+        expected);
+  }
+
+  @Test
+  void largeWritesTakeTurns() throws Exception {
+    askTogether(mset(keys(4), 50_000), List.of("+OK|"));
+  }
+
+  @Test
+  void largeTransactionsTakeTurns() throws Exception {
+    int commands = 1000;
+    List<String> expected = new ArrayList<>(List.of("+OK|"));
+    expected.addAll(Collections.nCopies(commands, "+QUEUED|"));
+    expected.add(array(Collections.nCopies(commands, "+OK|")));
+    String write = EndpointCluster.set("b", value("b", 1000));
+    askTogether("MULTI\r\n" + write.repeat(commands) + "EXEC\r\n", expected);
+  }
+
+  @Test
+  void aReplyNeedsRoomForOneCopyOnly() throws Exception {
+    List<String> keys = keys(56);
+    store(keys, 45_000);
+    client.send(request("MGET", keys) + "PING\r\n");
+    assertTrue(array(replies(keys, 45_000)).equals(client.reply()));
+    assertEquals("+PONG|", client.reply());
+  }
+
+  @Test
+  void aReplyThatCannotFitIsAnErrorAndTheConnectionStays() throws Exception {
+    store(List.of("a", "b"), 500_000);
+    client.send("MGET" + " a b".repeat(40) + "\r\n");
+    assertTrue(client.reply().startsWith("-OOM"));
+    check(client, "EXISTS a b", ":2|");
+  }
+}
