@@ -12,10 +12,8 @@ import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +32,15 @@ public final class LinkDialer {
   private final ReplyPages pages;
   private final Tls tls;
   private final byte[] scratch = new byte[RequestInput.MAX_READ_BYTES];
-  private final Map<String, CompletableFuture<InetAddress>> lookups = new ConcurrentHashMap<>();
+  private final Function<String, CompletableFuture<InetAddress>> resolver;
 
-  public LinkDialer(RespServer server, EventLoop loop, ReplyPages pages, Tls tls) {
+  public LinkDialer(
+      RespServer server,
+      EventLoop loop,
+      ReplyPages pages,
+      Tls tls,
+      Function<String, CompletableFuture<InetAddress>> resolver) {
+    this.resolver = resolver;
     this.server = server;
     this.loop = loop;
     this.pages = pages;
@@ -51,8 +55,8 @@ public final class LinkDialer {
       connect(link, host, new InetSocketAddress(literal, port));
       return link;
     }
-    lookups
-        .computeIfAbsent(host, this::lookUp)
+    resolver
+        .apply(host)
         .whenCompleteAsync(
             (address, failure) -> {
               if (failure == null) {
@@ -63,21 +67,6 @@ public final class LinkDialer {
             },
             loop);
     return link;
-  }
-
-  private CompletableFuture<InetAddress> lookUp(String host) {
-    CompletableFuture<InetAddress> result = new CompletableFuture<>();
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            result.complete(InetAddress.getByName(host));
-          } catch (UnknownHostException e) {
-            result.completeExceptionally(e);
-          } finally {
-            lookups.remove(host);
-          }
-        });
-    return result;
   }
 
   private void connect(SocketLink link, String host, InetSocketAddress address) {

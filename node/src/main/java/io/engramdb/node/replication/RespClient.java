@@ -95,12 +95,19 @@ public final class RespClient implements AutoCloseable {
    */
   public static RespClient open(ServerAddress address, @Nullable SSLContext tls, int timeoutMs)
       throws IOException {
+    return open(address, new InetSocketAddress(address.host(), address.port()), tls, timeoutMs);
+  }
+
+  /** As above, for a host that the caller has resolved. TLS still verifies the host's name. */
+  public static RespClient open(
+      ServerAddress address, InetSocketAddress resolved, @Nullable SSLContext tls, int timeoutMs)
+      throws IOException {
     Socket plain = new Socket();
     try {
       if (address.from() != null) {
         plain.bind(new InetSocketAddress(address.from(), 0));
       }
-      plain.connect(new InetSocketAddress(address.host(), address.port()), timeoutMs);
+      plain.connect(resolved, timeoutMs);
       plain.setSoTimeout(timeoutMs);
       plain.setTcpNoDelay(true);
       return new RespClient(plain, address.tls() ? secure(plain, address, tls) : plain);

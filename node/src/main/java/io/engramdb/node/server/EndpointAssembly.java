@@ -43,6 +43,8 @@ final class EndpointAssembly {
                 clients.trust(),
                 server::isLocalOnly));
     clients.sessions().onHandshake(host);
+    MemberNames names = new MemberNames(() -> storage.members().now().members(), peers.news());
+    context.tasks().add(names::refresh);
     if (configuration.number("endpoint-port") == 0 || context.isSnapshotter()) {
       return null;
     }
@@ -56,7 +58,8 @@ final class EndpointAssembly {
             server,
             loop,
             clients.sessions().pages(),
-            secure ? new LinkTls(configuration, tls) : () -> null);
+            secure ? new LinkTls(configuration, tls) : () -> null,
+            MemberNames::resolve);
     // The event loop already owns the memory budget.
     return CompletableFuture.supplyAsync(
             () ->

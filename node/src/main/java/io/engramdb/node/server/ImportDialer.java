@@ -10,6 +10,7 @@ import io.engramdb.node.security.ImporterLogin;
 import io.engramdb.node.security.NodeTrust;
 import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -28,7 +29,9 @@ record ImportDialer(
 
   RespClient connect(ClusterNode node, int timeoutMs) throws IOException {
     ServerAddress address = settings.ofCluster(node.ip(), node.port());
-    RespClient client = RespClient.open(address, address.tls() ? mutualTls() : null, timeoutMs);
+    InetSocketAddress resolved = new InetSocketAddress(MemberNames.await(node.ip()), node.port());
+    RespClient client =
+        RespClient.open(address, resolved, address.tls() ? mutualTls() : null, timeoutMs);
     try {
       if (!logInAsNode(client, node)) {
         client.logIn(address);

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,31 @@ class HostNamesTest {
     start(primary);
     await("the restart", () -> output(primary).contains("listens on"));
     await("the moved member", () -> ask(primary, "GET key").equals("$3|new|"));
+  }
+
+  @Test
+  @Tag("long")
+  void anEndpointFollowsAFailoverWithoutDns() throws Exception {
+    members.clientHosts = node -> "client" + node + ".test";
+    publish(0, "127.0.0.1 client0.test client1.test client2.test\n127.0.0.20");
+    int[] endpoints = {members.freePort(), members.freePort(), members.freePort()};
+    for (int node : SHARD) {
+      start(node, "endpoint-port " + endpoints[node], "endpoint-timeout-ms 19000");
+    }
+    int primary = writeOnPrimary("old");
+    SHARD.forEach(node -> await("the write", () -> ask(node, "GET key").equals("$3|old|")));
+
+    Files.writeString(root.resolve("hosts"), "");
+    processes.get(primary).destroyForcibly().waitFor();
+
+    // One survivor is a replica now, and has never connected to the other's client port.
+    for (int node : SHARD) {
+      if (node != primary) {
+        try (RespSocket client = new RespSocket(endpoints[node])) {
+          assertEquals("$3|old|", client.ask("GET key"));
+        }
+      }
+    }
   }
 
   @Test

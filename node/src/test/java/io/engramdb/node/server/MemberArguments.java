@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
 
 /** Command lines for the members n0, n1, ... of a test cluster whose ports can change. */
@@ -16,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
 final class MemberArguments {
   final int[] clientPorts;
   final int[] logPorts;
+  IntFunction<String> clientHosts = _ -> "127.0.0.1";
   private final Set<Integer> used = new HashSet<>();
   private final Path root;
   private final List<String> logHosts;
@@ -35,7 +37,7 @@ final class MemberArguments {
     logPorts[node] = freePort();
   }
 
-  private int freePort() throws IOException {
+  int freePort() throws IOException {
     int port;
     do {
       port = RatisLogCluster.newMember("any", Member.Role.DATA).port();
@@ -59,8 +61,9 @@ final class MemberArguments {
                 "shard-id " + id(shard.getFirst())));
     for (int i : shard) {
       lines.add(
-          "shard-member n%d log=%s:%d client=127.0.0.1:%d node-id=%s"
-              .formatted(i, logHosts.get(i), logPorts[i], clientPorts[i], id(i)));
+          "shard-member n%d log=%s:%d client=%s:%d node-id=%s"
+              .formatted(
+                  i, logHosts.get(i), logPorts[i], clientHosts.apply(i), clientPorts[i], id(i)));
     }
     lines.addAll(List.of(directives));
     Path directory = Files.createDirectories(root.resolve("n" + node));

@@ -346,7 +346,8 @@ class LayeringTest {
         "snapshot.store",
         "txlog.api",
         "txlog.ratis",
-        "txlog.voter");
+        "txlog.voter",
+        "txlog.wire");
   }
 
   private static List<String> with(List<String> some, String... more) {

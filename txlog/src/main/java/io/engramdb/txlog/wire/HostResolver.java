@@ -22,6 +22,8 @@ public final class HostResolver {
   /** Well below an election timeout. */
   private static final long SLOW_LOOKUP_MS = 50;
 
+  private static final long REFRESH_NS = TimeUnit.SECONDS.toNanos(5);
+
   private static final int MAX_HOSTS = 8192;
 
   /** A blocking name lookup. */
@@ -32,6 +34,7 @@ public final class HostResolver {
   private static final class Host {
     volatile @Nullable InetAddress last;
     @Nullable CompletableFuture<InetAddress> query;
+    long queriedNs;
   }
 
   private final Lookup lookup;
@@ -52,6 +55,17 @@ public final class HostResolver {
     }
   }
 
+  /**
+   * Looks a name up in the background unless its address is recent. Repeated calls prepare for a
+   * first connection that falls into a DNS outage.
+   */
+  public synchronized void refresh(String name) {
+    Host host = hosts.get(name);
+    if (host == null || host.last == null || System.nanoTime() - host.queriedNs >= REFRESH_NS) {
+      var _ = resolve(name);
+    }
+  }
+
   private synchronized CompletableFuture<InetAddress> resolveName(String name) {
     Host host = hosts.computeIfAbsent(name, _ -> new Host());
     if (hosts.size() > MAX_HOSTS) {
@@ -61,6 +75,7 @@ public final class HostResolver {
     if (query == null || query.isDone()) {
       query = startQuery(name, host);
       host.query = query;
+      host.queriedNs = System.nanoTime();
     }
     InetAddress last = host.last;
     return last == null
