@@ -5,7 +5,8 @@ import io.engramdb.node.net.TransportChoice;
 import io.engramdb.node.shard.ShardScheduler;
 import io.netty.channel.IoEventLoopGroup;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** The event loop and the background threads of one shard. Each starts with its first task. */
@@ -30,8 +31,16 @@ record ShardThreads(
         thread("snapshot-read"));
   }
 
+  /** Discards tasks once it is closed, because the event loop may run one more tick. */
   private static ExecutorService thread(String name) {
-    return Executors.newSingleThreadExecutor(Thread.ofPlatform().name(name).daemon().factory());
+    return new ThreadPoolExecutor(
+        1,
+        1,
+        0,
+        TimeUnit.MILLISECONDS,
+        new LinkedBlockingQueue<>(),
+        Thread.ofPlatform().name(name).daemon().factory(),
+        new ThreadPoolExecutor.DiscardPolicy());
   }
 
   /** Serves the sockets from within a long task. Shard thread only. */
