@@ -102,7 +102,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
     budget = server.inputBudget(sessions);
     backlog = new InputBacklog(budget);
     pump = new RequestPump(server, budget, this, backlog);
-    throttle = new ReadThrottle(server, backlog);
+    throttle = new ReadThrottle(server, budget, backlog);
   }
 
   // --- channel events

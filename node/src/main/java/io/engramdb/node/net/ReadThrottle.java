@@ -27,6 +27,7 @@ final class ReadThrottle {
   private static final long READER_PATIENCE_MS = 500;
 
   private final RespServer server;
+  private final InputBudget budget;
   private final InputBacklog backlog;
 
   private long lastSentBytes;
@@ -34,15 +35,15 @@ final class ReadThrottle {
   private long deadlockedMs;
   private boolean knownReader;
 
-  ReadThrottle(RespServer server, InputBacklog backlog) {
+  ReadThrottle(RespServer server, InputBudget budget, InputBacklog backlog) {
     this.server = server;
+    this.budget = budget;
     this.backlog = backlog;
   }
 
   /** Whether the connection should read from its socket. */
   boolean wantsInput(RequestHandler session) {
-    int readAhead =
-        server.inputBudget().isScarce() ? InputBudget.SCARCE_BYTES / 2 : READ_AHEAD_BYTES;
+    int readAhead = budget.isScarce() ? InputBudget.SCARCE_BYTES / 2 : READ_AHEAD_BYTES;
     return backlog.sizeBytes() < readAhead
         || ((session.blocked() || session.paused() || isOutputStalled()) && !isFull());
   }
@@ -53,7 +54,7 @@ final class ReadThrottle {
 
   private boolean isFull() {
     return backlog.sizeBytes() > server.limits().requests().maxRequestBytes()
-        || !server.inputBudget().admitsBacklog();
+        || !budget.admitsBacklog();
   }
 
   /**
@@ -69,7 +70,7 @@ final class ReadThrottle {
     outputStalledMs = outputWaits && !moved ? outputStalledMs + TICK_MS : 0;
     deadlockedMs = outputStalledMs > 0 && isFull() ? deadlockedMs + TICK_MS : 0;
     if (deadlockedMs > READER_PATIENCE_MS) {
-      server.inputBudget().makeRoomForBacklog();
+      budget.makeRoomForBacklog();
     }
   }
 

@@ -244,10 +244,6 @@ public final class RespServer {
     return scratch;
   }
 
-  InputBudget inputBudget() {
-    return inputBudget;
-  }
-
   InputBudget inputBudget(SessionFactory sessions) {
     return sessions.forwardsRequests() ? endpointInputBudget : inputBudget;
   }

@@ -1,6 +1,8 @@
 package io.engramdb.node.proxy;
 
 import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.base.RoomMaker;
+import io.engramdb.node.base.RoomMaker.Shortage;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.function.LongSupplier;
@@ -129,8 +131,18 @@ final class MemoryQueues {
       lastStartMs = now;
       return Verdict.PROCEED;
     }
+    boolean tooLarge = bytes > budget.workingBytes();
+    if (bytes > available && (tooLarge || now - sinceMs >= STALL_MS)) {
+      tooLarge &= !makeRoom(bytes);
+    }
     boolean overdue = now - Math.max(sinceMs, lastStartMs) >= timeoutMs.getAsLong();
-    return overdue || bytes > budget.workingBytes() ? Verdict.REFUSE : Verdict.WAIT;
+    return overdue || tooLarge ? Verdict.REFUSE : Verdict.WAIT;
+  }
+
+  /** Lets a cache evict for the two copies of a request, beside the one in the input. */
+  private boolean makeRoom(long bytes) {
+    Shortage shortage = Shortage.ofBuffer(bytes + bytes / 2, bytes, true);
+    return budget.roomMaker().makeRoom(shortage) != RoomMaker.Result.IMPOSSIBLE;
   }
 
   void endStart(Waiter client) {

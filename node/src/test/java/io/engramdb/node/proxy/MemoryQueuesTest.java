@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.MemoryBudget.Use;
+import io.engramdb.node.base.RoomMaker;
 import io.engramdb.node.proxy.MemoryQueues.Waiter;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +66,31 @@ class MemoryQueuesTest {
     }
     nowMs += TIMEOUT_MS;
     assertEquals(REFUSE, queues.start(first, MB));
+  }
+
+  @Test
+  void aFullCacheEvictsForARequest() {
+    budget.charge(Use.DATA, 150 * MB);
+    budget.roomMaker(
+        new RoomMaker() {
+          @Override
+          public boolean isActive() {
+            return true;
+          }
+
+          @Override
+          public boolean isUnfinished() {
+            return false;
+          }
+
+          @Override
+          public Result makeRoom(Shortage shortage) {
+            budget.charge(Use.DATA, budget.availableBytes() - shortage.availableBytes());
+            return Result.MADE;
+          }
+        });
+    assertEquals(WAIT, queues.start(first, 40 * MB));
+    assertEquals(PROCEED, queues.start(first, 40 * MB));
   }
 
   @Test
