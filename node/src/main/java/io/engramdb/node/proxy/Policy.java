@@ -110,7 +110,7 @@ enum Policy {
    */
   boolean spansShards(CommandSpec spec, Args args) {
     return switch (this) {
-      case SCAN, ALL_SLOTS, ALL_SHARDS, WAIT, REPLICATE -> true;
+      case SCAN, ALL_SLOTS, ALL_SHARDS, REPLICATE -> true;
       case INFO -> InfoPlan.namesKeyspace(args);
       case KEYED -> spec.container() != null && NEED_ANCHOR.contains(spec.fullName());
       default -> false;

@@ -8,6 +8,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CompatibleVersion;
+import io.engramdb.node.command.EndpointScope;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.ScriptPort.Obstacle;
 import java.nio.charset.StandardCharsets;
@@ -208,9 +209,10 @@ final class RedisApi extends LuaLibrary {
     }
     refusal = refuseWrite(spec, present);
     refusal = refusal != null ? refusal : refuseSlot(spec, args, present);
-    return refusal != null || present.boundary == null
-        ? refusal
-        : present.boundary.refuse(spec, args);
+    EndpointScope scope = present.port.endpointScope();
+    return refusal == null && scope != null && scope.isPartial(spec, args)
+        ? EndpointScope.SPANS_SHARDS
+        : refusal;
   }
 
   /** How a check's refusal is worded inside a script. */

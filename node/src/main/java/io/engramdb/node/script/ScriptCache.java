@@ -6,7 +6,6 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.DeclaredEffect;
-import io.engramdb.node.command.EndpointScope;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.ScriptPort.Obstacle;
@@ -177,7 +176,7 @@ public final class ScriptCache {
       throw CommandError.MASTER_DOWN;
     }
     if (flags == null) {
-      return confine(new ScriptRun(name, context, args, function, readOnly, false, true), false);
+      return new ScriptRun(name, context, args, function, readOnly, false, true);
     }
     // The first two say what the ladder would have said if it knew the script.
     boolean writes = !flags.contains(ScriptFlag.NO_WRITES);
@@ -200,17 +199,7 @@ public final class ScriptCache {
       throw CommandError.err("Can not execute a script with write flag using *_ro command.");
     }
     boolean crossSlot = standalone || flags.contains(ScriptFlag.ALLOW_CROSS_SLOT_KEYS);
-    return confine(
-        new ScriptRun(name, context, args, function, readOnly || !writes, allowOom, crossSlot),
-        crossSlot);
-  }
-
-  private static ScriptRun confine(ScriptRun run, boolean writesAnySlot) {
-    EndpointScope scope = run.port.endpointScope();
-    if (scope != null && !scope.hasAllSlots()) {
-      run.boundary = new ShardBoundary(scope, run.request, writesAnySlot);
-    }
-    return run;
+    return new ScriptRun(name, context, args, function, readOnly || !writes, allowOom, crossSlot);
   }
 
   // --- keeping

@@ -49,9 +49,6 @@ final class ScriptRun {
   /** A write command has recorded effects; removals of expired keys by reads do not count. */
   boolean changedData;
 
-  /** Null unless the script came through an endpoint and other shards have slots too. */
-  @Nullable ShardBoundary boundary;
-
   /** It was stopped because it needs another shard. As after an error, its writes stay. */
   boolean leftShard;
 

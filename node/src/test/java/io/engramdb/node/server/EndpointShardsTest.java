@@ -128,13 +128,11 @@ class EndpointShardsTest {
         "FLUSHALL",
         "FLUSHDB",
         "INFO keyspace",
-        "WAIT 0 0",
         "SLOWLOG LEN",
         "LASTSAVE",
         "GET a",
         "DEL a",
-        "MGET a b",
-        "DEL c"
+        "MGET a b"
       })
   void aScriptCannotReportAPartialResult(String command) throws Exception {
     String body = "pcall(redis.pcall, unpack(ARGV)) return 1";
@@ -156,14 +154,11 @@ class EndpointShardsTest {
   }
 
   @Test
-  void aScriptThatDeletesArbitraryKeysFailsBeforeTheFirst() throws Exception {
+  void aScriptUsesUndeclaredKeysOfItsOwnShardOnly() throws Exception {
     String purge = "EVAL \"for _, k in ipairs(ARGV) do redis.call('DEL', k) end return 1\" ";
     check(client, "MSET a 1 b 2 c 3 {b}x 4", "+OK|");
-    checkContains(client, purge + "0 b c a", "-CROSSSLOT");
-    checkContains(client, purge + "1 b c a", "-CROSSSLOT");
-    check(client, "DBSIZE; " + purge + "1 b {b}x; DBSIZE", ":4|:1|:3|");
-    String optedIn = "#!lua flags=allow-cross-slot-keys\\nreturn redis.call('DEL', 'c')";
-    check(client, "EVAL \"" + optedIn + "\" 1 b", ":1|");
+    checkContains(client, purge + "1 b a", "-ERR");
+    check(client, "DBSIZE; " + purge + "1 b {b}x c; DBSIZE", ":4|:1|:2|");
   }
 
   @Test
@@ -183,9 +178,14 @@ class EndpointShardsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"INFO keyspace", "WAIT 1 0", "CLIENT LIST", "CONFIG SET maxmemory 0"})
+  @ValueSource(strings = {"INFO keyspace", "CLIENT LIST", "CONFIG SET maxmemory 0"})
   void aTransactionCannotReportAPartialResult(String command) throws Exception {
     checkContains(client, "MULTI; " + command + "; EXEC", "shards|-EXECABORT");
+  }
+
+  @Test
+  void waitInATransactionCoversItsShard() throws Exception {
+    check(client, "MULTI; SET a 1; WAIT 0 0; EXEC", "+OK|+QUEUED|+QUEUED|*2|+OK|:0|");
   }
 
   @Test
