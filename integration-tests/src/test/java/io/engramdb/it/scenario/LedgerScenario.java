@@ -52,7 +52,11 @@ class LedgerScenario {
               // Otherwise a full collection leaves garbage in regions that are nearly full.
               .withEnvironment(Map.of("ENGRAM_JAVA_OPTS", "-XX:MarkSweepDeadRatio=0")));
 
-  private record Sample(long ledgerBytes, long heapBytes) {}
+  private record Sample(long ledgerBytes, long heapBytes) {
+    long outsideBytes() {
+      return heapBytes - ledgerBytes;
+    }
+  }
 
   private final RespClient admin = CLUSTER.connect(CLUSTER.firstPort(), LONG);
   private final List<RespClient> clients = new ArrayList<>();
@@ -150,23 +154,26 @@ class LedgerScenario {
   }
 
   @ParameterizedTest
-  @CsvSource({"WATCH", "SUBSCRIBE", "SSUBSCRIBE"})
+  @CsvSource({"WATCH", "SUBSCRIBE", "SSUBSCRIBE", "PSUBSCRIBE"})
   void registrations(String command) throws IOException {
+    Sample before = sample();
     repeat(connect(), 100_000, command, "#");
-    assertAgreement(command);
+    assertReleased(before, assertAgreement(command));
   }
 
   @Test
   void trackedKeys() throws IOException {
+    Sample before = sample();
     RespClient client = connect();
     call(client, "HELLO", "3");
     call(client, "CLIENT", "TRACKING", "ON");
     repeat(client, 80_000, "GET", "#");
-    assertAgreement("tracking");
+    assertReleased(before, assertAgreement("tracking"));
   }
 
   @Test
   void blockedClients() throws IOException {
+    Sample before = sample();
     for (int i = 0; i < 100; i++) {
       List<String> words = new ArrayList<>(List.of("BLPOP"));
       for (int key = 0; key < 1000; key++) {
@@ -178,7 +185,7 @@ class LedgerScenario {
       client.flush();
     }
     Await.until("all wait", LONG, () -> NodeInfo.of(admin).number("blocked_clients") == 100);
-    assertAgreement("blocked clients");
+    assertReleased(before, assertAgreement("blocked clients"));
   }
 
   @Test
@@ -230,7 +237,14 @@ class LedgerScenario {
     return calls;
   }
 
-  private void assertAgreement(String state) throws IOException {
+  /** The table of that many registrations would take a whole region of 2 MB. */
+  private static void assertReleased(Sample before, Sample after) {
+    long keptBytes = after.outsideBytes() - before.outsideBytes();
+    assertTrue(keptBytes < 3 * MB / 2, () -> keptBytes + " bytes remain");
+  }
+
+  /** Removes the state, and returns the sample without it. */
+  private Sample assertAgreement(String state) throws IOException {
     Sample with = sample();
     clients.forEach(RespClient::close);
     Await.until("alone", LONG, () -> NodeInfo.of(admin).number("connected_clients") == 1);
@@ -238,16 +252,19 @@ class LedgerScenario {
     Sample without = sample();
     long ledger = with.ledgerBytes() - without.ledgerBytes();
     long heap = with.heapBytes() - without.heapBytes();
-    long outside = without.heapBytes() - without.ledgerBytes();
+    long outside = without.outsideBytes();
     String figures =
         "%s: ledger %d KB, heap %d KB; %d KB remain outside the ledger"
             .formatted(state, ledger >> 10, heap >> 10, outside >> 10);
     System.out.println(figures);
+    // The ledger includes the unused ends of regions, up to a third; the collector's figure does
+    // not.
     assertAll(
         figures,
         () -> assertTrue(heap < ledger + ledger / 20 + 2 * MB, "the ledger misses memory"),
-        () -> assertTrue(ledger < heap + heap / 4 + 2 * MB, "the ledger counts too much"),
+        () -> assertTrue(ledger < heap * 3 / 2 + 2 * MB, "the ledger counts too much"),
         () -> assertTrue(outside < RESERVE_BYTES, "the reserve is exceeded"));
+    return without;
   }
 
   private Sample sample() throws IOException {

@@ -23,6 +23,9 @@ public final class Subscriptions {
     void changed(Kind kind, Bytes name, boolean added);
   }
 
+  /** The matcher of a pattern, and its entry in the index of patterns. */
+  private static final int PATTERN_BYTES = 64;
+
   private Observer observer = (_, _, _) -> {};
   private Set<Bytes> channels = Set.of();
   private Set<Bytes> patterns = Set.of();
@@ -75,7 +78,7 @@ public final class Subscriptions {
       }
     }
     boolean added = names.add(name);
-    heapBytes += added ? ConnectedClient.nameBytes(name) : 0;
+    heapBytes += added ? heapBytesOf(kind, name) : 0;
     if (added) {
       observer.changed(kind, name, true);
     }
@@ -86,10 +89,14 @@ public final class Subscriptions {
   public boolean remove(Kind kind, Bytes name) {
     Set<Bytes> names = of(kind);
     boolean removed = !names.isEmpty() && names.remove(name);
-    heapBytes -= removed ? ConnectedClient.nameBytes(name) : 0;
+    heapBytes -= removed ? heapBytesOf(kind, name) : 0;
     if (removed) {
       observer.changed(kind, name, false);
     }
     return removed;
+  }
+
+  private static long heapBytesOf(Kind kind, Bytes name) {
+    return ConnectedClient.nameBytes(name) + (kind == Kind.PATTERN ? PATTERN_BYTES : 0);
   }
 }
