@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class CacheChurnScenario {
   private static final int CLIENTS = 30;
-  private static final int MIN_BYTES = 100;
+  private static final int MIN_BYTES = Settings.size("churnMinBytes", 100);
   private static final int MAX_BYTES = 4 << 20;
   private static final int KEYS_PER_TYPE = 400;
 

@@ -6,13 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.it.harness.Cluster;
+import io.engramdb.it.harness.ClusterOptions;
+import io.engramdb.it.harness.FreePorts;
 import io.engramdb.it.harness.RespClient;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three full nodes take values that need more memory than their data leave. */
+/** Full nodes take values that need more memory than their data leave. */
 @NullMarked
 @Tag("long")
 class LargeWritesScenario {
@@ -39,6 +41,24 @@ class LargeWritesScenario {
       writeAndRead(client, 16 * MB);
       assertEquals(0, NodeInfo.of(client).number("evicted_keys"));
       CacheChecks.awaitAgreement(cluster);
+    }
+  }
+
+  @Test
+  void aCacheEvictsForATransactionAtItsEndpoint() throws IOException {
+    int port = FreePorts.consecutive(1);
+    ClusterOptions options =
+        OPTIONS
+            .withReplicas(0)
+            .with("--single-node", "--endpoint-port", "" + port)
+            .with("--set", "maxmemory-policy=allkeys-lru");
+    try (Cluster cluster = Cluster.start(options);
+        RespClient direct = cluster.connect(cluster.awaitPrimary(), HUNG);
+        RespClient client = cluster.connect(port, HUNG)) {
+      CacheChecks.fillUntilGrowthOf(direct, "evicted_keys", 6000);
+      client.call("MULTI").orFail();
+      assertEquals("QUEUED", client.call("SET", "a", "v".repeat(12 * MB)).text());
+      assertEquals("*[+OK]", client.call("EXEC").toString());
     }
   }
 

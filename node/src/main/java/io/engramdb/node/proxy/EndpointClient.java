@@ -183,9 +183,11 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   }
 
   private Verdict askForTurn() {
-    return planner.inTransaction()
-        ? queues.addToTransaction(this, wantedBytes)
-        : queues.start(this, wantedBytes);
+    if (!planner.inTransaction()) {
+      return queues.start(this, wantedBytes);
+    }
+    endpoint.memory.makeRoom(wantedBytes);
+    return queues.addToTransaction(this, wantedBytes);
   }
 
   private void stopWaitingToStart() {

@@ -2,6 +2,7 @@ package io.engramdb.node.proxy;
 
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.MemoryBudget.Use;
+import io.engramdb.node.base.RoomMaker.Shortage;
 import io.engramdb.node.metrics.NodeMetrics;
 import io.engramdb.node.session.Connection;
 import java.util.Comparator;
@@ -105,6 +106,13 @@ final class EndpointMemory {
 
   boolean fits(long bytes) {
     return bytes <= budget.availableBytes();
+  }
+
+  /** Lets a cache evict for the two copies of a transaction, beside the one in the input. */
+  void makeRoom(long bytes) {
+    if (!fits(bytes) && bytes <= 2 * budget.valueLimitBytes()) {
+      budget.roomMaker().makeRoom(Shortage.ofBuffer(bytes + bytes / 2, bytes, true));
+    }
   }
 
   void enforce() {

@@ -158,12 +158,28 @@ class FullCacheTest {
   @Test
   void whatCanNeverFitLeavesTheCache() throws Exception {
     usePolicy(EvictionPolicy.ALLKEYS_LRU);
-    assertRuns("SETRANGE", "big", "" + 20 * MB, "x");
     fill();
     long evicted = evictedKeys();
     assertTrue(call("SET", "a", "v".repeat(45 * MB)).startsWith("-OOM"));
     assertTrue(call("SETRANGE", "a", "" + 100 * MB, "x").startsWith("-OOM"));
     assertEquals(evicted, evictedKeys());
+    assertRuns("SADD", "set", "a".repeat(1000), "b".repeat(1000), "c".repeat(1000));
+    assertTrue(call("SRANDMEMBER", "set", "-200000").startsWith("-OOM"));
+    assertTrue(used(Use.DATA) > budget.dataLimitBytes() * 3 / 5);
+  }
+
+  @Test
+  void aRepeatedScriptPublishesOnce() throws Exception {
+    usePolicy(EvictionPolicy.ALLKEYS_LRU);
+    fill();
+    try (RespSocket subscriber = local.connect()) {
+      subscriber.ask("SUBSCRIBE news");
+      String script = "redis.call('PUBLISH', 'news', 1) redis.call('SET', 'a', ('v'):rep(9000000))";
+      assertRuns("EVAL", script, "0");
+      assertRuns("PUBLISH", "news", "2");
+      assertTrue(subscriber.reply().endsWith("|1|"));
+      assertTrue(subscriber.reply().endsWith("|2|"));
+    }
   }
 
   @Test
