@@ -99,6 +99,9 @@ public final class AclCommands implements CommandFamily {
   /** The catalog keeps a user's rules twice more: as an entry and as its stored row. */
   private static final int CATALOG_COPIES = 3;
 
+  /** The text of a user's rules is built in several steps. */
+  private static final long PRINTING_COPIES = 6;
+
   private static final CommandError NO_FILE =
       CommandError.err(
           "This Redis instance is not configured to use an ACL file. You may want to specify users"
@@ -410,8 +413,9 @@ public final class AclCommands implements CommandFamily {
   }
 
   private static AclCategory categoryOf(Args args) {
+    String name = args.text(2);
     for (AclCategory category : AclCategory.values()) {
-      if (category.wireName().equalsIgnoreCase(args.text(2))) {
+      if (category.wireName().equalsIgnoreCase(name)) {
         return category;
       }
     }
@@ -435,7 +439,16 @@ public final class AclCommands implements CommandFamily {
   private void list(ExecutionContext context, Args args, ReplyWriter reply) {
     List<User> all = List.copyOf(users.all());
     reply.array(all.size());
-    all.forEach(user -> bulk(reply, "user " + user.name() + ' ' + user.rules()));
+    for (User user : all) {
+      requireToPrint(context, user);
+      bulk(reply, "user " + user.name() + ' ' + user.rules());
+    }
+  }
+
+  private static void requireToPrint(ExecutionContext context, User user) {
+    long length =
+        (long) user.name().length() + context.keyspaces().users().rulesLength(user.name());
+    context.memory().require(PRINTING_COPIES * length);
   }
 
   /** {@code ACL GETUSER name}; reply: map, or null if there is no such user. */
@@ -445,6 +458,7 @@ public final class AclCommands implements CommandFamily {
       reply.nil();
       return;
     }
+    requireToPrint(context, user);
     reply.map(6);
     reply.bulk("flags");
     List<String> flags = user.flags();

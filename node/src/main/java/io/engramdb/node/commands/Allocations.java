@@ -39,7 +39,8 @@ final class Allocations {
       memory.replace(copy);
       return;
     }
-    long larger = HeapCost.ofArray(length + Math.min(length, MAX_STRING_SPARE_BYTES));
+    long spare = present == null ? 0 : Math.min(length, MAX_STRING_SPARE_BYTES);
+    long larger = HeapCost.ofArray(length + spare);
     memory.keep(larger - capacity);
     memory.replace(copy + larger);
   }

@@ -194,7 +194,7 @@ public final class ClientCommands implements CommandFamily {
   private void list(ExecutionContext context, Args args, ReplyWriter out) {
     StringBuilder lines = new StringBuilder();
     if (args.count() == 4 && args.is(2, "TYPE")) {
-      ConnectedClient.Kind kind = ClientFilter.kind(args.text(3));
+      ConnectedClient.Kind kind = ClientFilter.kind(args.textToZero(3));
       for (ConnectedClient client : clients.get().clients()) {
         if (client.kind() == kind) {
           line(lines, client, context, args);
@@ -221,8 +221,11 @@ public final class ClientCommands implements CommandFamily {
   private static void line(
       StringBuilder lines, ConnectedClient client, ExecutionContext context, Args args) {
     boolean self = client.state() == context.client();
+    int start = lines.length();
     ClientLine.append(lines, client, context.nowMs(), self ? args.sizeBytes() : 0);
     lines.append('\n');
+    // The builder with its spare room, the string, and its bytes.
+    context.memory().reserve(4L * (lines.length() - start));
   }
 
   private static byte[] latin1(StringBuilder text) {

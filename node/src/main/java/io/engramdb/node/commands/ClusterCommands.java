@@ -195,7 +195,11 @@ public final class ClusterCommands implements CommandFamily {
       throw INVALID_SLOT_OR_COUNT;
     }
     int limit = (int) Math.min(count, Integer.MAX_VALUE);
-    List<byte[]> keys = context.keyspaces().database(0).keysInSlot((int) slot, limit);
+    List<byte[]> keys =
+        context
+            .keyspaces()
+            .database(0)
+            .keysInSlot((int) slot, limit, length -> Allocations.element(context.memory(), length));
     reply.array(keys.size());
     keys.forEach(reply::bulk);
   }

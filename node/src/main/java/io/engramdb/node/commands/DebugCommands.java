@@ -277,7 +277,7 @@ final class DebugCommands implements CommandFamily {
       reply.simple(
           entry == null
               ? DatasetDigest.ofNothing()
-              : DatasetDigest.of(entry.peekValue(), entry.expires()));
+              : DatasetDigest.of(entry.peekValueForCommand(), entry.expires()));
     }
   }
 
@@ -285,14 +285,13 @@ final class DebugCommands implements CommandFamily {
   private void object(ExecutionContext cx, Args args, ReplyWriter reply) {
     Entry entry = present(cx, args);
     Value value = entry.value();
-    cx.memory().require(ValueDump.encodingBytes(value));
     long idleSeconds = cx.db().idleSeconds(entry);
     String text =
         "Value at:0x%x refcount:1 encoding:%s serializedlength:%d lru:%d lru_seconds_idle:%d"
             .formatted(
                 entry.hash(),
                 value.encoding(),
-                ValueDump.encode(value).length - PAYLOAD_FRAME_BYTES,
+                ValueDump.encode(value, cx.memory()).length - PAYLOAD_FRAME_BYTES,
                 (cx.nowMs() / 1000 - idleSeconds) & 0xffffff,
                 idleSeconds);
     if (value instanceof ListValue list && value.encoding().equals("quicklist")) {

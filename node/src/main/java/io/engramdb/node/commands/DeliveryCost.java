@@ -2,6 +2,7 @@ package io.engramdb.node.commands;
 
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.command.Numbers;
+import io.engramdb.node.engine.value.PendingEntry;
 import io.engramdb.node.engine.value.StreamGroup;
 import io.engramdb.node.engine.value.StreamId;
 import io.engramdb.node.engine.value.StreamValue;
@@ -24,9 +25,13 @@ final class DeliveryCost implements StreamVisitor {
   /** The XCLAIM effect of one entry, without its names. */
   private static final int CLAIM_BYTES = 64;
 
+  /** A pending entry in its group's index by time. */
+  private static final int INDEX_BYTES = 48;
+
   private final CommandMemory memory;
   private final long mark;
   private long newPending;
+  private long newIndexed;
 
   DeliveryCost(CommandMemory memory) {
     this.memory = memory;
@@ -51,9 +56,40 @@ final class DeliveryCost implements StreamVisitor {
     }
   }
 
+  /**
+   * Adds what {@code XREADGROUP CLAIM} takes; a count of 0 means all. A group's first such command
+   * builds the index by time, so the order of ids stands in for it here.
+   */
+  void claimable(
+      StreamValue stream,
+      StreamGroup group,
+      long nowMs,
+      long minIdleMs,
+      long count,
+      long nameBytes) {
+    if (group.isClaimedInTurn()) {
+      for (PendingEntry pending : group.claimable(nowMs, minIdleMs, count)) {
+        claimed(stream, pending.id(), nameBytes, false);
+      }
+      return;
+    }
+    newIndexed += group.pendingCount();
+    long left = count == 0 ? Long.MAX_VALUE : count;
+    PendingEntry pending = group.firstPending(StreamId.MIN);
+    while (pending != null && left > 0) {
+      StreamId id = pending.id();
+      boolean due = pending.isReleased() || nowMs - pending.deliveredMs() >= minIdleMs;
+      if (due && stream.contains(id)) {
+        claimed(stream, id, nameBytes, false);
+        left--;
+      }
+      pending = id.equals(StreamId.MAX) ? null : group.firstPending(id.next());
+    }
+  }
+
   /** Checks the sum, and releases it for the allocations that it stood for. */
   void finish() {
-    memory.grow(newPending * PENDING_BYTES);
+    memory.grow(newPending * PENDING_BYTES + newIndexed * INDEX_BYTES);
     memory.releaseTo(mark);
   }
 

@@ -11,7 +11,6 @@ import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
 
 import io.engramdb.node.base.CommandMemory;
-import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -24,6 +23,7 @@ import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.rdb.ValueDump;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -48,9 +48,6 @@ final class DumpCommands implements CommandFamily {
       CommandError.err("Invalid FREQ value, must be >= 0 and <= 255");
 
   private static final int MAX_FREQUENCY = 255;
-
-  /** How many times LZF can expand its input. */
-  static final long MAX_EXPANSION = 88;
 
   private final ValueLimits limits;
   private final ValueLimits replayLimits;
@@ -100,8 +97,7 @@ final class DumpCommands implements CommandFamily {
     if (entry == null) {
       reply.nil();
     } else {
-      cx.memory().require(ValueDump.encodingBytes(entry.value()));
-      reply.bulk(ValueDump.encode(entry.value()));
+      reply.bulk(ValueDump.encode(entry.value(), cx.memory()));
     }
   }
 
@@ -197,16 +193,16 @@ final class DumpCommands implements CommandFamily {
     CommandMemory memory = cx.memory();
     long mark = memory.reservedBytes();
     long valueLimit = memory.budget().valueLimitBytes();
-    // The reader holds one decompressed element before it reports it.
-    memory.reserve(
-        HeapCost.ofArray(args.length(3)) + Math.min(valueLimit, MAX_EXPANSION * args.length(3)));
+    ByteBuffer payload = ByteBuffer.wrap(args.array(), args.offset(3), args.length(3));
     try {
       Value value =
           cx.replaying()
-              ? ValueDump.decode(args.copy(3), replayLimits, Long.MAX_VALUE, memory::reserve)
-              : ValueDump.decode(args.copy(3), limits, valueLimit, memory::reserve);
+              ? ValueDump.decode(payload, replayLimits, Long.MAX_VALUE, memory::reserve)
+              : ValueDump.decode(payload, limits, valueLimit, memory::reserve);
       memory.releaseTo(mark);
       memory.keep(value.sizeBytes());
+      // The effect repeats the payload.
+      memory.require(value.sizeBytes() + (cx.replaying() ? 0 : args.length(3)));
       return value;
     } catch (ValueDump.WrongFooter e) {
       throw WRONG_FOOTER;

@@ -2,8 +2,6 @@ package io.engramdb.node.commands;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ExecutionContext;
-import io.engramdb.node.engine.value.Value;
-import io.engramdb.node.rdb.ValueDump;
 import java.nio.charset.StandardCharsets;
 
 /** Words of effects, and the effects that several families record. */
@@ -60,11 +58,11 @@ final class EffectWords {
   }
 
   /** {@code RESTORE key 0 payload REPLACE} for the key at that word. */
-  static void restore(ExecutionContext cx, Args args, int word, Value value) {
+  static void restore(ExecutionContext cx, Args args, int word, byte[] payload) {
     cx.effects().begin(cx.db().index(), RESTORE, 4);
     cx.effects().argument(args, word);
     cx.effects().argument(0);
-    cx.effects().argument(ValueDump.encode(value));
+    cx.effects().argument(payload);
     cx.effects().argument(REPLACE);
   }
 

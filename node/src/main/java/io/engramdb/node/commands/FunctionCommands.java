@@ -30,6 +30,7 @@ import io.engramdb.node.script.FunctionLibraries;
 import io.engramdb.node.script.FunctionLibraries.RestorePolicy;
 import io.engramdb.node.script.ScriptFlag;
 import io.engramdb.node.script.ScriptHost;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -184,10 +185,11 @@ final class FunctionCommands implements CommandFamily {
       throw HelpReply.unknownOrArity(args);
     }
     RestorePolicy policy = args.count() == 3 ? RestorePolicy.APPEND : policy(args);
-    cx.memory().require(DumpCommands.MAX_EXPANSION * args.length(2));
     List<byte[]> sources;
     try {
-      sources = FunctionDump.decode(args.copy(2));
+      sources =
+          FunctionDump.decode(
+              ByteBuffer.wrap(args.array(), args.offset(2), args.length(2)), cx.memory());
     } catch (ValueDump.WrongFooter e) {
       throw WRONG_FOOTER;
     } catch (ValueDump.WrongValue e) {
@@ -260,12 +262,10 @@ final class FunctionCommands implements CommandFamily {
 
   /** {@code FUNCTION DUMP}: payload of all libraries; no effects; O(their length). */
   private static void dump(ExecutionContext cx, Args args, ReplyWriter reply) {
-    cx.memory().require(ValueDump.encodingBytes(cx.keyspaces().scripts().libraryBytes()));
     reply.bulk(
         FunctionDump.encode(
-            cx.keyspaces().scripts().lookAtLibraries().values().stream()
-                .map(Bytes::array)
-                .toList()));
+            cx.keyspaces().scripts().lookAtLibraries().values().stream().map(Bytes::array).toList(),
+            cx.memory()));
   }
 
   /** {@code FUNCTION STATS}: what runs, and how much there is; no effects; O(1). */

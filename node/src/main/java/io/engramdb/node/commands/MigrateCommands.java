@@ -73,6 +73,9 @@ public final class MigrateCommands implements CommandFamily {
   /** Keys of one command: each is watched, and held. */
   private static final int MAX_KEYS = 1 << 16;
 
+  /** The item of a key, its watch, and its place among the held keys. */
+  private static final int KEY_BYTES = 768;
+
   /** Values that are on their way may together take that part of the heap. */
   private static final int HEAP_SHARE = 4;
 
@@ -179,6 +182,8 @@ public final class MigrateCommands implements CommandFamily {
     Set<Bytes> keys = new LinkedHashSet<>();
     for (int word = options.firstKey; word < options.endOfKeys; word++) {
       if (Typed.read(cx, args, word) != null) {
+        // The key is copied here and into the request that runs again.
+        cx.memory().reserve(KEY_BYTES + 2 * HeapCost.ofArray(args.length(word)));
         keys.add(args.bytes(word));
       }
     }
@@ -223,9 +228,7 @@ public final class MigrateCommands implements CommandFamily {
         // What it takes in memory, so as not to make what there may be no room for.
         throw TOO_MUCH;
       }
-      cx.memory().require(ValueDump.encodingBytes(entry.value()));
-      byte[] payload = ValueDump.encode(entry.value());
-      cx.memory().reserve(HeapCost.ofArray(payload.length));
+      byte[] payload = ValueDump.encode(entry.value(), cx.memory());
       bytes += payload.length;
       long ttlMs = entry.expires() ? Math.max(1, cx.db().expireAtMs(entry) - cx.nowMs()) : 0;
       items.add(new Item(key, ttlMs, payload));

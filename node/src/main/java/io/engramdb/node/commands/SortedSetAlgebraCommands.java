@@ -345,16 +345,18 @@ final class SortedSetAlgebraCommands implements CommandFamily {
   /** The effect is the request, or the result where servers older than Redis 8.8 can't count. */
   private static void store(
       ExecutionContext cx, Args args, Query query, SortedSetValue result, ReplyWriter reply) {
-    if (query.counts) {
-      cx.memory().require(ValueDump.encodingBytes(result));
+    byte[] payload = null;
+    if (query.counts && result.size() > 0) {
+      payload = ValueDump.encode(result, cx.memory());
+      cx.memory().require(payload.length);
     }
     long changesBefore = cx.keyspaces().changeCount();
     SortedSetRangeCommands.store(cx, args, result, reply);
     if (cx.keyspaces().changeCount() == changesBefore) {
       return;
     }
-    if (query.counts && result.size() > 0) {
-      EffectWords.restore(cx, args, 1, result);
+    if (payload != null) {
+      EffectWords.restore(cx, args, 1, payload);
     } else if (query.counts) {
       EffectWords.delete(cx, args, 1);
     } else {

@@ -283,10 +283,8 @@ final class StreamReadCommands implements CommandFamily {
             (long) args.length(firstKey + i) + args.length(groupWord) + args.length(groupWord + 1);
         if (after[i].equals(StreamId.MAX)) {
           cost.unread(stream, group, count, !noAck);
-          if (minIdleMs != CLAIMS_NOTHING && group.isClaimedInTurn()) {
-            group
-                .claimable(cx.nowMs(), minIdleMs, count)
-                .forEach(pending -> cost.claimed(stream, pending.id(), names, false));
+          if (minIdleMs != CLAIMS_NOTHING) {
+            cost.claimable(stream, group, cx.nowMs(), minIdleMs, count, names);
           }
           continue;
         }

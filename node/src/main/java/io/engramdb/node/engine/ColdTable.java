@@ -202,6 +202,10 @@ final class ColdTable {
     return tier.read(recordOf(entry));
   }
 
+  Value readForCommand(Entry entry) {
+    return tier.readForCommand(recordOf(entry), false);
+  }
+
   /** Returns the value for {@link Entry#valueToRead}, and loads it if that was decided. */
   Value readOrLoad(Entry entry) {
     return lastReadStaysCold && !entry.fieldsExpire()

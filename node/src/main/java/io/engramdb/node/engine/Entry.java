@@ -209,6 +209,11 @@ public final class Entry {
     return isCold() ? table.cold().read(this) : value();
   }
 
+  /** As {@link #peekValue}, but the running command must have the memory to read a cold value. */
+  public Value peekValueForCommand() {
+    return isCold() ? table.cold().readForCommand(this) : peekValue();
+  }
+
   /** A resident value as a record of {@link ValueCodec}. Only between commands. */
   byte[] encode() {
     if (!isInlineCollection()) {

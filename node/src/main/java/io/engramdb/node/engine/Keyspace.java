@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -865,8 +866,12 @@ public final class Keyspace {
         });
   }
 
-  /** Up to {@code limit} keys of a slot. O(keys of the database) unless the slot is empty. */
-  public ArrayList<byte[]> keysInSlot(int slot, int limit) {
+  /**
+   * Up to {@code limit} keys of a slot. O(keys of the database) unless the slot is empty.
+   *
+   * @param beforeCopy receives the length of each key, and may throw
+   */
+  public ArrayList<byte[]> keysInSlot(int slot, int limit, IntConsumer beforeCopy) {
     ArrayList<byte[]> found = new ArrayList<>();
     if (countInSlot(slot) == 0) {
       return found;
@@ -879,6 +884,7 @@ public final class Keyspace {
               cursor,
               entry -> {
                 if (found.size() < wanted && slotOf(entry) == slot) {
+                  beforeCopy.accept(entry.keyRange().length());
                   found.add(entry.key());
                 }
               });

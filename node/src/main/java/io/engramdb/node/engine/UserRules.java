@@ -85,6 +85,11 @@ public final class UserRules {
     return List.copyOf(byName.keySet());
   }
 
+  /** The length of a user's rules; 0 if the log does not define the user. */
+  public int rulesLength(String name) {
+    return byName.getOrDefault(name, "").length();
+  }
+
   /**
    * A user has these rules from now on.
    *

@@ -72,7 +72,7 @@ public final class DatasetDigest extends KeyVisitor {
             }
             one.digest = new byte[DIGEST_BYTES];
             one.mix(entry.key());
-            one.value(entry.peekValue(), entry.expires());
+            one.value(entry.peekValueForCommand(), entry.expires());
             whole.add(one.digest);
           });
     }

@@ -1,5 +1,6 @@
 package io.engramdb.node.rdb;
 
+import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.StreamValue;
 import io.engramdb.node.engine.value.Value;
@@ -11,7 +12,10 @@ import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbRefusal;
 import io.engramdb.snapshot.rdb.RdbVersion;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,14 +52,10 @@ public final class ValueDump {
     return encode(value, version(value));
   }
 
-  /** The peak memory of {@link #encode}: compression, a growing buffer, and the result. */
-  public static long encodingBytes(Value value) {
-    return encodingBytes(value.sizeBytes());
-  }
-
-  /** The same for any payload with that much content. */
-  public static long encodingBytes(long contentBytes) {
-    return 3 * contentBytes;
+  /** As {@link #encode(Value)} for a command. The payload stays reserved. */
+  public static byte[] encode(Value value, CommandMemory memory) {
+    return PayloadBuffer.collect(
+        memory, EncodingCosts.of(value), out -> write(value, version(value), out));
   }
 
   /** As {@link #encode}, but without what only Redis 8.6 and newer know of a stream. */
@@ -65,8 +65,14 @@ public final class ValueDump {
   }
 
   private static byte[] encode(Value value, int version) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    write(value, version, out);
+    return out.toByteArray();
+  }
+
+  private static void write(Value value, int version, OutputStream out) {
     try {
-      return DumpPayload.encode(version, true, to -> ValueToRdb.say(NAMELESS, value, to));
+      DumpPayload.encode(version, true, to -> ValueToRdb.say(NAMELESS, value, to), out);
     } catch (RdbRefusal e) {
       throw new IllegalStateException("a value that can't be dumped", e);
     }
@@ -82,7 +88,7 @@ public final class ValueDump {
 
   /** The value of a payload. */
   public static Value decode(byte[] payload, ValueLimits limits) throws WrongFooter, WrongValue {
-    return decode(payload, limits, Long.MAX_VALUE, bytes -> {});
+    return decode(ByteBuffer.wrap(payload), limits, Long.MAX_VALUE, bytes -> {});
   }
 
   /**
@@ -90,24 +96,27 @@ public final class ValueDump {
    * size.
    *
    * @param maxStringBytes the longest string that may be decompressed
-   * @param growth receives the cost of each element before it is added, and may throw
+   * @param reserve receives each increase of the memory that decoding needs, and may throw
    */
   public static Value decode(
-      byte[] payload, ValueLimits limits, long maxStringBytes, LongConsumer growth)
+      ByteBuffer payload, ValueLimits limits, long maxStringBytes, LongConsumer reserve)
       throws WrongFooter, WrongValue {
     long allowedBytes = Math.min(limits.stringBytes, maxStringBytes);
     int stringBytes = (int) Math.min(allowedBytes, RdbLimits.DEFAULT.stringSizeBytes());
     One one = new One(limits);
+    DecodingCosts costs = new DecodingCosts(reserve, one::loadedBytes);
     try {
       DumpPayload.decode(
           payload,
           RdbVersion.NEWEST_READ,
-          RdbLimits.DEFAULT.withStringSizeBytes(stringBytes),
+          // The loader finds duplicates without a second table.
+          RdbLimits.DEFAULT.withStringSizeBytes(stringBytes).withTracked(0, 0),
+          costs,
           new RdbKey(),
-          new RdbTee(new ElementCosts(growth), one, (name, value) -> {}));
+          new RdbTee(costs, one, (name, value) -> {}));
     } catch (RdbException e) {
       if (e.fault() == RdbFault.UNSUPPORTED_VERSION
-          || (e.fault() == RdbFault.CHECKSUM || payload.length < MIN_PAYLOAD_BYTES)) {
+          || (e.fault() == RdbFault.CHECKSUM || payload.remaining() < MIN_PAYLOAD_BYTES)) {
         throw new WrongFooter(e);
       }
       throw new WrongValue(e);

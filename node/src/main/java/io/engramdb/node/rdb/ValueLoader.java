@@ -22,6 +22,8 @@ import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.rdb.StreamProducers;
 import io.engramdb.snapshot.rdb.StreamState;
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +71,11 @@ public abstract class ValueLoader implements RdbVisitor {
     idleSeconds = key.idleSeconds();
     group = null;
     consumer = null;
+  }
+
+  /** The heap that the unfinished value takes. */
+  final long loadedBytes() {
+    return value == null ? 0 : value.sizeBytes();
   }
 
   private <V extends Value> V current(Class<V> type) {
@@ -244,7 +251,11 @@ public abstract class ValueLoader implements RdbVisitor {
     messages.configure(
         (int) Math.clamp(producers.durationSeconds(), 1, IdempotentMessages.MAX_SECONDS),
         (int) Math.clamp(producers.maxMessages(), 1, IdempotentMessages.MAX_MESSAGES));
+    Set<Bytes> names = new HashSet<>();
     for (StreamProducers.Producer producer : producers.producers()) {
+      if (!names.add(Bytes.wrap(producer.name()))) {
+        throw twice("a producer");
+      }
       ByteRange producerName = ByteRange.of(producer.name());
       for (StreamProducers.Message message : producer.messages()) {
         messages.remember(producerName, ByteRange.of(message.id()), id(message.entry()));

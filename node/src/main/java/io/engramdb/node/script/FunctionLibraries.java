@@ -139,15 +139,18 @@ public final class FunctionLibraries {
     StoredScripts stored = context.keyspaces().scripts();
     update(stored);
     long size = 0;
+    long longest = 0;
     for (byte[] text : texts) {
       Shebang.checkLength(text);
       size += text.length;
+      longest = Math.max(longest, text.length);
     }
     if (!stored.hasRoomFor(size)) {
       throw ScriptCache.TOO_MUCH_TEXT;
     }
     context.memory().keep(size);
-    context.memory().require((1 + ScriptCache.COMPILING_COPIES) * size);
+    // The libraries are compiled one at a time, and then copied into effects.
+    context.memory().require(Math.max(ScriptCache.COMPILING_COPIES * longest, size));
     List<Library> added = new ArrayList<>();
     try {
       for (byte[] text : texts) {

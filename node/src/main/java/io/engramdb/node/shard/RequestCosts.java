@@ -4,6 +4,7 @@ import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.TransactionState;
@@ -164,6 +165,10 @@ final class RequestCosts {
 
   private static Profile classify(CommandSpec spec) {
     boolean grows = spec.isDenyOom() || ALSO_GROW.contains(spec.fullName());
+    if (spec.has(CommandFlag.BLOCKING) && spec.usesData()) {
+      // A client that waits keeps its request, and is registered under each key.
+      return new Profile(grows, 2, REGISTRATION_BYTES / 2);
+    }
     return switch (spec.fullName()) {
       case "lpush", "rpush", "lpushx", "rpushx", "pfadd" -> new Profile(true, 1, 0);
       // These build their element in steps.
@@ -173,7 +178,10 @@ final class RequestCosts {
       case "watch", "subscribe", "psubscribe", "ssubscribe" ->
           new Profile(false, 2, REGISTRATION_BYTES);
       case "acl|setuser" -> new Profile(false, 8, REGISTRATION_BYTES);
-      case "ping", "echo" -> new Profile(false, 1, WORD_BYTES);
+      case "ping", "echo", "auth", "cluster|keyslot", "client|list", "script|load" ->
+          new Profile(grows, 1, WORD_BYTES);
+      case "client|setname", "client|setinfo", "client|tracking", "script|exists" ->
+          new Profile(false, 2, WORD_BYTES);
       // Commands without data parse their arguments as text.
       default -> new Profile(grows, spec.usesData() ? 1 : 4, WORD_BYTES);
     };

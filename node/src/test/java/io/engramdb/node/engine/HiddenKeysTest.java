@@ -53,7 +53,7 @@ class HiddenKeysTest {
     db.clearExpiry(add("i2", 9000));
     db.remove(add("i3", 9000));
     assertEquals(new KeyCounts(1, 1, 1, 1000), db.visibleCounts());
-    assertEquals(List.of(), db.keysInSlot('i', 10));
+    assertEquals(List.of(), db.keysInSlot('i', 10, _ -> {}));
     takeSlots();
     assertEquals(new KeyCounts(3, 2, 3, 2000), db.visibleCounts());
     assertEquals(2, db.countInSlot('i'));

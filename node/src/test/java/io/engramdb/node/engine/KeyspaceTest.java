@@ -140,8 +140,8 @@ class KeyspaceTest {
     database.put(bytes("a2"), 0, 2, string("v"));
     database.put(bytes("b1"), 0, 2, string("v"));
     assertEquals(2, database.countInSlot('a'));
-    assertEquals(2, database.keysInSlot('a', 10).size());
-    assertEquals(1, database.keysInSlot('a', 1).size());
+    assertEquals(2, database.keysInSlot('a', 10, _ -> {}).size());
+    assertEquals(1, database.keysInSlot('a', 1, _ -> {}).size());
     KeyspaceValidator.validate(sliced);
     database.remove(a);
     assertEquals(1, database.countInSlot('a'));

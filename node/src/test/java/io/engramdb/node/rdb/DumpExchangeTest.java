@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLimits;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,11 +61,12 @@ class DumpExchangeTest {
       redis.callBytes(ascii("FUNCTION"), ascii("LOAD"), first);
       redis.callBytes(ascii("FUNCTION"), ascii("LOAD"), second);
       byte[] theirs = redis.callBytes(ascii("FUNCTION"), ascii("DUMP"));
-      List<byte[]> read = new ArrayList<>(FunctionDump.decode(theirs));
+      List<byte[]> read =
+          new ArrayList<>(FunctionDump.decode(ByteBuffer.wrap(theirs), CommandMemory.detached()));
       read.sort(Arrays::compare);
       assertArrayEquals(first, read.get(0));
       assertArrayEquals(second, read.get(1));
-      byte[] ours = FunctionDump.encode(List.of(first, second));
+      byte[] ours = FunctionDump.encode(List.of(first, second), CommandMemory.detached());
       redis.callBytes(ascii("FUNCTION"), ascii("RESTORE"), ours, ascii("FLUSH"));
       assertEquals("of first", redis.call("FCALL", "f", "0"));
       assertEquals("\u00e9", redis.call("FCALL", "g", "0"));

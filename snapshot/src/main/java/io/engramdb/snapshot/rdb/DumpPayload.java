@@ -3,6 +3,9 @@ package io.engramdb.snapshot.rdb;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,6 +14,12 @@ import java.util.List;
  * checksum. The same for the libraries of FUNCTION DUMP. Everything here is stateless.
  */
 public final class DumpPayload {
+  /** About the most that encoding holds of the nodes of a list or stream whose length it knows. */
+  public static final int MAX_HELD_NODE_BYTES = Packing.HELD_SIZE_BYTES;
+
+  /** The array header of a library's source, and the reference to it in a growing list. */
+  private static final long SOURCE_OVERHEAD_BYTES = 32;
+
   private static final int VERSION_SIZE_BYTES = 2;
   private static final int CHECKSUM_SIZE_BYTES = 8;
   private static final int BUFFER_SIZE_BYTES = 512;
@@ -35,10 +44,17 @@ public final class DumpPayload {
    */
   public static byte[] encode(int version, boolean compresses, Value value) throws RdbRefusal {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    RdbOutput output = new RdbOutput(bytes, compresses, BUFFER_SIZE_BYTES);
+    encode(version, compresses, value, bytes);
+    return bytes.toByteArray();
+  }
+
+  /** As {@link #encode(int, boolean, Value)}, into a stream in memory. */
+  public static void encode(int version, boolean compresses, Value value, OutputStream to)
+      throws RdbRefusal {
+    RdbOutput output = new RdbOutput(to, compresses, BUFFER_SIZE_BYTES);
     try {
       value.visit(new Writer(output, version));
-      return end(output, version, bytes);
+      end(output, version);
     } catch (RdbRefusal e) {
       throw e;
     } catch (IOException e) {
@@ -49,24 +65,29 @@ public final class DumpPayload {
   /** The payload of function libraries; version 10 or higher. */
   public static byte[] encodeFunctions(int version, boolean compresses, List<byte[]> sources) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    RdbOutput output = new RdbOutput(bytes, compresses, BUFFER_SIZE_BYTES);
+    encodeFunctions(version, compresses, sources, bytes);
+    return bytes.toByteArray();
+  }
+
+  /** As {@link #encodeFunctions(int, boolean, List)}, into a stream in memory. */
+  public static void encodeFunctions(
+      int version, boolean compresses, List<byte[]> sources, OutputStream to) {
+    RdbOutput output = new RdbOutput(to, compresses, BUFFER_SIZE_BYTES);
     try {
       for (byte[] source : sources) {
         output.writeByte(RdbOpcode.FUNCTION);
         output.writeString(source);
       }
-      return end(output, version, bytes);
+      end(output, version);
     } catch (IOException e) {
       throw new IllegalStateException("functions can't be written to memory", e);
     }
   }
 
-  private static byte[] end(RdbOutput output, int version, ByteArrayOutputStream bytes)
-      throws IOException {
+  private static void end(RdbOutput output, int version) throws IOException {
     output.writeLittle(version, VERSION_SIZE_BYTES);
     output.writeLittle(output.checksum(), CHECKSUM_SIZE_BYTES);
     output.flush();
-    return bytes.toByteArray();
   }
 
   /**
@@ -81,8 +102,20 @@ public final class DumpPayload {
   public static void decode(
       byte[] payload, int newestVersion, RdbLimits limits, RdbKey key, RdbVisitor visitor)
       throws RdbException {
-    RdbVersion version = checkFooter(payload, newestVersion);
-    RdbInput input = input(payload, limits);
+    decode(ByteBuffer.wrap(payload), newestVersion, limits, ReadMemory.UNLIMITED, key, visitor);
+  }
+
+  /** The same for the remaining bytes of a heap buffer, within that memory. */
+  public static void decode(
+      ByteBuffer payload,
+      int newestVersion,
+      RdbLimits limits,
+      ReadMemory memory,
+      RdbKey key,
+      RdbVisitor visitor)
+      throws RdbException {
+    RdbVersion version = checkFooter(payload.slice(), newestVersion);
+    RdbInput input = input(payload.slice(), limits, memory);
     ValueReader values = new ValueReader(input, limits, new ModuleReader(input, ModulePolicy.FAIL));
     read(
         input,
@@ -99,8 +132,15 @@ public final class DumpPayload {
   /** The sources of the libraries of a FUNCTION DUMP; otherwise as {@link #decode}. */
   public static List<byte[]> decodeFunctions(byte[] payload, int newestVersion, RdbLimits limits)
       throws RdbException {
-    checkFooter(payload, newestVersion);
-    RdbInput input = input(payload, limits);
+    return decodeFunctions(ByteBuffer.wrap(payload), newestVersion, limits, ReadMemory.UNLIMITED);
+  }
+
+  /** The same for the remaining bytes of a heap buffer, within that memory. */
+  public static List<byte[]> decodeFunctions(
+      ByteBuffer payload, int newestVersion, RdbLimits limits, ReadMemory memory)
+      throws RdbException {
+    checkFooter(payload.slice(), newestVersion);
+    RdbInput input = input(payload.slice(), limits, memory);
     List<byte[]> sources = new ArrayList<>();
     read(
         input,
@@ -111,14 +151,18 @@ public final class DumpPayload {
               throw input.fault(RdbFault.MALFORMED, offset, "something else than a function");
             }
             sources.add(input.readString());
+            memory.retain(sources.getLast().length + SOURCE_OVERHEAD_BYTES);
           }
         });
     return sources;
   }
 
-  private static RdbInput input(byte[] payload, RdbLimits limits) {
-    int size = payload.length - FOOTER_SIZE_BYTES;
-    return new RdbInput(new ByteArrayInputStream(payload, 0, size), size, limits.stringSizeBytes());
+  private static RdbInput input(ByteBuffer payload, RdbLimits limits, ReadMemory memory) {
+    int size = payload.limit() - FOOTER_SIZE_BYTES;
+    var bytes = new ByteArrayInputStream(payload.array(), payload.arrayOffset(), size);
+    RdbInput input = new RdbInput(bytes, size, limits.stringSizeBytes());
+    input.reportTo(memory);
+    return input;
   }
 
   private interface Work {
@@ -143,12 +187,13 @@ public final class DumpPayload {
     }
   }
 
-  private static RdbVersion checkFooter(byte[] payload, int newestVersion) throws RdbException {
-    int end = payload.length - CHECKSUM_SIZE_BYTES;
-    if (payload.length < FOOTER_SIZE_BYTES) {
+  private static RdbVersion checkFooter(ByteBuffer payload, int newestVersion) throws RdbException {
+    int end = payload.limit() - CHECKSUM_SIZE_BYTES;
+    if (payload.limit() < FOOTER_SIZE_BYTES) {
       throw new RdbException(RdbFault.TRUNCATED, 0, "the payload is too short");
     }
-    int number = payload[end - VERSION_SIZE_BYTES] & 0xff | (payload[end - 1] & 0xff) << Byte.SIZE;
+    payload.order(ByteOrder.LITTLE_ENDIAN);
+    int number = Short.toUnsignedInt(payload.getShort(end - VERSION_SIZE_BYTES));
     RdbVersion version = new RdbVersion(number >= FIRST_OF_VALKEY, number);
     // Valkey numbers its versions apart from those of Redis.
     int comparable = version.valkey() ? RdbVersion.NEWEST_READ : number;
@@ -158,11 +203,8 @@ public final class DumpPayload {
           end - VERSION_SIZE_BYTES,
           "a payload of version " + number + " can't be read");
     }
-    long stored = 0;
-    for (int i = CHECKSUM_SIZE_BYTES - 1; i >= 0; i--) {
-      stored = stored << Byte.SIZE | payload[end + i] & 0xff;
-    }
-    if (stored != RdbChecksum.update(0, payload, 0, end)) {
+    if (payload.getLong(end)
+        != RdbChecksum.update(0, payload.array(), payload.arrayOffset(), end)) {
       throw new RdbException(RdbFault.CHECKSUM, end, "the checksum of the payload is wrong");
     }
     return version;

@@ -1,6 +1,7 @@
 package io.engramdb.snapshot.rdb;
 
 import io.engramdb.snapshot.Invariant;
+import io.engramdb.snapshot.rdb.ReadMemory.Buffer;
 import io.engramdb.snapshot.rdb.encoding.Decimal;
 import java.io.IOException;
 import java.io.InputStream;
@@ -69,6 +70,7 @@ final class RdbInput {
   private byte[] compressed = EMPTY;
   private int compressedSize;
   private LongConsumer progress = offset -> {};
+  private ReadMemory memory = ReadMemory.UNLIMITED;
 
   /**
    * Input from a stream.
@@ -98,6 +100,14 @@ final class RdbInput {
 
   void onProgress(LongConsumer listener) {
     progress = listener;
+  }
+
+  void reportTo(ReadMemory account) {
+    memory = account;
+  }
+
+  ReadMemory memory() {
+    return memory;
   }
 
   /** Offset in the file of the next byte. */
@@ -249,14 +259,22 @@ final class RdbInput {
 
   /** A string as an array of the caller's own. */
   byte[] readString() throws IOException {
+    return readString(Buffer.STRING);
+  }
+
+  /** As {@link #readString()}, accounted as that buffer. */
+  byte[] readString(Buffer use) throws IOException {
     long length = beginString();
     if (!encoded) {
-      return readRaw(EMPTY, checkedSize(length, "a string"));
+      int size = checkedSize(length, "a string");
+      memory.use(use, size);
+      return readRaw(EMPTY, size);
     }
     if (length != LZF) {
       return Decimal.bytes(readNumber((int) length));
     }
     int size = readCompressed();
+    memory.use(use, size);
     byte[] string = new byte[size];
     decompress(string, size);
     return string;
@@ -275,6 +293,7 @@ final class RdbInput {
     }
     if (encoded) {
       int size = readCompressed();
+      beforeBlob(size);
       if (blob.length < size) {
         blob = new byte[size];
       }
@@ -282,8 +301,17 @@ final class RdbInput {
       return size;
     }
     int size = checkedSize(length, "a string");
+    beforeBlob(size);
     blob = readRaw(blob, size);
     return size;
+  }
+
+  private void beforeBlob(int size) {
+    if (blob.length < size) {
+      blob = EMPTY;
+      memory.use(Buffer.PACKED, size);
+      memory.use(Buffer.UNPACKED, size);
+    }
   }
 
   /** Holds the string of the last {@link #readBlob} at its start. */
@@ -369,6 +397,7 @@ final class RdbInput {
     if (to > (long) Lzf.MAX_EXPANSION * size) {
       throw fault(RdbFault.MALFORMED, stringOffset, from + " compressed bytes can't become " + to);
     }
+    memory.use(Buffer.COMPRESSED, size);
     compressed = readRaw(compressed, size);
     compressedSize = size;
     return result;

@@ -1,5 +1,6 @@
 package io.engramdb.snapshot.rdb;
 
+import io.engramdb.snapshot.rdb.ReadMemory.Buffer;
 import io.engramdb.snapshot.rdb.encoding.ListpackCursor;
 import io.engramdb.snapshot.rdb.encoding.PackedException;
 import java.io.IOException;
@@ -17,6 +18,12 @@ final class StreamReader {
 
   /** Elements of an entry beside fields and values: flags and two parts of the id. */
   private static final int ENTRY_HEAD = 3;
+
+  /** The array header of a field or value, and the reference to it. */
+  private static final long WORD_BYTES = 24;
+
+  /** The objects of a producer or of one of its messages. */
+  private static final long PRODUCER_ITEM_BYTES = 96;
 
   private final RdbInput input;
   private final ValueReader values;
@@ -80,7 +87,7 @@ final class StreamReader {
     consumers.clear(0);
     for (long i = 0; i < count; i++) {
       long offset = input.offset();
-      byte[] name = values.take(input.readString());
+      byte[] name = readRetained();
       if (!consumers.add(name)) {
         throw twice(offset, "producer", name);
       }
@@ -94,13 +101,19 @@ final class StreamReader {
             "messages of producers are more than the limit of " + maxPendingEntries);
       }
       for (long j = 0; j < messageCount; j++) {
-        byte[] id = values.take(input.readString());
+        byte[] id = readRetained();
         messages.add(new StreamProducers.Message(id, readId()));
       }
       producers.add(new StreamProducers.Producer(name, messages));
     }
     return new StreamProducers(
         durationSeconds, maxMessages, producers, input.readLength(), input.readLength());
+  }
+
+  private byte[] readRetained() throws IOException {
+    byte[] string = values.take(input.readString());
+    input.memory().retain(string.length + PRODUCER_ITEM_BYTES);
+    return string;
   }
 
   private StreamState readState(int layout) throws IOException {
@@ -162,7 +175,9 @@ final class StreamReader {
   private void entries(RdbVisitor visitor) throws IOException, PackedException {
     int live = smallNumber("the count of entries");
     int deleted = smallNumber("the count of deleted entries");
-    masterFields = new byte[smallNumber("the count of fields")][];
+    int shared = smallNumber("the count of fields");
+    input.memory().use(Buffer.SHARED_FIELDS, shared * WORD_BYTES);
+    masterFields = new byte[shared][];
     for (int i = 0; i < masterFields.length; i++) {
       element();
       masterFields[i] = cursor.bytes();
@@ -193,6 +208,7 @@ final class StreamReader {
     long sequence = nodeSequence + number();
     boolean same = (flags & SAME_FIELDS) != 0;
     int fields = same ? masterFields.length : smallNumber("the count of fields");
+    input.memory().use(Buffer.ENTRY, 2 * WORD_BYTES * fields);
     byte[][] fieldsAndValues = new byte[2 * fields][];
     for (int i = 0; i < fields; i++) {
       if (same) {
@@ -297,6 +313,7 @@ final class StreamReader {
           countOffset,
           count + " pending entries of a group are more than the limit of " + maxPendingEntries);
     }
+    input.memory().use(Buffer.PENDING, count * RdbLimits.PENDING_SIZE_BYTES);
     for (long i = 0; i < count; i++) {
       long offset = input.offset();
       long ms = input.readBig(8);

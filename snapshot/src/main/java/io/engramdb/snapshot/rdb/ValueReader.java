@@ -173,6 +173,10 @@ final class ValueReader {
     return unique(input.readString(), what, offset);
   }
 
+  private byte[] readFieldValue() throws IOException {
+    return take(input.readString(ReadMemory.Buffer.FIELD_VALUE));
+  }
+
   private byte[] unique(PackedCursor cursor, String what) throws RdbException {
     return unique(cursor.bytes(), what, input.offsetInString(cursor.offset()));
   }
@@ -275,7 +279,7 @@ final class ValueReader {
     visitor.beginHash(key, count, false);
     for (long i = 0; i < count; i++) {
       byte[] field = readUnique("field");
-      visitor.field(field, take(input.readString()), RdbKey.NO_EXPIRY);
+      visitor.field(field, readFieldValue(), RdbKey.NO_EXPIRY);
     }
     endTracked(visitor);
   }
@@ -303,7 +307,7 @@ final class ValueReader {
         checkFieldExpiry(expireAtMs, offset);
       }
       byte[] field = readUnique("field");
-      visitor.field(field, take(input.readString()), expireAtMs);
+      visitor.field(field, readFieldValue(), expireAtMs);
     }
     endTracked(visitor);
   }
@@ -333,7 +337,7 @@ final class ValueReader {
     visitor.beginHash(key, count, true);
     for (long i = 0; i < count; i++) {
       byte[] field = readUnique("field");
-      byte[] value = take(input.readString());
+      byte[] value = readFieldValue();
       long offset = input.offset();
       long expireAtMs = input.readLittle(8);
       if (expireAtMs != RdbKey.NO_EXPIRY) {

@@ -300,7 +300,7 @@ public final class IdempotentMessages {
 
   // --- as a part of a value
 
-  long sizeBytes() {
+  public long sizeBytes() {
     return OWN_BYTES + HeapSize.ofReferences(producers.weighedBuckets()) + contentBytes;
   }
 

@@ -144,6 +144,10 @@ public final class StreamValue extends Value {
       contentBytes -= block.sizeBytes();
     }
     block.append(id, fields);
+    if (block.formatBytes() >= blockLimitBytes(limits)) {
+      // Closing may copy the block, and only this command has reserved the memory for that.
+      block.close();
+    }
     contentBytes += block.sizeBytes();
     length++;
     entriesAdded = counted(entriesAdded);
@@ -158,12 +162,13 @@ public final class StreamValue extends Value {
     for (int i = 0; i < 2 * fields.pairs(); i++) {
       added += fields.word(i).length();
     }
-    long limit = limits.streamBlockBytes;
-    if (limit == 0 || limit > MAX_BLOCK_BYTES) {
-      limit = MAX_BLOCK_BYTES;
-    }
-    return block.formatBytes() + added >= limit
+    return block.formatBytes() + added >= blockLimitBytes(limits)
         || (limits.streamBlockEntries > 0 && block.places() >= limits.streamBlockEntries);
+  }
+
+  private static long blockLimitBytes(ValueLimits limits) {
+    long limit = limits.streamBlockBytes;
+    return limit == 0 || limit > MAX_BLOCK_BYTES ? MAX_BLOCK_BYTES : limit;
   }
 
   // --- reading
