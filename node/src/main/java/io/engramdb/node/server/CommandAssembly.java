@@ -2,13 +2,9 @@ package io.engramdb.node.server;
 
 import io.engramdb.node.cluster.SlotCheck;
 import io.engramdb.node.command.AdmissionCheck;
-import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ShardControl;
-import io.engramdb.node.commands.AllCommands;
-import io.engramdb.node.commands.MigrateCommands;
 import io.engramdb.node.commands.ShardServices;
-import io.engramdb.node.commands.TransactionCommands;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.net.RestoreSockets;
@@ -16,7 +12,6 @@ import io.engramdb.node.security.AclCheck;
 import io.engramdb.node.security.AuthCheck;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.sentinel.EventPublisher;
-import io.engramdb.node.sentinel.SentinelCommands;
 import io.engramdb.node.sentinel.SentinelPort;
 import io.engramdb.node.shard.CommandSet;
 import io.engramdb.node.shard.Shard;
@@ -53,18 +48,17 @@ record CommandAssembly(ShardServices services, CommandSet commands) {
             shard::commandTable,
             cluster ? status::view : null);
 
-    List<CommandFamily> families = new ArrayList<>(AllCommands.dataFamilies(storage.valueLimits()));
-    families.add(new MigrateCommands(restoreSockets, control, cluster));
-    families.add(new TransactionCommands());
-    families.addAll(AllCommands.scriptFamilies(clients.scripts()));
-    families.addAll(
-        AllCommands.connectionFamilies(users, status, cluster, clients::sessions, clients::hub));
-    families.addAll(AllCommands.serverFamilies(services));
     SentinelViews sentinel = new SentinelViews(configuration, shard, status, peers.endpoints());
-    families.add(new SentinelCommands(sentinel));
-    CommandTable.Builder builder = new CommandTable.Builder();
-    families.forEach(family -> family.register(builder));
-    CommandTable table = renamed(builder.build(), configuration);
+    CommandTable original =
+        ShardCommands.table(
+            services,
+            storage.valueLimits(),
+            restoreSockets,
+            users,
+            clients.sessions(),
+            clients.hub(),
+            sentinel);
+    CommandTable table = renamed(original, configuration);
     clients.sessions().serveSentinelPort(SentinelPort.commands(table, sentinel));
     publishEvents(context, storage, new EventPublisher(sentinel, clients.hub()));
 

@@ -1,7 +1,9 @@
 package io.engramdb.node.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.engramdb.node.base.Allocated;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
@@ -10,7 +12,6 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.Replication;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -123,19 +124,16 @@ class SlotCheckTest {
 
   @Test
   void anAcceptedCommandAllocatesNothing() {
-    com.sun.management.ThreadMXBean threads =
-        (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
     Args args = Args.of("mset", "{t}a", "1", "{t}b", "2");
-    int accepted = 0;
-    for (int i = 0; i < 20_000; i++) {
-      accepted += check.refuse(mset, args, client) == null ? 1 : 0;
-    }
-    long before = threads.getCurrentThreadAllocatedBytes();
-    for (int i = 0; i < 10_000; i++) {
-      accepted += check.refuse(mset, args, client) == null ? 1 : 0;
-    }
-    long allocated = threads.getCurrentThreadAllocatedBytes() - before;
-    assertEquals(30_000, accepted);
+    Runnable checks =
+        () -> {
+          for (int i = 0; i < 10_000; i++) {
+            assertNull(check.refuse(mset, args, client));
+          }
+        };
+    checks.run();
+    checks.run();
+    long allocated = Allocated.by(checks);
     assertEquals(0, allocated / 10_000, allocated + " bytes for 10,000 commands");
   }
 

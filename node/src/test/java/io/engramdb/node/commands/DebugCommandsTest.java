@@ -3,11 +3,11 @@ package io.engramdb.node.commands;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.Allocated;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.ConfigSources;
 import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.config.Configuration;
-import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -45,13 +45,9 @@ class DebugCommandsTest {
     harness.run("HSET", "hash", large, large);
     harness.run("SADD", "set", large);
     harness.run("ZADD", "zset", "1", large);
-    var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-    long before = threads.getCurrentThreadAllocatedBytes();
-    String digest = harness.run("DEBUG", "DIGEST");
-    long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+    long allocated = Allocated.by(() -> assertEquals(41, harness.run("DEBUG", "DIGEST").length()));
 
-    assertEquals(41, digest.length(), digest);
     assertTrue(allocated < large.length(), allocated + " bytes");
   }
 

@@ -2,7 +2,7 @@ package io.engramdb.node.scripts;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.management.ThreadMXBean;
+import io.engramdb.node.base.Allocated;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ReplyBuffer;
@@ -11,7 +11,6 @@ import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.resp.Resp3ReplyWriter;
 import io.engramdb.node.shard.ReplayExecutor;
-import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 
 /** Handlers of the hot path leave no garbage behind: pauses of the collector are latency. */
@@ -45,12 +44,14 @@ class AllocationTest {
     for (int i = 0; i < WARM_UP_ROUNDS; i++) {
       run(args);
     }
-    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    long before = threads.getCurrentThreadAllocatedBytes();
-    for (int i = 0; i < ROUNDS; i++) {
-      run(args);
-    }
-    double perCommand = (threads.getCurrentThreadAllocatedBytes() - before) / (double) ROUNDS;
+    long allocated =
+        Allocated.by(
+            () -> {
+              for (int i = 0; i < ROUNDS; i++) {
+                run(args);
+              }
+            });
+    double perCommand = allocated / (double) ROUNDS;
     assertTrue(
         perCommand < TOLERATED_BYTES_PER_COMMAND,
         () -> String.join(" ", words) + " allocates " + perCommand + " bytes");

@@ -2,9 +2,8 @@ package io.engramdb.node.scripts;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.management.ThreadMXBean;
+import io.engramdb.node.base.Allocated;
 import io.engramdb.node.command.Args;
-import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -32,10 +31,8 @@ class LongArgumentTest {
   }
 
   private void assertCheapError(String error, String... words) {
-    ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
     Args request = Args.of(words);
-    long before = threads.getCurrentThreadAllocatedBytes();
-    assertTrue(shard.run(request).contains(error), words[0]);
-    assertTrue(threads.getCurrentThreadAllocatedBytes() - before < LARGE, words[0]);
+    long allocated = Allocated.by(() -> assertTrue(shard.run(request).contains(error), words[0]));
+    assertTrue(allocated < LARGE, words[0]);
   }
 }

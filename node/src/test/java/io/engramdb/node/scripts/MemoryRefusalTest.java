@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Commands whose memory their request does not reveal are refused before they change anything. */
+/** What follows a refusal for memory. {@code CommandMemoryTest} covers the single commands. */
 class MemoryRefusalTest {
   private static final int ELEMENTS = 40_000;
 
@@ -32,7 +32,6 @@ class MemoryRefusalTest {
   @BeforeEach
   void fill() {
     run("SETRANGE string 3000000 x");
-    run("SETRANGE text 5000 x");
     run("RPUSH list " + many("#") + " " + "x".repeat(2 << 20));
     run("SADD set " + many("m#"));
     run("GEOADD places " + many("1.# 1.# m#"));
@@ -57,41 +56,6 @@ class MemoryRefusalTest {
     assertEquals(0, shard.budget().usedBytes(MemoryBudget.Use.TEMPORARY), name);
     shard.budget().charge(MemoryBudget.Use.CLIENTS, -taken);
     assertFalse(shard.run(command).startsWith(error), name);
-  }
-
-  @Test
-  void commandsOnLargeValues() {
-    for (String command :
-        """
-        SETRANGE new 2000000 x
-        SETBIT new 30000000 1
-        BITFIELD new SET u8 60000000 1
-        APPEND string x
-        BITOP NOT new string
-        LCS text text
-        COPY hash new REPLACE
-        DUMP set
-        SORT list ALPHA STORE new
-        RPOPLPUSH list list
-        SUNION set set
-        SINTERSTORE new set
-        SSCAN set 0 COUNT 100000
-        SPOP set 30000
-        ZUNIONSTORE new 1 places
-        ZRANGESTORE new places 0 -1
-        GEOSEARCHSTORE new places FROMLONLAT 1 1 BYRADIUS 900 km
-        HSCAN hash 0 COUNT 100000
-        HGETDEL hash FIELDS 2 f1 big
-        XREADGROUP GROUP fresh second STREAMS stream >
-        XREADGROUP GROUP busy first STREAMS stream 0
-        XAUTOCLAIM stream busy second 0 0 COUNT 100000
-        XTRIM stream MAXLEN 0 DELREF
-        """
-            .lines()
-            .toList()) {
-      assertRefusedOnlyWithoutMemory(Args.of(command.split(" ", -1)), "-OOM");
-      run("DEL new");
-    }
   }
 
   private String payload(String command) {

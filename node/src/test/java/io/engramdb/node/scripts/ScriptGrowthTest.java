@@ -4,10 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.management.ThreadMXBean;
+import io.engramdb.node.base.Allocated;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.script.ScriptHost;
-import java.lang.management.ManagementFactory;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
@@ -22,8 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @NullMarked
 class ScriptGrowthTest {
-
-  private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   /** Covers what the JVM allocates for itself while it links and compiles. */
   private static final long TOLERATED_BYTES = 2 << 20;
@@ -153,10 +150,14 @@ class ScriptGrowthTest {
   }
 
   private Work measure(String... request) {
-    Work before = new Work(THREADS.getCurrentThreadAllocatedBytes(), polls);
-    String reply = call(request);
-    assertFalse(reply.startsWith("-"), reply);
-    return new Work(THREADS.getCurrentThreadAllocatedBytes(), polls).minus(before);
+    long pollsBefore = polls;
+    long bytes =
+        Allocated.by(
+            () -> {
+              String reply = call(request);
+              assertFalse(reply.startsWith("-"), reply);
+            });
+    return new Work(bytes, polls - pollsBefore);
   }
 
   private String call(String... request) {

@@ -2,15 +2,17 @@ package io.engramdb.node.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.management.ThreadMXBean;
+import io.engramdb.node.base.Allocated;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.ColdStore.Space;
 import io.engramdb.node.engine.EvictionPolicy;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.MemoryColdStore;
-import java.lang.management.ManagementFactory;
+import io.engramdb.node.rdb.DatasetDigest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -121,16 +123,28 @@ class SpillTest {
   }
 
   @Test
+  void aDigestAsksForTheMemoryOfAColdValue() {
+    node.call("SET large " + PADDING.repeat(2000));
+    node.tick(100);
+    assertTrue(node.isCold("large"));
+    long taken = node.budget.availableBytes() - (1 << 20);
+    node.budget.charge(MemoryBudget.Use.CLIENTS, taken);
+    node.shard.memory().begin(() -> false, false);
+    assertThrows(MemoryBudget.Exceeded.class, () -> DatasetDigest.of(node.keyspaces));
+    node.budget.charge(MemoryBudget.Use.CLIENTS, -taken);
+    assertNotEquals(DatasetDigest.ofNothing(), DatasetDigest.of(node.keyspaces));
+    node.shard.memory().end();
+  }
+
+  @Test
   void samplingCopiesNoKeys() {
     node.shard.limitMemory(0);
     String name = "k".repeat(100_000);
     IntStream.range(0, 100).forEach(i -> node.call("SET " + name + i + " " + PADDING.repeat(20)));
     node.shard.limitMemory(node.keyspaces.usedBytes() - 1);
-    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    long before = threads.getCurrentThreadAllocatedBytes();
-    node.tick(100);
+    long allocated = Allocated.by(() -> node.tick(100));
     assertEquals(1, node.stats().flashItems());
-    assertTrue(threads.getCurrentThreadAllocatedBytes() - before < 30L * name.length());
+    assertTrue(allocated < 30L * name.length());
   }
 
   @Test

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.management.ManagementFactory;
+import io.engramdb.node.base.Allocated;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -140,12 +140,13 @@ class ListValueTest {
     original.pushTail(large, limits);
     ListValue replaced = (ListValue) original.copy();
     ListValue removed = (ListValue) original.copy();
-    var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-    long before = threads.getCurrentThreadAllocatedBytes();
-    replaced.set(0, small, limits);
-    assertEquals(1, removed.remove(large, 1, false));
-    long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+    long allocated =
+        Allocated.by(
+            () -> {
+              replaced.set(0, small, limits);
+              assertEquals(1, removed.remove(large, 1, false));
+            });
 
     assertTrue(allocated < large.length(), allocated + " bytes");
     assertTrue(replaced.contains(small));
