@@ -13,10 +13,13 @@ import io.engramdb.node.engine.LibraryHead;
 import io.engramdb.node.engine.StoredScripts;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -152,10 +155,11 @@ public final class FunctionLibraries {
     // The libraries are compiled one at a time, and then copied into effects.
     context.memory().require(Math.max(ScriptCache.COMPILING_COPIES * longest, size));
     List<Library> added = new ArrayList<>();
+    Set<Bytes> names = new HashSet<>();
     try {
       for (byte[] text : texts) {
         Bytes name = head(Bytes.wrap(text)).name();
-        if (added.stream().anyMatch(each -> each.name().equals(name))) {
+        if (!names.add(name)) {
           throw alreadyThere(name);
         }
         added.add(compiled(Bytes.wrap(text), LuaRuntime.MAX_LOAD_MS));
@@ -170,16 +174,15 @@ public final class FunctionLibraries {
   /** Takes compiled libraries in, or none of them: then they are released. */
   private void exchange(ExecutionContext context, List<Library> added, RestorePolicy policy) {
     boolean flushes = policy == RestorePolicy.FLUSH;
-    Map<Bytes, Library> next = flushes ? new LinkedHashMap<>() : new LinkedHashMap<>(libraries);
-    Map<Bytes, Function> nextFunctions;
+    List<Library> replaced = flushes ? List.copyOf(libraries.values()) : sameNamed(added);
+    Map<Bytes, Function> addedFunctions;
     try {
-      for (Library each : added) {
-        if (next.remove(each.name()) != null && policy == RestorePolicy.APPEND) {
-          throw CommandError.err("Library " + each.name() + " already exists");
-        }
-        next.put(each.name(), each);
+      if (policy == RestorePolicy.APPEND && !replaced.isEmpty()) {
+        throw CommandError.err("Library " + replaced.getFirst().name() + " already exists");
       }
-      nextFunctions = index(next);
+      Set<Bytes> freed = new HashSet<>();
+      replaced.forEach(old -> old.functions().forEach(each -> freed.add(folded(each.name()))));
+      addedFunctions = index(added, name -> functions.containsKey(name) && !freed.contains(name));
     } catch (CommandError e) {
       added.forEach(this::release);
       throw e;
@@ -192,14 +195,19 @@ public final class FunctionLibraries {
       stored.putLibrary(each.name(), each.text());
       record(context, "load", ascii("replace"), each.text().array());
     }
-    for (Library each : libraries.values()) {
-      if (next.get(each.name()) != each) {
-        release(each);
-      }
+    for (Library old : replaced) {
+      libraries.remove(old.name());
+      old.functions().forEach(each -> functions.remove(folded(each.name()), each));
+      release(old);
     }
-    libraries = next;
-    functions = nextFunctions;
+    added.forEach(each -> libraries.put(each.name(), each));
+    functions.putAll(addedFunctions);
     sourceVersion = stored.libraryVersion();
+  }
+
+  /** The present libraries that have the name of one of these. */
+  private List<Library> sameNamed(List<Library> added) {
+    return added.stream().map(each -> libraries.get(each.name())).filter(Objects::nonNull).toList();
   }
 
   /** FUNCTION DELETE. */
@@ -285,11 +293,12 @@ public final class FunctionLibraries {
     library.functions().forEach(each -> host.runtime().release(each.callback()));
   }
 
-  private static Map<Bytes, Function> index(Map<Bytes, Library> libraries) {
+  private static Map<Bytes, Function> index(List<Library> libraries, Predicate<Bytes> isTaken) {
     Map<Bytes, Function> index = new HashMap<>();
-    for (Library library : libraries.values()) {
+    for (Library library : libraries) {
       for (Function function : library.functions()) {
-        if (index.putIfAbsent(folded(function.name()), function) != null) {
+        Bytes name = folded(function.name());
+        if (isTaken.test(name) || index.putIfAbsent(name, function) != null) {
           throw CommandError.err("Function " + function.name() + " already exists");
         }
       }
@@ -328,7 +337,7 @@ public final class FunctionLibraries {
               try {
                 Library library = known == null ? compiled(text, LuaRuntime.MAX_RELOAD_MS) : known;
                 next.put(name, library);
-                nextFunctions.putAll(index(Map.of(name, library)));
+                nextFunctions.putAll(index(List.of(library), _ -> false));
               } catch (CommandError e) {
                 // Only a file of somebody else can hold such a library: what a client loads works.
                 LOG.error("library {} can't be used: {}", name, e.getMessage());

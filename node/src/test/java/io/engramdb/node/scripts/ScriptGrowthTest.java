@@ -105,6 +105,21 @@ class ScriptGrowthTest {
   }
 
   @Test
+  void loadingALibraryIgnoresTheOthers() {
+    String text =
+        """
+        #!lua name=%s
+        for i = 1, %d do redis.register_function('%1$s' .. i, function() end) end
+        """;
+    measure("FUNCTION", "LOAD", text.formatted("small", 1));
+    Work alone = measure("FUNCTION", "LOAD", "REPLACE", text.formatted("small", 1));
+    for (int i = 0; i < 100; i++) {
+      measure("FUNCTION", "LOAD", text.formatted("other" + i + "_", 400));
+    }
+    expectNoGrowth(alone, measure("FUNCTION", "LOAD", "REPLACE", text.formatted("small", 1)));
+  }
+
+  @Test
   void gsubWithAFunctionNeedsMemoryForItsResultOnly() {
     scripts.start(new MemoryBudget(8 << 20));
     String script =
