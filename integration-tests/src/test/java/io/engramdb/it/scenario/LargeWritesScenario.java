@@ -62,6 +62,22 @@ class LargeWritesScenario {
     }
   }
 
+  @Test
+  void aScriptThatRanOutOfMemorySucceedsFromThenOn() throws IOException {
+    String script = "for i = 1, 4000 do redis.call('SET', ARGV[1] .. i, ('x'):rep(4000)) end";
+    ClusterOptions options =
+        OPTIONS.withReplicas(0).with("--single-node", "--set", "maxmemory-policy=allkeys-lru");
+    try (Cluster cluster = Cluster.start(options);
+        RespClient client = cluster.connect(cluster.awaitPrimary(), HUNG)) {
+      int failures = 0;
+      for (int i = 0; i < 14; i++) {
+        failures += client.call("EVAL", script, "0", i + ":").isError() ? 1 : 0;
+      }
+      assertTrue(failures <= 1, failures + " calls failed");
+      assertTrue(NodeInfo.of(client).number("evicted_keys") > 0);
+    }
+  }
+
   private static void writeAndRead(RespClient client, int length) throws IOException {
     for (String key : new String[] {"a", "b", "c"}) {
       String value = key.repeat(length);

@@ -422,6 +422,9 @@ public final class CommandExecutor implements TransactionPort {
       // Discards the messages that it has published.
       batch.abort(CommandError.DOES_NOT_FIT);
     }
+    if (spec.runsScript() && memory.refusal() != null && batch.hasChanged()) {
+      room.scriptRanOut(args);
+    }
     ShardState stateBefore = stateCheck.state();
     CommandError abortReason = batch.end();
     repeats &= stateCheck.state() == stateBefore;
