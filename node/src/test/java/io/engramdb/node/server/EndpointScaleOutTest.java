@@ -49,7 +49,7 @@ class EndpointScaleOutTest {
 
       checkContains(queued, "EXEC", "-EXECABORT");
       checkContains(client, SORT, "denied in cluster mode");
-      checkContains(client, TWO_SLOTS, "-CROSSSLOT");
+      checkContains(client, TWO_SLOTS, "do not hash to the same slot");
       checkContains(client, NO_CLUSTER, "'no-cluster' flag");
       check(client, "MGET b c rank:x", "*3|$1|1|$1|1|$1|2|");
     }
