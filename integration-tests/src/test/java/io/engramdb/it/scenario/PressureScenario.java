@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>Full run: {@code -Dengram.test.pressureSeconds=1200}.
  */
+@Tag("long")
 class PressureScenario {
   private static final int HEAP_MB = Settings.size("pressureHeapMb", 256);
   private static final int VALUE_LIMIT = (int) (((long) HEAP_MB << 20) / 6);

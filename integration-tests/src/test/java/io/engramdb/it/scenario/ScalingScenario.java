@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Scaling together with supervision, backups and shared processes. */
 @NullMarked
 @Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("long")
 class ScalingScenario {
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -72,7 +73,6 @@ class ScalingScenario {
   }
 
   @Test
-  @Tag("long")
   void sharedProcessesScaleAndHealOverTls() throws Exception {
     cluster.up("--shards-per-node 3 --replicas 1 --heap 160m --tls");
     Process supervisor = supervise();
@@ -96,7 +96,6 @@ class ScalingScenario {
   }
 
   @Test
-  @Tag("long")
   void backupsRestoreAfterShardsCameAndWent() throws Exception {
     String store = "file:" + temp.resolve("store");
     String other = "file:" + temp.resolve("other");
@@ -141,7 +140,6 @@ class ScalingScenario {
   }
 
   @Test
-  @Tag("long")
   void aHeapShrinksOnlyIfTheDataFits() throws Exception {
     cluster.up("--single-node --heap 400m");
     try (RespClient client = RespClient.connect(cluster.endpoint())) {
@@ -178,7 +176,6 @@ class ScalingScenario {
   }
 
   @Test
-  @Tag("long")
   void portsAreAddedToARunningClusterWithoutReplicas() throws Exception {
     cluster.up("--replicas 0 --heap 160m");
     int endpoint = cluster.port() + 20;
