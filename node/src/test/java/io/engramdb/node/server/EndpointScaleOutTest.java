@@ -51,7 +51,8 @@ class EndpointScaleOutTest {
       checkContains(client, SORT, "denied in cluster mode");
       checkContains(client, TWO_SLOTS, "do not hash to the same slot");
       checkContains(client, NO_CLUSTER, "'no-cluster' flag");
-      check(client, "MGET b c rank:x", "*3|$1|1|$1|1|$1|2|");
+      // The refused script has made its first write, as in Redis Cluster.
+      check(client, "MGET b c rank:x", "*3|$1|2|$1|1|$1|2|");
     }
   }
 }
