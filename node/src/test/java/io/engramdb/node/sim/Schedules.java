@@ -845,7 +845,7 @@ final class Schedules {
     check(call(primary, "GET", "b").equals(SimReply.NIL), "the pipeline went on behind it");
   }
 
-  /** Who waits for a key on a primary that is deposed is disconnected without a reply. */
+  /** A deposed primary disconnects its blocked clients without a reply. */
   void whoIsBlockedIsDisconnectedWithTheEpoch() {
     begin();
     TestClient waiter = send(primary, "BLPOP", "k", "0");

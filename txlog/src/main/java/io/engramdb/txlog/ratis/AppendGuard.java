@@ -104,7 +104,7 @@ final class AppendGuard {
     throw new IOException("term moved from " + sent + " to " + term);
   }
 
-  private static RaftGroupId group(AppendEntriesRequestProto request) {
+  static RaftGroupId group(AppendEntriesRequestProto request) {
     return RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
   }
 

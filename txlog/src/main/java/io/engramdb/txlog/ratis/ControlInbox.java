@@ -19,7 +19,6 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
@@ -206,11 +205,10 @@ final class ControlInbox implements FrameListener, AutoCloseable {
       return;
     }
     heartbeatNs = System.nanoTime();
-    RaftGroupId group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
     leaderCommit.report(
         request.getLeaderTerm(),
         LeaderCommit.reportedBy(request),
-        CommittedEntryStateMachine.deliveredIndex(server.getDivision(group)),
+        CommittedEntryStateMachine.deliveredIndex(server.getDivision(AppendGuard.group(request))),
         heartbeatNs);
     server
         .appendEntriesAsync(AppendGuard.withProvenCommit(request))
