@@ -19,6 +19,9 @@
   <modules>
     <module>txlog</module>
     <module>snapshot</module>
+    <module>node/core</module>
+    <module>node/server</module>
+    <module>node/tools</module>
     <module>node</module>
     <module>client-compat</module>
     <module>integration-tests</module>
@@ -57,17 +60,15 @@
     <prometheus.version>1.7.0</prometheus.version>
     <!-- Nullness annotations only; no code at run time. -->
     <jspecify.version>1.0.1</jspecify.version>
-    <!-- Multi-producer queues for the shard mailbox. -->
     <!-- LuaJIT 2.1 for scripts, MIT. Only luajava's native binaries are used; see node/DESIGN.md. -->
     <luajava.version>4.0.2</luajava.version>
-    <jctools.version>4.0.7</jctools.version>
     <junit.version>6.1.3</junit.version>
     <jedis.version>8.0.2</jedis.version>
     <redisson.version>4.7.0</redisson.version>
     <spring-data-redis.version>4.1.1</spring-data-redis.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <!-- Microbenchmarks, profile "bench" of node only. -->
+    <!-- Microbenchmarks, profile "bench" of node/core only. -->
     <jmh.version>1.37</jmh.version>
     <!-- S3. Every 2.57.x needs an eventstream that the registry lacks; 2.56.0 is the newest complete one. -->
     <awssdk.version>2.56.0</awssdk.version>
@@ -82,8 +83,7 @@
     <!-- The Kubernetes operator and its client. -->
     <operator-sdk.version>5.3.2</operator-sdk.version>
     <fabric8.version>7.9.0</fabric8.version>
-    <!-- They write the image and the archives without Docker or dpkg. -->
-    <jib.version>0.28.1</jib.version>
+    <!-- Writes the image and the archives without Docker or dpkg. -->
     <commons-compress.version>1.28.0</commons-compress.version>
     <!-- An S3 server that checks signatures, for tests. -->
     <s3proxy.version>4.1.0</s3proxy.version>

@@ -5,7 +5,7 @@
 # shellcheck source=.mvn/tools.sh
 . "$home/.mvn/tools.sh"
 
-sources=("$home"/pom.xml "$home"/{node,txlog,snapshot}/{pom.xml,src/main})
+sources=("$home"/{,node/}pom.xml "$home"/{node/{core,server,tools},txlog,snapshot}/{pom.xml,src/main})
 if [ "$module" != node ]; then
   sources+=(
     "$home"/deploy/pom.xml "$home"/{deploy/operator,deploy/control-plane,"$module"}/{pom.xml,src/main}
@@ -35,7 +35,7 @@ build() {
   log=$(mktemp) || exit 3
   begun=$(mktemp) || exit 3
   # Maven writes into the jars that it replaces; servers that run go on reading the old ones.
-  for jar in "$home"/node/target/*.jar "$home"/node/target/lib/{txlog,snapshot}-*.jar; do
+  for jar in "$home"/node/target/*.jar "$home"/node/target/lib/{node,txlog,snapshot}-*.jar; do
     [ -f "$jar" ] && cp -p "$jar" "$jar.new" && mv "$jar.new" "$jar"
   done
   say "building (the first time takes a minute or more, libraries are downloaded) ..."

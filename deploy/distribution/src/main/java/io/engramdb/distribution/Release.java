@@ -9,7 +9,7 @@ record Release(Path checkout, String version, Architecture architecture) {
 
   /** Describes the build that runs this process. */
   static Release current(Path checkout) throws IOException {
-    String nodeJar = Installation.nodeClasses().getFileName().toString();
+    String nodeJar = Installation.nodeJar().getFileName().toString();
     return new Release(
         checkout, nodeJar.replaceFirst("node-(.+)\\.jar", "$1"), Architecture.current());
   }

@@ -1,8 +1,8 @@
 package io.engramdb.control.platform;
 
 import io.engramdb.control.model.Cluster;
-import io.engramdb.node.backup.RestoreRequest;
 import io.engramdb.node.replication.ServerAddress;
+import io.engramdb.node.restore.RestoreRequest;
 import io.engramdb.snapshot.objects.StoreUrl;
 import java.io.IOException;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.RestoreSource;
 import io.engramdb.control.platform.ClusterHandles;
-import io.engramdb.node.backup.RestoreRequest;
+import io.engramdb.node.restore.RestoreRequest;
 import io.engramdb.snapshot.objects.StoreUrl;
 import java.io.IOException;
 import java.nio.file.Path;

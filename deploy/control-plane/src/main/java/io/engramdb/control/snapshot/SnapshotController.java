@@ -10,7 +10,7 @@ import io.engramdb.control.platform.Topology;
 import io.engramdb.control.tag.Tags;
 import io.engramdb.control.worker.Failures;
 import io.engramdb.control.worker.Workers;
-import io.engramdb.node.backup.SnapshotFiles;
+import io.engramdb.node.restore.SnapshotFiles;
 import io.engramdb.snapshot.objects.ObjectStore;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.rdb.RdbException;

@@ -3,7 +3,7 @@ package io.engramdb.control.snapshot;
 import io.engramdb.control.model.Snapshot;
 import io.engramdb.control.platform.Topology;
 import io.engramdb.control.store.PrivateFiles;
-import io.engramdb.node.backup.SnapshotFiles;
+import io.engramdb.node.restore.SnapshotFiles;
 import io.engramdb.snapshot.objects.ObjectStore;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.store.ObjectStores;

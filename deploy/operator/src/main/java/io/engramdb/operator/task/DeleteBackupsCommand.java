@@ -1,7 +1,7 @@
 package io.engramdb.operator.task;
 
-import io.engramdb.node.backup.RemovedShards;
 import io.engramdb.node.config.StorageNames;
+import io.engramdb.node.restore.RemovedShards;
 import io.engramdb.snapshot.archive.LogArchive;
 import io.engramdb.snapshot.objects.ObjectStore;
 import io.engramdb.snapshot.objects.StoreUrl;

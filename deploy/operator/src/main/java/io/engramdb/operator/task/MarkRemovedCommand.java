@@ -1,6 +1,6 @@
 package io.engramdb.operator.task;
 
-import io.engramdb.node.backup.RemovedShards;
+import io.engramdb.node.restore.RemovedShards;
 import io.engramdb.snapshot.objects.StoreUrl;
 import java.io.IOException;
 import java.util.LinkedHashMap;

@@ -2,9 +2,6 @@ package io.engramdb.operator.task;
 
 import static java.util.Objects.requireNonNull;
 
-import io.engramdb.node.backup.Restore;
-import io.engramdb.node.backup.RestoreRequest;
-import io.engramdb.node.backup.SeedFile;
 import io.engramdb.node.base.DataCapacity;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.config.ConfigException;
@@ -12,6 +9,9 @@ import io.engramdb.node.config.ConfigSources;
 import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.orchestration.local.ClusterDirectory;
+import io.engramdb.node.restore.Restore;
+import io.engramdb.node.restore.RestoreRequest;
+import io.engramdb.node.restore.SeedFile;
 import io.engramdb.node.server.NewLog;
 import io.engramdb.snapshot.objects.DurableDirectories;
 import io.engramdb.snapshot.objects.StoreUrl;

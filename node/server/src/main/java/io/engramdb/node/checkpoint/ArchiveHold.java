@@ -1,0 +1,119 @@
+package io.engramdb.node.checkpoint;
+
+import java.util.function.LongSupplier;
+
+/**
+ * How far a node's log may be cut because it is archived up to there. The thread of the archive
+ * says how far it is, the shard's thread asks when it cuts.
+ */
+public final class ArchiveHold {
+
+  /**
+   * What a log may grow to unless a limit is set: all of it is read at each start, and the places
+   * of its entries are in memory.
+   */
+  private static final long DEFAULT_LIMIT_BYTES = 16L << 30;
+
+  /** How long a full disk waits for an upload that it has requested. */
+  private static final long URGENT_UPLOAD_MS = 3000;
+
+  private final LongSupplier limitBytes;
+  private final long markEveryMs;
+  private LongSupplier freeBytes = () -> Long.MAX_VALUE;
+  private volatile long index = -1;
+  private volatile boolean asked;
+  private volatile boolean letGo;
+  private volatile boolean urgent;
+  private volatile boolean failing;
+  private long urgentIndex;
+  private long urgentSinceMs;
+
+  /**
+   * A hold.
+   *
+   * @param limitBytes a log of more is cut all the same; 0: one that is larger than the free space
+   *     beside it, or than {@value #DEFAULT_LIMIT_BYTES}
+   * @param markEveryMs a primary that writes nothing for so long writes the time
+   */
+  public ArchiveHold(LongSupplier limitBytes, long markEveryMs) {
+    this.limitBytes = limitBytes;
+    this.markEveryMs = markEveryMs;
+  }
+
+  /** Who knows the free space on the log's disk. Before anybody asks for the limit. */
+  public void disk(LongSupplier newFreeBytes) {
+    freeBytes = newFreeBytes;
+  }
+
+  private long limit() {
+    long set = limitBytes.getAsLong();
+    // So members that share a disk get equal parts of it, and there is room for a snapshot.
+    return set > 0 ? set : Math.min(DEFAULT_LIMIT_BYTES, freeBytes.getAsLong());
+  }
+
+  /**
+   * Whether the log has to be cut although it is not archived.
+   *
+   * @param logBytes on disk
+   * @param ownBytes that the shard's log may have without any archive; a limit below that would
+   *     hold nothing
+   */
+  boolean isFull(long logBytes, long ownBytes, boolean diskLow) {
+    if (diskLow) {
+      return true;
+    }
+    // Before the archive was looked at once nobody knows that it lags.
+    return asked && logBytes > Math.max(limit(), ownBytes);
+  }
+
+  /** Requests an upload up to an index ahead of schedule, or withdraws the request. */
+  public void urge(boolean needed, long upToIndex, long nowMs) {
+    if (needed && (!urgent || index >= urgentIndex)) {
+      urgentIndex = upToIndex;
+      urgentSinceMs = nowMs;
+    }
+    urgent = needed;
+  }
+
+  /** Whether the archive should upload now, whatever its interval and this member's turn. */
+  public boolean isUrgent() {
+    return urgent;
+  }
+
+  /** Whether the requested upload may still prevent a gap. */
+  boolean isCatchingUp(long nowMs) {
+    return urgent && !failing && !letGo && nowMs - urgentSinceMs < URGENT_UPLOAD_MS;
+  }
+
+  /** Records whether the last attempt to upload has failed. */
+  public void failing(boolean now) {
+    failing = now;
+  }
+
+  public long markEveryMs() {
+    return markEveryMs;
+  }
+
+  /** Newest index that is archived; -1 if that is not known, or there is nothing. */
+  public long index() {
+    return index;
+  }
+
+  /** The archive was looked at, or could not be. */
+  public void asked() {
+    asked = true;
+  }
+
+  public void archived(long newIndex) {
+    index = newIndex;
+  }
+
+  /** Whether the log was cut last although it is not archived. */
+  public boolean hasLetGo() {
+    return letGo;
+  }
+
+  void letGo(boolean now) {
+    letGo = now;
+  }
+}

@@ -1,0 +1,75 @@
+package io.engramdb.node.checkpoint;
+
+import io.engramdb.node.base.CommandMemory;
+import io.engramdb.node.base.MemoryBudget.Use;
+import io.engramdb.node.engine.value.HashValue;
+import io.engramdb.node.engine.value.SetValue;
+import io.engramdb.node.engine.value.SortedSetValue;
+import io.engramdb.node.engine.value.Value;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Estimates the heap that a running snapshot holds besides its write queue.
+ *
+ * <p>The image of a large value shares its content with the live value, and costs memory only as
+ * commands remove or overwrite that content. This is bounded both by the size of the images and by
+ * all the data that have been released since the snapshot began. Shard thread, except where noted.
+ */
+final class SnapshotMemory {
+  /** The references, and the score or expiry time, that an image keeps for an element. */
+  private static final int IMAGE_ELEMENT_BYTES = 12;
+
+  private final CommandMemory memory;
+  private final long releasedAtStart;
+  private final AtomicLong imagedBytes = new AtomicLong();
+  private final AtomicLong indexBytes = new AtomicLong();
+  private long scratchBytes;
+
+  SnapshotMemory(CommandMemory memory) {
+    this.memory = memory;
+    releasedAtStart = releasedBytes();
+  }
+
+  private long releasedBytes() {
+    return memory.grownBytes() - memory.budget().usedBytes(Use.DATA);
+  }
+
+  /** What taking an image of this value allocates. */
+  static long indexBytes(Value value) {
+    return switch (value) {
+      case HashValue hash -> (long) IMAGE_ELEMENT_BYTES * hash.fullSize();
+      case SetValue set -> (long) Integer.BYTES * set.size();
+      case SortedSetValue set -> (long) IMAGE_ELEMENT_BYTES * set.size();
+      default -> 0;
+    };
+  }
+
+  void imageTaken(Value value) {
+    long index = indexBytes(value);
+    imagedBytes.addAndGet(value.sizeBytes());
+    indexBytes.addAndGet(index);
+    long largestElement = Math.min(value.sizeBytes(), memory.budget().valueLimitBytes());
+    scratchBytes = Math.max(scratchBytes, largestElement - index);
+  }
+
+  /** All images are written or dropped; any thread. */
+  void imagesReleased() {
+    imagedBytes.set(0);
+    indexBytes.set(0);
+  }
+
+  /** The copy of one element that writing the images and verifying the file need at a time. */
+  long scratchBytes() {
+    return scratchBytes;
+  }
+
+  /** The size of the values whose images are not written yet. */
+  long imagedBytes() {
+    return imagedBytes.get();
+  }
+
+  /** What only the images keep alive. */
+  long retainedBytes() {
+    return indexBytes.get() + Math.clamp(releasedBytes() - releasedAtStart, 0, imagedBytes.get());
+  }
+}

@@ -1,0 +1,466 @@
+package io.engramdb.node.checkpoint;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.CommandMemory;
+import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.engine.ColdReadException;
+import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.SnapshotWalk;
+import io.engramdb.node.engine.value.StringValue;
+import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.rdb.KeyImage;
+import io.engramdb.node.rdb.RdbTee;
+import io.engramdb.node.rdb.ValueToRdb;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardScheduler;
+import io.engramdb.snapshot.rdb.RdbDigest;
+import io.engramdb.snapshot.rdb.RdbKey;
+import io.engramdb.snapshot.rdb.RdbVersion;
+import io.engramdb.snapshot.rdb.RdbVisitor;
+import io.engramdb.snapshot.rdb.RdbWriter;
+import io.engramdb.snapshot.store.SnapshotDirectory;
+import io.engramdb.snapshot.store.SnapshotManifest;
+import io.engramdb.snapshot.store.SnapshotUpload;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One snapshot on its way: from the walk over the data, on the shard's thread, to the complete and
+ * verified file, on the thread of snapshots.
+ */
+final class SnapshotRun {
+
+  /** Encoded bytes that may wait for the disk before the walk pauses. */
+  private static final int PAUSE_AT_BYTES = 8 << 20;
+
+  /**
+   * Encoded bytes that may wait for the disk at all: commands that change more than it takes end
+   * the snapshot, not the process.
+   */
+  static final long GIVE_UP_AT_BYTES = 64 << 20;
+
+  /**
+   * What is larger is not encoded on the shard's thread, which would stand still: a millisecond for
+   * so much.
+   */
+  private static final long LARGE_VALUE_BYTES = 256 << 10;
+
+  /**
+   * Values that may be in memory twice, as they were and as they have become, are at most one part
+   * in this many of the heap; the rest is encoded at once if the write queue has room for it.
+   */
+  private static final int IMAGES_HEAP_SHARE = 8;
+
+  /**
+   * How long the shard thread waits for a snapshot whose memory it needs: to end, and then to stop.
+   */
+  private static final long RECLAIM_WAIT_MS = 3000;
+
+  /** Entries between two looks at what a slice has cost. */
+  private static final int ENTRIES_PER_STEP = 16;
+
+  /** Steps of one slice at most. */
+  private static final int STEPS_PER_SLICE = 64;
+
+  /** Bytes of one slice, but for the last entry's. */
+  private static final long SLICE_BYTES = 128 << 10;
+
+  /** Time of one slice, but for the last entry's. */
+  private static final long SLICE_NANOS = 500_000;
+
+  /** Pause between slices, three times as long as a slice: commands come first. */
+  private static final long PAUSE_MICROS = 1_500;
+
+  /** The AUX field of an export that holds one loaded script, as in RDB files of Redis 6. */
+  private static final byte[] SCRIPT = "lua".getBytes(StandardCharsets.US_ASCII);
+
+  final SnapshotHead head;
+
+  /** Epoch whose records the snapshot contains uncommitted; 0 if all of them were committed. */
+  final long epoch;
+
+  final long startedMs;
+  final long startedNanos;
+  final long totalKeys;
+  final long changeCount;
+  final SpaceGuard guard;
+
+  private final SnapshotDirectory directory;
+  private final SnapshotStream stream;
+  private final RdbWriter writer;
+  private final RdbDigest digest = new RdbDigest();
+  private final RdbVisitor keys;
+  private final SnapshotWalk walk;
+
+  private final Keyspaces keyspaces;
+
+  /** Large keys, to be written when the walk is over; then of the thread of snapshots. */
+  private final ArrayDeque<KeyImage> images = new ArrayDeque<>();
+
+  private final ColdKeys cold;
+  private boolean walked;
+
+  private final CommandMemory memory;
+  private final SnapshotMemory held;
+  private final long pauseAtBytes;
+  private final long giveUpAtBytes;
+
+  /** Whether the snapshot thread has taken over, and whether it is done. */
+  private boolean publishing;
+
+  private final CountDownLatch published = new CountDownLatch(1);
+  private boolean awaited;
+  private volatile boolean cancelled;
+
+  /** Bytes of values that may still be in memory twice. */
+  private long imageBytesLeft;
+
+  /** Whether images may still be written. An object of its own: hashes keep it for long. */
+  private final AtomicBoolean needsImages = new AtomicBoolean(true);
+
+  private List<String> users = List.of();
+
+  /** Why it will come to nothing; null as long as it may. Shard thread only. */
+  private @Nullable String broken;
+
+  /** Begins a snapshot or, if slots are given, a {@link SlotExport} of them. */
+  SnapshotRun(
+      SnapshotHead head,
+      @Nullable SlotSet slots,
+      Shard shard,
+      SnapshotSettings settings,
+      ShardScheduler clock)
+      throws IOException {
+    this.head = head;
+    memory = shard.memory();
+    held = new SnapshotMemory(memory);
+    imageBytesLeft = memory.budget().heapBytes() / IMAGES_HEAP_SHARE;
+    pauseAtBytes = memory.budget().queueLimitBytes(PAUSE_AT_BYTES);
+    giveUpAtBytes = Math.min(GIVE_UP_AT_BYTES, imageBytesLeft);
+    keyspaces = shard.keyspaces();
+    epoch = shard.pipeline().inFlightCount() > 0 ? shard.pipeline().epoch() : 0;
+    directory = settings.directory();
+    startedMs = clock.wallMs();
+    startedNanos = clock.nanoTime();
+    totalKeys = keyspaces.keyCount();
+    changeCount = keyspaces.writes().total();
+    guard = new SpaceGuard(settings.disk(), shard.limits().logDiskLow);
+    stream = new SnapshotStream(directory, settings.writer(), guard);
+    // Neither compressed nor summed: that would be the shard's time. The newer version only where
+    // it
+    // is needed: fewer servers read it.
+    writer = RdbWriter.unsummed(stream, version(keyspaces));
+    keys = slots != null ? writer : new RdbTee(writer, digest, (name, value) -> {});
+    cold = new ColdKeys(clock, settings.writer(), keys, pauseAtBytes, this::abandon);
+    writer.header(writer.version());
+    if (slots == null) {
+      writeSnapshotHeader();
+      walk = SnapshotWalk.begin(keyspaces, this::show);
+    } else {
+      writeExportHeader();
+      walk = SnapshotWalk.beginSlots(keyspaces, slots, this::show);
+    }
+  }
+
+  private void writeSnapshotHeader() throws IOException {
+    head.say(writer);
+    // At once, while they are those of this index.
+    SnapshotHead.sayScripts(keyspaces.scripts(), writer);
+    SnapshotHead.saySource(keyspaces.source(), writer);
+    SnapshotHead.saySlots(keyspaces.slots(), writer);
+    writeLibraries();
+    for (int i = 0; i < keyspaces.count(); i++) {
+      int size = keyspaces.database(i).size();
+      if (size > 0) {
+        writer.databaseSize(i, size, keyspaces.database(i).expiringCount());
+      }
+    }
+  }
+
+  private void writeExportHeader() throws IOException {
+    for (Bytes script : keyspaces.scripts().all().values()) {
+      writer.aux(SCRIPT, script.array());
+    }
+    writeLibraries();
+  }
+
+  private void writeLibraries() throws IOException {
+    for (Bytes library : keyspaces.scripts().libraries().values()) {
+      keys.function(library.array());
+    }
+  }
+
+  /** Charges the current run, if any, to the budget, which may take the memory back. */
+  static void track(MemoryBudget budget, Supplier<@Nullable SnapshotRun> current) {
+    budget.track(
+        MemoryBudget.Use.SNAPSHOT,
+        () -> current.get() instanceof SnapshotRun run ? run.memoryBytes() : 0);
+    budget.addReclaimer(
+        bytes -> {
+          if (current.get() instanceof SnapshotRun run) {
+            run.reclaim();
+          }
+        });
+  }
+
+  private static int version(Keyspaces keyspaces) {
+    if (keyspaces.hasStreamsOfRedis88()) {
+      return RdbVersion.REDIS_8_8;
+    }
+    for (int i = 0; i < keyspaces.count(); i++) {
+      if (keyspaces.database(i).expiringHashCount() > 0) {
+        return RdbVersion.REDIS_7_4;
+      }
+    }
+    return RdbVersion.REDIS_7_2;
+  }
+
+  private void show(int database, Entry entry, long expireAtMs) {
+    if (broken != null) {
+      return;
+    }
+    try {
+      RdbKey key = new RdbKey(database, entry.key(), expireAtMs);
+      if (entry.isCold() && !cold.isFull()) {
+        cold.add(key, entry.pin());
+        return;
+      }
+      Value value = entry.peekValue();
+      long valueBytes = value.sizeBytes();
+      boolean imaged =
+          valueBytes > LARGE_VALUE_BYTES
+              && (valueBytes <= imageBytesLeft
+                  || stream.waitingBytes() + valueBytes > pauseAtBytes);
+      memory.force(imaged ? SnapshotMemory.indexBytes(value) : valueBytes);
+      if (broken != null) {
+        return;
+      }
+      if (imaged) {
+        held.imageTaken(value);
+        imageBytesLeft -= valueBytes;
+        images.add(image(key, value));
+      } else {
+        ValueToRdb.say(key, value, keys);
+      }
+    } catch (IOException | ColdReadException e) {
+      abandon(String.valueOf(e.getMessage()));
+    }
+    if (stream.waitingBytes() > giveUpAtBytes) {
+      abandon("more is changed than the disk takes");
+    }
+  }
+
+  private KeyImage image(RdbKey key, Value value) {
+    if (value instanceof StringValue string) {
+      keyspaces.keepString(string.array());
+    }
+    return KeyImage.of(key, value, needsImages::get);
+  }
+
+  /** It has ended, well or not: commands may overwrite everything again. Shard thread. */
+  void release() {
+    keyspaces.releaseStrings();
+  }
+
+  /** Nothing more is written; the walk must be taken to its end all the same. */
+  void abandon(String why) {
+    if (broken == null) {
+      broken = why;
+      walk.abandon();
+      cold.abandon();
+      if (!publishing) {
+        releaseImages();
+        release();
+      }
+    }
+  }
+
+  private void releaseImages() {
+    images.clear();
+    needsImages.set(false);
+    held.imagesReleased();
+  }
+
+  /** The heap that this snapshot holds. */
+  long memoryBytes() {
+    boolean writing = publishing && published.getCount() > 0;
+    return stream.waitingBytes()
+        + walk.droppedBytes()
+        + held.retainedBytes()
+        + cold.memoryBytes()
+        + (writing ? scratchBytes() : 0);
+  }
+
+  /** Whether the snapshot thread needs much of the heap, even if the data are discarded. */
+  boolean holdsLargeValues() {
+    return publishing && held.imagedBytes() + scratchBytes() >= memory.budget().overdraftBytes();
+  }
+
+  private long scratchBytes() {
+    return Math.max(held.scratchBytes(), cold.scratchBytes());
+  }
+
+  /** Gives memory back: waits if only the snapshot thread has work left, and gives up otherwise. */
+  void reclaim() {
+    if (memoryBytes() - stream.waitingBytes() < memory.budget().overdraftBytes()) {
+      return;
+    }
+    if (!publishing) {
+      abandon("its memory is needed");
+      return;
+    }
+    if (awaited) {
+      return;
+    }
+    awaited = true;
+    try {
+      if (!published.await(RECLAIM_WAIT_MS, TimeUnit.MILLISECONDS)) {
+        cancelled = true;
+        var _ = published.await(RECLAIM_WAIT_MS, TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Makes room for what the snapshot thread will allocate; this may abandon the snapshot. */
+  void prepareEnd() {
+    if (broken() == null) {
+      memory.force(scratchBytes());
+    }
+  }
+
+  /** Why it comes to nothing, or null. */
+  @Nullable String broken() {
+    return walk.isForgotten() ? "the data were thrown away" : broken;
+  }
+
+  /** Keys met so far. */
+  long shownKeys() {
+    return walk.shown();
+  }
+
+  /** Whether the disk is behind. */
+  private boolean mustPause() {
+    return broken == null && stream.waitingBytes() > pauseAtBytes;
+  }
+
+  /** Bytes so far, what stands in the encoder included. */
+  long sizeBytes() {
+    return writer.sizeBytes();
+  }
+
+  /** Visits all entries in slices, between which commands run. */
+  void walk(ShardScheduler scheduler, Runnable whenDone) {
+    if (stream.failure() instanceof IOException failure) {
+      abandon(String.valueOf(failure.getMessage()));
+    }
+    if (mustPause()) {
+      scheduler.schedule(() -> walk(scheduler, whenDone), 1);
+      return;
+    }
+    long startNanos = scheduler.nanoTime();
+    long startBytes = sizeBytes();
+    for (int i = 0; i < STEPS_PER_SLICE && !walked && !cold.hasBacklog(); i++) {
+      walked = walk.step(ENTRIES_PER_STEP);
+      if (sizeBytes() - startBytes > SLICE_BYTES
+          || scheduler.nanoTime() - startNanos > SLICE_NANOS) {
+        break;
+      }
+    }
+    cold.advance();
+    if (walked && cold.isDrained()) {
+      whenDone.run();
+      return;
+    }
+    scheduler.scheduleMicros(() -> walk(scheduler, whenDone), PAUSE_MICROS);
+  }
+
+  /** All keys were met: the file will end with these users. */
+  void end(List<String> lastUsers) {
+    users = lastUsers;
+    publishing = true;
+  }
+
+  // --- on the thread of snapshots
+
+  /**
+   * Writes what is left, reads the file back, compares it, and makes it exist.
+   *
+   * @return what makes it a snapshot
+   */
+  SnapshotManifest publish(UUID shard, long nowMs) throws IOException {
+    try {
+      return write(shard, nowMs);
+    } finally {
+      releaseImages();
+      published.countDown();
+    }
+  }
+
+  /** Writes what is left of an export. The importer verifies its checksum. */
+  FileChannel export() throws IOException {
+    try {
+      return writeRest().detach();
+    } finally {
+      releaseImages();
+      published.countDown();
+    }
+  }
+
+  private SnapshotUpload writeRest() throws IOException {
+    stream.handOver();
+    while (!images.isEmpty()) {
+      stopIfCancelled();
+      images.removeFirst().say(keys);
+    }
+    releaseImages();
+    cold.writeLarge();
+    SnapshotHead.sayUsers(users, writer);
+    writer.end();
+    stream.flush();
+    return stream.complete();
+  }
+
+  private void stopIfCancelled() {
+    if (cancelled) {
+      throw new CancellationException("its memory is needed");
+    }
+  }
+
+  private void stopVerifyingIfNeeded() {
+    stopIfCancelled();
+    if (!guard.hasRoom()) {
+      throw new CancellationException(SpaceGuard.NO_ROOM);
+    }
+  }
+
+  private SnapshotManifest write(UUID shard, long nowMs) throws IOException {
+    SnapshotUpload upload = writeRest();
+    upload.complete();
+    SnapshotManifest manifest =
+        head.manifest(shard, digest, upload, writer.version().number(), nowMs);
+    directory.verify(upload, manifest, _ -> stopVerifyingIfNeeded());
+    directory.publish(upload, manifest);
+    return manifest;
+  }
+
+  /** Removes what was written. */
+  void discard() {
+    needsImages.set(false);
+    cold.releaseLarge();
+    stream.abort();
+  }
+}

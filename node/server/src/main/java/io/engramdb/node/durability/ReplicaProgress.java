@@ -1,0 +1,156 @@
+package io.engramdb.node.durability;
+
+import io.engramdb.node.checkpoint.SnapshotMessage;
+import io.engramdb.node.shard.ShardScheduler;
+import io.engramdb.txlog.api.LogStatus;
+import io.engramdb.txlog.api.MemberMessages;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Tracks how far reads on each data replica see the log, for WAIT and {@link RollbackFailover}. The
+ * primary queries a replica for an index; the replica reports once it has applied that index and
+ * serves reads. Each replica has at most one query outstanding.
+ *
+ * <p>A query is a {@link SnapshotMessage#ASK} numbered {@code Long.MIN_VALUE + index}. Releases
+ * without this class echo the number in a {@link SnapshotMessage#HAVE}. They then count as soon as
+ * they have the entry on disk, so WAIT does not hang during a rolling upgrade. A report is the byte
+ * 0x31 and the applied index (8 bytes, big-endian).
+ *
+ * <p>Shard thread only, except for {@link #takes}.
+ */
+@NullMarked
+public final class ReplicaProgress {
+  private static final byte REPORT = 0x31;
+  private static final int MESSAGE_BYTES = 1 + Long.BYTES;
+
+  /** Messages can be lost: after this long the replica drops a query and the primary repeats it. */
+  private static final long QUERY_LIFETIME_NS = 100_000_000;
+
+  /** A replica that has not reached a queried index for this long is busy or behind. */
+  private static final long LAGGING_NS = 3 * QUERY_LIFETIME_NS;
+
+  private static final long POLL_MS = 1;
+
+  private final MemberMessages messages;
+  private final ShardScheduler scheduler;
+  private final Supplier<List<String>> dataReplicas;
+  private final LongSupplier readableIndex;
+  private final Map<String, Replica> replicas = new HashMap<>();
+
+  private static final class Replica {
+    long reportedIndex = -1;
+    long queriedIndex = -1;
+    long queriedAtNs;
+
+    /** When the first query since the last answered one was sent. */
+    long unansweredSinceNs;
+  }
+
+  /**
+   * Creates the tracker of one node, which serves both roles.
+   *
+   * @param dataReplicas names of the other voters that hold data
+   * @param readableIndex newest index that reads on this node see; -1 while it serves none
+   */
+  public ReplicaProgress(
+      MemberMessages messages,
+      ShardScheduler scheduler,
+      Supplier<List<String>> dataReplicas,
+      LongSupplier readableIndex) {
+    this.messages = messages;
+    this.scheduler = scheduler;
+    this.dataReplicas = dataReplicas;
+    this.readableIndex = readableIndex;
+  }
+
+  /**
+   * Returns whether a member that has this index on disk counts for WAIT: a log-only voter does, a
+   * data replica once it has reported the index. Queries a replica that has not.
+   */
+  public boolean confirm(String member, long index) {
+    if (!dataReplicas.get().contains(member)) {
+      return true;
+    }
+    Replica replica = replicas.computeIfAbsent(member, _ -> new Replica());
+    if (replica.reportedIndex >= index) {
+      return true;
+    }
+    long nowNs = scheduler.nanoTime();
+    boolean answered = replica.reportedIndex >= replica.queriedIndex;
+    if (answered) {
+      replica.unansweredSinceNs = nowNs;
+    }
+    if (answered || nowNs - replica.queriedAtNs >= QUERY_LIFETIME_NS) {
+      replica.queriedIndex = index;
+      replica.queriedAtNs = nowNs;
+      messages.send(member, SnapshotMessage.ask(Long.MIN_VALUE + index));
+    }
+    return false;
+  }
+
+  /** Whether a replica is known to apply the log late, although it may have all of it on disk. */
+  public boolean isLagging(String member) {
+    Replica replica = replicas.get(member);
+    return replica != null
+        && replica.reportedIndex < replica.queriedIndex
+        && scheduler.nanoTime() - replica.unansweredSinceNs >= LAGGING_NS;
+  }
+
+  /** Makes {@link #confirm} query every replica again. */
+  void forgetReports() {
+    replicas.clear();
+  }
+
+  /** Called periodically, so that a WAIT that does not block also gets a recent count. */
+  public void refresh(LogStatus status) {
+    if (!status.leading()) {
+      replicas.clear();
+      return;
+    }
+    for (LogStatus.Peer peer : status.peers()) {
+      confirm(peer.name(), Math.min(peer.matchIndex(), status.commitIndex()));
+    }
+  }
+
+  /** Returns whether a message is for {@link #received}. */
+  public static boolean takes(byte[] message) {
+    if (message.length < MESSAGE_BYTES) {
+      return false;
+    }
+    boolean numbered = message[0] == SnapshotMessage.ASK || message[0] == SnapshotMessage.HAVE;
+    return message[0] == REPORT || (numbered && number(message) < Long.MIN_VALUE / 2);
+  }
+
+  /** Handles a query or its answer. */
+  public void received(String from, byte[] message) {
+    long index = message[0] == REPORT ? number(message) : number(message) - Long.MIN_VALUE;
+    if (message[0] == SnapshotMessage.ASK) {
+      reportWhenReadable(from, index, scheduler.nanoTime());
+      return;
+    }
+    Replica replica = replicas.get(from);
+    if (replica != null) {
+      replica.reportedIndex = Math.max(replica.reportedIndex, index);
+    }
+  }
+
+  private void reportWhenReadable(String primary, long index, long queriedAtNs) {
+    long readable = readableIndex.getAsLong();
+    if (readable >= index) {
+      messages.send(
+          primary, ByteBuffer.allocate(MESSAGE_BYTES).put(REPORT).putLong(readable).array());
+    } else if (readable >= 0 && scheduler.nanoTime() - queriedAtNs < QUERY_LIFETIME_NS) {
+      scheduler.schedule(() -> reportWhenReadable(primary, index, queriedAtNs), POLL_MS);
+    }
+  }
+
+  private static long number(byte[] message) {
+    return ByteBuffer.wrap(message).getLong(1);
+  }
+}

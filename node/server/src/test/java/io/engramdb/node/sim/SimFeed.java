@@ -1,0 +1,116 @@
+package io.engramdb.node.sim;
+
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.SnapshotStatus;
+import io.engramdb.node.commands.CommandKeys;
+import io.engramdb.node.feed.ReplicaFeed;
+import io.engramdb.node.feed.SlotFilter;
+import io.engramdb.snapshot.store.SnapshotManifest;
+import io.engramdb.txlog.api.TxLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Connects a real {@link ReplicaFeed} to a simulated source and an importer's connection. */
+record SimFeed(SimNode node, ClientState client) implements ReplicaFeed.Member, ReplicaFeed.Peer {
+
+  void start(Function<byte[][], List<byte[]>> keysOf) {
+    SlotSet slots = client.replica.slotFilter;
+    SlotFilter filter =
+        new SlotFilter(
+            node.durable().exportSlots(slots),
+            key -> slots.contains(CommandKeys.slotOf(key)),
+            keysOf);
+    var request = new ReplicaFeed.Request(true, true, false, false, true, true, filter);
+    ReplicaFeed feed = new ReplicaFeed(this, this, request, "0".repeat(40), node.workers());
+    node.workers().start("feed", () -> run(feed));
+  }
+
+  private void run(ReplicaFeed feed) {
+    try {
+      feed.run();
+    } catch (IOException | InterruptedException ended) {
+      Optional.ofNullable(node.connectionOf(client)).ifPresent(SimConnection::close);
+    }
+  }
+
+  private SimConnection connection() throws IOException {
+    return Optional.ofNullable(node.connectionOf(client))
+        .orElseThrow(() -> new IOException("closed"));
+  }
+
+  @Override
+  public void send(byte[] bytes) throws IOException {
+    connection().write(bytes, 0, bytes.length);
+    connection().flush();
+  }
+
+  @Override
+  public boolean hasAcknowledged() throws IOException {
+    connection();
+    return client.replica.acknowledgedMs > 0;
+  }
+
+  @Override
+  public void sent(long index) {}
+
+  @Override
+  public long committedIndex() {
+    return node.durable().log().status().appliedIndex();
+  }
+
+  @Override
+  public void read(long first, long last, TxLog.ReplayConsumer to) throws IOException {
+    node.durable().log().replay(first, last, to);
+  }
+
+  @Override
+  public long pingMs() {
+    return 10_000;
+  }
+
+  @Override
+  public void reserve(long bytes) {}
+
+  @Override
+  public long appliedIndex() {
+    throw fullSnapshot();
+  }
+
+  @Override
+  public long firstIndex() {
+    throw fullSnapshot();
+  }
+
+  @Override
+  public SnapshotStatus snapshots() {
+    throw fullSnapshot();
+  }
+
+  @Override
+  public String startSnapshot() {
+    throw fullSnapshot();
+  }
+
+  @Override
+  public SnapshotManifest newest() {
+    throw fullSnapshot();
+  }
+
+  @Override
+  public Path file(SnapshotManifest snapshot) {
+    throw fullSnapshot();
+  }
+
+  @Override
+  public void reserveToConvert(SnapshotManifest snapshot) {
+    throw fullSnapshot();
+  }
+
+  private static AssertionError fullSnapshot() {
+    return new AssertionError("a slot move must not use a full snapshot");
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Copies a running Redis-compatible server into a cluster. Start with {@link
+ * io.engramdb.node.importer.LiveImport}.
+ */
+@NullMarked
+package io.engramdb.node.importer;
+
+import org.jspecify.annotations.NullMarked;

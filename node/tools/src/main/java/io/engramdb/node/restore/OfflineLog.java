@@ -1,0 +1,179 @@
+package io.engramdb.node.restore;
+
+import io.engramdb.node.config.StorageNames;
+import io.engramdb.node.shard.EffectCodec;
+import io.engramdb.node.shard.EffectReader;
+import io.engramdb.snapshot.rdb.RdbDigest;
+import io.engramdb.snapshot.store.SnapshotDirectory;
+import io.engramdb.snapshot.store.SnapshotManifest;
+import io.engramdb.txlog.api.LogPosition;
+import io.engramdb.txlog.api.RecordKind;
+import io.engramdb.txlog.ratis.LogRepair;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/** The log of a stopped member together with its snapshots, for {@code engram log}. */
+@NullMarked
+public final class OfflineLog implements Closeable {
+  /** The state of a log, as in {@link LogRepair.Report}, with the verdict in lower case. */
+  public record Report(
+      String verdict,
+      String problem,
+      long lastKeptIndex,
+      long lostEntries,
+      long unreadableEntries,
+      List<String> otherVoters) {
+    /** Returns whether entries that may have been acknowledged are missing here. */
+    public boolean lacksEntries() {
+      return verdict.equals("damaged") || verdict.equals("recovering");
+    }
+  }
+
+  /**
+   * A logged command that a repair would drop.
+   *
+   * @param command its name and first argument, escaped for a terminal
+   */
+  public record LostWrite(long index, String time, int database, String command) {}
+
+  private static final int MAX_ARGUMENT_BYTES = 200;
+
+  private final LogRepair log;
+  private final LogPosition snapshot;
+  private EffectReader effects = new EffectReader();
+  private long previousIndex;
+
+  /** Locks the log in a member's {@code dir}; the log directory itself is accepted too. */
+  public OfflineLog(Path directory) throws IOException {
+    Path root =
+        LogRepair.isLog(directory) ? directory : directory.resolve(StorageNames.LOG_DIRECTORY);
+    if (!LogRepair.isLog(root)) {
+      throw new IOException(
+          directory + " holds no log; name the directory of one member, such as .engram/node-a");
+    }
+    log = new LogRepair(root);
+    try {
+      snapshot =
+          startPosition(
+              log,
+              root.toAbsolutePath().normalize().resolveSibling(StorageNames.SNAPSHOT_DIRECTORY));
+    } catch (IOException e) {
+      log.close();
+      throw e;
+    }
+  }
+
+  /** Checks the log without changing it, passing on each readable write that a repair drops. */
+  public Report check(Consumer<LostWrite> lost) throws IOException {
+    LogRepair.Report found =
+        log.check(
+            snapshot,
+            (term, index, kind, payload) -> {
+              if (index != previousIndex + 1) {
+                effects = new EffectReader();
+              }
+              previousIndex = index;
+              if (kind == RecordKind.DATA && EffectCodec.isReadable(payload)) {
+                describe(term, index, payload, lost);
+              }
+            });
+    return new Report(
+        found.verdict().name().toLowerCase(Locale.ROOT),
+        found.problem(),
+        found.lastKeptIndex(),
+        found.lostEntries(),
+        found.unreadableEntries(),
+        found.otherVoters());
+  }
+
+  /** Drops what the check reported; returns where the original files are kept. */
+  public Path repair() throws IOException {
+    return log.repair(snapshot);
+  }
+
+  private void describe(long term, long index, byte[] payload, Consumer<LostWrite> lost) {
+    String time = Instant.ofEpochMilli(EffectCodec.timeMs(payload)).toString();
+    List<List<EffectReader.Effect>> batches;
+    try {
+      batches = effects.read(term, payload);
+    } catch (IllegalStateException e) {
+      lost.accept(new LostWrite(index, time, -1, "(part of a large write that began earlier)"));
+      return;
+    }
+    for (List<EffectReader.Effect> batch : batches) {
+      for (EffectReader.Effect effect : batch) {
+        String command =
+            Arrays.stream(effect.words())
+                .limit(2)
+                .map(OfflineLog::escape)
+                .collect(Collectors.joining(" "));
+        lost.accept(new LostWrite(index, time, effect.database(), command));
+      }
+    }
+  }
+
+  private static String escape(byte[] argument) {
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < Math.min(argument.length, MAX_ARGUMENT_BYTES); i++) {
+      byte next = argument[i];
+      text.append(
+          next > ' ' && next < 127 && next != '\\'
+              ? Character.toString(next)
+              : "\\x%02x".formatted(next));
+    }
+    return text + (argument.length > MAX_ARGUMENT_BYTES ? "..." : "");
+  }
+
+  /** Chooses as a start does: the newest intact snapshot of the newest history. */
+  private static LogPosition startPosition(LogRepair log, Path folder) throws IOException {
+    LogPosition floor = log.floor();
+    if (Files.notExists(folder)) {
+      return floor; // A log-only voter.
+    }
+    SnapshotDirectory directory = SnapshotDirectory.open(folder);
+    List<SnapshotManifest> all =
+        directory.list().stream().filter(each -> each.shard().equals(log.shard())).toList();
+    UUID history =
+        all.stream()
+            .max(Comparator.comparingLong(SnapshotManifest::createdMs))
+            .map(SnapshotManifest::incarnation)
+            .orElse(null);
+    String cause = "";
+    for (SnapshotManifest each : all) {
+      if (each.incarnation().equals(history) && each.index() >= Math.max(0, floor.index())) {
+        try {
+          directory.read(each, new RdbDigest());
+          return new LogPosition(each.term(), each.index());
+        } catch (IOException e) {
+          cause = ": " + e.getMessage();
+        }
+      }
+    }
+    if (floor.index() >= 0) {
+      throw new IOException(
+          "the log is compacted up to "
+              + floor
+              + ", and no snapshot in "
+              + folder
+              + " reaches that far"
+              + cause);
+    }
+    return LogPosition.NONE;
+  }
+
+  @Override
+  public void close() throws IOException {
+    log.close();
+  }
+}

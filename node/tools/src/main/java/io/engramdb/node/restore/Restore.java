@@ -1,0 +1,127 @@
+package io.engramdb.node.restore;
+
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.snapshot.archive.SegmentHead;
+import io.engramdb.snapshot.objects.StoreUrl;
+import io.engramdb.snapshot.restore.ClusterPlanner;
+import io.engramdb.snapshot.restore.RestorePlan;
+import io.engramdb.snapshot.restore.RestorePlanner;
+import io.engramdb.snapshot.restore.RestoreTarget;
+import io.engramdb.snapshot.store.SnapshotStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/** Turns a restore request into RDB files on this machine. */
+public record Restore(RestoreRequest request) {
+
+  /** What would be done, a line for each step. */
+  public List<String> plan() throws IOException {
+    List<StoreUrl> from = request.urls();
+    List<String> lines = new ArrayList<>();
+    List<StoreUrl> files = files(from, lines::add);
+    files.forEach(each -> lines.add("load the file " + each));
+    if (files.isEmpty()) {
+      try (RestoreSource source = RestoreSource.open(stores(from.getFirst(), lines::add))) {
+        plans(source, lines::add).forEach(each -> lines.addAll(each.plan().text()));
+      }
+    }
+    return lines;
+  }
+
+  /** Returns the store of each shard. */
+  private List<StoreUrl> stores(StoreUrl from, Consumer<String> notes) throws IOException {
+    List<StoreUrl> stores = StoreRoot.storesToRestore(from, request.target() != null, notes);
+    if (request.snapshot() == null
+        && request.history() == null
+        && !(request.target() instanceof RestoreTarget.Index)) {
+      return stores;
+    }
+    stores = RemovedShards.exclude(stores);
+    if (stores.size() > 1) {
+      throw new IOException(
+          from
+              + " is the store of "
+              + stores.size()
+              + " shards: --restore-snapshot, --history and --to-position mean one of them");
+    }
+    return stores;
+  }
+
+  private List<ClusterPlanner.ShardPlan> plans(RestoreSource source, Consumer<String> notes)
+      throws IOException {
+    RestoreTarget target = request.target();
+    if (target == null) {
+      return source.snapshots(request.snapshot(), notes);
+    }
+    String command = request.beforeCommand();
+    long untilMs = target instanceof RestoreTarget.Time time ? time.ms() : Long.MAX_VALUE;
+    if (source.stores().size() == 1) {
+      SnapshotStore store = source.stores().getFirst();
+      RestorePlanner planner = new RestorePlanner(store, request.history());
+      RestorePlan plan =
+          command == null
+              ? planner.plan(target)
+              : planner.before(PointInTime.search(command), command, untilMs);
+      return List.of(new ClusterPlanner.ShardPlan(store, plan));
+    }
+    ClusterPlanner planner = new ClusterPlanner(source.stores(), source.removals(), notes);
+    if (command != null) {
+      return planner.before(PointInTime.search(command), command, untilMs);
+    }
+    return untilMs == Long.MAX_VALUE ? planner.newest() : planner.at(untilMs);
+  }
+
+  /**
+   * Makes the RDB files with which the cluster begins, all whole and compared, or fails.
+   *
+   * @param directory where they go; it is empty
+   */
+  public List<Path> fetch(Path directory, RestoreProgress output) throws IOException {
+    List<StoreUrl> from = request.urls();
+    List<StoreUrl> files = files(from, output::message);
+    if (!files.isEmpty()) {
+      return RestoreFiles.fetch(files, directory, output);
+    }
+    List<Path> restored = new ArrayList<>();
+    List<StoreUrl> stores = stores(from.getFirst(), output::message);
+    try (RestoreSource source = RestoreSource.open(stores)) {
+      for (ClusterPlanner.ShardPlan each : plans(source, output::message)) {
+        Path to = directory.resolve("restored-" + (restored.size() + 1) + ".rdb");
+        output.message("restoring " + fetch(each.store(), each.plan(), to, output));
+        restored.add(to);
+      }
+    }
+    SlotSet missing = SeedFile.missingSlots(restored);
+    if (!missing.isEmpty()) {
+      String problem = from.getFirst() + " has no shard with slots " + missing;
+      if (!stores.equals(from)) {
+        throw new IOException(problem + "; to restore one shard alone, name its folder");
+      }
+      output.message("warning: " + problem + ", so their keys are not restored");
+    }
+    return restored;
+  }
+
+  /** RDB files of other servers that are meant; none if it is a store of snapshots. */
+  private List<StoreUrl> files(List<StoreUrl> from, Consumer<String> notes) throws IOException {
+    return request.target() != null || request.keyPattern() != null || request.snapshot() != null
+        ? List.of()
+        : RestoreFiles.resolve(from, notes);
+  }
+
+  private String fetch(SnapshotStore store, RestorePlan plan, Path to, RestoreProgress output)
+      throws IOException {
+    if (request.target() == null && request.keyPattern() == null) {
+      return RestoreSource.fetch(store, Objects.requireNonNull(plan.base()), to, output);
+    }
+    plan.text().forEach(output::message);
+    long logBytes = plan.segments().stream().mapToLong(SegmentHead::sizeBytes).sum();
+    try (RestoreProgress.Meter progress = output.meter("replaying the log", "records", logBytes)) {
+      return PointInTime.write(store, plan, request.keyPattern(), to, progress);
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package io.engramdb.node.restore;
+
+import io.engramdb.node.base.DataCapacity;
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.checkpoint.ShardSeed;
+import io.engramdb.node.cluster.SlotHash;
+import io.engramdb.node.config.StorageNames;
+import io.engramdb.snapshot.rdb.ModulePolicy;
+import io.engramdb.snapshot.rdb.ReadWatcher;
+import io.engramdb.snapshot.store.SnapshotStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Makes the data of RDB files the first data of a shard's nodes, before they start. */
+public final class SeedFile {
+
+  /**
+   * The shard that gets them.
+   *
+   * @param id as the nodes' configuration has it
+   * @param slots whose keys it gets
+   * @param nodeDirectories {@code dir} of each data node
+   */
+  public record Shard(String id, SlotSet slots, List<Path> nodeDirectories) {}
+
+  private SeedFile() {}
+
+  /**
+   * Plants files, all or nothing.
+   *
+   * @param capacity of each data node
+   * @return what was planted, in words
+   */
+  public static String plant(
+      List<Path> files,
+      List<Shard> shards,
+      int databases,
+      DataCapacity capacity,
+      ModulePolicy modules,
+      ReadWatcher watcher)
+      throws IOException {
+    List<ShardSeed.Target> targets = shards.stream().map(SeedFile::target).toList();
+    ShardSeed.Terms terms =
+        new ShardSeed.Terms(
+            capacity, modules, key -> SlotHash.slotOf(key.name(), 0, key.name().length), watcher);
+    return words(ShardSeed.plant(files, databases, targets, System.currentTimeMillis(), terms));
+  }
+
+  /** Slots that none of these snapshots of a cluster's shards covers. */
+  public static SlotSet missingSlots(List<Path> files) throws IOException {
+    return ShardSeed.missingSlots(files);
+  }
+
+  private static ShardSeed.Target target(Shard shard) {
+    List<Path> directories =
+        shard.nodeDirectories().stream()
+            .map(each -> each.resolve(StorageNames.SNAPSHOT_DIRECTORY))
+            .toList();
+    return new ShardSeed.Target(
+        StorageNames.uuidOf(shard.id()), UUID.randomUUID(), shard.slots(), directories);
+  }
+
+  private static String words(ShardSeed.Report report) {
+    List<Long> keys = report.keys();
+    String words = keys.stream().mapToLong(Long::longValue).sum() + " keys";
+    if (keys.size() > 1) {
+      words +=
+          IntStream.range(0, keys.size())
+              .mapToObj(
+                  i -> "for %s%d: %d keys".formatted(SnapshotStore.SHARDS, i + 1, keys.get(i)))
+              .collect(Collectors.joining(", ", " (", ")"));
+    }
+    words +=
+        report.expiredKeys() == 0 ? "" : ", " + report.expiredKeys() + " expired ones left out";
+    if (report.droppedKeys() > 0) {
+      words += ", " + report.droppedKeys() + " left out because another shard owns their slots";
+    }
+    words += report.functions() == 0 ? "" : ", " + report.functions() + " function libraries";
+    return report.moduleKeys().isEmpty()
+        ? words
+        : words
+            + "; left out because only modules understand them: "
+            + report.moduleKeys().entrySet().stream()
+                .map(each -> each.getValue() + " keys of " + each.getKey())
+                .collect(Collectors.joining(", "));
+  }
+}
