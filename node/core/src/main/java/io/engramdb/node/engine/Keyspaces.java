@@ -1,5 +1,6 @@
 package io.engramdb.node.engine;
 
+import io.engramdb.node.base.FeatureGate;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.RoomMaker;
@@ -33,6 +34,7 @@ public final class Keyspaces {
   private final StoredScripts scripts = new StoredScripts(this);
   private final ReplicationSource source = new ReplicationSource();
   private final ShardSlots slots = new ShardSlots();
+  private final FeatureGate features = new FeatureGate();
 
   /** What entries carry that no running snapshot has to write. */
   int mark;
@@ -116,6 +118,10 @@ public final class Keyspaces {
   /** See {@link MemoryBudget#trackHeadroom}. */
   public long headroomBytes(long growthBytes) {
     return denseHeap == null ? 0 : denseHeap.headroomBytes(growthBytes);
+  }
+
+  public FeatureGate features() {
+    return features;
   }
 
   /** Null without a flash tier. */
