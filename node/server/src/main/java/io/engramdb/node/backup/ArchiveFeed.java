@@ -4,6 +4,8 @@ import io.engramdb.node.base.Invariant;
 import io.engramdb.node.checkpoint.ArchiveHold;
 import io.engramdb.node.checkpoint.Genesis;
 import io.engramdb.node.command.ArchiveStatus;
+import io.engramdb.node.feed.CommittedLog;
+import io.engramdb.node.feed.LogCursor;
 import io.engramdb.node.shard.EffectCodec;
 import io.engramdb.snapshot.archive.ArchiveException;
 import io.engramdb.snapshot.archive.LogArchive;
@@ -78,8 +80,7 @@ public final class ArchiveFeed {
     /** How things are; asks the shard's thread. */
     Standing standing();
 
-    /** Reads committed records of this node's log. */
-    void read(long firstIndex, long lastIndex, TxLog.ReplayConsumer to) throws IOException;
+    CommittedLog log();
   }
 
   /**
@@ -427,9 +428,10 @@ public final class ArchiveFeed {
   /** Whether the shard began without keys, so that the log alone makes its data. */
   private boolean beganEmpty(long firstIndex, long heardIndex) throws IOException {
     boolean[] empty = {false};
-    member.read(
-        firstIndex,
-        Math.min(heardIndex, firstIndex + GENESIS_WITHIN),
+    LogCursor cursor = new LogCursor(member.log(), firstIndex);
+    cursor.read(
+        heardIndex,
+        GENESIS_WITHIN + 1,
         (term, index, kind, payload) -> {
           if (kind == RecordKind.GENESIS) {
             empty[0] = !Genesis.decode(payload).seeded();
@@ -488,17 +490,18 @@ public final class ArchiveFeed {
 
   /** Reads records into a segment; returns the last index that it covers. */
   private long fill(SegmentBuilder into, long heardIndex) throws IOException {
-    long next = into.firstIndex();
-    while (next <= heardIndex) {
+    LogCursor cursor = new LogCursor(member.log(), into.firstIndex()).continuing(into.checksum());
+    while (cursor.nextIndex() <= heardIndex) {
       int room = (SegmentBuilder.MAX_BYTES - into.sizeBytes()) / RECORD_BYTES;
       if (room == 0) {
         break;
       }
-      long to = Math.min(heardIndex, next + Math.min(room, MAX_STEP) - 1);
-      member.read(next, to, (term, index, kind, payload) -> add(into, term, index, kind, payload));
-      next = to + 1;
+      cursor.read(
+          heardIndex,
+          Math.min(room, MAX_STEP),
+          (term, index, kind, payload) -> add(into, term, index, kind, payload));
     }
-    return next - 1;
+    return cursor.nextIndex() - 1;
   }
 
   private static void add(
@@ -506,10 +509,6 @@ public final class ArchiveFeed {
     switch (kind) {
       case DATA -> {
         int checksum = EffectCodec.runningChecksum(payload);
-        if (checksum != EffectCodec.checksum(into.checksum(), payload, payload.length)) {
-          throw new IllegalStateException(
-              "record " + index + " does not continue what is archived: not the same history");
-        }
         into.data(kind.code(), term, index, EffectCodec.timeMs(payload), checksum, payload);
       }
       case GENESIS -> into.other(kind.code(), term, index, payload);

@@ -7,6 +7,7 @@ import io.engramdb.node.command.ArchiveStatus;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.durability.DurableShard;
+import io.engramdb.node.feed.CommittedLog;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardQuestion;
 import io.engramdb.node.shard.ShardScheduler;
@@ -55,7 +56,7 @@ public final class StoreArchive implements AutoCloseable {
   private final AtomicReference<@Nullable CompletableFuture<Void>> queued = new AtomicReference<>();
 
   private final DurableShard durable;
-  private final TxLog log;
+  private final CommittedLog log;
   private final ShardQuestion shard;
   private final Supplier<BackupRotation> rotation;
 
@@ -81,7 +82,7 @@ public final class StoreArchive implements AutoCloseable {
     this.durable = durable;
     this.rotation = rotation;
     this.guard = guard;
-    this.log = log;
+    this.log = CommittedLog.of(log);
     shard = new ShardQuestion(scheduler);
     intervalMs = configuration.number("archive-interval-ms");
     String store = configuration.text("snapshot-store");
@@ -273,7 +274,7 @@ public final class StoreArchive implements AutoCloseable {
   private final class Node implements ArchiveFeed.Member {
     @Override
     public ArchiveFeed.Standing standing() {
-      long firstIndex = log.status().firstIndex();
+      long firstIndex = log.firstIndex();
       return shard.ask(
           () -> {
             DurableShard present = durable;
@@ -288,8 +289,8 @@ public final class StoreArchive implements AutoCloseable {
     }
 
     @Override
-    public void read(long firstIndex, long lastIndex, TxLog.ReplayConsumer to) throws IOException {
-      log.replay(firstIndex, lastIndex, to);
+    public CommittedLog log() {
+      return log;
     }
   }
 }

@@ -1,12 +1,16 @@
 package io.engramdb.node.checkpoint;
 
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * How far a node's log may be cut because it is archived up to there. The thread of the archive
- * says how far it is, the shard's thread asks when it cuts.
+ * says how far it is, the shard's thread asks when it cuts. This pin is never closed, because what
+ * is not archived at a stop must be in the log at the next start.
  */
-public final class ArchiveHold {
+public final class ArchiveHold extends RetentionPin {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveHold.class);
 
   /**
    * What a log may grow to unless a limit is set: all of it is read at each start, and the places
@@ -20,7 +24,6 @@ public final class ArchiveHold {
   private final LongSupplier limitBytes;
   private final long markEveryMs;
   private LongSupplier freeBytes = () -> Long.MAX_VALUE;
-  private volatile long index = -1;
   private volatile boolean asked;
   private volatile boolean letGo;
   private volatile boolean urgent;
@@ -36,6 +39,7 @@ public final class ArchiveHold {
    * @param markEveryMs a primary that writes nothing for so long writes the time
    */
   public ArchiveHold(LongSupplier limitBytes, long markEveryMs) {
+    super(-1, DEFAULT_LIMIT_BYTES);
     this.limitBytes = limitBytes;
     this.markEveryMs = markEveryMs;
   }
@@ -66,9 +70,35 @@ public final class ArchiveHold {
     return asked && logBytes > Math.max(limit(), ownBytes);
   }
 
+  /** Unlike other pins, it requests an upload before it yields, and reports the gap. */
+  @Override
+  long allow(long wanted, LogUsage log) {
+    long archived = index();
+    boolean behind = archived < wanted;
+    boolean held = behind && wanted > log.compactedIndex();
+    urge(held && log.diskShort(), wanted, log.nowMs());
+    if (!behind) {
+      letGo = false;
+    }
+    if (!held) {
+      return wanted;
+    }
+    boolean diskLow = log.diskCritical() && !isCatchingUp(log.nowMs());
+    boolean full = isFull(log.sizeBytes(), log.normalBytes(), diskLow);
+    if (full && !letGo) {
+      LOG.error(
+          "THE LOG IS CUT BEFORE IT IS ARCHIVED: the archive ends at {}, the disk needs room up to"
+              + " {}",
+          archived < 0 ? "an index that is not known" : archived,
+          wanted);
+    }
+    letGo = full;
+    return full ? wanted : archived;
+  }
+
   /** Requests an upload up to an index ahead of schedule, or withdraws the request. */
   public void urge(boolean needed, long upToIndex, long nowMs) {
-    if (needed && (!urgent || index >= urgentIndex)) {
+    if (needed && (!urgent || index() >= urgentIndex)) {
       urgentIndex = upToIndex;
       urgentSinceMs = nowMs;
     }
@@ -81,7 +111,7 @@ public final class ArchiveHold {
   }
 
   /** Whether the requested upload may still prevent a gap. */
-  boolean isCatchingUp(long nowMs) {
+  private boolean isCatchingUp(long nowMs) {
     return urgent && !failing && !letGo && nowMs - urgentSinceMs < URGENT_UPLOAD_MS;
   }
 
@@ -94,26 +124,17 @@ public final class ArchiveHold {
     return markEveryMs;
   }
 
-  /** Newest index that is archived; -1 if that is not known, or there is nothing. */
-  public long index() {
-    return index;
-  }
-
   /** The archive was looked at, or could not be. */
   public void asked() {
     asked = true;
   }
 
   public void archived(long newIndex) {
-    index = newIndex;
+    moveTo(newIndex);
   }
 
   /** Whether the log was cut last although it is not archived. */
   public boolean hasLetGo() {
     return letGo;
-  }
-
-  void letGo(boolean now) {
-    letGo = now;
   }
 }

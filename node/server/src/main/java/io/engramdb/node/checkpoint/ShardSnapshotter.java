@@ -78,6 +78,7 @@ public final class ShardSnapshotter {
   private Consumer<List<SnapshotManifest>> onKept = snapshots -> {};
   private BooleanSupplier copying = () -> false;
   private BooleanSupplier snapshottersAway = () -> false;
+  private final RetentionPins pins = new RetentionPins();
   private final SlotExporter exporter;
   private final DiskPressure pressure;
   private @Nullable SnapshotRun run;
@@ -124,7 +125,7 @@ public final class ShardSnapshotter {
     this.heardIndex = heardIndex;
     this.rebuilding = rebuilding;
     SnapshotRun.track(shard.memory().budget(), () -> run);
-    exporter = new SlotExporter(shard, scheduler, settings.writer(), new ForExports());
+    exporter = new SlotExporter(shard, scheduler, settings.writer(), pins, new ForExports());
     pressure = new DiskPressure(shard, settings.disk());
     lastSavedMs = scheduler.wallMs();
   }
@@ -408,6 +409,10 @@ public final class ShardSnapshotter {
 
   public SlotExporter exporter() {
     return exporter;
+  }
+
+  public RetentionPins pins() {
+    return pins;
   }
 
   private final class ForExports implements SlotExporter.Snapshots {

@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
  * node retains the log after that index until the export is closed. Thread-safe.
  */
 public final class SlotExport implements Closeable {
+  /** A slot move that needs a larger log than this loses it and fails, before the disk fills. */
+  private static final long LOG_LIMIT_BYTES = 1L << 30;
+
   private final SlotSet slots;
+  private final RetentionPin pin = new RetentionPin(Long.MAX_VALUE, LOG_LIMIT_BYTES);
   private @Nullable FileChannel file;
   private @Nullable String failure;
-  private volatile long index = Long.MAX_VALUE;
-  private volatile boolean closed;
 
   SlotExport(SlotSet slots) {
     this.slots = slots;
@@ -25,13 +27,9 @@ public final class SlotExport implements Closeable {
     return slots;
   }
 
-  /** The index after which the reader needs the log; the maximum before the export begins. */
-  public long index() {
-    return index;
-  }
-
-  public void advanceTo(long newIndex) {
-    index = newIndex;
+  /** Pins nothing until the export begins, and then its index until the reader moves it on. */
+  public RetentionPin pin() {
+    return pin;
   }
 
   /** Returns the unlinked RDB file, or null while it is being written. */
@@ -44,7 +42,7 @@ public final class SlotExport implements Closeable {
 
   synchronized void complete(FileChannel written) throws IOException {
     file = written;
-    if (closed) {
+    if (isClosed()) {
       written.close();
     }
   }
@@ -54,12 +52,12 @@ public final class SlotExport implements Closeable {
   }
 
   boolean isClosed() {
-    return closed;
+    return pin.isClosed();
   }
 
   @Override
   public synchronized void close() throws IOException {
-    closed = true;
+    pin.close();
     if (file != null) {
       file.close();
     }

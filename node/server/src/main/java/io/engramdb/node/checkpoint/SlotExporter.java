@@ -6,7 +6,6 @@ import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
@@ -41,7 +40,7 @@ public final class SlotExporter {
   private final ShardScheduler scheduler;
   private final Executor writer;
   private final Snapshots snapshots;
-  private final List<SlotExport> open = new ArrayList<>();
+  private final RetentionPins pins;
 
   /** The first is the one being written. */
   private final ArrayDeque<SlotExport> pending = new ArrayDeque<>();
@@ -50,7 +49,13 @@ public final class SlotExporter {
   private long epoch;
   private boolean walked;
 
-  SlotExporter(Shard shard, ShardScheduler scheduler, Executor writer, Snapshots snapshots) {
+  SlotExporter(
+      Shard shard,
+      ShardScheduler scheduler,
+      Executor writer,
+      RetentionPins pins,
+      Snapshots snapshots) {
+    this.pins = pins;
     this.shard = shard;
     this.scheduler = scheduler;
     this.writer = writer;
@@ -60,8 +65,7 @@ public final class SlotExporter {
 
   public SlotExport request(SlotSet slots) {
     SlotExport export = new SlotExport(slots);
-    open.removeIf(SlotExport::isClosed);
-    open.add(export);
+    pins.add(export.pin());
     pending.add(export);
     if (pending.size() == 1) {
       scheduler.execute(this::advance);
@@ -72,12 +76,6 @@ public final class SlotExporter {
   /** Whether snapshots must wait. */
   boolean isBusy() {
     return !pending.isEmpty();
-  }
-
-  /** The index up to which compaction does not affect any export. */
-  long compactionLimit() {
-    open.removeIf(SlotExport::isClosed);
-    return open.stream().mapToLong(SlotExport::index).min().orElse(Long.MAX_VALUE);
   }
 
   private void advance() {
@@ -126,7 +124,7 @@ public final class SlotExporter {
       run = begun;
       epoch = shard.pipeline().epoch();
       walked = false;
-      export.advanceTo(begun.head.index());
+      export.pin().moveTo(begun.head.index());
       scheduler.execute(() -> begun.walk(scheduler, () -> walked = true));
     }
   }

@@ -50,12 +50,9 @@ final class SnapshotAnnouncer {
   /** Questions for each size between two snapshots. */
   private static final long ROUNDS_PER_SIZE = 4;
 
-  /** A log up to this size is always retained for a slot move. */
-  private static final long EXPORT_LOG_BYTES = 1L << 30;
-
   private static final int INCARNATION_BYTES = 16;
 
-  /** Pause between two looks whether the archive lets the log go. */
+  /** Pause between two looks whether the pins let the log go. */
   private static final long LOOK_MS = 1000;
 
   /** Pause between two rounds while a disk needs the floor raised. */
@@ -73,7 +70,7 @@ final class SnapshotAnnouncer {
   private final DiskPressure pressure;
   private final LongSupplier appliedIndex;
   private final LongSupplier intervalBytes;
-  private final LongSupplier exportLimit;
+  private final RetentionPins pins;
   private final Supplier<@Nullable Genesis> genesis;
   private final Supplier<List<SnapshotManifest>> kept;
   private final Supplier<@Nullable SnapshotManifest> oldestRead;
@@ -93,8 +90,6 @@ final class SnapshotAnnouncer {
   /** What each snapshotter held when that changed last. */
   private final Map<String, Progress> progress = new HashMap<>();
 
-  private @Nullable ArchiveHold archive;
-  private boolean held;
   private long nextLookMs;
   private long lastRoundMs;
   private long nextPurgeMs;
@@ -109,7 +104,7 @@ final class SnapshotAnnouncer {
       DiskPressure pressure,
       LongSupplier appliedIndex,
       LongSupplier intervalBytes,
-      LongSupplier exportLimit,
+      RetentionPins pins,
       Supplier<@Nullable Genesis> genesis,
       Supplier<List<SnapshotManifest>> kept,
       Supplier<@Nullable SnapshotManifest> oldestRead) {
@@ -119,7 +114,7 @@ final class SnapshotAnnouncer {
     this.pressure = pressure;
     this.appliedIndex = appliedIndex;
     this.intervalBytes = intervalBytes;
-    this.exportLimit = exportLimit;
+    this.pins = pins;
     this.genesis = genesis;
     this.kept = kept;
     this.oldestRead = oldestRead;
@@ -129,15 +124,8 @@ final class SnapshotAnnouncer {
     return floor;
   }
 
-  /** From now on what is not archived is kept, as long as the disk allows. */
-  void archive(ArchiveHold hold) {
-    archive = hold;
-  }
-
   void tick(long nowMs) {
-    ArchiveHold hold = archive;
-    boolean waits = hold != null && (held || hold.hasLetGo()) && nowMs >= nextLookMs;
-    if (waits || needsSpace()) {
+    if ((pins.wasLagging() && nowMs >= nextLookMs) || needsSpace()) {
       nextLookMs = nowMs + LOOK_MS;
       cut();
     }
@@ -296,10 +284,11 @@ final class SnapshotAnnouncer {
     return next;
   }
 
-  /** Floor or snapshots are new: cuts the log as far as both allow. */
+  /** Floor or snapshots are new: cuts the log as far as both and the pins allow. */
   void cut() {
-    long own = Math.min(hold().index(), retainedForExports());
-    long to = archived(settings.peers().alone().getAsBoolean() ? own : Math.min(shared(), own));
+    long own = hold().index();
+    long wanted = settings.peers().alone().getAsBoolean() ? own : Math.min(shared(), own);
+    long to = pins.allow(wanted, usage());
     if (to > cutIndex) {
       cutIndex = to;
       purge();
@@ -336,45 +325,13 @@ final class SnapshotAnnouncer {
     return Math.max(floor.index(), index);
   }
 
-  /** A slot move that falls too far behind loses its log and fails, before the disk fills. */
-  private long retainedForExports() {
-    long limit = exportLimit.getAsLong();
-    boolean retains =
-        limit < Long.MAX_VALUE
-            && !pressure.isCritical()
-            && log.status().sizeBytes()
-                <= Math.max(EXPORT_LOG_BYTES, HOLD_FACTOR * intervalBytes.getAsLong());
-    return retains ? limit : Long.MAX_VALUE;
-  }
-
-  /** How much of that the archive allows. */
-  private long archived(long wanted) {
-    ArchiveHold hold = archive;
-    if (hold == null) {
-      return wanted;
-    }
-    boolean behind = hold.index() < wanted;
-    held = behind && wanted > cutIndex;
-    hold.urge(held && pressure.isShort(), wanted, shard.nowMs());
-    if (!behind) {
-      hold.letGo(false);
-    }
-    if (!held) {
-      return wanted;
-    }
-    boolean full =
-        hold.isFull(
-            log.status().sizeBytes(),
-            HOLD_FACTOR * intervalBytes.getAsLong(),
-            pressure.isCritical() && !hold.isCatchingUp(shard.nowMs()));
-    if (full && !hold.hasLetGo()) {
-      LOG.error(
-          "THE LOG IS CUT BEFORE IT IS ARCHIVED: the archive ends at {}, the disk needs room up to"
-              + " {}",
-          hold.index() < 0 ? "an index that is not known" : hold.index(),
-          wanted);
-    }
-    hold.letGo(full);
-    return full ? wanted : hold.index();
+  private RetentionPin.LogUsage usage() {
+    return new RetentionPin.LogUsage(
+        cutIndex,
+        log.status().sizeBytes(),
+        HOLD_FACTOR * intervalBytes.getAsLong(),
+        pressure.isShort(),
+        pressure.isCritical(),
+        shard.nowMs());
   }
 }

@@ -121,7 +121,7 @@ public final class SnapshotExchange {
             pressure,
             heardIndex,
             snapshotter::configuredIntervalBytes,
-            snapshotter.exporter()::compactionLimit,
+            snapshotter.pins(),
             genesis,
             () -> kept,
             sender::oldestRead);
@@ -176,10 +176,6 @@ public final class SnapshotExchange {
     public @Nullable String leader() {
       return leader.get();
     }
-  }
-
-  public void archive(ArchiveHold hold) {
-    announcer.archive(hold);
   }
 
   public LogPosition floor() {

@@ -7,6 +7,7 @@ import io.engramdb.node.checkpoint.ArchiveHold;
 import io.engramdb.node.checkpoint.Genesis;
 import io.engramdb.node.checkpoint.LoadProgress;
 import io.engramdb.node.checkpoint.LoadedSnapshot;
+import io.engramdb.node.checkpoint.RetentionPin;
 import io.engramdb.node.checkpoint.ShardSeed;
 import io.engramdb.node.checkpoint.ShardSnapshotter;
 import io.engramdb.node.checkpoint.SlotExport;
@@ -30,6 +31,7 @@ import io.engramdb.txlog.api.LogStatus;
 import io.engramdb.txlog.api.RecordKind;
 import io.engramdb.txlog.api.TxLog;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -80,11 +82,11 @@ public final class DurableShard {
   private final NodeMetrics metrics;
   private final StartupCatchUp catchUp = new StartupCatchUp();
   private final Events events = new Events();
+  private final List<Runnable> appliedListeners = new ArrayList<>();
+  private final List<Runnable> rollbackListeners = new ArrayList<>();
+  private final List<Consumer<Boolean>> termListeners = new ArrayList<>();
 
   private @Nullable ArchiveHold archive;
-  private Runnable onApplied = () -> {};
-  private Runnable onRollback = () -> {};
-  private Consumer<Boolean> onNewTerm = _ -> {};
   private long timeWrittenMs;
   private long heardBytes;
   private long handOverCount;
@@ -222,8 +224,13 @@ public final class DurableShard {
   /** The log is archived; before {@link #start}. */
   public void archive(ArchiveHold hold) {
     archive = hold;
-    if (exchange != null) {
-      exchange.archive(hold);
+    retain(hold);
+  }
+
+  /** Keeps the log for a reader until it closes the pin. Without snapshots nothing is compacted. */
+  public void retain(RetentionPin pin) {
+    if (snapshotter != null) {
+      snapshotter.pins().add(pin);
     }
   }
 
@@ -370,22 +377,22 @@ public final class DurableShard {
     return log;
   }
 
-  /** Sets the listener for {@link #appliedIndex}. It runs mid-commit and may only schedule work. */
-  void onApplied(Runnable listener) {
-    onApplied = listener;
+  /** Adds a listener for {@link #appliedIndex}. It runs mid-commit and may only schedule work. */
+  public void onApplied(Runnable listener) {
+    appliedListeners.add(listener);
   }
 
-  /** Sets the listener for the start of a rollback's rebuild. */
-  void onRollback(Runnable listener) {
-    onRollback = listener;
+  /** Adds a listener for the start of a rollback's rebuild. */
+  public void onRollback(Runnable listener) {
+    rollbackListeners.add(listener);
   }
 
   /**
-   * Sets the listener for the first committed entry of each term, which is told whether a planned
+   * Adds a listener for the first committed entry of each term, which is told whether a planned
    * transfer preceded it. It runs mid-commit and may only schedule work.
    */
   public void onNewTerm(Consumer<Boolean> listener) {
-    onNewTerm = listener;
+    termListeners.add(listener);
   }
 
   /** Newest index whose effect memory holds. */
@@ -488,7 +495,7 @@ public final class DurableShard {
         && appliedIndex == heardIndex) {
       // No record of this epoch is undecided, so the rebuilder need not wait for a later term.
       rebuilder.start(Math.max(0, firstIndex), heardIndex, heardTerm, -1);
-      onRollback.run();
+      rollbackListeners.forEach(Runnable::run);
     }
   }
 
@@ -604,7 +611,7 @@ public final class DurableShard {
     private void noteAhead(long settled) {
       aheadIndex = settled;
       appliedIndex = settled;
-      onApplied.run();
+      appliedListeners.forEach(Runnable::run);
     }
 
     private void note(RecordKind kind, long term, long index, byte @Nullable [] payload) {
@@ -638,9 +645,10 @@ public final class DurableShard {
           heardIndex);
       heardIndex = index;
       appliedIndex = Math.max(appliedIndex, index);
-      onApplied.run();
+      appliedListeners.forEach(Runnable::run);
       if (term > heardTerm) {
-        onNewTerm.accept(gate.followsRelease(index));
+        boolean planned = gate.followsRelease(index);
+        termListeners.forEach(listener -> listener.accept(planned));
       }
       heardTerm = term;
       if (firstIndex < 0) {

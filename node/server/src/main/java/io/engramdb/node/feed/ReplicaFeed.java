@@ -16,7 +16,6 @@ import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.rdb.RdbWriter;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.txlog.api.RecordKind;
-import io.engramdb.txlog.api.TxLog;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,11 +47,7 @@ public final class ReplicaFeed {
     /** Newest index whose effect memory holds, acknowledged or not. */
     long appliedIndex();
 
-    /** Newest committed index that can be read. */
-    long committedIndex();
-
-    /** Oldest index that can be read. */
-    long firstIndex();
+    CommittedLog log();
 
     SnapshotStatus snapshots();
 
@@ -63,9 +58,6 @@ public final class ReplicaFeed {
     @Nullable SnapshotManifest newest() throws IOException;
 
     Path file(SnapshotManifest snapshot);
-
-    /** Reads committed records of this node's log. */
-    void read(long firstIndex, long lastIndex, TxLog.ReplayConsumer to) throws IOException;
 
     /** How long nothing may happen before the replica is told so. */
     long pingMs();
@@ -186,14 +178,15 @@ public final class ReplicaFeed {
    */
   public void run() throws IOException, InterruptedException {
     try (SlotExport export = request.filter == null ? null : request.filter.export()) {
-      saidIndex = export == null ? sendSnapshot() : sendExport(export);
+      LogCursor cursor = export == null ? sendSnapshot() : sendExport(export);
+      saidIndex = cursor.nextIndex() - 1;
       offset = Math.max(0, saidIndex);
-      sendLog(export);
+      sendLog(cursor);
     }
   }
 
-  private void sendLog(@Nullable SlotExport export) throws IOException, InterruptedException {
-    long next = saidIndex + 1;
+  private void sendLog(LogCursor cursor) throws IOException, InterruptedException {
+    CommittedLog log = member.log();
     member.reserve(0);
     awaitLoaded();
     long saidNs = workers.nanoTime();
@@ -201,15 +194,10 @@ public final class ReplicaFeed {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
-      long committed = member.committedIndex();
-      if (next <= committed) {
-        long last = Math.min(committed, next + INDEXES_PER_READ - 1);
-        member.read(next, last, this::say);
-        next = last + 1;
-        if (export != null) {
-          export.advanceTo(last);
-        }
-        saidIndex = effects.isWithinRun() ? saidIndex : last;
+      long committed = log.lastIndex();
+      if (cursor.nextIndex() <= committed) {
+        cursor.read(committed, INDEXES_PER_READ, this::say);
+        saidIndex = effects.isWithinRun() ? saidIndex : cursor.nextIndex() - 1;
       } else {
         workers.pause(IDLE_MS);
         long idleMs = TimeUnit.NANOSECONDS.toMillis(workers.nanoTime() - saidNs);
@@ -221,10 +209,11 @@ public final class ReplicaFeed {
           peer.hasAcknowledged();
         }
       }
-      if (next > committed) {
+      boolean caughtUp = cursor.nextIndex() > committed;
+      if (caughtUp) {
         sayWhereItIs();
       }
-      if (commands.sizeBytes() > PIECE_BYTES || (commands.sizeBytes() > 0 && next > committed)) {
+      if (commands.sizeBytes() > PIECE_BYTES || (commands.sizeBytes() > 0 && caughtUp)) {
         for (byte[] said : commands.take()) {
           sendPieces(said, 0, said.length);
           offset += said.length;
@@ -233,7 +222,7 @@ public final class ReplicaFeed {
       }
       reserveForOpenRun();
       if (commands.sizeBytes() == 0) {
-        peer.sent(next - 1);
+        peer.sent(cursor.nextIndex() - 1);
       }
     }
   }
@@ -313,7 +302,7 @@ public final class ReplicaFeed {
   /** A snapshot and its file, which stays readable if it is removed meanwhile. */
   private record Opened(SnapshotManifest snapshot, FileChannel file) {}
 
-  private long sendSnapshot() throws IOException, InterruptedException {
+  private LogCursor sendSnapshot() throws IOException, InterruptedException {
     Opened opened = open();
     SnapshotManifest snapshot = opened.snapshot;
     try (FileChannel file = opened.file) {
@@ -336,20 +325,20 @@ public final class ReplicaFeed {
         write(file, expires, new Pieces());
       }
     }
-    return snapshot.index();
+    return new LogCursor(member.log(), snapshot.index() + 1).continuing(snapshot.runningChecksum());
   }
 
-  private long sendExport(SlotExport export) throws IOException, InterruptedException {
+  private LogCursor sendExport(SlotExport export) throws IOException, InterruptedException {
     try (FileChannel file = awaitFile(export)) {
       commands = new ReplicaCommands(true, true);
-      announceFullSync(export.index());
+      announceFullSync(export.pin().index());
       send("$" + file.size() + "\r\n");
       InputStream in = Channels.newInputStream(file);
       for (long left = file.size(); left > 0; left -= PIECE_BYTES) {
         peer.send(in.readNBytes(PIECE_BYTES));
       }
     }
-    return export.index();
+    return new LogCursor(member.log(), export.pin().index() + 1).moving(export.pin());
   }
 
   private FileChannel awaitFile(SlotExport export) throws IOException, InterruptedException {
@@ -449,7 +438,7 @@ public final class ReplicaFeed {
 
   private boolean isYoung(SnapshotManifest snapshot) {
     long ageMs = System.currentTimeMillis() - snapshot.createdMs();
-    return ageMs >= 0 && ageMs < YOUNG_MS && member.firstIndex() <= snapshot.index() + 1;
+    return ageMs >= 0 && ageMs < YOUNG_MS && member.log().firstIndex() <= snapshot.index() + 1;
   }
 
   private void write(FileChannel file, boolean expires, OutputStream to) throws IOException {

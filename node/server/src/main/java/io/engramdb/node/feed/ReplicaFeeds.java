@@ -58,7 +58,7 @@ public final class ReplicaFeeds implements AutoCloseable {
   private final SnapshotSettings snapshots;
   private final DurableShard durable;
   private final SessionRegistry sessions;
-  private final TxLog log;
+  private final CommittedLog log;
   private final ShardScheduler scheduler;
   private final ShardQuestion shard;
   private final SecureRandom random = new SecureRandom();
@@ -80,7 +80,7 @@ public final class ReplicaFeeds implements AutoCloseable {
     this.snapshots = snapshots;
     this.durable = durable;
     this.sessions = sessions;
-    this.log = log;
+    this.log = CommittedLog.of(log);
     this.scheduler = scheduler;
     shard = new ShardQuestion(scheduler);
   }
@@ -301,14 +301,8 @@ public final class ReplicaFeeds implements AutoCloseable {
     }
 
     @Override
-    public long committedIndex() {
-      // What was told as committed a moment ago may not be readable yet.
-      return log.status().appliedIndex();
-    }
-
-    @Override
-    public long firstIndex() {
-      return log.status().firstIndex();
+    public CommittedLog log() {
+      return log;
     }
 
     @Override
@@ -330,11 +324,6 @@ public final class ReplicaFeeds implements AutoCloseable {
     @Override
     public Path file(SnapshotManifest snapshot) {
       return snapshots.directory().file(snapshot);
-    }
-
-    @Override
-    public void read(long firstIndex, long lastIndex, TxLog.ReplayConsumer to) throws IOException {
-      log.replay(firstIndex, lastIndex, to);
     }
 
     @Override

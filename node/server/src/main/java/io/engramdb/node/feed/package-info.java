@@ -1,6 +1,7 @@
 /**
- * Sends committed changes to consumers outside the shard, such as external replicas. Start with
- * {@link io.engramdb.node.feed.ReplicaFeed}.
+ * Reads the committed log for consumers outside the shard. Start with {@link
+ * io.engramdb.node.feed.LogCursor}; {@link io.engramdb.node.feed.ReplicaFeed} serves external
+ * replicas with it.
  */
 @NullMarked
 package io.engramdb.node.feed;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.checkpoint.ArchiveHold;
 import io.engramdb.node.checkpoint.Genesis;
+import io.engramdb.node.feed.CommittedLog;
 import io.engramdb.node.shard.EffectCodec;
 import io.engramdb.snapshot.archive.ArchivedRecord;
 import io.engramdb.snapshot.archive.LogArchive;
@@ -55,7 +56,7 @@ class ArchiveFeedTest {
   }
 
   /** A node whose log is the test's, from some index on. */
-  private final class FakeMember implements ArchiveFeed.Member {
+  private final class FakeMember implements ArchiveFeed.Member, CommittedLog {
     final SnapshotDirectory directory;
     final ArchiveHold hold = new ArchiveHold(() -> 1 << 30, INTERVAL_MS / 2);
     final ArchiveFeed feed;
@@ -81,7 +82,22 @@ class ArchiveFeedTest {
     }
 
     @Override
-    public void read(long first, long last, TxLog.ReplayConsumer to) throws IOException {
+    public CommittedLog log() {
+      return this;
+    }
+
+    @Override
+    public long firstIndex() {
+      return firstIndex;
+    }
+
+    @Override
+    public long lastIndex() {
+      return log.size() - 1;
+    }
+
+    @Override
+    public void replay(long first, long last, TxLog.ReplayConsumer to) throws IOException {
       if (first < firstIndex) {
         throw new IOException("index " + first + " is not in the log");
       }

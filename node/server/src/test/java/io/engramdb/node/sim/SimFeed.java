@@ -4,10 +4,10 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.commands.CommandKeys;
+import io.engramdb.node.feed.CommittedLog;
 import io.engramdb.node.feed.ReplicaFeed;
 import io.engramdb.node.feed.SlotFilter;
 import io.engramdb.snapshot.store.SnapshotManifest;
-import io.engramdb.txlog.api.TxLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,13 +58,8 @@ record SimFeed(SimNode node, ClientState client) implements ReplicaFeed.Member, 
   public void sent(long index) {}
 
   @Override
-  public long committedIndex() {
-    return node.durable().log().status().appliedIndex();
-  }
-
-  @Override
-  public void read(long first, long last, TxLog.ReplayConsumer to) throws IOException {
-    node.durable().log().replay(first, last, to);
+  public CommittedLog log() {
+    return CommittedLog.of(node.durable().log());
   }
 
   @Override
@@ -77,11 +72,6 @@ record SimFeed(SimNode node, ClientState client) implements ReplicaFeed.Member, 
 
   @Override
   public long appliedIndex() {
-    throw fullSnapshot();
-  }
-
-  @Override
-  public long firstIndex() {
     throw fullSnapshot();
   }
 

@@ -160,6 +160,7 @@ class LayeringTest {
                   "node.command",
                   "node.config",
                   "node.durability",
+                  "node.feed",
                   "node.shard",
                   "txlog.api",
                   "snapshot.archive",
