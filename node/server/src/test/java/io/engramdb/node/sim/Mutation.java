@@ -178,6 +178,9 @@ record Mutation(String name, List<Edit> classes, String wrapper) {
         Schedules.class.getDeclaredMethod(schedule).invoke(new Schedules(wrap));
         return null;
       } catch (java.lang.reflect.InvocationTargetException thrown) {
+        if (thrown.getCause() instanceof LinkageError brokenMutant) {
+          throw brokenMutant;
+        }
         return String.valueOf(thrown.getCause().getMessage());
       } catch (ReflectiveOperationException failure) {
         throw new IllegalStateException(failure);

@@ -87,7 +87,7 @@ class MutationTest {
         row(
             "R10 no lease for reads that were parked",
             "session.Session",
-            redirects("run", "close", "session.SessionMutants"),
+            redirects("close", "close", "session.SessionMutants"),
             "aParkedReadNeedsTheLeaseToo"),
         new Row(
             new Mutation(
