@@ -30,6 +30,13 @@ public final class ClientMemory {
   /** The budget disconnects no client that holds less. */
   private static final long MODEST_BYTES = 16 << 10;
 
+  /** One session's part of the sums, as last counted. */
+  static final class Share {
+    private long allBytes;
+    private long stateBytes;
+    private long socketBytes;
+  }
+
   private final Collection<Session> sessions;
   private final NodeMetrics metrics;
   private final MemoryBudget budget;
@@ -72,29 +79,30 @@ public final class ClientMemory {
 
   /** Updates a session's share; one that is closed or doomed has none. */
   void count(Session session) {
-    boolean gone = session.closed || session.isDoomed();
+    boolean gone = session.hasEnded();
     long all = gone ? 0 : session.memoryBytes();
     long state = gone ? 0 : session.stateBytes();
     long socket = gone ? 0 : session.connection.directBytes();
-    countedBytes += all - session.countedMemoryBytes;
-    stateBytes += state - session.countedStateBytes;
-    socketBytes += socket - session.countedSocketBytes;
-    session.countedMemoryBytes = all;
-    session.countedStateBytes = state;
-    session.countedSocketBytes = socket;
+    Share share = session.memoryShare;
+    countedBytes += all - share.allBytes;
+    stateBytes += state - share.stateBytes;
+    socketBytes += socket - share.socketBytes;
+    share.allBytes = all;
+    share.stateBytes = state;
+    share.socketBytes = socket;
   }
 
   private void enforce() {
     if (limitBytes > 0 && countedBytes > limitBytes) {
       evict(
           () -> countedBytes > limitBytes,
-          session -> session.state().noEvict ? 0 : session.countedMemoryBytes,
+          session -> session.state().noEvict ? 0 : session.memoryShare.allBytes,
           "maxmemory-clients");
     }
     if (socketBytes > budget.socketLimitBytes()) {
       evict(
           () -> socketBytes > budget.socketLimitBytes(),
-          session -> session.countedSocketBytes,
+          session -> session.memoryShare.socketBytes,
           "the limit of socket buffers");
     }
     if (uncheckedBytes > CHECK_BYTES) {
@@ -106,7 +114,7 @@ public final class ClientMemory {
   }
 
   private static long reclaimableBytes(Session session) {
-    return session.countedMemoryBytes > MODEST_BYTES ? session.countedMemoryBytes : 0;
+    return session.memoryShare.allBytes > MODEST_BYTES ? session.memoryShare.allBytes : 0;
   }
 
   /** Disconnects by descending weight, {@code CLIENT NO-EVICT} last; a weight of 0 is spared. */
@@ -123,7 +131,7 @@ public final class ClientMemory {
       LOG.info(
           "client {} closed: it holds {} bytes, and {} is exceeded",
           session.state().address,
-          session.countedMemoryBytes,
+          session.memoryShare.allBytes,
           limit);
       metrics.evictedClients++;
       session.doom();

@@ -6,6 +6,7 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.PushMessage;
 import io.engramdb.node.command.ReplyWriter;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * One client. Takes its requests in order, and holds each reply back until what it says is durable;
  * replies leave in the order of the requests. Shard thread only.
  */
-public final class Session extends ObservedSession implements ShardClient, RequestHandler {
+public final class Session implements ConnectedClient, ShardClient, RequestHandler {
 
   /**
    * Replies that wait or have not left, above which this client's requests are not taken, bytes.
@@ -36,6 +37,23 @@ public final class Session extends ObservedSession implements ShardClient, Reque
   /** The same while the replies of all clients take much memory. */
   private static final int SCARCE_HIGH_WATER_BYTES = 256 << 10;
 
+  /** The state of the client's side of the connection. */
+  private enum Input {
+    OPEN,
+    /** Closed, but requests may remain to be submitted. */
+    CLOSED,
+    /** Closed, and the last request is submitted. */
+    DRAINED
+  }
+
+  final Connection connection;
+  final ClientMemory.Share memoryShare = new ClientMemory.Share();
+
+  /** Shard time at which its output exceeded the soft limit; 0 if it is below. */
+  long overSoftLimitSinceMs;
+
+  private final ClientState client;
+  private final ReplyQueue replies;
   private final Shard shard;
   private final CommandExecutor executor;
   private final ReplyWriters writers;
@@ -43,18 +61,18 @@ public final class Session extends ObservedSession implements ShardClient, Reque
   private final @Nullable ReadGate readGate;
   private final @Nullable ClientPrefetch prefetch;
 
+  /** Null unless the client is connected through an endpoint. */
+  private @Nullable Relay relay;
+
+  private WaitReason waitReason = WaitReason.NONE;
+  private @Nullable PendingCommand pending;
+  private @Nullable MemoryWait memoryWait;
+  private Input input = Input.OPEN;
+  private boolean doomed; // replies were thrown away: nothing may run or leave any more
+  private boolean closed; // the connection is gone
   private boolean activeInTurn; // the shard will call endTurn
   private boolean registered; // the pipeline will call recordCommitted
-  private boolean deferring; // a command waits (WAIT, BLPOP): later ones are not taken
-  private boolean heldForOutput; // a request waits until the client reads its replies
-  private boolean held; // a request waits until the shard can take it
-  private boolean paused; // the held request waits for a pause to end; Redis calls that blocked
-  private boolean waitNeedsPeer; // the current wait is abandoned when the client closes its side
-  private boolean waitNeedsPrimary; // a demotion ends the current wait by closing the connection
-  private boolean peerClosed;
-  private boolean inputClosed;
   private boolean executing;
-  private @Nullable MemoryWait memoryWait;
   private boolean closeAfterRedirect;
   private int countedBytes; // of replies, in the shard's budget
 
@@ -67,7 +85,9 @@ public final class Session extends ObservedSession implements ShardClient, Reque
       ReplyWriters writers,
       SessionRegistry registry,
       ClientState client) {
-    super(connection, client, registry.pages());
+    this.connection = connection;
+    this.client = client;
+    this.replies = new ReplyQueue(registry.pages());
     this.shard = shard;
     this.executor = shard.executor();
     this.writers = writers;
@@ -81,26 +101,61 @@ public final class Session extends ObservedSession implements ShardClient, Reque
   }
 
   @Override
+  public ClientState state() {
+    return client;
+  }
+
+  @Override
+  public int socketDescriptor() {
+    return connection.socketDescriptor();
+  }
+
+  @Override
+  public long inputBytes() {
+    return connection.inputBytes();
+  }
+
+  @Override
+  public long inputFreeBytes() {
+    return connection.inputFreeBytes();
+  }
+
+  @Override
+  public long outputBytes() {
+    return replies.sizeBytes() + connection.unsentBytes();
+  }
+
+  /** Whether the connection is closed or about to close without further replies. */
+  boolean hasEnded() {
+    return closed || doomed;
+  }
+
+  /** Whether a reply waits for the log. */
+  boolean isParked() {
+    return replies.isWaiting();
+  }
+
+  @Override
   public boolean blocked() {
-    return deferring;
+    return pending != null;
   }
 
   @Override
   public boolean paused() {
-    return paused;
+    return waitReason.countsAsBlocked();
   }
 
   /** Whether a command such as BLPOP waits for a key. */
   @Override
   public boolean blockedOnKeys() {
-    return deferring && shard.blocked().contains(this);
+    return pending != null && shard.blocked().contains(this);
   }
 
   /** Whether {@code timeout} spares this client: it only listens, or it waits for the server. */
   @Override
   public boolean exemptFromTimeout() {
-    return deferring
-        || held
+    return pending != null
+        || waitReason.isCausedByServer()
         || client.settling
         || isParked()
         || client.monitoring
@@ -110,7 +165,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
   /** Bytes of a request have arrived that is not complete yet. */
   @Override
   public void inputGrew() {
-    if (!closed && !doomed && !executing) {
+    if (!hasEnded() && !executing) {
       registry.memory().changed(this);
     }
   }
@@ -156,15 +211,10 @@ public final class Session extends ObservedSession implements ShardClient, Reque
    */
   @Override
   public boolean submit(Args args) {
-    if (closed || doomed || client.closeAfterReply) {
+    if (hasEnded() || client.closeAfterReply) {
       return true;
     }
-    if (deferring || client.settling || (memoryWait != null && memoryWait.isPending())) {
-      held = true;
-      return false;
-    }
-    if (outputBytes() > highWaterBytes() + connection.outputAllowanceBytes()) {
-      heldForOutput = true;
+    if (waitsFor(sessionWait())) {
       return false;
     }
     CommandSpec spec = registry.commandFor(client, executor.resolve(args));
@@ -172,39 +222,86 @@ public final class Session extends ObservedSession implements ShardClient, Reque
       return true;
     }
     if (shard.busyDesk().isOpen()) {
-      held = !BusyAnswers.answer(shard, this, spec, args, registry.busyWriters(), replies);
+      boolean answered =
+          BusyAnswers.answer(shard, this, spec, args, registry.busyWriters(), replies);
+      waitsFor(answered ? WaitReason.NONE : WaitReason.SCRIPT);
       release();
-      return !held;
+      return answered;
     }
     if (executor.isExecuting()) {
       // A slow script has released earlier replies, which ended this client's backpressure.
-      held = true;
+      waitReason = WaitReason.SCRIPT;
       shard.resumeSoon(this);
       return false;
     }
-    paused = registry.isPaused(spec, args, client);
-    boolean waits = !shard.admits(spec, client) || paused;
-    if (waits) {
-      // A worker that gives up during a failover must not take a job when the shard serves again.
-      paused |=
-          shard.state() != ShardState.LEADING && spec != null && spec.has(CommandFlag.BLOCKING);
+    if (!waitsFor(shardWait(spec, args))) {
+      ReadBarrier barrier = barrierFor(spec, args);
+      if (!waitsFor(executionWait(spec, args, barrier))) {
+        beginActivity();
+        run(spec, args, barrier);
+      }
+    }
+    if (input != Input.OPEN) {
+      abandonIfBlocked();
+    }
+    return waitReason == WaitReason.NONE;
+  }
+
+  /** Records the reason, and returns whether the request has to wait. */
+  private boolean waitsFor(WaitReason reason) {
+    // The comparison spares each request the collector's write barrier.
+    if (waitReason != reason) {
+      waitReason = reason;
+    }
+    return reason != WaitReason.NONE;
+  }
+
+  /** Returns why this session can take no request at all. */
+  private WaitReason sessionWait() {
+    if (pending != null || client.settling) {
+      return WaitReason.PREVIOUS_COMMAND;
+    }
+    if (memoryWait != null && memoryWait.isPending()) {
+      return waitReason == WaitReason.BLOCKING_COMMAND ? waitReason : WaitReason.MEMORY;
+    }
+    return outputBytes() > highWaterBytes() + connection.outputAllowanceBytes()
+        ? WaitReason.OUTPUT
+        : WaitReason.NONE;
+  }
+
+  /** Returns why the shard cannot take the request, and then registers to be resumed. */
+  private WaitReason shardWait(@Nullable CommandSpec spec, Args args) {
+    boolean paused = registry.isPaused(spec, args, client);
+    if (!shard.admits(spec, client) || paused) {
       shard.clients().stall(this);
-    } else if (shard.heldKeys().holdBack(spec, args, client)) {
-      waits = true;
+      if (paused) {
+        return WaitReason.PAUSE;
+      }
+      return shard.state() != ShardState.LEADING && isBlocking(spec)
+          ? WaitReason.BLOCKING_COMMAND
+          : WaitReason.ADMISSION;
+    }
+    if (shard.heldKeys().holdBack(spec, args, client)) {
       shard.heldKeys().await(this);
+      return WaitReason.HELD_KEYS;
     }
-    ReadBarrier barrier = waits ? null : barrierFor(spec, args);
-    waits |= barrier != null && !barrier.isDone();
-    waits = waits || (prefetch != null && prefetch.holdsBack(spec, args));
-    held = waits || shard.scripts().postpones(spec, client, this);
-    if (!held) {
-      beginActivity();
-      run(spec, args, barrier);
+    return WaitReason.NONE;
+  }
+
+  /** Returns what an admitted request still lacks. Each source of a wait resumes the session. */
+  private WaitReason executionWait(
+      @Nullable CommandSpec spec, Args args, @Nullable ReadBarrier barrier) {
+    if (barrier != null && !barrier.isDone()) {
+      return WaitReason.READ_BARRIER;
     }
-    if (peerClosed) {
-      peerClosed();
+    if (prefetch != null && prefetch.holdsBack(spec, args)) {
+      return WaitReason.PREFETCH;
     }
-    return !held;
+    return shard.scripts().postpones(spec, client, this) ? WaitReason.SCRIPT : WaitReason.NONE;
+  }
+
+  private static boolean isBlocking(@Nullable CommandSpec spec) {
+    return spec != null && spec.has(CommandFlag.BLOCKING);
   }
 
   /**
@@ -213,18 +310,18 @@ public final class Session extends ObservedSession implements ShardClient, Reque
    */
   @Override
   public boolean readyForError() {
-    boolean busy = shard.busyDesk().isOpen() || executor.isExecuting();
-    if (busy) {
+    if (shard.busyDesk().isOpen() || executor.isExecuting()) {
+      waitReason = WaitReason.SCRIPT;
       shard.resumeSoon(this);
+      return false;
     }
-    held = deferring || busy;
-    return !held;
+    return !waitsFor(pending == null ? WaitReason.NONE : WaitReason.PREVIOUS_COMMAND);
   }
 
   /** Answers a request that the connection has skipped; only if {@link #readyForError}. */
   @Override
   public void skipped(CommandError error) {
-    if (closed || doomed || client.closeAfterReply) {
+    if (hasEnded() || client.closeAfterReply) {
       return;
     }
     beginActivity();
@@ -232,7 +329,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
     if (relay != null) {
       relay.skipped();
     } else if (!client.silencesReply()) {
-      answer(error, writers);
+      answer(error);
     }
   }
 
@@ -269,7 +366,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
 
   /** Sends a frame of the relay after all earlier output. */
   public void signal(byte[] frame) {
-    if (closed || doomed) {
+    if (hasEnded()) {
       return;
     }
     replies.buffer().appendAlways(frame);
@@ -322,9 +419,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
       return;
     }
     if (outcome.blocked != null) {
-      deferring = true;
-      waitNeedsPeer = true;
-      waitNeedsPrimary = true;
+      pending = PendingCommand.BLOCKED_ON_KEYS;
       shard.block(this, client, relay == null ? outcome.blocked : relay.blocking(outcome.blocked));
       return;
     }
@@ -350,8 +445,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
   }
 
   private void awaitMemory(@Nullable CommandSpec spec, long missingBytes) {
-    held = true;
-    paused = spec != null && spec.has(CommandFlag.BLOCKING);
+    waitReason = isBlocking(spec) ? WaitReason.BLOCKING_COMMAND : WaitReason.MEMORY;
     if (memoryWait == null) {
       memoryWait = registry.newMemoryWait(this);
     }
@@ -383,7 +477,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
       // What overflows is not written in the first place: it might not fit into memory.
       checkOutput(replies.buffer().overflowed() ? Long.MAX_VALUE : outputBytes());
     }
-    if (closed || doomed) {
+    if (hasEnded()) {
       releaseMemory();
     } else if (client.transaction.open) {
       registry.memory().count(this);
@@ -395,6 +489,27 @@ public final class Session extends ObservedSession implements ShardClient, Reque
     }
   }
 
+  /** Answers with an error that needs no record. */
+  private void answer(CommandError error) {
+    long start = replies.endPosition();
+    writers.writer(client.protocol, replies.buffer()).error(error);
+    frameReply(start, replies.endPosition() - start, null);
+    replies.close(start, 0, 0);
+  }
+
+  /** Frames the reply that an executor has just written, if the session is relayed. */
+  void frameReply(long start, Outcome outcome) {
+    if (relay != null) {
+      frameReply(start, replies.endPosition() - start, outcome.rejected ? outcome.error : null);
+    }
+  }
+
+  private void frameReply(long start, long bytes, @Nullable CommandError rejection) {
+    if (relay != null) {
+      replies.insert(start, relay.replyHeader((int) bytes, rejection));
+    }
+  }
+
   private void awaitCatalog(CatalogReplies gaps, long start, boolean silenced) {
     long written = replies.endPosition() - start;
     client.settling = true;
@@ -403,7 +518,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
         client,
         gaps.changes(),
         results -> {
-          if (!closed && !doomed) {
+          if (!hasEnded()) {
             long before = replies.endPosition();
             gaps.fill(silenced ? List.of() : results, writers, client.protocol);
             frameReply(start, written + replies.endPosition() - before, null);
@@ -420,12 +535,12 @@ public final class Session extends ObservedSession implements ShardClient, Reque
   @Override
   public boolean executeAgain(CommandSpec spec, Args request) {
     // The client is gone: it must not take an element that nobody receives.
-    return closed || doomed || answerWait(spec, request);
+    return hasEnded() || answerWait(spec, request);
   }
 
   @Override
   public void waitedInVain() {
-    if (!closed && !doomed) {
+    if (!hasEnded()) {
       answerWait(null, null);
     }
   }
@@ -443,12 +558,13 @@ public final class Session extends ObservedSession implements ShardClient, Reque
       executor.executeAgain(spec, request, client, writer);
       endExecution();
     }
-    deferring = executor.outcome().blocked != null;
-    if (!deferring) {
-      close(start, writer, mark);
-      shard.resumeSoon(this);
+    if (executor.outcome().blocked != null) {
+      return false;
     }
-    return !deferring;
+    pending = null;
+    close(start, writer, mark);
+    shard.resumeSoon(this);
+    return true;
   }
 
   @Override
@@ -462,7 +578,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
 
   @Override
   public void push(PushMessage message, long neededSequence) {
-    if (closed || doomed || client.closeAfterReply) {
+    if (hasEnded() || client.closeAfterReply) {
       return;
     }
     beginActivity();
@@ -486,9 +602,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
   }
 
   private void defer(DeferredReply deferred) {
-    deferring = true;
-    waitNeedsPeer = !deferred.outlivesInput();
-    waitNeedsPrimary = deferred.disconnectsAtDemotion();
+    pending = PendingCommand.of(deferred);
     shard.deferrals().add(this, client, deferred, expired -> attempt(deferred, expired));
   }
 
@@ -507,7 +621,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
       writer.rewind(mark);
     }
     frameReply(start, replies.endPosition() - start, null);
-    deferring = false;
+    pending = null;
     beginActivity();
     resume();
     return true;
@@ -518,7 +632,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
   public void refused(CommandError error) {
     beginActivity();
     if (!client.closeAfterReply) {
-      answer(error, writers);
+      answer(error);
     }
     abandonRequests();
   }
@@ -530,8 +644,14 @@ public final class Session extends ObservedSession implements ShardClient, Reque
    */
   @Override
   public void peerClosed() {
-    peerClosed = true;
-    if (paused || (deferring && waitNeedsPeer)) {
+    if (input == Input.OPEN) {
+      input = Input.CLOSED;
+    }
+    abandonIfBlocked();
+  }
+
+  private void abandonIfBlocked() {
+    if (waitReason.countsAsBlocked() || (pending != null && pending.needsPeer())) {
       abandonRequests();
       closeIfDone();
     }
@@ -541,16 +661,19 @@ public final class Session extends ObservedSession implements ShardClient, Reque
   private void abandonRequests() {
     shard.blocked().forget(this);
     shard.deferrals().forget(this);
-    deferring = false;
-    paused = false;
+    pending = null;
+    if (waitReason.countsAsBlocked()) {
+      // The connection still holds the request, which is dropped when it is submitted again.
+      waitReason = WaitReason.ADMISSION;
+    }
     client.closeAfterReply = true;
   }
 
   /** The client has closed its side and its last request is submitted; replies still leave. */
   @Override
   public void inputClosed() {
-    inputClosed = true;
-    peerClosed();
+    input = Input.DRAINED;
+    abandonIfBlocked();
     closeIfDone();
   }
 
@@ -560,9 +683,9 @@ public final class Session extends ObservedSession implements ShardClient, Reque
     if (!executing) {
       registry.memory().count(this);
     }
-    if (heldForOutput
+    if (waitReason == WaitReason.OUTPUT
         && outputBytes() <= highWaterBytes() / 2 + connection.outputAllowanceBytes()) {
-      heldForOutput = false;
+      waitReason = WaitReason.NONE;
       connection.resume();
     }
     closeIfDone();
@@ -584,7 +707,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
     shard.leave(this);
     registry.remove(this);
     if (relay != null) {
-      relay.closed(doomed || (client.closeAfterReply && !peerClosed));
+      relay.closed(doomed || (client.closeAfterReply && input == Input.OPEN));
     }
   }
 
@@ -600,7 +723,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
   @Override
   public void endTurn(boolean leaseValid) {
     activeInTurn = false;
-    if (closed || doomed) {
+    if (hasEnded()) {
       return;
     }
     if (leaseValid) {
@@ -649,7 +772,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
       client.settling = false;
       shard.resumeSoon(this);
     }
-    if (heldForOutput) {
+    if (waitReason == WaitReason.OUTPUT) {
       writable();
     }
     closeIfDone();
@@ -666,8 +789,8 @@ public final class Session extends ObservedSession implements ShardClient, Reque
   }
 
   private void closeIfDone() {
-    boolean waits = deferring || held || heldForOutput;
-    boolean done = client.closeAfterReply || (inputClosed && !waits);
+    boolean waits = pending != null || waitReason != WaitReason.NONE;
+    boolean done = client.closeAfterReply || (input == Input.DRAINED && !waits);
     if (done && !closed && replies.isEmpty() && !activeInTurn) {
       connection.closeAfterFlush();
     }
@@ -675,9 +798,8 @@ public final class Session extends ObservedSession implements ShardClient, Reque
 
   @Override
   public void resume() {
-    if (held && !closed) {
-      paused = false;
-      held = false;
+    if (waitReason.isCausedByServer() && !closed) {
+      waitReason = WaitReason.NONE;
       connection.resume();
       closeIfDone();
     }
@@ -703,7 +825,7 @@ public final class Session extends ObservedSession implements ShardClient, Reque
     } else if (settled > 0) {
       send(settled);
     }
-    if (deferring && waitNeedsPrimary && relay == null && !doomed) {
+    if (pending != null && pending.needsPrimary() && relay == null && !doomed) {
       // As under Redis Sentinel: job workers reconnect after a close, but exit after an error.
       abandonRequests();
       closeIfDone();
@@ -713,14 +835,14 @@ public final class Session extends ObservedSession implements ShardClient, Reque
 
   @Override
   public void cancelDeferred(CommandError error) {
-    if (!deferring || closed || doomed) {
+    if (pending == null || hasEnded()) {
       return;
     }
-    deferring = false;
+    pending = null;
     beginActivity();
     executor.waitFailed(client, error);
     if (!client.silencesReply() && (relay == null || !relay.repeatsWait())) {
-      answer(error, writers);
+      answer(error);
     }
     resume();
   }

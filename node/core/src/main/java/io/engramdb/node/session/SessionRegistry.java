@@ -194,7 +194,7 @@ public final class SessionRegistry implements ClientDirectory {
   public List<ConnectedClient> clients() {
     List<ConnectedClient> clients = new ArrayList<>(byId.size());
     for (Session session : byId.values()) {
-      if (!session.isDoomed()) {
+      if (!session.hasEnded()) {
         clients.add(session);
       }
     }

@@ -1,0 +1,20 @@
+package io.engramdb.node.session;
+
+import io.engramdb.node.command.DeferredReply;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A command that has started and waits for an event before it replies, such as {@code BLPOP} or
+ * {@code WAIT}.
+ *
+ * @param needsPeer whether it is abandoned when the client closes its side
+ * @param needsPrimary whether a demotion ends it by closing the connection
+ */
+@NullMarked
+record PendingCommand(boolean needsPeer, boolean needsPrimary) {
+  static final PendingCommand BLOCKED_ON_KEYS = new PendingCommand(true, true);
+
+  static PendingCommand of(DeferredReply reply) {
+    return new PendingCommand(!reply.outlivesInput(), reply.disconnectsAtDemotion());
+  }
+}
