@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * What DUMP returns and RESTORE takes: one value as in a file, without its key, then version and
@@ -114,9 +115,24 @@ public final class DumpPayload {
       RdbKey key,
       RdbVisitor visitor)
       throws RdbException {
+    decode(payload, newestVersion, limits, memory, _ -> false, key, visitor);
+  }
+
+  /** The same, and accepts the values of the modules with these names. */
+  public static void decode(
+      ByteBuffer payload,
+      int newestVersion,
+      RdbLimits limits,
+      ReadMemory memory,
+      Predicate<String> acceptedModules,
+      RdbKey key,
+      RdbVisitor visitor)
+      throws RdbException {
     RdbVersion version = checkFooter(payload.slice(), newestVersion);
     RdbInput input = input(payload.slice(), limits, memory);
-    ValueReader values = new ValueReader(input, limits, new ModuleReader(input, ModulePolicy.FAIL));
+    ModuleReader modules = new ModuleReader(input, ModulePolicy.FAIL);
+    modules.accept(acceptedModules);
+    ValueReader values = new ValueReader(input, limits, modules);
     read(
         input,
         () -> {

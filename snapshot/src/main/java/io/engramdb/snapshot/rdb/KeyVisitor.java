@@ -15,20 +15,26 @@ public abstract class KeyVisitor implements RdbVisitor {
     SET,
     SORTED_SET,
     HASH,
-    STREAM
+    STREAM,
+    MODULE
   }
 
   /**
    * A key begins.
    *
-   * @param count elements that follow, or {@link #UNKNOWN_COUNT}; 1 for a string, which is whole
-   *     with this call
+   * @param count elements that follow, or {@link #UNKNOWN_COUNT}; 1 for a string or a module value,
+   *     which is whole with this call
    */
   protected abstract void begin(RdbKey key, Kind kind, long count) throws IOException;
 
   @Override
   public void string(RdbKey key, byte[] value) throws IOException {
     begin(key, Kind.STRING, 1);
+  }
+
+  @Override
+  public void module(RdbKey key, ModuleData data) throws IOException {
+    begin(key, Kind.MODULE, 1);
   }
 
   @Override

@@ -1,43 +1,58 @@
 package io.engramdb.snapshot.rdb;
 
+import io.engramdb.snapshot.rdb.ModuleData.Item;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
 
 /**
- * Steps over what modules write. Their items say their own sizes, so that is exact without knowing
- * the module.
+ * Reads or steps over what modules write. Their items say their own sizes, so that is exact without
+ * knowing the module.
  */
 final class ModuleReader {
-  private static final int END = 0;
+  static final int END = 0;
   private static final int SIGNED = 1;
-  private static final int UNSIGNED = 2;
-  private static final int FLOAT = 3;
-  private static final int DOUBLE = 4;
-  private static final int STRING = 5;
+  static final int UNSIGNED = 2;
+  static final int FLOAT = 3;
+  static final int DOUBLE = 4;
+  static final int STRING = 5;
 
   /** What says whose data hangs on a key. */
   private static final int MODULES_MARK_BYTES = 4;
 
-  private static final int NAME_CHARS = 9;
-  private static final int VERSION_BITS = 10;
-  private static final int BITS_PER_CHAR = 6;
-  private static final String ALPHABET =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+  static final int NAME_CHARS = 9;
+  static final int VERSION_BITS = 10;
+  static final int BITS_PER_CHAR = 6;
+  static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
   private final RdbInput input;
   private final ModulePolicy policy;
+  private Predicate<String> accepted = _ -> false;
 
   ModuleReader(RdbInput input, ModulePolicy policy) {
     this.input = input;
     this.policy = policy;
   }
 
+  /** The values of these modules are read; the policy applies to all others. */
+  void accept(Predicate<String> modules) {
+    accepted = modules;
+  }
+
   /** A module's value: its id, then items. */
-  void key(RdbKey key, RdbVisitor visitor) throws IOException {
+  void key(RdbKey key, RdbVisitor visitor, RdbLimits limits) throws IOException {
     long start = input.offset();
     long id = input.readLength();
+    String module = name(id);
+    if (accepted.test(module)) {
+      long maxBytes = Math.min(limits.stringSizeBytes(), limits.valueSizeBytes());
+      visitor.module(key, new ModuleData(module, encodingVersion(id), readItems(maxBytes)));
+      return;
+    }
     refuseIfAsked(start, "a value of", id);
     skipItems();
-    visitor.skippedModuleKey(key, name(id), input.offset() - start);
+    visitor.skippedModuleKey(key, module, input.offset() - start);
   }
 
   /** A module's data outside of keys: its id, when it is to be loaded, then items. */
@@ -70,7 +85,7 @@ final class ModuleReader {
 
   private void refuseIfAsked(long start, String what, long id) throws RdbException {
     if (policy == ModulePolicy.FAIL) {
-      long version = id & (1 << VERSION_BITS) - 1;
+      int version = encodingVersion(id);
       throw input.fault(
           RdbFault.MODULE,
           start,
@@ -78,22 +93,60 @@ final class ModuleReader {
     }
   }
 
+  private int readOpcode() throws IOException {
+    long start = input.offset();
+    long opcode = input.readLength();
+    if (opcode < END || opcode > STRING) {
+      throw input.fault(RdbFault.MALFORMED, start, "data of a module has an undefined item");
+    }
+    return (int) opcode;
+  }
+
   private void skipItems() throws IOException {
-    while (true) {
-      long start = input.offset();
-      long item = input.readLength();
-      if (item == END) {
-        return;
-      }
-      switch ((int) Math.min(Integer.MAX_VALUE, item & Long.MAX_VALUE)) {
+    for (int opcode = readOpcode(); opcode != END; opcode = readOpcode()) {
+      switch (opcode) {
         case SIGNED, UNSIGNED -> input.readLength();
         case FLOAT -> input.skip(Float.BYTES);
         case DOUBLE -> input.skip(Double.BYTES);
-        case STRING -> input.skipString();
-        default ->
-            throw input.fault(RdbFault.MALFORMED, start, "data of a module has an undefined item");
+        default -> input.skipString();
       }
     }
+  }
+
+  /** All items are in memory at once, so together they have the limit of one string. */
+  private List<Item> readItems(long maxBytes) throws IOException {
+    List<Item> items = new ArrayList<>();
+    long totalBytes = 0;
+    int longest = 0;
+    for (int opcode = readOpcode(); opcode != END; opcode = readOpcode()) {
+      Item item = readItem(opcode);
+      int length = item instanceof ModuleData.Blob blob ? blob.bytes().length : 0;
+      totalBytes += (long) ModuleData.ITEM_BYTES + length;
+      if (totalBytes > maxBytes) {
+        throw input.fault(
+            RdbFault.LIMIT,
+            input.offset(),
+            "a value is longer than the limit of " + maxBytes + " bytes");
+      }
+      // The string buffer already accounts for the longest one.
+      input.memory().retain((long) ModuleData.ITEM_BYTES + Math.min(length, longest));
+      longest = Math.max(longest, length);
+      items.add(item);
+    }
+    return items;
+  }
+
+  private Item readItem(int opcode) throws IOException {
+    return switch (opcode) {
+      case SIGNED, UNSIGNED -> new ModuleData.Int64(input.readLength());
+      case FLOAT -> new ModuleData.Float32(Float.intBitsToFloat((int) input.readLittle(4)));
+      case DOUBLE -> new ModuleData.Float64(Double.longBitsToDouble(input.readLittle(8)));
+      default -> new ModuleData.Blob(input.readString());
+    };
+  }
+
+  private static int encodingVersion(long id) {
+    return (int) id & (1 << VERSION_BITS) - 1;
   }
 
   private static String name(long id) {

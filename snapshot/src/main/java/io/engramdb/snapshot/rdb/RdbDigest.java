@@ -33,6 +33,7 @@ public final class RdbDigest implements RdbVisitor {
   private static final int HASH = 5;
   private static final int STREAM = 6;
   private static final int FUNCTION = 7;
+  private static final int MODULE = 8;
 
   /** In place of a consumer's name; a real one of these bytes is as unlikely as a collision. */
   private static final byte[] NOBODY = "\0pending at nobody\0".getBytes(StandardCharsets.US_ASCII);
@@ -176,6 +177,27 @@ public final class RdbDigest implements RdbVisitor {
   public void string(RdbKey key, byte[] value) {
     begin(key, STRING, false);
     chain(value);
+    count();
+  }
+
+  @Override
+  public void module(RdbKey key, ModuleData data) {
+    begin(key, MODULE, false);
+    chain(data.module().getBytes(StandardCharsets.US_ASCII));
+    chain(data.encodingVersion(), data.items().size());
+    for (ModuleData.Item item : data.items()) {
+      switch (item) {
+        case ModuleData.Int64(long value) -> chain(ModuleReader.UNSIGNED, value);
+        case ModuleData.Float32(float value) ->
+            chain(ModuleReader.FLOAT, Float.floatToIntBits(value));
+        case ModuleData.Float64(double value) ->
+            chain(ModuleReader.DOUBLE, Double.doubleToLongBits(value));
+        case ModuleData.Blob(byte[] bytes) -> {
+          chain(ModuleReader.STRING, 0);
+          chain(bytes);
+        }
+      }
+    }
     count();
   }
 

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +74,15 @@ public final class RdbReader implements Closeable {
   /** A reader of a file in memory. */
   public static RdbReader of(byte[] file, RdbLimits limits, ModulePolicy modules) {
     return new RdbReader(new ByteArrayInputStream(file), file.length, limits, modules);
+  }
+
+  /**
+   * Passes the values of the modules with these names to {@link RdbVisitor#module}. The {@link
+   * ModulePolicy} applies to all other data of modules.
+   */
+  public RdbReader acceptModules(Predicate<String> names) {
+    modules.accept(names);
+    return this;
   }
 
   /** Reports the offset that reading has reached, each time the buffer is refilled. */

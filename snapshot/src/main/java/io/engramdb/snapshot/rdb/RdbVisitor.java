@@ -6,9 +6,9 @@ import java.io.IOException;
  * The border between RDB files and everything else: what a file holds, as a row of events. A reader
  * calls it, a writer is one, and so is whatever loads, shows or checks.
  *
- * <p>Order: {@link #header}, then anything, then {@link #end}. A key is {@link #string} alone, or
- * one of the {@code begin} methods, its elements, and {@link #endKey}. Functions come before the
- * keys, unless the file was made of several.
+ * <p>Order: {@link #header}, then anything, then {@link #end}. A key is {@link #string} or {@link
+ * #module} alone, or one of the {@code begin} methods, its elements, and {@link #endKey}. Functions
+ * come before the keys, unless the file was made of several.
  *
  * <p><b>Nothing is true before {@code end}</b>: only then have count, order and checksum of the
  * whole been seen. A visitor that keeps what it gets must be able to drop all of it when the reader
@@ -63,6 +63,12 @@ public interface RdbVisitor {
 
   /** A string. */
   void string(RdbKey key, byte[] value) throws IOException;
+
+  /** The value of a module that the reader accepts; see {@link RdbReader#acceptModules}. */
+  default void module(RdbKey key, ModuleData data) throws IOException {
+    throw new RdbRefusal(
+        RdbFault.MODULE, "a value of module \"" + data.module() + "\" can't be read");
+  }
 
   /**
    * A list begins.
@@ -151,7 +157,7 @@ public interface RdbVisitor {
   /** Behind the groups of a stream, unless it {@link StreamProducers#isPlain}. */
   void producers(StreamProducers producers) throws IOException;
 
-  /** The value that began last is complete. Not called after {@link #string}. */
+  /** The value that began last is complete. Not called after a string or a module value. */
   void endKey() throws IOException;
 
   /** The file is complete and its checksum was right, or there was none. */

@@ -56,7 +56,7 @@ final class ValueReader {
       case RdbValueType.ZSET_TEXT -> sortedSet(key, visitor, true);
       case RdbValueType.ZSET -> sortedSet(key, visitor, false);
       case RdbValueType.HASH -> hash(key, visitor);
-      case RdbValueType.MODULE -> modules.key(key, visitor);
+      case RdbValueType.MODULE -> modules.key(key, visitor, limits);
       case RdbValueType.HASH_ZIPMAP -> packedHash(open(zipmap), key, visitor, PAIR);
       case RdbValueType.LIST_ZIPLIST -> packedList(open(ziplist), key, visitor);
       case RdbValueType.SET_INTSET -> packedSet(open(intset), key, visitor);

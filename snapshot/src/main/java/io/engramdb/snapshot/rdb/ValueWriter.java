@@ -108,6 +108,13 @@ abstract class ValueWriter implements RdbVisitor {
     output.writeString(value);
   }
 
+  @Override
+  public final void module(RdbKey key, ModuleData data) throws IOException {
+    Invariant.check(form == Form.NONE, "a value begins within another one");
+    writePrefix(key, RdbValueType.MODULE);
+    ModuleWriter.write(data, output);
+  }
+
   private void begin(RdbKey key, Form begun, long expected) {
     Invariant.check(form == Form.NONE, "a value begins within another one");
     Invariant.check(

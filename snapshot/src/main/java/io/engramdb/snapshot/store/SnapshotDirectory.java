@@ -171,7 +171,7 @@ public final class SnapshotDirectory {
         RdbLimits.DEFAULT.withStringSizeBytes(Integer.MAX_VALUE - 8).withTracked(0, 0);
     try (RdbReader reader = RdbReader.open(file, limits, ModulePolicy.FAIL)) {
       reader.onProgress(onOffset);
-      reader.read(to);
+      reader.acceptModules(_ -> true).read(to);
     }
   }
 

@@ -328,7 +328,7 @@ public final class SnapshotStore implements Closeable {
     CRC32C sum = new CRC32C();
     SummedStream in = new SummedStream(openFile(snapshot), sum);
     try (RdbReader reader = RdbReader.of(in, limits, ModulePolicy.FAIL)) {
-      reader.read(to);
+      reader.acceptModules(_ -> true).read(to);
       byte[] buffer = new byte[BUFFER_SIZE_BYTES];
       while (in.read(buffer) >= 0) {
         // What stands behind the end counts for size and checksum.

@@ -1,5 +1,6 @@
 package io.engramdb.snapshot.tool;
 
+import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.RdbFault;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbRefusal;
@@ -118,6 +119,23 @@ class JsonKeys extends JsonStreams implements RdbVisitor {
   public void string(RdbKey key, byte[] value) throws IOException {
     begin(key, "string");
     out.bytes(value).raw("}\n");
+  }
+
+  @Override
+  public void module(RdbKey key, ModuleData data) throws IOException {
+    begin(key, data.module());
+    out.raw("{\"encoding\":").number(data.encodingVersion()).raw(",\"items\":[");
+    first = true;
+    for (ModuleData.Item item : data.items()) {
+      comma();
+      switch (item) {
+        case ModuleData.Int64(long value) -> out.raw("[\"integer\",\"").unsigned(value).raw("\"]");
+        case ModuleData.Float32(float value) -> out.raw("[\"float\",\"" + value + "\"]");
+        case ModuleData.Float64(double value) -> out.raw("[\"double\",\"" + value + "\"]");
+        case ModuleData.Blob(byte[] bytes) -> out.raw("[\"string\",").bytes(bytes).raw("]");
+      }
+    }
+    out.raw("]}}\n");
   }
 
   @Override

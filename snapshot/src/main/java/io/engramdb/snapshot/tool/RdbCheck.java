@@ -1,6 +1,7 @@
 package io.engramdb.snapshot.tool;
 
 import io.engramdb.snapshot.rdb.KeyVisitor;
+import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbException;
 import io.engramdb.snapshot.rdb.RdbKey;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads an RDB file to its end and says whether it is whole. One thread; good for one file. */
@@ -61,10 +63,21 @@ public final class RdbCheck extends KeyVisitor {
   public static RdbReport check(
       Path file, ModulePolicy modules, ReadWatcher watcher, Consumer<RdbKey> keys)
       throws IOException {
-    RdbCheck check = new RdbCheck(watcher, keys);
+    return check(file, modules, _ -> false, new RdbCheck(watcher, keys));
+  }
+
+  /** As {@link #check(Path, ModulePolicy)}; the values of the accepted modules count as keys. */
+  public static RdbReport check(Path file, ModulePolicy modules, Predicate<String> accepted)
+      throws IOException {
+    return check(file, modules, accepted, new RdbCheck(ReadWatcher.NONE, key -> {}));
+  }
+
+  private static RdbReport check(
+      Path file, ModulePolicy modules, Predicate<String> accepted, RdbCheck check)
+      throws IOException {
     long sizeBytes = Files.size(file);
     try (RdbReader reader = RdbReader.open(file, ToolLimits.ofThisProcess(), modules)) {
-      check.source = reader;
+      check.source = reader.acceptModules(accepted);
       try {
         reader.read(check);
       } catch (RdbException fault) {
@@ -118,7 +131,8 @@ public final class RdbCheck extends KeyVisitor {
         counts[Kind.SORTED_SET.ordinal()],
         counts[Kind.HASH.ordinal()],
         counts[Kind.STREAM.ordinal()],
-        expiring);
+        expiring,
+        counts[Kind.MODULE.ordinal()]);
   }
 
   @Override
@@ -134,7 +148,7 @@ public final class RdbCheck extends KeyVisitor {
     }
   }
 
-  private void module(String name) {
+  private void noteSkipped(String name) {
     if (modules.size() < MAX_MODULES) {
       modules.add(name);
     }
@@ -152,12 +166,12 @@ public final class RdbCheck extends KeyVisitor {
 
   @Override
   public void skippedModuleAux(String module, long sizeBytes) {
-    module(module);
+    noteSkipped(module);
   }
 
   @Override
   public void skippedModuleKey(RdbKey key, String module, long sizeBytes) {
-    module(module);
+    noteSkipped(module);
     moduleKeys++;
   }
 
@@ -169,6 +183,12 @@ public final class RdbCheck extends KeyVisitor {
   @Override
   public void string(RdbKey key, byte[] value) {
     begin(key, Kind.STRING, 1);
+    endKey();
+  }
+
+  @Override
+  public void module(RdbKey key, ModuleData data) {
+    begin(key, Kind.MODULE, 1);
     endKey();
   }
 

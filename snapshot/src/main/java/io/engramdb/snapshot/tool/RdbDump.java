@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Predicate;
 
 /**
  * Shows what an RDB file holds: a line of JSON per key, every name and value in base64.
@@ -23,6 +24,7 @@ import java.nio.file.Path;
  *           "lastDeliveredId","entriesRead","pel":[{"id","consumer","deliveryTimeMs",
  *           "deliveryCount"}…],"consumers":[{"name","seenTimeMs","pel":[id…],"activeTimeMs"}…]}…],
  *           "entriesAdded","maxDeletedId","firstId"}
+ *   a module's type  {"encoding":n,"items":[["integer|float|double|string",text]…]}
  * </pre>
  *
  * Before the value stands {@code lfuFreq} or {@code lruIdleSecondsApprox} if some key of the file
@@ -52,8 +54,15 @@ public final class RdbDump {
    */
   public static void dump(Path file, Order order, ModulePolicy modules, OutputStream target)
       throws IOException {
+    dump(file, order, modules, _ -> false, target);
+  }
+
+  /** The same, with a line for each value of the accepted modules. */
+  public static void dump(
+      Path file, Order order, ModulePolicy modules, Predicate<String> accepted, OutputStream target)
+      throws IOException {
     if (order == Order.FILE || !GzipInput.isGzip(file)) {
-      write(file, order, modules, target);
+      write(file, order, modules, accepted, target);
       return;
     }
     // Sorting seeks in the file.
@@ -61,20 +70,21 @@ public final class RdbDump {
     try (InputStream in = new GzipInput(Files.newInputStream(file));
         OutputStream out = Files.newOutputStream(plain)) {
       in.transferTo(out);
-      write(plain, order, modules, target);
+      write(plain, order, modules, accepted, target);
     } finally {
       Files.delete(plain);
     }
   }
 
-  private static void write(Path file, Order order, ModulePolicy modules, OutputStream target)
+  private static void write(
+      Path file, Order order, ModulePolicy modules, Predicate<String> accepted, OutputStream target)
       throws IOException {
     long memorySizeBytes = Runtime.getRuntime().maxMemory();
     long maxHeldBytes = memorySizeBytes / HELD_SHARE;
     RdbLimits limits = ToolLimits.of(memorySizeBytes);
     JsonOutput out = JsonOutput.to(target);
     JsonKeys keys = new JsonKeys(out, maxHeldBytes);
-    try (RdbReader reader = RdbReader.open(file, limits, modules)) {
+    try (RdbReader reader = RdbReader.open(file, limits, modules).acceptModules(accepted)) {
       if (order == Order.FILE) {
         try {
           reader.read(keys);

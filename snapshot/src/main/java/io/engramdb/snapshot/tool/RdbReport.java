@@ -32,10 +32,23 @@ public record RdbReport(
       long sortedSets,
       long hashes,
       long streams,
-      long expiring) {
+      long expiring,
+      long moduleValues) {
+    /** Without values of modules. */
+    public Keys(
+        long strings,
+        long lists,
+        long sets,
+        long sortedSets,
+        long hashes,
+        long streams,
+        long expiring) {
+      this(strings, lists, sets, sortedSets, hashes, streams, expiring, 0);
+    }
+
     /** All of them. */
     public long total() {
-      return strings + lists + sets + sortedSets + hashes + streams;
+      return strings + lists + sets + sortedSets + hashes + streams + moduleValues;
     }
   }
 
@@ -71,7 +84,8 @@ public record RdbReport(
             + keys.hashes
             + " hashes, "
             + keys.streams
-            + " streams; "
+            + " streams"
+            + (keys.moduleValues == 0 ? "; " : ", " + keys.moduleValues + " module values; ")
             + keys.expiring
             + " expire), "
             + functions

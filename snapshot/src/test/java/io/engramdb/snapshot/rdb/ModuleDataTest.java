@@ -1,0 +1,144 @@
+package io.engramdb.snapshot.rdb;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.snapshot.rdb.ModuleData.Blob;
+import io.engramdb.snapshot.rdb.ModuleData.Float32;
+import io.engramdb.snapshot.rdb.ModuleData.Float64;
+import io.engramdb.snapshot.rdb.ModuleData.Int64;
+import io.engramdb.snapshot.rdb.ModuleData.Item;
+import io.engramdb.snapshot.tool.RdbCheck;
+import io.engramdb.snapshot.tool.RdbDump;
+import io.engramdb.snapshot.tool.RdbReport;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Values of modules that the reader accepts. */
+@NullMarked
+class ModuleDataTest {
+  private static final String NAME = "a-Z_09xyz";
+  private static final RdbKey KEY = new RdbKey(0, new byte[] {'k'}, 5000);
+  private static final ModuleData EVERY_ITEM =
+      new ModuleData(
+          NAME, 1023, List.of(new Int64(-1), new Float32(1.5f), new Float64(-0.25), blob("12")));
+
+  private static Blob blob(String text) {
+    return new Blob(text.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  private static ModuleData of(Item... items) {
+    return new ModuleData(NAME, 0, List.of(items));
+  }
+
+  private static byte[] file(ModuleData data) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    RdbWriter writer = new RdbWriter(out, RdbVersion.REDIS_7_2, true);
+    writer.header(writer.version());
+    writer.module(KEY, data);
+    writer.end();
+    return out.toByteArray();
+  }
+
+  private static String digest(ModuleData data) {
+    RdbDigest digest = new RdbDigest();
+    digest.module(KEY, data);
+    return digest.value();
+  }
+
+  private static RdbDigest read(byte[] file, RdbLimits limits) throws IOException {
+    RdbDigest digest = new RdbDigest();
+    RdbReader.of(file, limits, ModulePolicy.FAIL).acceptModules(NAME::equals).read(digest);
+    return digest;
+  }
+
+  @Test
+  void aPayloadOfRedisJsonIsWrittenAgainByteForByte() throws IOException {
+    byte[] payload = Base64.getDecoder().decode("B4FF4lI435EsBAUB9gAOADN8EQew3zte");
+    List<ModuleData> found = new ArrayList<>();
+    DumpPayload.decode(
+        ByteBuffer.wrap(payload),
+        RdbVersion.NEWEST_READ,
+        RdbLimits.DEFAULT,
+        ReadMemory.UNLIMITED,
+        "ReJSON-RL"::equals,
+        KEY,
+        new KeyVisitor() {
+          @Override
+          protected void begin(RdbKey key, Kind kind, long count) {}
+
+          @Override
+          public void module(RdbKey key, ModuleData data) {
+            found.add(data);
+          }
+        });
+    ModuleData data = found.getFirst();
+    assertEquals(4, data.encodingVersion());
+    assertArrayEquals(
+        payload, DumpPayload.encode(RdbVersion.REDIS_8_8, true, to -> to.module(KEY, data)));
+  }
+
+  @Test
+  void theDigestSurvivesAFileAndTellsValuesApart() throws IOException {
+    Set<String> digests = new HashSet<>();
+    for (ModuleData data :
+        List.of(
+            EVERY_ITEM,
+            of(),
+            new ModuleData(NAME, 1, List.of()),
+            of(new Int64(0)),
+            of(new Float32(0)),
+            of(new Float64(0)),
+            of(blob("")),
+            of(blob("a"), blob("b")),
+            of(blob("b"), blob("a")),
+            of(blob("ab".repeat(500))))) {
+      assertEquals(digest(data), read(file(data), RdbLimits.DEFAULT).value());
+      assertTrue(digests.add(digest(data)), data::toString);
+    }
+  }
+
+  @Test
+  void otherModulesAndValuesAboveTheLimitAreRefused() throws IOException {
+    byte[] other = file(new ModuleData("othermod1", 0, List.of()));
+    RdbException unknown = assertThrows(RdbException.class, () -> read(other, RdbLimits.DEFAULT));
+    assertEquals(RdbFault.MODULE, unknown.fault());
+    assertTrue(unknown.getMessage().contains("othermod1"), unknown::getMessage);
+
+    byte[] large = file(of(blob("x".repeat(600)), blob("y".repeat(600))));
+    RdbLimits limits = RdbLimits.DEFAULT.withStringSizeBytes(1000);
+    assertEquals(
+        RdbFault.LIMIT, assertThrows(RdbException.class, () -> read(large, limits)).fault());
+  }
+
+  @Test
+  void theToolsCountAndShowAcceptedValues(@TempDir Path directory) throws IOException {
+    Path file = Files.write(directory.resolve("module.rdb"), file(EVERY_ITEM));
+    RdbReport report = RdbCheck.check(file, ModulePolicy.FAIL, NAME::equals);
+    assertEquals(1, report.keys().total());
+    assertTrue(report.text().contains("0 streams, 1 module values; 1 expire"), report::text);
+
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    RdbDump.dump(file, RdbDump.Order.KEY, ModulePolicy.FAIL, NAME::equals, out);
+    assertEquals(
+        """
+        {"db":0,"key":"aw==","type":"a-Z_09xyz","expireAtMs":5000,"value":{"encoding":1023,"items":\
+        [["integer","18446744073709551615"],["float","1.5"],["double","-0.25"],["string","MTI="]]}}
+        """,
+        out.toString(StandardCharsets.US_ASCII));
+  }
+}
