@@ -109,6 +109,9 @@
 
     <!-- Flags that the tests share with the launcher. -->
     <test.jvm.flags>-Xss8m -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED --add-exports=java.management/sun.management=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.net.preferIPv4Stack=true</test.jvm.flags>
+    <!-- A module whose tests mostly wait may run more at once, or without the optimizing compiler. -->
+    <test.forks>2</test.forks>
+    <test.jit.flags/>
   </properties>
 
   <dependencyManagement>
@@ -201,9 +204,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.plugin.version}</version>
           <configuration>
-            <!-- Tests of the log mostly wait for elections; two at a time use the time. -->
-            <forkCount>2</forkCount>
-            <argLine>${test.jvm.flags}</argLine>
+            <forkCount>${test.forks}</forkCount>
+            <argLine>${test.jvm.flags} ${test.jit.flags}</argLine>
             <groups>${test.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>

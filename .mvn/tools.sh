@@ -93,6 +93,11 @@ provide_maven() {
   # Maven's toolchain discovery reads variables named JAVA*_HOME.
   JAVA25_HOME=$(dirname "$(dirname "$(readlink -f "$("$find_java")")")")
   export JAVA25_HOME
+  if [ -x "$JAVA25_HOME/bin/javac" ]; then
+    # On this JDK Maven compiles in its own process, instead of starting javac for each module.
+    export JAVA_HOME=$JAVA25_HOME
+    export MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}"
+  fi
   has java || export JAVA_HOME=${JAVA_HOME:-$JAVA25_HOME}
   if has mvn || conda_use maven maven=3.9 openjdk=25; then
     return

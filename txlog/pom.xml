@@ -12,6 +12,11 @@
   <name>Engram txlog</name>
   <description>Replicated transaction log: the contract, its Ratis implementation, the log-only voter</description>
 
+  <properties>
+    <test.forks>3</test.forks>
+    <test.jit.flags>-XX:TieredStopAtLevel=1</test.jit.flags>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.apache.ratis</groupId>

@@ -12,6 +12,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from sources import EXEMPTIONS, ROOT, language, select
@@ -137,8 +138,10 @@ def check_java(module: Path, class_path: str) -> list[str]:
         javac = [str(compiler), *JAVAC_FLAGS, "-d", output, "-processorpath", linters]
         javac += ["-classpath", os.pathsep.join([class_path, linters])]
         javac += ["-sourcepath", f"{module}/src/bench/java{os.pathsep}{module}/src/fuzz/java"]
-        errors += run_javac([*javac, MAIN_CHECKS], main)
-        return errors + run_javac([*javac, TEST_CHECKS], tests)
+        with ThreadPoolExecutor() as pool:
+            of_main = pool.submit(run_javac, [*javac, MAIN_CHECKS], main)
+            of_tests = pool.submit(run_javac, [*javac, TEST_CHECKS], tests)
+        return errors + of_main.result() + of_tests.result()
 
 
 def run_javac(command: list[str], files: list[Path]) -> list[str]:

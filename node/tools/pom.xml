@@ -13,6 +13,10 @@
   <name>Engram tools</name>
   <description>The command line, orchestration, restores and imports</description>
 
+  <properties>
+    <test.jit.flags>-XX:TieredStopAtLevel=1</test.jit.flags>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.engramdb</groupId>

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -90,6 +91,7 @@ class ExternalClientsTest {
   }
 
   @Test
+  @Tag("long")
   void ioredisCluster(@Wants(Kind.SECURED) Cluster cluster) throws Exception {
     check(cluster, NODE_CHECKS, "node", nodeClients().resolve("ioredis.mjs") + "");
   }
@@ -100,6 +102,7 @@ class ExternalClientsTest {
   }
 
   @Test
+  @Tag("long")
   void nodeRedisCluster(@Wants(Kind.SECURED) Cluster cluster) throws Exception {
     check(cluster, NODE_CHECKS, "node", nodeClients().resolve("node-redis.mjs") + "");
   }

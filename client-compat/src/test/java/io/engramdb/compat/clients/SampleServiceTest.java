@@ -7,11 +7,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The sample service's own tests, which run it on a stock redis-server. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("long")
 class SampleServiceTest {
   private static final String PYTHON = "/usr/bin/python3";
   private static final Duration LIMIT = Duration.ofMinutes(4);

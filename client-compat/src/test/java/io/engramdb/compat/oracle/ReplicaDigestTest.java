@@ -13,6 +13,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
  * holds, and so do all after kill -9 of every process.
  */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("long")
 class ReplicaDigestTest {
   private static final long SEED = Long.getLong("engram.seed", 20_250_101L);
   private static final int COMMANDS = Settings.size("digestCommands", 10_000);

@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The disk of the log is full: growing writes are refused, the rest works, and it heals. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("long")
 class FullDiskScenario {
   private static final int DISK_MB = 2048;
   private static final long NEARLY_NOTHING_BYTES = 8 << 20;

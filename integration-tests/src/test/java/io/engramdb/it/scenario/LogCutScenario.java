@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
  * -Dengram.test.snapshotLogMegabytes=256} lets the nodes make their snapshots seldom.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("long")
 class LogCutScenario {
 
   /** Written while the replica is away, at least; more if the log is not cut past it by then. */

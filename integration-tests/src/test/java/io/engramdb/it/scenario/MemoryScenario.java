@@ -20,9 +20,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What users see at the memory limit of three nodes with small heaps and no {@code maxmemory}. */
+@Tag("long")
 class MemoryScenario {
   private static final int MB = 1 << 20;
   private static final Duration LONG = Duration.ofSeconds(60);

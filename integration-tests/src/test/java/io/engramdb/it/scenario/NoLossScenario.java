@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @SharedCluster.Wants(SharedCluster.Kind.SECURED)
 @Timeout(value = 40, unit = TimeUnit.MINUTES)
+@Tag("long")
 class NoLossScenario {
   private static final int CUSTOMERS_BEFORE = 30;
   private static final int CUSTOMERS_AFTER = 10;
@@ -42,7 +43,6 @@ class NoLossScenario {
   }
 
   @Test
-  @Tag("long")
   void nothingIsLostWhenThePrimaryStandsStill(Cluster cluster) {
     int pauses = Settings.size("pauses", 1);
     Duration length = Duration.ofSeconds(Settings.size("pauseSeconds", 4));

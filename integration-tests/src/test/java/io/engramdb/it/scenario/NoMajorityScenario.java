@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -71,6 +72,7 @@ class NoMajorityScenario {
   }
 
   @Test
+  @Tag("long")
   void aLoneReplicaNeverBecomesThePrimary(Cluster cluster) throws IOException {
     int primary = cluster.awaitWritable();
     set(cluster, primary, "kept", "1");
@@ -85,6 +87,7 @@ class NoMajorityScenario {
   }
 
   @Test
+  @Tag("long")
   void oneLostZoneOfALogOnlyClusterCostsNothing(@Wants(Kind.LOG_ONLY) Cluster cluster)
       throws IOException {
     int primary = cluster.awaitWritable();

@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A stuck shard thread causes a failover. Nodes start without {@code up} to allow DEBUG SLEEP. */
+@Tag("long")
 class StallScenario {
   private static final Duration LIMIT = Cluster.HEAL_LIMIT;
   private static final String RESIGNED = "transferring leadership";

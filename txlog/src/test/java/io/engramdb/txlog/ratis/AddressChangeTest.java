@@ -16,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -54,6 +55,7 @@ class AddressChangeTest {
   }
 
   @Test
+  @Tag("long")
   void oneMemberMovesAndReturnsAndThenTheWholeShardMoves() throws IOException {
     for (String name : NAMES) {
       start(name, true);

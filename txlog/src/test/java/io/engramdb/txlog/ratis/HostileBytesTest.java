@@ -27,6 +27,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,6 +120,7 @@ class HostileBytesTest {
   }
 
   @Test
+  @Tag("long")
   void halfAHelloIsNotWaitedForLong() throws IOException {
     byte[] half = new byte[20];
     System.arraycopy(hello(1), 0, half, 0, half.length);

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +88,7 @@ class ListenerTest {
   }
 
   @Test
+  @Tag("long")
   void withAnEmptyDiskBehindTheCutItGoesOnFromASnapshotOlderThanWhatItHad() throws Exception {
     try (RatisLogCluster cluster = cluster("abc")) {
       String leader = cluster.awaitLeader();
@@ -108,6 +110,7 @@ class ListenerTest {
   }
 
   @Test
+  @Tag("long")
   void whenTheLeaderIsGoneAVoterLeadsAndNeverTheListener() throws Exception {
     try (RatisLogCluster cluster = cluster("abc")) {
       for (int i = 0; i < 3; i++) {

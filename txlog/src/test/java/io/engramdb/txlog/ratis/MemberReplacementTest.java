@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,6 +112,7 @@ class MemberReplacementTest {
   }
 
   @Test
+  @Tag("long")
   void aNewMemberBehindTheCutCatchesUpWhileTheLeaderWaits() throws Exception {
     try (RatisLogCluster cluster = new RatisLogCluster(root, "abc").smallSegments().startAll()) {
       String leader = cluster.awaitLeader();
@@ -140,6 +142,7 @@ class MemberReplacementTest {
   }
 
   @Test
+  @Tag("long")
   void aChangeThatIsCutOffByTheEndOfTheLeaderIsAskedForAgain() throws Exception {
     try (RatisLogCluster cluster = new RatisLogCluster(root, "abcde").startAll()) {
       String leader = cluster.awaitLeader();

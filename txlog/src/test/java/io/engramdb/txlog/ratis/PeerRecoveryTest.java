@@ -20,6 +20,7 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +83,7 @@ class PeerRecoveryTest {
   }
 
   @Test
+  @Tag("long")
   void aLogOnlyVoterHealsFromALostSegmentAndFromALoweredTerm() throws IOException {
     try (RatisLogCluster cluster = new RatisLogCluster(root, "ab").smallSegments()) {
       cluster.members.add(RatisLogCluster.newMember("v", Member.Role.LOG_VOTER));
@@ -119,6 +121,7 @@ class PeerRecoveryTest {
   }
 
   @Test
+  @Tag("long")
   void repairingOneOfTwoDamagedVotersElectsTheIntactOne() throws IOException {
     try (RatisLogCluster cluster = new RatisLogCluster(root, "abc").smallSegments().startAll()) {
       LogPosition last = cluster.write(cluster.awaitLeader(), RECORDS);

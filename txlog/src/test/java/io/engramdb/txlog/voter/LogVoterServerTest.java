@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +65,7 @@ class LogVoterServerTest {
   }
 
   @Test
+  @Tag("long")
   void aVoterCutsItsLogAtTheFloorAndRestartsFromIt() throws Exception {
     try (RatisLogCluster cluster = new RatisLogCluster(root, "a")) {
       cluster.members.add(RatisLogCluster.newMember("v", Member.Role.LOG_VOTER));

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ class AnnouncedAddressTest {
   }
 
   @Test
+  @Tag("long")
   void everyNodeOfEveryShardShowsCurrentAddresses() throws Exception {
     members = new MemberArguments(root, Collections.nCopies(4, "127.0.0.1"));
     for (int node = 0; node <= REMOTE; node++) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,6 +94,7 @@ class CatalogTest {
   }
 
   @Test
+  @Tag("long")
   void aNewShardGetsTheCatalogAndIsNamedWhileItIsDown(@TempDir Path root) throws Exception {
     try (CatalogCluster cluster = new CatalogCluster(root)) {
       Node home = cluster.addShard("0-16383", 1).getFirst();
@@ -127,6 +129,7 @@ class CatalogTest {
   }
 
   @Test
+  @Tag("long")
   void shardsWithDifferentUsersKeepThemUntilAReset(@TempDir Path root) throws Exception {
     try (CatalogCluster cluster = new CatalogCluster(root)) {
       Node home = cluster.addShard(LOW, 1).getFirst();

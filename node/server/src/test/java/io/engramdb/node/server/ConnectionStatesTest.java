@@ -14,6 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,6 +102,7 @@ class ConnectionStatesTest {
   }
 
   @Test
+  @Tag("long")
   void timeoutSparesTheSameClients() throws Exception {
     List<State> expected = survivorsOfTimeout(redis.port);
     assertTrue(expected.contains(State.SUBSCRIBE) && !expected.contains(State.IDLE));

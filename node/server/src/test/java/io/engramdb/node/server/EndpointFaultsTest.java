@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Primaries that stop or fall silent, and hops that need TLS. */
 @NullMarked
+@Tag("long")
 class EndpointFaultsTest {
   private static final List<String> SLOTS =
       List.of("cluster-slots 0-8191", "cluster-slots 8192-16383");
@@ -30,7 +31,6 @@ class EndpointFaultsTest {
   @TempDir Path root;
 
   @Test
-  @Tag("long")
   void onlyAWriteOfUnknownOutcomeLosesItsConnection() throws Exception {
     List<Integer> shard = List.of(0, 1, 2);
     try (EndpointCluster cluster = new EndpointCluster(root, shard.size())) {

@@ -7,11 +7,13 @@ import io.engramdb.node.net.RespSocket;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One shard in cluster mode has none of that mode's limits, until a slot leaves it. */
 @NullMarked
+@Tag("long")
 class EndpointScaleOutTest {
   private static final String SORT = "SORT order BY rank:* GET label:*";
   private static final String TWO_SLOTS =

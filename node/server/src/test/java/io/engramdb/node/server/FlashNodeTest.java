@@ -16,6 +16,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,7 @@ class FlashNodeTest {
   }
 
   @Test
+  @Tag("long")
   void aSnapshotBlocksOnNoReadAndMovesBetweenTieredAndUntieredNodes() throws Exception {
     try (LoneNode node = new LoneNode(directory, TIERED)) {
       load(node.client);
@@ -83,6 +85,7 @@ class FlashNodeTest {
   }
 
   @Test
+  @Tag("long")
   void aDamagedTierRefusesReadsUntilTheShardIsRebuilt() throws Exception {
     try (LoneNode node = new LoneNode(directory, TIERED)) {
       load(node.client);

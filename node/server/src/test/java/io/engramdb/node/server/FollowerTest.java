@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +115,7 @@ class FollowerTest {
   }
 
   @Test
+  @Tag("long")
   void aNodeThatComesBackGoesOnWhereItWas() throws Exception {
     try (StockRedis redis = redis("--repl-diskless-sync-delay", "0");
         TextClient source = new TextClient(redis.port());
@@ -204,6 +206,7 @@ class FollowerTest {
   }
 
   @Test
+  @Tag("long")
   void aPauseOfClientsHoldsUpWhatTheSourceSays() throws Exception {
     try (LoneNode first = node("first");
         LoneNode second = node("second")) {
@@ -301,6 +304,7 @@ class FollowerTest {
   }
 
   @Test
+  @Tag("long")
   void aNodeFollowsANodeThatFollowsRedis() throws Exception {
     try (StockRedis redis = redis("--repl-diskless-sync-delay", "0");
         LoneNode first = node("first");

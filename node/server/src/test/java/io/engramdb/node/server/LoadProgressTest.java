@@ -16,12 +16,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that loads a snapshot and replays its log answers INFO and health checks meanwhile. */
 @Timeout(120)
+@Tag("long")
 class LoadProgressTest {
   private static final int KEYS = 200_000;
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.config.ConfigException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RenamedCommandsTest {
 
   @Test
+  @Tag("long")
   void whatWasWrittenUnderANewNameIsThereAfterARestart(@TempDir Path directory) throws Exception {
     try (LoneNode node =
         new LoneNode(

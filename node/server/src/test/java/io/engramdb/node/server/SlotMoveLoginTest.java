@@ -7,6 +7,7 @@ import io.engramdb.node.server.CatalogCluster.Node;
 import io.engramdb.txlog.ratis.RatisLogCluster;
 import io.engramdb.txlog.ratis.TestAuthority;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class SlotMoveLoginTest {
 
   /** Without a cluster secret, a certificate does not prove that a peer belongs to the cluster. */
   @Test
+  @Tag("long")
   void otherwiseItUsesMasterauthAndAClientCertificate() throws Exception {
     new TestAuthority(root).issue("node", "/CN=node", 1, "subjectAltName=IP:127.0.0.1");
     try (CatalogCluster cluster = new CatalogCluster(root)) {

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,6 +73,7 @@ class SnapshotTest {
   }
 
   @Test
+  @Tag("long")
   void expiriesOfHashFieldsAreInSnapshotsAndInTheLog() throws Exception {
     try (LoneNode node = start()) {
       assertEquals(":1|", node.client.ask("HSETEX saved EX 10000 FIELDS 2 a 1 b 2"));
@@ -179,6 +181,7 @@ class SnapshotTest {
   }
 
   @Test
+  @Tag("long")
   void largeKeysThatChangeWhileASnapshotIsMadeAreInItOnce() throws Exception {
     String change =
         "\"for i = ARGV[1] + 0, ARGV[2] + 0 do redis.call('HSET', 'hash', i % 20000, i)"
@@ -208,6 +211,7 @@ class SnapshotTest {
 
   /** No disk takes such a string as fast as memory gives it. */
   @Test
+  @Tag("long")
   void aHugeStringThatChangesWhileASnapshotIsMadeIsInItAsItWas() throws Exception {
     int sizeBytes = 150_000_000;
     String increments = "BITFIELD huge INCRBY u8 7 1 INCRBY u8 " + 8L * (sizeBytes - 1) + " 1";
@@ -227,6 +231,7 @@ class SnapshotTest {
   }
 
   @Test
+  @Tag("long")
   void aNodeCutsItsLogByItselfAndNeverStartsEmptyAfterwards() throws Exception {
     int rounds = 12;
     try (LoneNode node = start("--snapshot-log-size", SMALL_LOG)) {

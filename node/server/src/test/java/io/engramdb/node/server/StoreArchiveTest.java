@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,6 +80,7 @@ class StoreArchiveTest {
 
   @ParameterizedTest
   @CsvSource({"--archive, no", "--snapshot-retention-days, 0"})
+  @Tag("long")
   void ifToldSoOrIfNothingWouldDeleteItNothingIsArchived(String directive, String value)
       throws Exception {
     LoneNode node =
@@ -98,6 +100,7 @@ class StoreArchiveTest {
   }
 
   @Test
+  @Tag("long")
   void aStoreThatIsDownHoldsTheLogUpToItsLimitAndTheGapBehindItIsSaid() throws Exception {
     Path parent = Files.createDirectory(directory.resolve("parent"));
     Path aside = directory.resolve("aside");

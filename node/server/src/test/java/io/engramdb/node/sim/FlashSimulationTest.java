@@ -19,14 +19,15 @@ class FlashSimulationTest {
 
   @Test
   void nothingIsLostOrStale() {
-    check(1, 12);
+    // Seed 8 changes members, and seed 10 moves slots.
+    check(7, 4);
   }
 
   @Tag("long")
   @Tag("flash")
   @Test
   void manySeeds() {
-    check(13, Integer.getInteger("sim.seeds", 100));
+    check(1, Integer.getInteger("sim.seeds", 112));
   }
 
   private static void check(int firstSeed, int count) {

@@ -56,14 +56,14 @@ class ScalingSimulationTest {
   @ParameterizedTest
   @ValueSource(strings = {"slots", "members"})
   void nothingIsLostOrStale(String kind) {
-    check(kind, 1, 5);
+    check(kind, 1, 2);
   }
 
   @Tag("long")
   @ParameterizedTest
   @ValueSource(strings = {"slots", "members"})
   void manySeeds(String kind) {
-    check(kind, 6, Integer.getInteger("sim.seeds", 60));
+    check(kind, 3, Integer.getInteger("sim.seeds", 63));
   }
 
   @Test

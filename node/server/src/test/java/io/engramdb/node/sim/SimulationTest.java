@@ -12,25 +12,36 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random runs of a whole shard. A seed that fails is printed with the command that replays it. */
 class SimulationTest {
 
   private static final long SPAN_MS = 5_000;
-  private static final long DEFAULT_SECONDS = 30;
+  private static final long DEFAULT_SECONDS = 8;
+  private static final long LONG_SECONDS = 60;
   private static final int MAX_THREADS = 8;
   private static final long FIRST_SEED = Long.getLong("sim.first.seed", 1);
 
   @Test
   void nothingAcknowledgedIsLostAndNothingReadIsStale() throws Throwable {
+    runSeeds(DEFAULT_SECONDS);
+  }
+
+  @Tag("long")
+  @Test
+  void manySeeds() throws Throwable {
+    runSeeds(LONG_SECONDS);
+  }
+
+  private static void runSeeds(long seconds) throws Throwable {
     String only = System.getProperty("seed");
     if (only != null) {
       run(Long.parseLong(only));
       return;
     }
-    long endNanos =
-        System.nanoTime() + Long.getLong("sim.seconds", DEFAULT_SECONDS) * 1_000_000_000;
+    long endNanos = System.nanoTime() + Long.getLong("sim.seconds", seconds) * 1_000_000_000;
     AtomicLong next = new AtomicLong(FIRST_SEED);
     LongAdder events = new LongAdder();
     LongAdder fetches = new LongAdder();

@@ -37,6 +37,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -153,6 +154,7 @@ class RemoteClusterTest {
   }
 
   @Test
+  @Tag("long")
   void rebalanceAndBackupOfTwoShardsOverTls() throws Exception {
     plan(
         ClusterPlan.addShard(ClusterPlan.create(settings(0, true)), _ -> true),

@@ -8,6 +8,7 @@ import io.engramdb.node.rdb.TextClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node with a tier on RocksDB copies and follows a source that has many times its memory. */
 @NullMarked
 @Timeout(120)
+@Tag("long")
 class FlashImportTest {
   private static final int DATABASES = 2;
   private static final int COMMANDS = 400;

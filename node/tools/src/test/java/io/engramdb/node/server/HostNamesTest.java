@@ -50,6 +50,7 @@ class HostNamesTest {
   }
 
   @Test
+  @Tag("long")
   void aNameMayAppearLateAndChangeItsAddress() throws Exception {
     for (int node : SHARD) {
       start(node);

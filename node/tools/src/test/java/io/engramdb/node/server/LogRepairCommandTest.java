@@ -14,11 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code engram log check} and {@code repair} on the directory of a real lone node. */
 @NullMarked
+@Tag("long")
 class LogRepairCommandTest {
   @TempDir Path directory;
 

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -337,6 +338,7 @@ class ReplicaTest {
   }
 
   @Test
+  @Tag("long")
   void clientsAreCutOverFromANodeToAClusterWhileTheyWrite() throws Exception {
     try (LoneNode node = node("--cluster-enabled", "yes");
         LoneNode other =
@@ -372,6 +374,7 @@ class ReplicaTest {
   }
 
   @Test
+  @Tag("long")
   void aNodeIsImportedFromAnotherNode() throws Exception {
     try (LoneNode node = node();
         LoneNode other =

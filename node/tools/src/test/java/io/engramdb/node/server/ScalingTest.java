@@ -131,6 +131,7 @@ class ScalingTest {
   }
 
   @Test
+  @Tag("long")
   void aVoterWithoutTheSeedDeclinesToLeadAndFetchesItAfterARestart() throws Exception {
     Node first = cluster.addShard(ALL, 1).getFirst();
     seed(first);
@@ -182,6 +183,7 @@ class ScalingTest {
   }
 
   @Test
+  @Tag("long")
   void anEmptyShardIsForgottenForGood() throws Exception {
     Node home = cluster.addShard("0-16382", 1).getFirst();
     Node other = cluster.addShard("16383", 1).getFirst();
