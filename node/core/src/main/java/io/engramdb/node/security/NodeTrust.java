@@ -21,7 +21,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class NodeTrust {
-  private static final byte TYPE = 0x70;
+  /** The first byte of an announcement. */
+  public static final byte TYPE = 0x70;
+
   private static final String ALGORITHM = "HmacSHA256";
   private static final int DIGEST_BYTES = 32;
 
@@ -38,11 +40,6 @@ public final class NodeTrust {
     this.nodeId = nodeId;
     clusterKey = ("endpoint " + clusterSecret).getBytes(UTF_8);
     new SecureRandom().nextBytes(ownKey);
-  }
-
-  /** Whether a peer message is an announcement. */
-  public static boolean takes(byte[] message) {
-    return message.length == 1 + 2 * DIGEST_BYTES && message[0] == TYPE;
   }
 
   /** Stores an announcement if it is authentic. */

@@ -23,7 +23,9 @@ import org.slf4j.LoggerFactory;
 public final class PeerCalls {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerCalls.class);
-  private static final byte TYPE = 0x6a;
+
+  /** The first byte of a message. */
+  public static final byte TYPE = 0x6a;
 
   /** Member messages can be lost, for example on a connection to a member that has restarted. */
   private static final long RESEND_MS = 1000;

@@ -5,6 +5,7 @@ import io.engramdb.node.config.ClusterParameters;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.engine.UserRules;
+import io.engramdb.node.peer.ClusterCipher;
 import io.engramdb.node.security.User;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.shard.Shard;
@@ -47,7 +48,7 @@ final class CatalogStore {
       Shard shard,
       UserRegistry users,
       Configuration configuration,
-      @Nullable CatalogCipher cipher) {
+      @Nullable ClusterCipher cipher) {
     this.shard = shard;
     this.logged = shard.keyspaces().users();
     this.users = users;

@@ -1,5 +1,6 @@
 package io.engramdb.node.catalog;
 
+import io.engramdb.node.peer.ClusterCipher;
 import io.engramdb.txlog.api.MemberMessages;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -11,11 +12,12 @@ import org.jspecify.annotations.Nullable;
  * messages between shards then need a shared secret.
  */
 public final class CatalogTransport {
-  private static final byte TYPE = 0x63;
+  /** The first byte of a catalog message. */
+  public static final byte TYPE = 0x63;
 
   private final MemberMessages members;
   private final MemberMessages cluster;
-  private final @Nullable CatalogCipher cipher;
+  private final @Nullable ClusterCipher cipher;
   private final boolean crossesShards;
 
   /**
@@ -28,16 +30,11 @@ public final class CatalogTransport {
       MemberMessages members, MemberMessages cluster, String secret, boolean trustedLane) {
     this.members = members;
     this.cluster = cluster;
-    cipher = secret.isEmpty() ? null : new CatalogCipher(secret);
+    cipher = secret.isEmpty() ? null : new ClusterCipher(secret);
     crossesShards = trustedLane || cipher != null;
   }
 
-  /** Returns whether a message belongs to the catalog. Any thread. */
-  public static boolean takes(byte[] message) {
-    return message.length > 0 && message[0] == TYPE;
-  }
-
-  @Nullable CatalogCipher cipher() {
+  @Nullable ClusterCipher cipher() {
     return cipher;
   }
 
@@ -66,14 +63,14 @@ public final class CatalogTransport {
     return crossesShards ? read(frame, cipher) : null;
   }
 
-  private static byte[] frame(CatalogMessage message, @Nullable CatalogCipher cipher) {
+  private static byte[] frame(CatalogMessage message, @Nullable ClusterCipher cipher) {
     Fields.Writer out = new Fields.Writer();
     message.write(out);
     byte[] body = cipher == null ? out.bytes() : cipher.encrypt(out.bytes());
     return ByteBuffer.allocate(1 + body.length).put(TYPE).put(body).array();
   }
 
-  private static @Nullable CatalogMessage read(byte[] frame, @Nullable CatalogCipher cipher) {
+  private static @Nullable CatalogMessage read(byte[] frame, @Nullable ClusterCipher cipher) {
     byte[] body = Arrays.copyOfRange(frame, 1, frame.length);
     byte[] plain = cipher == null ? body : cipher.decrypt(body);
     return plain == null ? null : CatalogMessage.decode(plain);

@@ -3,6 +3,7 @@ package io.engramdb.node.catalog;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.config.Parameter;
+import io.engramdb.node.peer.ClusterCipher;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Converts parameter values to and from their form in the catalog. Secrets are encrypted, because
  * the log and snapshots end up in backups. CONFIG SET accepts none without a cluster secret.
  */
-record ParameterCodec(ConfigTable table, @Nullable CatalogCipher cipher) {
+record ParameterCodec(ConfigTable table, @Nullable ClusterCipher cipher) {
 
   /** Starts with a blank, which no canonical secret does. */
   private static final String ENCRYPTED = " aes-gcm ";

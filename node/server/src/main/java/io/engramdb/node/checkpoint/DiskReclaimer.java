@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,9 +21,6 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 final class DiskReclaimer {
   private static final Logger LOG = LoggerFactory.getLogger(DiskReclaimer.class);
-
-  /** A message that asks the primary for any record, because each snapshot needs its own index. */
-  private static final byte ADVANCE_INDEX = 0x2d;
 
   private static final long ADVANCE_PAUSE_MS = 500;
 
@@ -55,7 +51,8 @@ final class DiskReclaimer {
 
     long appliedIndex();
 
-    @Nullable String leader();
+    /** Asks the primary to log any record, because each snapshot needs its own index. */
+    void requestRecord();
   }
 
   private final Shard shard;
@@ -92,18 +89,6 @@ final class DiskReclaimer {
     this.snapshotter = snapshotter;
     this.host = host;
     pressure = snapshotter.pressure();
-  }
-
-  static boolean takes(byte[] message) {
-    return LogSpaceReport.takes(message) || (message.length == 1 && message[0] == ADVANCE_INDEX);
-  }
-
-  void received(String from, byte[] message) {
-    if (LogSpaceReport.takes(message)) {
-      pressure.reported(from, LogSpaceReport.decode(message));
-    } else {
-      shard.submitTime();
-    }
   }
 
   void tick(long nowMs) {
@@ -185,11 +170,10 @@ final class DiskReclaimer {
       return;
     }
     nextAdvanceMs = nowMs + ADVANCE_PAUSE_MS;
-    String leader = host.leader();
     if (shard.state() == ShardState.LEADING) {
       shard.submitTime();
-    } else if (leader != null && settings.peers().dataMembers().contains(leader)) {
-      settings.peers().messages().send(leader, new byte[] {ADVANCE_INDEX});
+    } else {
+      host.requestRecord();
     }
   }
 

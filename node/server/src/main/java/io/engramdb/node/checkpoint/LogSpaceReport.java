@@ -1,20 +1,19 @@
 package io.engramdb.node.checkpoint;
 
-import java.nio.ByteBuffer;
+import io.engramdb.node.peer.LegacyMessages;
+import io.engramdb.node.peer.ShardMessages;
+import io.engramdb.node.peer.v1.LogSpace;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * A log voter's message to the data nodes. The voter compacts only up to their snapshots, so they
- * must take those in time for its disk. The layout is the type byte and both sizes, big-endian.
+ * must take those in time for its disk.
  *
  * @param logBytes the size of the voter's log
  * @param limitBytes the size that it should never reach
  */
 @NullMarked
 public record LogSpaceReport(long logBytes, long limitBytes) {
-  private static final byte TYPE = 0x2c;
-  private static final int BYTES = 1 + 2 * Long.BYTES;
-
   /** A log holds up to three intervals, and compaction lags. */
   private static final int INTERVALS = 6;
 
@@ -42,16 +41,10 @@ public record LogSpaceReport(long logBytes, long limitBytes) {
     return Math.max(DiskBudget.MIN_INTERVAL_BYTES, limitBytes / INTERVALS);
   }
 
+  /** A voter does not replay the log, so it cannot know whether all receivers read envelopes. */
   public byte[] encode() {
-    return ByteBuffer.allocate(BYTES).put(TYPE).putLong(logBytes).putLong(limitBytes).array();
-  }
-
-  static boolean takes(byte[] message) {
-    return message.length >= BYTES && message[0] == TYPE;
-  }
-
-  static LogSpaceReport decode(byte[] message) {
-    ByteBuffer in = ByteBuffer.wrap(message, 1, BYTES - 1);
-    return new LogSpaceReport(in.getLong(), in.getLong());
+    return LegacyMessages.encode(
+        ShardMessages.LOG_SPACE,
+        LogSpace.newBuilder().setLogBytes(logBytes).setLimitBytes(limitBytes).build());
   }
 }

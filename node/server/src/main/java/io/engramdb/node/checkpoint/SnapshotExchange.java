@@ -1,6 +1,13 @@
 package io.engramdb.node.checkpoint;
 
+import com.google.protobuf.MessageLite;
 import io.engramdb.node.checkpoint.SnapshotMessage.Have;
+import io.engramdb.node.peer.MessageRouter;
+import io.engramdb.node.peer.MessageType;
+import io.engramdb.node.peer.ShardMessages;
+import io.engramdb.node.peer.v1.AdvanceIndex;
+import io.engramdb.node.peer.v1.CommitQuery;
+import io.engramdb.node.peer.v1.CommitReport;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
@@ -13,6 +20,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
@@ -49,7 +57,18 @@ public final class SnapshotExchange {
   /** Snapshots that are remembered because they could not be fetched; then all are tried again. */
   private static final int MAX_REFUSED = 16;
 
+  private static final List<Byte> TAGS =
+      List.of(
+          FloorMessages.question()[0],
+          SnapshotMessage.ASK,
+          SnapshotMessage.HAVE,
+          SnapshotMessage.READ,
+          SnapshotMessage.PIECE,
+          SnapshotMessage.GONE,
+          SnapshotMessage.DONE);
+
   private final Shard shard;
+  private final ShardScheduler scheduler;
   private final TxLog log;
   private final SnapshotSettings settings;
   private final SnapshotPeers peers;
@@ -79,13 +98,16 @@ public final class SnapshotExchange {
   /** Questions in a row to which no snapshotter answered, while this node lacks a snapshot. */
   private int silentRounds;
 
-  /** Number of the last question to the primary; those of rounds are positive. */
+  /** Number of the last question to the primary. */
   private long primaryAsk;
 
   /** The snapshot loaded at the start, which another member may still retain for this one. */
   private @Nullable SnapshotManifest loaded;
 
-  private @Nullable Have primaryTold;
+  /** Null before {@link #connect}. */
+  private @Nullable MessageRouter router;
+
+  private @Nullable CommitReport primaryTold;
   private boolean restarting;
   private final Set<String> refused = new HashSet<>();
 
@@ -99,6 +121,7 @@ public final class SnapshotExchange {
       LongSupplier heardIndex,
       ShardSnapshotter snapshotter) {
     this.shard = shard;
+    this.scheduler = scheduler;
     this.log = log;
     this.settings = settings;
     this.peers = settings.peers();
@@ -107,7 +130,7 @@ public final class SnapshotExchange {
     this.heardIndex = heardIndex;
     this.snapshotter = snapshotter;
     // Answers to a process that was here before must not be taken for answers to this one.
-    primaryAsk = -(scheduler.wallMs() << ASKS_PER_MS_BITS);
+    primaryAsk = scheduler.wallMs() << ASKS_PER_MS_BITS;
     round = new SnapshotRound(scheduler, peers);
     sender = new SnapshotSender(scheduler, settings.directory(), peers, () -> kept);
     pressure = snapshotter.pressure();
@@ -173,8 +196,8 @@ public final class SnapshotExchange {
     }
 
     @Override
-    public @Nullable String leader() {
-      return leader.get();
+    public void requestRecord() {
+      sendToPrimary(ShardMessages.ADVANCE_INDEX, AdvanceIndex.getDefaultInstance());
     }
   }
 
@@ -307,12 +330,8 @@ public final class SnapshotExchange {
 
   /** Asks the primary how far it is; returns the number of the question. */
   public long askPrimary() {
-    String primary = leader.get();
-    primaryAsk--;
-
-    if (primary != null && peers.dataMembers().contains(primary)) {
-      peers.messages().send(primary, SnapshotMessage.ask(primaryAsk));
-    }
+    primaryAsk++;
+    sendToPrimary(ShardMessages.COMMIT_QUERY, CommitQuery.newBuilder().setId(primaryAsk).build());
     return primaryAsk;
   }
 
@@ -320,8 +339,8 @@ public final class SnapshotExchange {
    * Whether memory has what was committed when the primary answered that question or a later one.
    */
   public boolean hasWhatPrimaryHad(long question) {
-    Have told = primaryTold;
-    return told != null && told.round() <= question && heard() >= told.committedIndex();
+    CommitReport told = primaryTold;
+    return told != null && told.getId() >= question && heard() >= told.getCommittedIndex();
   }
 
   // --- a primary
@@ -488,25 +507,49 @@ public final class SnapshotExchange {
 
   // --- messages
 
-  /** Whether a message is for {@link #received}. */
-  public static boolean isOurs(byte[] message) {
-    return FloorMessages.isQuestion(message)
-        || DiskReclaimer.takes(message)
-        || (message.length > 0
-            && message[0] >= SnapshotMessage.ASK
-            && message[0] <= SnapshotMessage.DONE);
+  /** Registers the handlers of all messages about snapshots; before the log starts. */
+  public void connect(MessageRouter members) {
+    router = members;
+    members.onShardThread(TAGS, this::received);
+    members.onShardThread(
+        ShardMessages.LOG_SPACE,
+        (voter, space) ->
+            pressure.reported(
+                voter, new LogSpaceReport(space.getLogBytes(), space.getLimitBytes())));
+    members.onShardThread(
+        ShardMessages.ADVANCE_INDEX, (_, _) -> scheduler.execute(shard::submitTime));
+    members.onShardThread(
+        ShardMessages.COMMIT_QUERY,
+        (from, query) ->
+            members.send(
+                from,
+                ShardMessages.COMMIT_REPORT,
+                CommitReport.newBuilder()
+                    .setId(query.getId())
+                    .setCommittedIndex(committedIndex())
+                    .build()));
+    members.onShardThread(
+        ShardMessages.COMMIT_REPORT,
+        (_, report) -> {
+          if (report.getId() <= primaryAsk) {
+            primaryTold = report;
+          }
+        });
   }
 
-  public void received(String from, byte[] message) {
+  private <M extends MessageLite> void sendToPrimary(MessageType<M> type, M message) {
+    String primary = leader.get();
+    if (primary != null && peers.dataMembers().contains(primary)) {
+      Objects.requireNonNull(router).send(primary, type, message);
+    }
+  }
+
+  private void received(String from, byte[] message) {
     if (FloorMessages.isQuestion(message)) {
       LogPosition begin = announcer.mayBegin();
       if (begin.index() >= 0) {
         peers.messages().send(from, FloorMessages.answer(begin));
       }
-      return;
-    }
-    if (DiskReclaimer.takes(message)) {
-      reclaimer.received(from, message);
       return;
     }
     try {
@@ -519,7 +562,7 @@ public final class SnapshotExchange {
   private void dispatch(String from, byte[] message) throws IOException {
     switch (message[0]) {
       case SnapshotMessage.ASK -> tell(from, SnapshotMessage.round(message));
-      case SnapshotMessage.HAVE -> have(from, SnapshotMessage.have(message));
+      case SnapshotMessage.HAVE -> round.answered(from, SnapshotMessage.have(message));
       case SnapshotMessage.READ -> sender.read(from, SnapshotMessage.place(message), shard.nowMs());
       case SnapshotMessage.PIECE -> fetch.piece(from, SnapshotMessage.piece(message));
       case SnapshotMessage.GONE -> fetch.gone(from, SnapshotMessage.position(message));
@@ -528,18 +571,13 @@ public final class SnapshotExchange {
     }
   }
 
-  private void have(String from, Have what) {
-    if (what.round() < 0 && what.round() >= primaryAsk) {
-      primaryTold = what;
-    } else {
-      round.answered(from, what);
-    }
+  private long committedIndex() {
+    return Math.max(heard(), log.status().commitIndex());
   }
 
   private void tell(String to, long number) {
-    long committedIndex = Math.max(heard(), log.status().commitIndex());
     peers
         .messages()
-        .send(to, SnapshotMessage.have(new Have(number, announcer.hold(), kept, committedIndex)));
+        .send(to, SnapshotMessage.have(new Have(number, announcer.hold(), kept, committedIndex())));
   }
 }

@@ -10,8 +10,7 @@ import java.util.function.Supplier;
 /**
  * The other members of the shard, as far as snapshots go between them.
  *
- * @param messages the way to them; what they send reaches {@link
- *     io.engramdb.node.durability.DurableShard#received}
+ * @param messages the way to them
  * @param holders who of them has data, as it is now
  * @param alone whether there are no others at all, with data or without
  * @param votes whether this member has a vote, or will have

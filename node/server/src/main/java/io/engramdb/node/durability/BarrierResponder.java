@@ -1,9 +1,11 @@
 package io.engramdb.node.durability;
 
 import io.engramdb.node.command.ShardControl;
+import io.engramdb.node.peer.MessageRouter;
+import io.engramdb.node.peer.ShardMessages;
+import io.engramdb.node.peer.v1.BarrierAnswer;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
-import io.engramdb.txlog.api.MemberMessages;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.NullMarked;
 
@@ -23,10 +25,10 @@ final class BarrierResponder {
 
   private final DurableShard durable;
   private final Shard shard;
-  private final MemberMessages messages;
+  private final MessageRouter messages;
   private final ArrayDeque<Query> pending = new ArrayDeque<>();
 
-  BarrierResponder(DurableShard durable, MemberMessages messages) {
+  BarrierResponder(DurableShard durable, MessageRouter messages) {
     this.durable = durable;
     this.shard = durable.shard();
     this.messages = messages;
@@ -56,7 +58,12 @@ final class BarrierResponder {
         }
         messages.send(
             query.replica(),
-            new BarrierMessage(query.id(), durable.appliedIndex(), query.timeMs()).encode());
+            ShardMessages.BARRIER_ANSWER,
+            BarrierAnswer.newBuilder()
+                .setId(query.id())
+                .setIndex(durable.appliedIndex())
+                .setTimeMs(query.timeMs())
+                .build());
       }
       pending.removeFirst();
     }

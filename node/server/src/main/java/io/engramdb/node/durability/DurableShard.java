@@ -22,6 +22,7 @@ import io.engramdb.node.command.SnapshotTraffic;
 import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.metrics.NodeMetrics;
+import io.engramdb.node.peer.MessageRouter;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
@@ -283,15 +284,10 @@ public final class DurableShard {
             exchange.sentBytes());
   }
 
-  /** Whether a message of another member is for {@link #received}. */
-  public static boolean takes(byte[] message) {
-    return SnapshotExchange.isOurs(message);
-  }
-
-  /** A message of another member. */
-  public void received(String from, byte[] message) {
+  /** Registers the handlers of other members' messages; before {@link #start}. */
+  public void connect(MessageRouter members) {
     if (exchange != null) {
-      exchange.received(from, message);
+      exchange.connect(members);
     }
   }
 

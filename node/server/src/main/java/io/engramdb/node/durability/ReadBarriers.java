@@ -1,10 +1,13 @@
 package io.engramdb.node.durability;
 
 import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.peer.MessageRouter;
+import io.engramdb.node.peer.ShardMessages;
+import io.engramdb.node.peer.v1.BarrierAnswer;
+import io.engramdb.node.peer.v1.BarrierQuery;
 import io.engramdb.node.shard.ReadBarrier;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
-import io.engramdb.txlog.api.MemberMessages;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
@@ -14,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Obtains {@link ReadBarrier}s on a replica: asks the primary for an index and waits until it is
- * applied. Reads that arrive while a query is unanswered share the next one. Shard thread only,
- * except for {@link #takes}.
+ * applied. Reads that arrive while a query is unanswered share the next one. Shard thread only.
  */
 @NullMarked
 public final class ReadBarriers {
@@ -27,7 +29,7 @@ public final class ReadBarriers {
     final ReadBarrier barrier = new ReadBarrier();
     final long id;
     final long deadlineNs;
-    @Nullable BarrierMessage answer;
+    @Nullable BarrierAnswer answer;
 
     Round(long id, long deadlineNs) {
       this.id = id;
@@ -37,7 +39,7 @@ public final class ReadBarriers {
 
   private final DurableShard durable;
   private final ShardScheduler scheduler;
-  private final MemberMessages messages;
+  private final MessageRouter messages;
   private final LongSupplier timeoutMs;
   private final BarrierResponder responder;
   private final ArrayDeque<Round> rounds = new ArrayDeque<>();
@@ -53,7 +55,7 @@ public final class ReadBarriers {
   public ReadBarriers(
       DurableShard durable,
       ShardScheduler scheduler,
-      MemberMessages messages,
+      MessageRouter messages,
       LongSupplier timeoutMs) {
     this.durable = durable;
     this.scheduler = scheduler;
@@ -61,6 +63,11 @@ public final class ReadBarriers {
     this.timeoutMs = timeoutMs;
     responder = new BarrierResponder(durable, messages);
     durable.onApplied(this::scheduleStep);
+    // A query deletes expired keys, so a failure must end the member.
+    messages.onShardThread(
+        ShardMessages.BARRIER_QUERY,
+        (replica, query) -> scheduler.execute(() -> queried(replica, query.getId())));
+    messages.onShardThread(ShardMessages.BARRIER_ANSWER, (_, answer) -> answered(answer));
   }
 
   /** Returns a pending barrier whose query leaves after this call. */
@@ -73,21 +80,18 @@ public final class ReadBarriers {
     return rounds.getLast().barrier;
   }
 
-  /** Returns whether a message is for {@link #received}. */
-  public static boolean takes(byte[] message) {
-    return BarrierMessage.matches(message);
+  private void queried(String replica, long id) {
+    responder.received(replica, id);
+    scheduleStep();
   }
 
-  /** Handles a query or an answer. An answer also holds for all earlier rounds. */
-  public void received(String from, byte[] bytes) {
-    BarrierMessage message = BarrierMessage.decode(bytes);
-    if (message.isQuery()) {
-      responder.received(from, message.id());
-    } else if (message.id() <= sentId) {
-      awaitsAnswer &= message.id() < sentId;
+  /** An answer also holds for all earlier rounds. */
+  private void answered(BarrierAnswer answer) {
+    if (answer.getId() <= sentId) {
+      awaitsAnswer &= answer.getId() < sentId;
       for (Round round : rounds) {
-        if (round.id <= message.id() && round.answer == null) {
-          round.answer = message;
+        if (round.id <= answer.getId() && round.answer == null) {
+          round.answer = answer;
         }
       }
     }
@@ -131,15 +135,16 @@ public final class ReadBarriers {
     awaitsAnswer = true;
     String leader = durable.leader();
     if (leader != null && isReplica()) {
-      messages.send(leader, BarrierMessage.query(sentId).encode());
+      messages.send(
+          leader, ShardMessages.BARRIER_QUERY, BarrierQuery.newBuilder().setId(sentId).build());
     }
   }
 
   private void finishRounds() {
     while (!rounds.isEmpty()) {
       Round round = rounds.getFirst();
-      if (round.answer != null && durable.appliedIndex() >= round.answer.index()) {
-        rounds.removeFirst().barrier.confirm(readTimeMs(round.answer.timeMs()));
+      if (round.answer != null && durable.appliedIndex() >= round.answer.getIndex()) {
+        rounds.removeFirst().barrier.confirm(readTimeMs(round.answer.getTimeMs()));
       } else if (!isReplica() || scheduler.nanoTime() - round.deadlineNs >= 0) {
         rounds.removeFirst().barrier.finish();
       } else {

@@ -1,10 +1,11 @@
 package io.engramdb.node.durability;
 
-import io.engramdb.node.checkpoint.SnapshotMessage;
+import io.engramdb.node.peer.MessageRouter;
+import io.engramdb.node.peer.ShardMessages;
+import io.engramdb.node.peer.v1.ProgressQuery;
+import io.engramdb.node.peer.v1.ProgressReport;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.txlog.api.LogStatus;
-import io.engramdb.txlog.api.MemberMessages;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,20 +16,10 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Tracks how far reads on each data replica see the log, for WAIT and {@link RollbackFailover}. The
  * primary queries a replica for an index; the replica reports once it has applied that index and
- * serves reads. Each replica has at most one query outstanding.
- *
- * <p>A query is a {@link SnapshotMessage#ASK} numbered {@code Long.MIN_VALUE + index}. Releases
- * without this class echo the number in a {@link SnapshotMessage#HAVE}. They then count as soon as
- * they have the entry on disk, so WAIT does not hang during a rolling upgrade. A report is the byte
- * 0x31 and the applied index (8 bytes, big-endian).
- *
- * <p>Shard thread only, except for {@link #takes}.
+ * serves reads. Each replica has at most one query outstanding. Shard thread only.
  */
 @NullMarked
 public final class ReplicaProgress {
-  private static final byte REPORT = 0x31;
-  private static final int MESSAGE_BYTES = 1 + Long.BYTES;
-
   /** Messages can be lost: after this long the replica drops a query and the primary repeats it. */
   private static final long QUERY_LIFETIME_NS = 100_000_000;
 
@@ -37,7 +28,7 @@ public final class ReplicaProgress {
 
   private static final long POLL_MS = 1;
 
-  private final MemberMessages messages;
+  private final MessageRouter messages;
   private final ShardScheduler scheduler;
   private final Supplier<List<String>> dataReplicas;
   private final LongSupplier readableIndex;
@@ -59,7 +50,7 @@ public final class ReplicaProgress {
    * @param readableIndex newest index that reads on this node see; -1 while it serves none
    */
   public ReplicaProgress(
-      MemberMessages messages,
+      MessageRouter messages,
       ShardScheduler scheduler,
       Supplier<List<String>> dataReplicas,
       LongSupplier readableIndex) {
@@ -67,6 +58,10 @@ public final class ReplicaProgress {
     this.scheduler = scheduler;
     this.dataReplicas = dataReplicas;
     this.readableIndex = readableIndex;
+    messages.onShardThread(
+        ShardMessages.PROGRESS_QUERY,
+        (primary, query) -> reportWhenReadable(primary, query.getIndex(), scheduler.nanoTime()));
+    messages.onShardThread(ShardMessages.PROGRESS_REPORT, this::reported);
   }
 
   /**
@@ -89,7 +84,8 @@ public final class ReplicaProgress {
     if (answered || nowNs - replica.queriedAtNs >= QUERY_LIFETIME_NS) {
       replica.queriedIndex = index;
       replica.queriedAtNs = nowNs;
-      messages.send(member, SnapshotMessage.ask(Long.MIN_VALUE + index));
+      messages.send(
+          member, ShardMessages.PROGRESS_QUERY, ProgressQuery.newBuilder().setIndex(index).build());
     }
     return false;
   }
@@ -118,25 +114,10 @@ public final class ReplicaProgress {
     }
   }
 
-  /** Returns whether a message is for {@link #received}. */
-  public static boolean takes(byte[] message) {
-    if (message.length < MESSAGE_BYTES) {
-      return false;
-    }
-    boolean numbered = message[0] == SnapshotMessage.ASK || message[0] == SnapshotMessage.HAVE;
-    return message[0] == REPORT || (numbered && number(message) < Long.MIN_VALUE / 2);
-  }
-
-  /** Handles a query or its answer. */
-  public void received(String from, byte[] message) {
-    long index = message[0] == REPORT ? number(message) : number(message) - Long.MIN_VALUE;
-    if (message[0] == SnapshotMessage.ASK) {
-      reportWhenReadable(from, index, scheduler.nanoTime());
-      return;
-    }
+  private void reported(String from, ProgressReport report) {
     Replica replica = replicas.get(from);
     if (replica != null) {
-      replica.reportedIndex = Math.max(replica.reportedIndex, index);
+      replica.reportedIndex = Math.max(replica.reportedIndex, report.getIndex());
     }
   }
 
@@ -144,13 +125,11 @@ public final class ReplicaProgress {
     long readable = readableIndex.getAsLong();
     if (readable >= index) {
       messages.send(
-          primary, ByteBuffer.allocate(MESSAGE_BYTES).put(REPORT).putLong(readable).array());
+          primary,
+          ShardMessages.PROGRESS_REPORT,
+          ProgressReport.newBuilder().setIndex(readable).build());
     } else if (readable >= 0 && scheduler.nanoTime() - queriedAtNs < QUERY_LIFETIME_NS) {
       scheduler.schedule(() -> reportWhenReadable(primary, index, queriedAtNs), POLL_MS);
     }
-  }
-
-  private static long number(byte[] message) {
-    return ByteBuffer.wrap(message).getLong(1);
   }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * something changes and otherwise periodically. So each node can send clients to the right place.
  *
  * <p>Nothing that is told here decides who serves a slot: a shard's own log does. What is outdated
- * costs a client one more redirect. Shard thread only, but for {@link #takes} and {@link #others}.
+ * costs a client one more redirect. Shard thread only, but for {@link #others}.
  */
 public final class ClusterNews {
 
@@ -280,11 +280,6 @@ public final class ClusterNews {
 
   private static int firstSlot(ShardDescriptor shard) {
     return shard.slots().isEmpty() ? SlotSet.COUNT : shard.slots().ranges().getFirst().first();
-  }
-
-  /** Whether a message of another shard is meant for {@link #received}. */
-  public static boolean takes(byte[] message) {
-    return message.length > 0 && message[0] == TYPE;
   }
 
   /**

@@ -1,39 +1,26 @@
 package io.engramdb.node.peer;
 
 import io.engramdb.node.base.Endpoint;
-import io.engramdb.txlog.api.MemberMessages;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
+import io.engramdb.node.peer.v1.EndpointDeclaration;
+import io.engramdb.node.peer.v1.EndpointDeclaration.Address;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges {@link NodeEndpoints} between the nodes of a shard. Each node sends its own after a
  * change and once a second, and at once to a node that reports that it lacks them. Thread-safe.
- *
- * <p>A message begins like the snapshot message "no such snapshot" for a position that cannot
- * exist. Earlier releases ignore that, whereas they log a warning for each message of unknown type.
  */
 @NullMarked
 public final class EndpointExchange {
-  private static final Logger LOG = LoggerFactory.getLogger(EndpointExchange.class);
   private static final long REPEAT_NS = 1_000_000_000;
-  private static final byte[] PREFIX =
-      ByteBuffer.allocate(1 + 2 * Long.BYTES).put((byte) 0x26).putLong(-2).putLong(-2).array();
+  private static final int MAX_PORT = 65_535;
 
-  private final MemberMessages messages;
+  private final MessageRouter messages;
   private final String self;
   private final Supplier<List<String>> others;
   private final LongSupplier nanoTime;
@@ -42,11 +29,12 @@ public final class EndpointExchange {
 
   /** Creates the exchange of the member {@code self} with the members named by {@code others}. */
   public EndpointExchange(
-      MemberMessages messages, String self, Supplier<List<String>> others, LongSupplier nanoTime) {
+      MessageRouter messages, String self, Supplier<List<String>> others, LongSupplier nanoTime) {
     this.messages = messages;
     this.self = self;
     this.others = others;
     this.nanoTime = nanoTime;
+    messages.onMessagingThread(ShardMessages.ENDPOINTS, this::received);
   }
 
   /** Returns endpoints by member name, including this node's; the same map until one changes. */
@@ -74,55 +62,51 @@ public final class EndpointExchange {
     if (own == null) {
       return;
     }
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (DataOutputStream out = new DataOutputStream(bytes)) {
-      out.write(PREFIX);
-      out.writeBoolean(!known.containsKey(member));
-      own.internal().writeTo(out);
-      own.announced().writeTo(out);
-      own.asReplica().writeTo(out);
-      out.writeUTF(own.hostname());
-      out.writeShort(own.sentinelPort());
-      out.writeShort(own.endpointPort());
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
-    }
-    messages.send(member, bytes.toByteArray());
+    messages.send(
+        member,
+        ShardMessages.ENDPOINTS,
+        EndpointDeclaration.newBuilder()
+            .setWantsReply(!known.containsKey(member))
+            .setInternal(address(own.internal()))
+            .setAnnounced(address(own.announced()))
+            .setAsReplica(address(own.asReplica()))
+            .setHostname(own.hostname())
+            .setSentinelPort(own.sentinelPort())
+            .setEndpointPort(own.endpointPort())
+            .build());
   }
 
-  /** Returns whether a message is for {@link #received}. */
-  public static boolean takes(byte[] message) {
-    return Arrays.mismatch(message, PREFIX) == PREFIX.length;
-  }
-
-  /** Records the endpoints of the sender. */
-  public synchronized void received(String from, byte[] message) {
+  private synchronized void received(String from, EndpointDeclaration theirs) {
     if (!others.get().contains(from)) {
       return;
     }
-    try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(message))) {
-      in.skipNBytes(PREFIX.length);
-      boolean wantsReply = in.readBoolean();
-      remember(
-          from,
-          new NodeEndpoints(
-              Endpoint.readFrom(in),
-              Endpoint.readFrom(in),
-              Endpoint.readFrom(in),
-              in.readUTF(),
-              optionalPort(in),
-              optionalPort(in)));
-      if (wantsReply) {
-        send(from);
-      }
-    } catch (IOException e) {
-      LOG.warn("Ignoring unreadable endpoints from {}: {}", from, e.toString());
+    if (!theirs.hasInternal() || !theirs.hasAnnounced() || !theirs.hasAsReplica()) {
+      throw new IllegalArgumentException("an address is missing");
+    }
+    remember(
+        from,
+        new NodeEndpoints(
+            endpoint(theirs.getInternal()),
+            endpoint(theirs.getAnnounced()),
+            endpoint(theirs.getAsReplica()),
+            theirs.getHostname(),
+            port(theirs.getSentinelPort()),
+            port(theirs.getEndpointPort())));
+    if (theirs.getWantsReply()) {
+      send(from);
     }
   }
 
-  /** Messages of earlier builds end before the ports. */
-  private static int optionalPort(DataInputStream in) throws IOException {
-    return in.available() > 0 ? in.readUnsignedShort() : 0;
+  private static Address address(Endpoint endpoint) {
+    return Address.newBuilder().setHost(endpoint.host()).setPort(endpoint.port()).build();
+  }
+
+  private static Endpoint endpoint(Address address) {
+    return new Endpoint(address.getHost(), port(address.getPort()));
+  }
+
+  private static int port(int port) {
+    return Objects.checkIndex(port, MAX_PORT + 1);
   }
 
   private void remember(String member, NodeEndpoints endpoints) {

@@ -10,6 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Carries published messages to the other data nodes of the shard, over the connections that the
@@ -19,13 +21,17 @@ import java.util.function.Supplier;
  * <p>A message: one byte (0: a channel, 1: a shard channel), the length of the channel's name in
  * four bytes, big-endian, the name, the payload.
  *
- * <p>Shard thread only, except for {@link #takes}.
+ * <p>Shard thread only.
  */
 public final class PubSubRelay implements MessageRelay {
 
+  private static final Logger LOG = LoggerFactory.getLogger(PubSubRelay.class);
   private static final int HEADER_BYTES = 5;
   private static final byte CHANNEL = 0;
   private static final byte SHARD_CHANNEL = 1;
+
+  /** The first bytes of published messages. */
+  public static final List<Byte> TAGS = List.of(CHANNEL, SHARD_CHANNEL);
 
   private final MemberMessages messages;
   private final Supplier<List<String>> others;
@@ -74,21 +80,17 @@ public final class PubSubRelay implements MessageRelay {
         .array();
   }
 
-  /** Whether the bytes are a well-formed published message. */
-  public static boolean takes(byte[] message) {
-    if (message.length < HEADER_BYTES || message[0] < CHANNEL || message[0] > SHARD_CHANNEL) {
-      return false;
-    }
-    int nameBytes = ByteBuffer.wrap(message).getInt(1);
-    return nameBytes >= 0 && nameBytes <= message.length - HEADER_BYTES;
-  }
-
-  /** Passes a message that {@link #takes} accepted to the local subscribers. */
+  /** Passes a message with one of the {@link #TAGS} to the local subscribers. */
   public static void deliver(byte[] message, MessageHub hub) {
-    int nameEnd = HEADER_BYTES + ByteBuffer.wrap(message).getInt(1);
+    int nameBytes = message.length < HEADER_BYTES ? -1 : ByteBuffer.wrap(message).getInt(1);
+    if (nameBytes < 0 || nameBytes > message.length - HEADER_BYTES) {
+      LOG.warn("Ignoring a malformed published message of {} bytes", message.length);
+      return;
+    }
+    int nameEnd = HEADER_BYTES + nameBytes;
     hub.received(
         message[0] == SHARD_CHANNEL,
-        Bytes.copy(message, HEADER_BYTES, nameEnd - HEADER_BYTES),
+        Bytes.copy(message, HEADER_BYTES, nameBytes),
         Arrays.copyOfRange(message, nameEnd, message.length));
   }
 }

@@ -121,11 +121,6 @@ public final class SilentMembers {
     }
   }
 
-  /** Whether a message of another node is meant for {@link #received}. */
-  public static boolean takes(byte[] message) {
-    return message.length > 0 && message[0] == TYPE;
-  }
-
   /** A message of another node. */
   public void received(String from, byte[] message) {
     Set<String> silent = decode(message);

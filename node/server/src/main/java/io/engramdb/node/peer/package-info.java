@@ -1,7 +1,7 @@
 /**
- * Messages between the data nodes of a shard that are not in the log: published messages ({@link
- * io.engramdb.node.peer.PubSubRelay}, start there), and which members have stopped answering
- * ({@link io.engramdb.node.peer.SilentMembers}).
+ * Messages between nodes that are not in the log. Start with {@link
+ * io.engramdb.node.peer.MessageRouter}, which carries typed messages and calls on a lane. Published
+ * messages, failure detection, client addresses and topology reports build on the same lanes.
  */
 @NullMarked
 package io.engramdb.node.peer;

@@ -14,6 +14,7 @@ import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.durability.DurableShard;
 import java.nio.file.Path;
+import java.util.List;
 
 /** A shard's side of the admin API. The port belongs to the process. */
 record AdminAssembly(ShardAdmin backend, ShardInvoker invoker) {
@@ -69,7 +70,7 @@ record AdminAssembly(ShardAdmin backend, ShardInvoker invoker) {
                 durable,
                 storage.snapshots().directory(),
                 Path.of(configuration.text("dir"))));
-    peers.memberMessages().onMessagingThread(PeerCalls::accepts, backend::received);
+    peers.memberMessages().onMessagingThread(List.of(PeerCalls.TYPE), backend::received);
     return new AdminAssembly(backend, invoker);
   }
 }

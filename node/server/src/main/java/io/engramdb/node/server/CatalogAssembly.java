@@ -63,10 +63,13 @@ final class CatalogAssembly {
             disconnect(account, clients.sessions(), context.scheduler());
           }
         });
-    peers.memberMessages().onShardThread(CatalogTransport::takes, catalog::receivedFromMember);
+    peers
+        .memberMessages()
+        .onShardThread(List.of(CatalogTransport.TYPE), catalog::receivedFromMember);
     peers
         .clusterMessages()
-        .onShardThread(CatalogTransport::takes, (_, frame) -> catalog.receivedFromCluster(frame));
+        .onShardThread(
+            List.of(CatalogTransport.TYPE), (_, frame) -> catalog.receivedFromCluster(frame));
     context.tasks().add(catalog::tick);
   }
 

@@ -51,8 +51,8 @@ record ClientAssembly(
     MessageHub hub = new MessageHub(shard, sessions::find, relay, metrics);
     sessions.onEnd(hub::forget);
     BiConsumer<String, byte[]> deliver = (_, message) -> PubSubRelay.deliver(message, hub);
-    peers.memberMessages().onShardThread(PubSubRelay::takes, deliver);
-    peers.clusterMessages().onShardThread(PubSubRelay::takes, deliver);
+    peers.memberMessages().onShardThread(PubSubRelay.TAGS, deliver);
+    peers.clusterMessages().onShardThread(PubSubRelay.TAGS, deliver);
 
     ScriptHost scripts = new ScriptHost(System::nanoTime, context.budget().valueLimitBytes());
     scripts.start(context.budget());

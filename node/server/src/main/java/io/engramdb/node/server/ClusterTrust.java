@@ -8,6 +8,7 @@ import io.engramdb.node.security.NodeTrust;
 import io.engramdb.node.security.UserRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Derives from the configuration how the shards of a cluster authenticate each other. */
 final class ClusterTrust {
@@ -25,10 +26,10 @@ final class ClusterTrust {
       throws ConfigException {
     String secret = secret(configuration);
     NodeTrust trust = new NodeTrust(nodeId, secret);
-    members.onMessagingThread(NodeTrust::takes, (_, message) -> trust.received(message));
+    members.onMessagingThread(List.of(NodeTrust.TYPE), (_, message) -> trust.received(message));
     if (!secret.isEmpty() || isLaneTrusted(configuration)) {
       users.importers().enable(trust);
-      cluster.onMessagingThread(NodeTrust::takes, (_, message) -> trust.received(message));
+      cluster.onMessagingThread(List.of(NodeTrust.TYPE), (_, message) -> trust.received(message));
     }
     return trust;
   }

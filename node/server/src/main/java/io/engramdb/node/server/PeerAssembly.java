@@ -1,5 +1,7 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.MemberSetting;
 import io.engramdb.node.durability.DurableShard;
@@ -9,13 +11,14 @@ import io.engramdb.node.durability.RollbackFailover;
 import io.engramdb.node.membership.SeatTakeover;
 import io.engramdb.node.peer.ClusterNews;
 import io.engramdb.node.peer.EndpointExchange;
+import io.engramdb.node.peer.LaneFormat;
 import io.engramdb.node.peer.MessageRouter;
 import io.engramdb.node.peer.SilentMembers;
 import io.engramdb.txlog.api.LogStatus;
-import io.engramdb.txlog.api.MemberMessages;
 import io.engramdb.txlog.ratis.RatisTxLog;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Messaging with other nodes, and what this node knows about them.
@@ -33,19 +36,24 @@ record PeerAssembly(
     ReadBarriers barriers,
     ClusterNews news) {
 
-  static PeerAssembly create(ShardContext context, StorageAssembly storage) {
+  static PeerAssembly create(ShardContext context, StorageAssembly storage) throws ConfigException {
     RatisTxLog log = storage.log();
     ShardMembers members = storage.members();
     DurableShard durable = storage.durable();
+    MessageRouter memberMessages =
+        MessageRouter.attach(
+            log.messages(), new LaneFormat.Members(version(storage)), context.scheduler());
+    durable.connect(memberMessages);
     SilentMembers silent =
         new SilentMembers(
             log.messages(),
             members::otherKeepers,
             2L * context.settings().log().electionTimeoutMaxMs(),
             System::nanoTime);
+    memberMessages.onMessagingThread(List.of(SilentMembers.TYPE), silent::received);
     MemberSetting self = context.settings().self();
     EndpointExchange endpoints =
-        new EndpointExchange(log.messages(), self.name(), members::otherKeepers, System::nanoTime);
+        new EndpointExchange(memberMessages, self.name(), members::otherKeepers, System::nanoTime);
     AnnounceSettings.follow(context.scope(), self, endpoints::declare);
     Consumer<LogStatus> takeover = seatTakeover(context, log);
     LogSampler sampler =
@@ -61,7 +69,7 @@ record PeerAssembly(
     log.membership().onChange(sampler::refresh);
     ReplicaProgress progress =
         new ReplicaProgress(
-            log.messages(),
+            memberMessages,
             context.scheduler(),
             members::otherDataMembers,
             () -> durable.shard().state().showsData() ? durable.appliedIndex() : -1);
@@ -81,18 +89,11 @@ record PeerAssembly(
         new ReadBarriers(
             durable,
             context.scheduler(),
-            log.messages(),
+            memberMessages,
             () -> context.configuration().number("linearizable-read-timeout-ms"));
-    MessageRouter memberMessages = router(context, log.messages());
-    memberMessages.onMessagingThread(SilentMembers::takes, silent::received);
-    // The next three kinds are encoded as snapshot messages, so their routes come first.
-    memberMessages.onMessagingThread(EndpointExchange::takes, endpoints::received);
-    memberMessages.onShardThread(ReplicaProgress::takes, progress::received);
-    memberMessages.onShardThread(ReadBarriers::takes, barriers::received);
-    memberMessages.onShardThread(DurableShard::takes, durable::received);
     return new PeerAssembly(
         memberMessages,
-        router(context, log.cluster()),
+        clusterRouter(context, storage),
         silent,
         endpoints,
         sampler,
@@ -111,9 +112,18 @@ record PeerAssembly(
         ::poll;
   }
 
-  private static MessageRouter router(ShardContext context, MemberMessages messages) {
-    MessageRouter router = new MessageRouter(context.scheduler()::execute);
-    messages.receive(router);
-    return router;
+  private static MessageRouter clusterRouter(ShardContext context, StorageAssembly storage)
+      throws ConfigException {
+    LaneFormat format =
+        new LaneFormat.Cluster(
+            version(storage),
+            () -> storage.members().now().self().log().toString(),
+            ClusterTrust.secret(context.configuration()),
+            ClusterTrust.isLaneTrusted(context.configuration()));
+    return MessageRouter.attach(storage.log().cluster(), format, context.scheduler());
+  }
+
+  private static Supplier<FeatureVersion> version(StorageAssembly storage) {
+    return storage.shard().keyspaces().features()::current;
   }
 }

@@ -7,6 +7,7 @@ import io.engramdb.node.resharding.SlotMover;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.Workers;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Slot ownership, slot moves and the exchange of topology with other shards. */
 record SlotAssembly(SlotMover mover) {
@@ -45,7 +46,7 @@ record SlotAssembly(SlotMover mover) {
     peers
         .clusterMessages()
         .onShardThread(
-            ClusterNews::takes,
+            List.of(ClusterNews.TYPE),
             (_, message) -> {
               news.received(status.shardId(), message);
               mover.look();

@@ -43,8 +43,8 @@ record SpreadingAssembly(
             () -> TimeUnit.NANOSECONDS.toMillis(context.scheduler().nanoTime()),
             settings.log().create() && !settings.log().joining(),
             context.health());
-    peers.memberMessages().onShardThread(SpreadingMessages::accepts, spreader::received);
-    peers.clusterMessages().onShardThread(SpreadingMessages::accepts, spreader::received);
+    peers.memberMessages().onShardThread(SpreadingMessages.TAGS, spreader::received);
+    peers.clusterMessages().onShardThread(SpreadingMessages.TAGS, spreader::received);
     context.tasks().add(spreader::tick);
   }
 

@@ -16,15 +16,14 @@ public final class SpreadingMessages {
   private static final byte OFFER = 0x50;
   private static final byte PLACEMENT = 0x51;
 
+  /** The first bytes of these messages. */
+  public static final List<Byte> TAGS = List.of(OFFER, PLACEMENT);
+
   private interface Writer {
     void write(DataOutputStream out) throws IOException;
   }
 
   private SpreadingMessages() {}
-
-  public static boolean accepts(byte[] message) {
-    return message.length > 0 && (message[0] == OFFER || message[0] == PLACEMENT);
-  }
 
   static byte[] encode(Offer offer) {
     return encode(

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.ConfigTable;
+import io.engramdb.node.peer.ClusterCipher;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,7 @@ class ParameterCodecTest {
   private static final String KEYS = "iam-access-keys";
 
   private static ParameterCodec codec(String secret) {
-    return new ParameterCodec(ConfigTable.standard(), new CatalogCipher(secret));
+    return new ParameterCodec(ConfigTable.standard(), new ClusterCipher(secret));
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.engramdb.node.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.base.SlotSet;
@@ -35,7 +34,7 @@ class ClusterNewsTest {
   void aReportArrivesAsItWasSent() {
     Report report = report(TWO, 2, 7, "c:17001");
     byte[] message = ReportCodec.encode(report);
-    assertTrue(ClusterNews.takes(message));
+    assertEquals(ClusterNews.TYPE, message[0]);
     assertEquals(report, ReportCodec.decode(message));
     assertNull(ReportCodec.decode(Arrays.copyOf(message, message.length - 1)));
   }

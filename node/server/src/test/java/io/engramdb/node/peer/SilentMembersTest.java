@@ -1,7 +1,6 @@
 package io.engramdb.node.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.txlog.api.LogStatus;
 import io.engramdb.txlog.api.MemberMessages;
@@ -29,7 +28,7 @@ class SilentMembersTest {
     LogStatus withoutC = status("a", true, 10, SILENT_AFTER_MS);
     primary.look(withoutC);
     assertEquals(List.of("b"), sentTo, "the silent one is not told");
-    assertTrue(SilentMembers.takes(sent.getFirst()));
+    assertEquals(SilentMembers.TYPE, sent.getFirst()[0]);
     replica.received("a", sent.getFirst());
     assertEquals(Set.of("c"), replica.names(false, "a"));
     assertEquals(Set.of("c"), primary.names(true, "a"));

@@ -46,7 +46,7 @@ class TopologyScaleTest {
 
     @Override
     public void send(String address, byte[] message) {
-      boolean topology = ClusterNews.takes(message);
+      boolean topology = message[0] == ClusterNews.TYPE;
       topologyMessages += topology ? 1 : 0;
       catalogMessages += topology ? 0 : 1;
       bytes += message.length;

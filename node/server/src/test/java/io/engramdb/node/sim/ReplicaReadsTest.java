@@ -3,7 +3,10 @@ package io.engramdb.node.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.durability.ReadBarriers;
+import io.engramdb.node.peer.LaneFormat;
+import io.engramdb.node.peer.MessageRouter;
 import io.engramdb.node.session.ReplicaReads;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.txlog.sim.SimOptions;
@@ -18,12 +21,15 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Interleavings in which a replica read is stale or premature without a part of the barrier. */
 @NullMarked
+@ParameterizedClass
+@CsvSource({"CATALOG, CATALOG", "EXTENSIONS, EXTENSIONS", "EXTENSIONS, CATALOG"})
 class ReplicaReadsTest {
 
   /** The clock of n2 is ahead of the primary's, and that of n3 lags. */
@@ -35,17 +41,27 @@ class ReplicaReadsTest {
           SimOptions.defaults(),
           (_, log) -> log);
 
-  private final Map<String, ReadBarriers> barriers = new HashMap<>();
+  private final Map<String, MessageRouter> routers = new HashMap<>();
+  private final FeatureVersion ofPrimary;
+  private final FeatureVersion ofReplicas;
   private int queries;
+
+  /** The versions decide the form of the messages. Replicas learn of a rise later. */
+  ReplicaReadsTest(FeatureVersion ofPrimary, FeatureVersion ofReplicas) {
+    this.ofPrimary = ofPrimary;
+    this.ofReplicas = ofReplicas;
+  }
 
   @BeforeEach
   void start() {
     world.startAll();
     for (SimNode node : world.nodes()) {
-      ReadBarriers own =
-          new ReadBarriers(
-              node.durable(), node.scheduler(), world.log().messages(node.name()), () -> 2000);
-      barriers.put(node.name(), own);
+      LaneFormat format =
+          new LaneFormat.Members(() -> node.name().equals("n1") ? ofPrimary : ofReplicas);
+      MessageRouter router =
+          MessageRouter.attach(world.log().messages(node.name()), format, node.scheduler());
+      routers.put(node.name(), router);
+      ReadBarriers own = new ReadBarriers(node.durable(), node.scheduler(), router, () -> 2000);
       node.sessions().serveReplicaReads(new ReplicaReads(own::request, () -> true));
       intercept(node.name(), Runnable::run);
     }
@@ -61,16 +77,14 @@ class ReplicaReadsTest {
 
   /** Passes the delivery of each barrier message for this node to the consumer. */
   private void intercept(String name, Consumer<Runnable> delivery) {
-    ReadBarriers target = Objects.requireNonNull(barriers.get(name));
+    MessageRouter target = Objects.requireNonNull(routers.get(name));
     world
         .log()
         .messages(name)
         .receive(
             (from, message, done) -> {
               queries += name.equals("n1") ? 1 : 0;
-              delivery.accept(
-                  () -> world.node(name).scheduler().execute(() -> target.received(from, message)));
-              done.run();
+              delivery.accept(() -> target.received(from, message, done));
             });
   }
 

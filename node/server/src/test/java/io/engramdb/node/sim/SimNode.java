@@ -15,13 +15,14 @@ import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.MemoryColdStore;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.metrics.NodeMetrics;
+import io.engramdb.node.peer.LaneFormat;
+import io.engramdb.node.peer.MessageRouter;
 import io.engramdb.node.resp.Resp2ReplyWriter;
 import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.session.Session;
 import io.engramdb.node.session.SessionRegistry;
 import io.engramdb.node.shard.Shard;
-import io.engramdb.txlog.api.MemberMessages;
 import io.engramdb.txlog.api.TxLog;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -58,6 +59,7 @@ final class SimNode {
   private SessionRegistry sessions;
   private boolean running;
   private int starts;
+  private MessageRouter router;
   private ReplicaProgress progress;
 
   SimNode(
@@ -210,27 +212,22 @@ final class SimNode {
   }
 
   private void connectToPeers(DurableShard own, SimScheduler thread) {
-    MemberMessages messages = world.log().messages(name);
+    LaneFormat format = new LaneFormat.Members(own.shard().keyspaces().features()::current);
+    router = MessageRouter.attach(world.log().messages(name), format, thread);
+    own.connect(router);
     ReplicaProgress tracker =
         new ReplicaProgress(
-            messages,
+            router,
             thread,
             settings.otherDataMembers(),
             () -> own.shard().state().showsData() ? own.appliedIndex() : -1);
     progress = tracker;
     own.avoidAsSuccessor(tracker::isLagging);
     RollbackFailover.install(own, thread, tracker, settings.otherDataMembers());
-    messages.receive(
-        (from, message, done) ->
-            thread.execute(
-                () -> {
-                  if (ReplicaProgress.takes(message)) {
-                    tracker.received(from, message);
-                  } else {
-                    own.received(from, message);
-                  }
-                  done.run();
-                }));
+  }
+
+  MessageRouter router() {
+    return router;
   }
 
   /** Queries the replicas, as a server does periodically. */

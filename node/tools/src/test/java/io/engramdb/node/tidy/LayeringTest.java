@@ -44,6 +44,7 @@ class LayeringTest {
           ROOT + "node.base");
 
   private static final List<String> RATIS = List.of("org.apache.ratis.");
+  private static final List<String> PROTOBUF = List.of("com.google.protobuf.");
   private static final List<String> NETTY = List.of("io.netty.");
 
   /** Our packages that a package may import. A package that is missing here fails the test. */
@@ -69,9 +70,11 @@ class LayeringTest {
           Map.entry("node.script", with(engine(), "node.command", "node.cluster")),
           Map.entry("node.shard", with(engine(), "node.command", "node.metrics")),
           Map.entry("node.pubsub", with(engine(), "node.command", "node.metrics", "node.shard")),
+          Map.entry("node.peer.v1", List.of()),
           Map.entry(
               "node.peer",
               List.of(
+                  "node.peer.v1",
                   "node.engine",
                   "node.command",
                   "node.cluster",
@@ -98,6 +101,8 @@ class LayeringTest {
               "node.checkpoint",
               with(
                   engine(),
+                  "node.peer",
+                  "node.peer.v1",
                   "node.command",
                   "node.shard",
                   "node.rdb",
@@ -145,6 +150,8 @@ class LayeringTest {
               "node.durability",
               with(
                   engine(),
+                  "node.peer",
+                  "node.peer.v1",
                   "node.checkpoint",
                   "node.command",
                   "node.shard",
@@ -206,6 +213,7 @@ class LayeringTest {
           Map.entry(
               "node.catalog",
               List.of(
+                  "node.peer",
                   "node.engine",
                   "node.command",
                   "node.cluster",
@@ -358,6 +366,10 @@ class LayeringTest {
           Map.entry("snapshot.objects.s3", List.of("software.amazon.awssdk.")),
           Map.entry(
               "node.admin.v1", List.of("io.grpc.", "com.google.protobuf.", "com.google.common.")),
+          Map.entry("node.peer", PROTOBUF),
+          Map.entry("node.peer.v1", PROTOBUF),
+          Map.entry("node.checkpoint", PROTOBUF),
+          Map.entry("node.durability", PROTOBUF),
           Map.entry("node.admin", with(NETTY, "io.grpc.", "com.google.protobuf.")),
           Map.entry(
               "node.orchestration",
