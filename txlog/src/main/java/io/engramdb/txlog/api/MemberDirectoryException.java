@@ -32,7 +32,9 @@ public final class MemberDirectoryException extends IOException {
     /** The log is damaged where a crash can't have damaged it. */
     LOG_DAMAGED,
     /** The log begins after the end of the snapshot that was given. */
-    SNAPSHOT_TOO_OLD
+    SNAPSHOT_TOO_OLD,
+    /** The log has a feature version that this build does not support. */
+    NEWER_FEATURE_VERSION
   }
 
   private final Reason reason;

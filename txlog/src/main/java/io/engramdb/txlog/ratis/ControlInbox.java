@@ -147,15 +147,14 @@ final class ControlInbox implements FrameListener, AutoCloseable {
           }
         }
         case WireMessage.JOIN -> {
-          Member newcomer =
-              Membership.member(
-                  ProtoUtils.toRaftPeer(WireMessage.parse(RaftPeerProto.parser(), body)));
+          RaftPeerProto request = WireMessage.parse(RaftPeerProto.parser(), body);
+          Member newcomer = Membership.member(ProtoUtils.toRaftPeer(request));
           PeerCertificate certificate = from.certificate();
           if (certificate != null && !certificate.identifies(newcomer.name(), newcomer.host())) {
             from.closeAsBroken("a newcomer with a certificate for another host");
           } else if (newcomer.name().equals(from.hello().from())) {
-            JoinReply answer =
-                new JoinReply(gate.judge(newcomer), addresses.locate(gate.members()));
+            String verdict = gate.judge(newcomer, FeatureFence.versionOf(request));
+            JoinReply answer = new JoinReply(verdict, addresses.locate(gate.members()));
             reply(from, WireMessage.JOIN_REPLY, callId, answer.encode());
           } else {
             from.closeAsBroken("a newcomer with another name");

@@ -112,7 +112,13 @@ final class MemberDirectory implements Closeable {
     ChecksummedFile.force(storage());
     joined = config.joining();
     new IdentityMarker(
-            config.clusterId(), config.shardId(), id, joined, votes(config), config.self())
+            config.clusterId(),
+            config.shardId(),
+            id,
+            joined,
+            votes(config),
+            config.self(),
+            FeatureFence.FIRST)
         .write(root.resolve(MARKER));
     Path above = root.toAbsolutePath().getParent();
     if (above != null) {

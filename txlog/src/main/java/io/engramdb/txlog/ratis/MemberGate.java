@@ -50,9 +50,10 @@ final class MemberGate {
 
   private volatile Known known = new Known(null, List.of(), List.of());
   private volatile boolean letIn;
+  private volatile FeatureFence fence = new FeatureFence();
   private volatile Consumer<String> onReplaced = why -> {};
 
-  private record Newcomer(Member member, long heardNs) {}
+  private record Newcomer(Member member, long featureVersion, long heardNs) {}
 
   /** What was read from a membership of Ratis, which never changes. */
   private record Known(
@@ -73,6 +74,15 @@ final class MemberGate {
   /** The name of this member is new, or its directory has been known before. */
   void letIn() {
     letIn = true;
+  }
+
+  /** Call before the server starts. */
+  void fence(FeatureFence newFence) {
+    fence = newFence;
+  }
+
+  FeatureFence fence() {
+    return fence;
   }
 
   /** Who hears that this member was replaced. */
@@ -180,9 +190,14 @@ final class MemberGate {
   /**
    * Somebody asks to join.
    *
+   * @param featureVersion the newest that its build supports
    * @return why his name can't be used; empty if it is new. Then he can be taken in from now on
    */
-  String judge(Member newcomer) {
+  String judge(Member newcomer, long featureVersion) {
+    String outdated = fence.refusal(newcomer, featureVersion);
+    if (!outdated.isEmpty()) {
+      return outdated;
+    }
     List<Member> members = members();
     String name = newcomer.name();
     if (retired().contains(name)) {
@@ -197,7 +212,7 @@ final class MemberGate {
     }
     forgetGone(members);
     if (newcomers.size() < MAX_NEWCOMERS || newcomers.containsKey(name)) {
-      newcomers.put(name, new Newcomer(newcomer, System.nanoTime()));
+      newcomers.put(name, new Newcomer(newcomer, featureVersion, System.nanoTime()));
       messages.add(name, newcomer.host() + ":" + newcomer.port(), endpoint);
     }
     return "";
@@ -215,7 +230,9 @@ final class MemberGate {
         .values()
         .removeIf(
             each ->
-                nowNs - each.heardNs > NEWCOMER_NS || find(members, each.member.name()) != null);
+                nowNs - each.heardNs > NEWCOMER_NS
+                    || find(members, each.member.name()) != null
+                    || !fence.refusal(each.member, each.featureVersion).isEmpty());
   }
 
   /** Ends this member if a connection failed because its name is retired. */

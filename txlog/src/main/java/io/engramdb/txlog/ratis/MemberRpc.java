@@ -313,7 +313,7 @@ final class MemberRpc implements RaftServerRpc {
     PeerAsks.Ask ask =
         new PeerAsks.Ask(
             WireMessage.JOIN,
-            new WireMessage(Membership.peer(self).getRaftPeerProto()),
+            new WireMessage(gate.fence().withVersion(Membership.peer(self).getRaftPeerProto())),
             WireMessage.JOIN_REPLY);
     control.execute(() -> links.asks().put(links.control(), ask));
     return ask.answer()

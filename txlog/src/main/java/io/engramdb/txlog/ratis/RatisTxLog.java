@@ -54,6 +54,7 @@ public final class RatisTxLog implements TxLog {
   private final FlushListener flushListener;
   private final AppendGuard appendGuard = new AppendGuard();
   private final EpochGuard epochGuard = new EpochGuard();
+  private final FeatureFence fence = new FeatureFence();
   private final Consumer<RaftProperties> overrides;
   private final MessageLanes messages;
   private final ClusterLane cluster;
@@ -119,6 +120,7 @@ public final class RatisTxLog implements TxLog {
     MemberDirectory directory = MemberDirectory.open(config);
     boolean started = false;
     try {
+      fence.open(directory.root(), config.selfMember());
       running = start(directory, listener);
       GuardProbe.run(server(), appendGuard);
       join(directory, listener);
@@ -211,6 +213,7 @@ public final class RatisTxLog implements TxLog {
         division, directory.segments(), directory.segments().toFile()::getUsableSpace);
     config.members().forEach(rpc.authenticator()::add);
     MemberGate gate = rpc.gate();
+    gate.fence(fence);
     gate.onReplaced(why -> end(listener, new MemberRefusedException(why)));
     bridge.departure(gate::departure);
     Running all =
@@ -439,6 +442,7 @@ public final class RatisTxLog implements TxLog {
 
   @Override
   public synchronized void close() {
+    fence.close();
     Running now = running;
     if (now == null) {
       return;
@@ -464,6 +468,19 @@ public final class RatisTxLog implements TxLog {
     } catch (IOException e) {
       LOG.warn("{}: closing the directory", config.self(), e);
     }
+  }
+
+  /** Declares the newest feature version whose records the owner can replay. Before the start. */
+  public void supportFeatureVersion(int version) {
+    fence.support(version);
+  }
+
+  /**
+   * Refuses builds that do not support this feature version from now on: on this directory, and as
+   * new members. Log voters are exempt. Before the start, it takes effect with the start.
+   */
+  public void requireFeatureVersion(int version) throws IOException {
+    fence.require(version);
   }
 
   /** Messages to and from the other members; they are part of no log. */
