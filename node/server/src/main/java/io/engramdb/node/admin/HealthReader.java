@@ -3,6 +3,7 @@ package io.engramdb.node.admin;
 import io.engramdb.node.admin.v1.CatalogInfo;
 import io.engramdb.node.admin.v1.FlashStatus;
 import io.engramdb.node.admin.v1.MemberStatus;
+import io.engramdb.node.base.FeatureGate;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.ArchiveStatus;
 import io.engramdb.node.command.CatalogPort;
@@ -36,6 +37,9 @@ public record HealthReader(
     Sample sample = invoker.call(this::sample);
     if (sample.catalog() != null) {
       result.setCatalog(describe(sample.catalog()));
+    } else {
+      FeatureGate features = durable.shard().keyspaces().features();
+      result.getCatalogBuilder().setFeatureVersion(features.current().number());
     }
     if (sample.tier() != null) {
       result.setFlash(describe(sample.tier()));

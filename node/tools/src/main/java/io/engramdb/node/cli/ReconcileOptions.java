@@ -6,6 +6,7 @@ import io.engramdb.node.orchestration.local.LocalCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
@@ -38,7 +39,7 @@ final class ReconcileOptions {
 
   int print(LocalCluster cluster, List<Step> steps, OutputOptions output) {
     ClusterStatus status = cluster.status();
-    long featureVersion = Math.max(0, cluster.access().observe().catalog().getFeatureVersion());
+    long featureVersion = Objects.requireNonNullElse(status.featureVersion(), 0L);
     List<String> lines = new ArrayList<>();
     if (steps.isEmpty()) {
       lines.add("nothing to do");
@@ -46,7 +47,6 @@ final class ReconcileOptions {
     if (dryRun) {
       steps.forEach(step -> lines.add(StepText.line(step, lines.size(), steps.size())));
     } else {
-      lines.add("Feature version: " + featureVersion);
       lines.add(StatusText.render(status));
     }
     output.result(

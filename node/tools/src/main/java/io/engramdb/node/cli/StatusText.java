@@ -128,12 +128,21 @@ final class StatusText {
         + status.zoneFailuresTolerated()
         + "\nLast verified backup: "
         + (age == null ? "none known" : format(Duration.ofSeconds(age)) + " ago")
+        + featureVersion(status)
         + optionalLine("Endpoints: ", status.endpoints())
         + optionalLine("Sentinels: ", status.sentinels())
         + optionalLine("Catalog conflicts: ", status.catalogConflicts())
         + optionalLine("Unfinished operation: ", Stream.ofNullable(status.operation()).toList())
         + "\n"
         + verdict(report, status.overlappingSlots());
+  }
+
+  private static String featureVersion(ClusterStatus status) {
+    return status.featureVersion() == null
+        ? ""
+        : "\nFeature version: "
+            + status.featureVersion()
+            + optionalLine("Feature version held back by: ", status.featureVersionHeldBy());
   }
 
   static String optionalLine(String label, List<String> values) {

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param operation the scaling or upgrade that has not completed, if any
  * @param catalogConflicts the shards and users whose rules differ from the catalog's
  * @param overlappingSlots the slots that several shards own; the state is not ok if there are any
+ * @param featureVersion the lowest in force on a shard; null if no member serves
+ * @param featureVersionHeldBy the members that keep it from rising
  */
 public record ClusterStatus(
     String state,
@@ -25,7 +27,9 @@ public record ClusterStatus(
     List<String> catalogConflicts,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) String overlappingSlots,
     List<String> endpoints,
-    List<String> sentinels) {
+    List<String> sentinels,
+    @Nullable Long featureVersion,
+    List<String> featureVersionHeldBy) {
 
   public static ClusterStatus of(ObservedCluster cluster, Instant now) {
     ClusterReport report = ClusterReport.of(cluster);
@@ -35,6 +39,7 @@ public record ClusterStatus(
             : 0;
     CatalogInfo catalog = cluster.catalog();
     SlotSet overlapping = cluster.overlappingSlots();
+    FeatureProgress features = FeatureProgress.of(cluster);
     return new ClusterStatus(
         overlapping.isEmpty() || report.state().equals(ClusterReport.DOWN)
             ? report.state()
@@ -49,7 +54,9 @@ public record ClusterStatus(
             .toList(),
         overlapping.toString(),
         List.of(),
-        List.of());
+        List.of(),
+        features.version(),
+        features.heldBy());
   }
 
   /** Adds what the provisioner knows. */
@@ -64,7 +71,9 @@ public record ClusterStatus(
         catalogConflicts,
         overlappingSlots,
         endpoints,
-        sentinels);
+        sentinels,
+        featureVersion,
+        featureVersionHeldBy);
   }
 
   private static int tolerance(ClusterReport.Shard shard) {

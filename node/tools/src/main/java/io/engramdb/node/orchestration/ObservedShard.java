@@ -90,13 +90,9 @@ public record ObservedShard(
     return highest;
   }
 
-  /**
-   * Returns whether the catalog is active at the newest feature version that the primary supports.
-   */
-  public boolean hasCurrentCatalog() {
-    MemberStatus status = primaryStatus();
-    return status.getCatalog().getActive()
-        && status.getCatalog().getFeatureVersion() >= status.getSupportedFeatureVersion();
+  /** Returns whether the catalog is active on the primary. */
+  public boolean hasCatalog() {
+    return primaryStatus().getCatalog().getActive();
   }
 
   boolean isDrained() {

@@ -40,7 +40,7 @@ public final class OperationNotice {
     ObservedCluster cluster = access.observeDataNodes();
     String home = cluster.catalog().getHomeShard();
     return cluster.shards().stream()
-        .filter(shard -> shard.id().equals(home) && shard.hasCurrentCatalog())
+        .filter(shard -> shard.id().equals(home) && shard.hasCatalog())
         .findFirst()
         .flatMap(ObservedShard::primary);
   }

@@ -37,11 +37,7 @@ final class Planner {
     if (goal.upgrade()) {
       steps.addAll(MemberPlan.upgrade(shards));
     }
-    await(
-        steps,
-        shards.stream()
-            .filter(shard -> !shard.observed().hasCurrentCatalog())
-            .map(shard -> shard.name() + " lacks the current feature version"));
+    await(steps, FeatureProgress.obstacles(goal, shards));
     if (layout != null) {
       scale(layout, shards, steps);
     }

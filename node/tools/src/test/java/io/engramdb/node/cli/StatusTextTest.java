@@ -24,7 +24,12 @@ class StatusTextTest {
     return new ObservedMember(
         MemberInfo.newBuilder().setName(name).setZone(name).setRole(role).build(),
         MemberStatus.newBuilder()
-            .setCatalog(CatalogInfo.newBuilder().addConflictShards("s").addConflictUsers("app"))
+            .setSupportedFeatureVersion(name.equals("b") ? 1 : 2)
+            .setCatalog(
+                CatalogInfo.newBuilder()
+                    .setFeatureVersion(1)
+                    .addConflictShards("s")
+                    .addConflictUsers("app"))
             .build(),
         true,
         name.equals("a"),
@@ -63,6 +68,8 @@ class StatusTextTest {
         List.of(
             "Zone failures tolerated now: 1",
             "Last verified backup: 2 h 5 min ago",
+            "Feature version: 1",
+            "Feature version held back by: b, b",
             "Endpoints: h:1",
             "Catalog conflicts: shard s, user app",
             "Unfinished operation: upgrade",

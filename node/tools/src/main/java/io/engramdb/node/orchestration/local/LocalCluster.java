@@ -10,6 +10,7 @@ import io.engramdb.node.orchestration.ClusterConnection;
 import io.engramdb.node.orchestration.ClusterReport;
 import io.engramdb.node.orchestration.ClusterStatus;
 import io.engramdb.node.orchestration.Failover;
+import io.engramdb.node.orchestration.FeatureProgress;
 import io.engramdb.node.orchestration.Goal;
 import io.engramdb.node.orchestration.ObservedCluster;
 import io.engramdb.node.orchestration.ObservedMember;
@@ -183,7 +184,7 @@ public final class LocalCluster {
     return new Started(names, settle(limit));
   }
 
-  /** Waits for snapshotters and the catalog. Writes need neither, so a timeout is no failure. */
+  /** Waits for snapshotters, the catalog and the feature version. A timeout is no failure. */
   private ClusterReport settle(Duration limit) {
     ClusterReport report =
         ClusterReport.of(Poll.value(limit, access::observe, LocalCluster::isSettled));
@@ -205,6 +206,7 @@ public final class LocalCluster {
                             || member.answer().getSupportedFeatureVersion() > 0);
     return members.stream().anyMatch(member -> member.status() == null)
         || (ClusterReport.of(cluster).state().equals(ClusterReport.OK)
+            && !FeatureProgress.of(cluster).isRising()
             && (!needsCatalog
                 || cluster.shards().stream()
                     .allMatch(shard -> shard.primaryStatus().getCatalog().getActive())));
