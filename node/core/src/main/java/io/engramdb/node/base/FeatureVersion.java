@@ -1,5 +1,6 @@
 package io.engramdb.node.base;
 
+import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -12,10 +13,18 @@ public enum FeatureVersion {
   CATALOG(1),
   EXTENSIONS(2);
 
+  /** The newest version that this build supports. A cluster rises to it by itself. */
+  public static final FeatureVersion LATEST = values()[values().length - 1];
+
   private final int number;
 
   FeatureVersion(int number) {
     this.number = number;
+  }
+
+  /** Returns the version with this number, which must not exceed that of {@link #LATEST}. */
+  public static FeatureVersion of(long number) {
+    return Arrays.stream(values()).filter(each -> each.number == number).findFirst().orElseThrow();
   }
 
   /** Returns the number that is stored, sent and shown. */
@@ -25,6 +34,11 @@ public enum FeatureVersion {
 
   public boolean isAtLeast(FeatureVersion required) {
     return number >= required.number;
+  }
+
+  /** Whether logs and snapshots state this version. Earlier ones follow from the catalog. */
+  public boolean isStored() {
+    return isAtLeast(EXTENSIONS);
   }
 
   /** Whether users and parameters are cluster-wide. */

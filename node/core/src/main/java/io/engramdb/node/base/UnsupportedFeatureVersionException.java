@@ -1,0 +1,16 @@
+package io.engramdb.node.base;
+
+import java.io.IOException;
+import org.jspecify.annotations.NullMarked;
+
+/** Data was written under a newer feature version than this build supports. It is not damaged. */
+@NullMarked
+public final class UnsupportedFeatureVersionException extends IOException {
+  private static final long serialVersionUID = 1L;
+
+  UnsupportedFeatureVersionException(int number) {
+    super(
+        "the data has feature version %d, but this build supports only %d; use a newer build"
+            .formatted(number, FeatureVersion.LATEST.number()));
+  }
+}
