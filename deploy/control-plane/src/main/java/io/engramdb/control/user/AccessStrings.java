@@ -1,10 +1,13 @@
 package io.engramdb.control.user;
 
 import static io.engramdb.control.api.ApiException.require;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
 import static java.util.Objects.requireNonNull;
 
 import io.engramdb.control.api.ApiException;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.TextLines;
+import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.commands.CommandDocs;
@@ -55,17 +58,18 @@ public final class AccessStrings {
 
   /** Builds a table without handlers, because the real ones need a running shard. */
   private static CommandTable commandNames() {
-    CommandTable.Builder table = new CommandTable.Builder();
+    CommandTable.Builder table =
+        new CommandTable.Builder().group(CommandGroup.GENERIC, FeatureVersion.INITIAL);
     Map<String, CommandSpec> commands = new HashMap<>();
     for (String name : new TreeSet<>(CommandDocs.names())) {
       String[] parts = name.split("\\|", 2);
       if (parts.length == 1) {
-        commands.put(name, table.container(name, "1.0.0", -2).add());
+        commands.put(name, table.container(name, "1.0.0", -2).add(ON_ANCHOR));
       } else {
         table
             .within(requireNonNull(commands.get(parts[0])))
             .other(parts[1], "1.0.0", -2, (_, _, _) -> {})
-            .add();
+            .add(ON_ANCHOR);
       }
     }
     return table.build();

@@ -76,7 +76,7 @@ public final class SlotCheck implements AdmissionCheck {
   }
 
   private static boolean isExec(CommandSpec spec, ClientState client) {
-    return client.transaction.open && spec.name().equals("exec");
+    return client.transaction.open && spec.isExec();
   }
 
   /** Whether a command of the queue writes. */

@@ -17,16 +17,49 @@ public enum CommandFlag {
   FAST("fast"),
   NO_AUTH("no_auth"),
   /** Its effects or messages may leave this node although it is no write; never shown. */
-  MAY_REPLICATE("may_replicate"),
+  MAY_REPLICATE,
   NO_MANDATORY_KEYS("no_mandatory_keys"),
   NO_ASYNC_LOADING("no_async_loading"),
   NO_MULTI("no_multi"),
   /** As {@link #NO_MULTI} where Redis allows it; never shown. */
-  NOT_QUEUED("not_queued"),
+  NOT_QUEUED,
   MOVABLE_KEYS("movablekeys"),
-  ALLOW_BUSY("allow_busy");
+  ALLOW_BUSY("allow_busy"),
+
+  // The remaining flags are never shown either.
+
+  /** Runs at once inside a transaction, instead of being queued. */
+  RUNS_IN_MULTI,
+  /** A RESP2 client may send it while it has subscriptions. */
+  WHILE_SUBSCRIBED,
+  /** CLIENT PAUSE does not hold it back. */
+  WHILE_PAUSED,
+  /** Reports only addresses, so it is served while a replaying node's users may be outdated. */
+  WHILE_REPLAYING,
+  /** Updates access times under CLIENT NO-TOUCH too. */
+  ALWAYS_TOUCHES,
+  /** Lists or counts keys without naming them. */
+  LISTS_KEYS,
+  /** Changes keys without naming them. */
+  CHANGES_ALL_KEYS,
+  /** May change the cluster's catalog. */
+  CHANGES_CATALOG,
+  /** A replication source may send it although it is no write, as Redis did before 7.0. */
+  FROM_SOURCE,
+  /** Has an effect that no other flag shows, so the endpoint never sends it twice. */
+  NOT_REPEATABLE,
+  /** Its first argument is a channel, for which the user needs permission. */
+  PUBLISHES,
+  /** All its arguments are such channels. */
+  SUBSCRIBES,
+  /** All its arguments are patterns of such channels. */
+  SUBSCRIBES_PATTERNS;
 
   private final String wireName;
+
+  CommandFlag() {
+    this("");
+  }
 
   CommandFlag(String wireName) {
     this.wireName = wireName;
@@ -38,6 +71,6 @@ public enum CommandFlag {
 
   /** Whether COMMAND INFO names it. */
   public boolean isShown() {
-    return this != MAY_REPLICATE && this != NOT_QUEUED;
+    return !wireName.isEmpty();
   }
 }

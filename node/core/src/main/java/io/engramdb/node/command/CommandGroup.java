@@ -21,7 +21,9 @@ public enum CommandGroup {
   SENTINEL(null),
   GEO(AclCategory.GEO),
   STREAM(AclCategory.STREAM),
-  BITMAP(AclCategory.BITMAP);
+  BITMAP(AclCategory.BITMAP),
+  /** For features without a group of their own. */
+  MODULE(null);
 
   private final @Nullable AclCategory category;
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.command;
 
+import io.engramdb.node.base.FeatureVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,6 +41,9 @@ public final class CommandSpec {
   private final boolean logged;
   private final boolean onlyReads;
   private final Function<Args, DeclaredEffect> declared;
+  private final RowTraits traits;
+  private final MemoryCost cost;
+  private final List<KeySpec> readKeys;
 
   /** Filled by the builder for containers. */
   final List<CommandSpec> subcommands = new ArrayList<>();
@@ -58,6 +62,7 @@ public final class CommandSpec {
       Replication replication,
       boolean logged,
       Function<Args, DeclaredEffect> declared,
+      RowTraits traits,
       @Nullable CommandHandler handler) {
     this.number = number;
     this.name = name;
@@ -84,12 +89,19 @@ public final class CommandSpec {
     this.fast = flags.contains(CommandFlag.FAST);
     this.logged = logged;
     this.declared = declared;
+    this.traits = traits;
+    this.cost = traits.cost();
+    this.readKeys = keys.stream().filter(CommandSpec::isRead).toList();
     this.exec = container == null && name.equals("exec");
-    this.touch = container == null && name.equals("touch");
+    this.touch = flags.contains(CommandFlag.ALWAYS_TOUCHES);
     KeySpec first = keys.isEmpty() ? null : keys.get(0);
     boolean plain = first != null && first.keyword() == null && first.choice() == null;
     boolean fixed = plain && first.keyCountPlace() < 0;
     this.firstKeyPlace = fixed && first.begin() > 0 ? first.begin() : -1;
+  }
+
+  private static boolean isRead(KeySpec keys) {
+    return !keys.flags().contains(KeyFlag.OW) && !keys.flags().contains(KeyFlag.NOT_KEY);
   }
 
   /**
@@ -279,6 +291,55 @@ public final class CommandSpec {
     return replication;
   }
 
+  public MemoryCost cost() {
+    return cost;
+  }
+
+  public Routing routing() {
+    return traits.routing();
+  }
+
+  public KeyEvents events() {
+    return traits.events();
+  }
+
+  public Secrets secrets() {
+    return traits.secrets();
+  }
+
+  /** The keys whose values a request reads, which the flash tier prefetches. */
+  public List<KeySpec> coldReads(Args args) {
+    return traits.coldReads().readsValues().test(args) ? readKeys : List.of();
+  }
+
+  /** What a request does with the keys of one of this command's specifications. */
+  public Set<KeyFlag> keyFlags(KeySpec of, Args args) {
+    KeyUse use = traits.keyUse();
+    return use != null && of.flags().contains(KeyFlag.VARIABLE_FLAGS)
+        ? use.flags().apply(args)
+        : of.flags();
+  }
+
+  public FeatureVersion requiredVersion() {
+    return traits.version();
+  }
+
+  /** Whether a shard may execute the command while a version is in force. */
+  public boolean isAvailableUnder(FeatureVersion current) {
+    return current.isAtLeast(requiredVersion());
+  }
+
+  /** The error for a request while a version is in force, or null if the command is available. */
+  public @Nullable CommandError refuseUnder(FeatureVersion current) {
+    if (isAvailableUnder(current)) {
+      return null;
+    }
+    return CommandError.err(
+        ("'%s' needs feature version %d, but the version in force is %d."
+                + " It becomes available when all members have been upgraded")
+            .formatted(fullName(), requiredVersion().number(), current.number()));
+  }
+
   /** A copy with another handler, which shares this command's statistics. */
   public CommandSpec withHandler(CommandHandler other) {
     return new CommandSpec(
@@ -295,6 +356,7 @@ public final class CommandSpec {
         replication,
         logged,
         declared,
+        traits,
         other);
   }
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.command;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.Invariant;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ public final class CommandTable {
 
   private final List<CommandSpec> all;
   private final List<CommandSpec> topLevel;
+  private final List<CommandSpec> gated;
   private final @Nullable CommandSpec[] buckets;
 
   /** By what name each bucket's command is called. */
@@ -31,6 +33,8 @@ public final class CommandTable {
   private CommandTable(List<CommandSpec> all, Map<String, String> newNames) {
     this.all = all.stream().filter(spec -> !"".equals(newNames.get(first(spec).name()))).toList();
     this.topLevel = this.all.stream().filter(spec -> spec.container() == null).toList();
+    this.gated =
+        all.stream().filter(spec -> !spec.isAvailableUnder(FeatureVersion.INITIAL)).toList();
     int size = Integer.highestOneBit(Math.max(16, topLevel.size() * 2 - 1)) << 1;
     this.buckets = new CommandSpec[size];
     this.names = new byte[size][];
@@ -45,6 +49,7 @@ public final class CommandTable {
   private CommandTable(CommandTable original, CommandTable forClients) {
     this.all = original.all;
     this.topLevel = original.topLevel;
+    this.gated = original.gated;
     this.buckets = original.buckets;
     this.names = original.names;
     this.renamed = false;
@@ -115,6 +120,11 @@ public final class CommandTable {
   /** Commands and subcommands, by number. */
   public List<CommandSpec> all() {
     return all;
+  }
+
+  /** The commands that are not available under every feature version. */
+  public List<CommandSpec> gated() {
+    return gated;
   }
 
   /** Commands without subcommands. */
@@ -204,15 +214,25 @@ public final class CommandTable {
 
   /**
    * Collects rows. Each row: name, the version of Redis that brought it, arity (Redis' count, name
-   * included, negative for at least), keys, handler, flags.
+   * included, negative for at least), keys, handler, flags and {@link CommandTrait traits}.
    */
   public static final class Builder {
     private final List<CommandSpec> rows = new ArrayList<>();
     private CommandGroup group = CommandGroup.GENERIC;
+    private @Nullable FeatureVersion version;
     private @Nullable CommandSpec container;
 
-    /** The group of the rows that follow. */
-    public Builder group(CommandGroup newGroup) {
+    /** Adds the rows of a family, which inherits no feature version from the previous one. */
+    public Builder include(CommandFamily family) {
+      version = null;
+      container = null;
+      family.register(this);
+      return this;
+    }
+
+    /** The group of the rows that follow, and the feature version that they require. */
+    public Builder group(CommandGroup newGroup, FeatureVersion required) {
+      version = required;
       group = newGroup;
       container = null;
       return this;
@@ -294,6 +314,7 @@ public final class CommandTable {
       private final EnumSet<AclCategory> categories = EnumSet.noneOf(AclCategory.class);
       private boolean groupCategory = true;
       private boolean logged;
+      private @Nullable FeatureVersion required = version;
       private Function<Args, DeclaredEffect> declared = args -> DeclaredEffect.UNKNOWN;
 
       Row(
@@ -340,8 +361,24 @@ public final class CommandTable {
         return this;
       }
 
-      /** Checks the row and puts it into the table. */
-      public CommandSpec add() {
+      /** For a command that is newer than the rest of its group. */
+      public Row requires(FeatureVersion newer) {
+        required = newer;
+        return this;
+      }
+
+      /**
+       * Checks the row and puts it into the table.
+       *
+       * @param preset usually a constant of {@link Traits}
+       * @param more the columns that the preset leaves open, and those that differ from it
+       * @throws IllegalArgumentException if a column is missing or contradicts the row
+       */
+      public CommandSpec add(CommandTrait preset, CommandTrait... more) {
+        if (required == null) {
+          throw new IllegalArgumentException(name + ": the row states no FeatureVersion");
+        }
+        RowTraits traits = RowTraits.of(name, required, Traits.of(preset, Traits.of(more)));
         Invariant.check(name.equals(name.toLowerCase(Locale.ROOT)), "names are lower case");
         boolean write = flags.contains(CommandFlag.WRITE);
         if (write == (replication == Replication.NONE)) {
@@ -363,7 +400,9 @@ public final class CommandTable {
                 replication,
                 logged,
                 declared,
+                traits,
                 handler);
+        traits.check(spec);
         if (container != null) {
           container.subcommands.add(spec);
         }

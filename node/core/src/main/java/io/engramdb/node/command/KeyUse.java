@@ -4,13 +4,17 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * What a command line does with its key where that depends on the line: SET reads only with GET,
  * BITFIELD writes only with SET or INCRBY, and SET and DELEX look at the value only if they have a
  * condition on it.
  */
-public final class KeyUse {
+public record KeyUse(Function<Args, Set<KeyFlag>> flags) implements CommandTrait {
+  public static final KeyUse SET = new KeyUse(KeyUse::ofSet);
+  public static final KeyUse DELEX = new KeyUse(KeyUse::ofDelEx);
+  public static final KeyUse BITFIELD = new KeyUse(KeyUse::ofBitField);
   private static final Set<KeyFlag> READS =
       Collections.unmodifiableSet(EnumSet.of(KeyFlag.RO, KeyFlag.ACCESS));
   private static final Set<KeyFlag> OVERWRITES =
@@ -26,20 +30,8 @@ public final class KeyUse {
       Collections.unmodifiableSet(EnumSet.of(KeyFlag.RM, KeyFlag.DELETE));
   private static final List<String> CONDITIONS = List.of("IFEQ", "IFNE", "IFDEQ", "IFDNE");
 
-  private KeyUse() {}
-
-  /** The flags of a key of this line that its command has with {@code declared} ones. */
-  public static Set<KeyFlag> flags(Set<KeyFlag> declared, Args line) {
-    if (!declared.contains(KeyFlag.VARIABLE_FLAGS)) {
-      return declared;
-    }
-    if (line.is(0, "SET")) {
-      return ofSet(line);
-    }
-    if (line.is(0, "DELEX")) {
-      return hasCondition(line, 2) ? COMPARES_AND_DELETES : DELETES;
-    }
-    return ofBitField(line);
+  private static Set<KeyFlag> ofDelEx(Args line) {
+    return hasCondition(line, 2) ? COMPARES_AND_DELETES : DELETES;
   }
 
   private static Set<KeyFlag> ofSet(Args line) {

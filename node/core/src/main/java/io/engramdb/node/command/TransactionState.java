@@ -111,13 +111,7 @@ public final class TransactionState {
 
   /** Whether a command is queued while a transaction is open, instead of being run. */
   public static boolean queues(CommandSpec spec) {
-    if (spec.container() != null) {
-      return true;
-    }
-    return switch (spec.name()) {
-      case "exec", "discard", "multi", "watch", "quit", "reset" -> false;
-      default -> true;
-    };
+    return !spec.has(CommandFlag.RUNS_IN_MULTI);
   }
 
   /** Ends the transaction; watched keys stay. */

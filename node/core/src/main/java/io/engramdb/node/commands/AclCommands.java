@@ -1,10 +1,15 @@
 package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.ADMIN;
+import static io.engramdb.node.command.CommandFlag.CHANGES_CATALOG;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.ReplyMerge.ACL_LOG;
+import static io.engramdb.node.command.Traits.KEYLESS;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.AclCategory;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CatalogChange;
@@ -18,12 +23,16 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
+import io.engramdb.node.command.Secrets;
 import io.engramdb.node.engine.UserRules;
 import io.engramdb.node.security.AclCheck;
 import io.engramdb.node.security.AclFile;
 import io.engramdb.node.security.AclLog;
 import io.engramdb.node.security.AclRules;
+import io.engramdb.node.security.GatedRules;
 import io.engramdb.node.security.PasswordHash;
 import io.engramdb.node.security.RuleException;
 import io.engramdb.node.security.User;
@@ -151,24 +160,33 @@ public final class AclCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.SERVER);
-    table.within(table.container("acl", "6.0.0", -2).add());
-    table.other("cat", "6.0.0", -2, this::cat).flags(NOSCRIPT, LOADING, STALE).add();
-    admin(table, "deluser", "6.0.0", -3, this::delUser).logged().add();
-    admin(table, "dryrun", "7.0.0", -4, this::dryRun).add();
-    table.other("genpass", "6.0.0", -2, this::genPass).flags(NOSCRIPT, LOADING, STALE).add();
-    admin(table, "getuser", "6.0.0", 3, this::getUser).add();
-    admin(table, "list", "6.0.0", 2, this::list).add();
-    admin(table, "load", "6.0.0", 2, this::load).logged().add();
-    admin(table, "log", "6.0.0", -2, this::log).add();
-    admin(table, "save", "6.0.0", 2, this::save).add();
-    admin(table, "setuser", "6.0.0", -3, this::setUser).logged().add();
-    admin(table, "users", "6.0.0", 2, this::names).add();
-    table.other("whoami", "6.0.0", 2, this::whoAmI).flags(NOSCRIPT, LOADING, STALE).add();
+    table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
+    table.within(table.container("acl", "6.0.0", -2).add(ON_ANCHOR));
+    table.other("cat", "6.0.0", -2, this::cat).flags(NOSCRIPT, LOADING, STALE).add(ON_ANCHOR);
+    admin(table, "deluser", "6.0.0", -3, this::delUser)
+        .logged()
+        .flags(CHANGES_CATALOG)
+        .add(ON_ANCHOR);
+    admin(table, "dryrun", "7.0.0", -4, this::dryRun).add(ON_ANCHOR);
+    table
+        .other("genpass", "6.0.0", -2, this::genPass)
+        .flags(NOSCRIPT, LOADING, STALE)
+        .add(ON_ANCHOR);
+    admin(table, "getuser", "6.0.0", 3, this::getUser).add(ON_ANCHOR);
+    admin(table, "list", "6.0.0", 2, this::list).add(ON_ANCHOR);
+    admin(table, "load", "6.0.0", 2, this::load).logged().flags(CHANGES_CATALOG).add(ON_ANCHOR);
+    admin(table, "log", "6.0.0", -2, this::log).add(KEYLESS, Routing.allShards(ACL_LOG));
+    admin(table, "save", "6.0.0", 2, this::save).add(ON_ANCHOR);
+    admin(table, "setuser", "6.0.0", -3, this::setUser)
+        .logged()
+        .flags(CHANGES_CATALOG)
+        .add(ON_ANCHOR, MemoryCost.COMPILED, Secrets.from(2));
+    admin(table, "users", "6.0.0", 2, this::names).add(ON_ANCHOR);
+    table.other("whoami", "6.0.0", 2, this::whoAmI).flags(NOSCRIPT, LOADING, STALE).add(ON_ANCHOR);
     table
         .other("help", "6.0.0", 2, (context, args, reply) -> HelpReply.write(reply, "ACL", HELP))
         .flags(LOADING, STALE)
-        .add();
+        .add(ON_ANCHOR);
     table.topLevel();
   }
 
@@ -196,6 +214,7 @@ public final class AclCommands implements CommandFamily {
     for (int i = 3; i < args.count(); i++) {
       words.add(args.text(i));
     }
+    requireAvailable(context, words);
     User present = newest(context, name);
     long before = UserRules.heapBytes(name, present == null ? null : present.rules());
     context.memory().require(before);
@@ -228,6 +247,10 @@ public final class AclCommands implements CommandFamily {
                   + " these shards lack it unless it is repeated there: "
                   + String.join(", ", missed)));
     }
+  }
+
+  private void requireAvailable(ExecutionContext context, List<String> rules) {
+    GatedRules.check(users.rules().table(), context.keyspaces().features().current(), rules);
   }
 
   private static void charge(ExecutionContext context, long growth) {
@@ -337,6 +360,7 @@ public final class AclCommands implements CommandFamily {
         if (AclRules.hasBlanks(user.name())) {
           throw BLANKS;
         }
+        requireAvailable(context, List.of(user.rules()));
         wanted.put(user.name(), user);
       }
     } catch (AclFile.BadFileException e) {

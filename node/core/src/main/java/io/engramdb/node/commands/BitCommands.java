@@ -2,6 +2,8 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.FAST;
+import static io.engramdb.node.command.EventClass.STRING;
+import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.OW;
 import static io.engramdb.node.command.KeyFlag.RO;
@@ -10,7 +12,10 @@ import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.KeyFlag.VARIABLE_FLAGS;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
@@ -18,7 +23,9 @@ import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.KeyUse;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
@@ -62,21 +69,30 @@ final class BitCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.BITMAP);
+    table.group(CommandGroup.BITMAP, FeatureVersion.INITIAL);
     List<KeySpec> read = List.of(KeySpec.key(1).with(RO, ACCESS));
-    table.read("getbit", "2.2.0", 3, read, this::getBit).flags(FAST).add();
-    table.read("bitcount", "2.6.0", -2, read, BitCommands::bitCount).add();
-    table.read("bitpos", "2.8.7", -3, read, BitCommands::bitPos).add();
+    table.read("getbit", "2.2.0", 3, read, this::getBit).flags(FAST).add(READS);
+    table.read("bitcount", "2.6.0", -2, read, BitCommands::bitCount).add(READS);
+    table.read("bitpos", "2.8.7", -3, read, BitCommands::bitPos).add(READS);
     BitField fields = new BitField(this);
-    table.read("bitfield_ro", "6.0.0", -2, read, fields::bitFieldReadOnly).flags(FAST).add();
+    table.read("bitfield_ro", "6.0.0", -2, read, fields::bitFieldReadOnly).flags(FAST).add(READS);
 
     List<KeySpec> update = List.of(KeySpec.key(1).with(RW, ACCESS, UPDATE));
-    table.write("setbit", "2.2.0", 4, update, VERBATIM, this::setBit).flags(DENYOOM).add();
+    table
+        .write("setbit", "2.2.0", 4, update, VERBATIM, this::setBit)
+        .flags(DENYOOM)
+        .add(STORES, events(STRING, "setbit"));
     List<KeySpec> variable = List.of(KeySpec.key(1).with(RW, ACCESS, UPDATE, VARIABLE_FLAGS));
-    table.write("bitfield", "3.2.0", -2, variable, VERBATIM, fields::bitField).flags(DENYOOM).add();
+    table
+        .write("bitfield", "3.2.0", -2, variable, VERBATIM, fields::bitField)
+        .flags(DENYOOM)
+        .add(STORES, events(STRING, "setbit"), KeyUse.BITFIELD);
     List<KeySpec> combined =
         List.of(KeySpec.key(2).with(OW, UPDATE), KeySpec.keys(3, -1, 1).with(RO, ACCESS));
-    table.write("bitop", "2.6.0", -4, combined, EFFECTS, BitCommands::bitOp).flags(DENYOOM).add();
+    table
+        .write("bitop", "2.6.0", -4, combined, EFFECTS, BitCommands::bitOp)
+        .flags(DENYOOM)
+        .add(STORES, events(Shape.STORE, STRING, "set"));
   }
 
   private static @Nullable StringValue read(ExecutionContext cx, Args args) {

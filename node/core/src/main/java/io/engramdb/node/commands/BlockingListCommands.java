@@ -3,20 +3,27 @@ package io.engramdb.node.commands;
 import static io.engramdb.node.command.CommandFlag.BLOCKING;
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.MOVABLE_KEYS;
+import static io.engramdb.node.command.EventClass.LIST;
+import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.INSERT;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.Replication.EFFECTS;
+import static io.engramdb.node.command.Traits.CHANGES;
+import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.EffectRecorder;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.KeyWait;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ListValue;
@@ -40,22 +47,31 @@ final class BlockingListCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.LIST);
+    table.group(CommandGroup.LIST, FeatureVersion.INITIAL);
     List<KeySpec> keys = List.of(KeySpec.keys(1, -2, 1).with(RW, ACCESS, DELETE));
-    table.write("blpop", "2.0.0", -3, keys, EFFECTS, this::blPop).flags(BLOCKING).add();
-    table.write("brpop", "2.0.0", -3, keys, EFFECTS, this::brPop).flags(BLOCKING).add();
+    table
+        .write("blpop", "2.0.0", -3, keys, EFFECTS, this::blPop)
+        .flags(BLOCKING)
+        .add(CHANGES, MemoryCost.WAITING, events(LIST, "lpop"));
+    table
+        .write("brpop", "2.0.0", -3, keys, EFFECTS, this::brPop)
+        .flags(BLOCKING)
+        .add(CHANGES, MemoryCost.WAITING, events(LIST, "rpop"));
     List<KeySpec> move =
         List.of(KeySpec.key(1).with(RW, ACCESS, DELETE), KeySpec.key(2).with(RW, INSERT));
-    table.write("blmove", "6.2.0", 6, move, EFFECTS, this::blMove).flags(DENYOOM, BLOCKING).add();
+    table
+        .write("blmove", "6.2.0", 6, move, EFFECTS, this::blMove)
+        .flags(DENYOOM, BLOCKING)
+        .add(STORES, MemoryCost.WAITING.growing(), ListCommands.MOVE_EVENTS);
     table
         .write("brpoplpush", "2.2.0", 4, move, EFFECTS, this::brPopLPush)
         .flags(DENYOOM, BLOCKING)
-        .add();
+        .add(STORES, MemoryCost.WAITING.growing(), events(Shape.IN_AND_OUT, LIST, "rpop"));
     List<KeySpec> counted = List.of(KeySpec.countedAt(2).with(RW, ACCESS, DELETE));
     table
         .write("blmpop", "7.0.0", -5, counted, EFFECTS, this::blMPop)
         .flags(BLOCKING, MOVABLE_KEYS)
-        .add();
+        .add(CHANGES, MemoryCost.WAITING, ListCommands.popEvents(2));
   }
 
   /**

@@ -273,4 +273,14 @@ final class BoundedIncrement {
       effects.argument(EffectWords.KEEPTTL);
     }
   }
+
+  /** The name of a request's keyspace event. */
+  static String event(Args args) {
+    for (int i = 2; i < args.count(); i++) {
+      if (args.is(i, "BYFLOAT")) {
+        return "incrbyfloat";
+      }
+    }
+    return "incrby";
+  }
 }

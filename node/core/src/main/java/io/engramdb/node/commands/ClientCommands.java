@@ -4,8 +4,14 @@ import static io.engramdb.node.command.CommandFlag.ADMIN;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.CommandFlag.WHILE_PAUSED;
+import static io.engramdb.node.command.ReplyMerge.FIRST;
+import static io.engramdb.node.command.ReplyMerge.SUM;
+import static io.engramdb.node.command.Traits.KEYLESS;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientDirectory;
 import io.engramdb.node.command.ClientState;
@@ -16,9 +22,13 @@ import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandHandler;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.CommandTable.Builder.Row;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
+import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.pubsub.MessageHub;
 import io.engramdb.node.security.UserRegistry;
 import java.nio.charset.StandardCharsets;
@@ -98,28 +108,40 @@ public final class ClientCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.CONNECTION);
-    table.within(table.container("client", "2.4.0", -2).add());
-    row(table, "capa", "8.0.0", -3, ClientCommands::capa, CommandFlag.ALLOW_BUSY);
-    row(table, "consistency", "7.2.0", -2, ClientCommands::consistency, CommandFlag.NO_MULTI);
-    plain(table, "getname", "2.6.9", 2, ClientCommands::getName);
-    plain(table, "id", "5.0.0", 2, ClientCommands::id);
-    plain(table, "info", "6.2.0", 2, this::info);
-    admin(table, "kill", "2.4.0", -3, this::kill);
-    admin(table, "list", "2.4.0", -2, this::list);
-    admin(table, "no-evict", "7.0.0", 3, ClientCommands::noEvict);
-    plain(table, "no-touch", "7.2.0", 3, ClientCommands::noTouch);
-    admin(table, "pause", "2.9.50", -3, this::pause);
-    plain(table, "reply", "3.2.0", 3, ClientCommands::reply);
-    plain(table, "setinfo", "7.2.0", 4, ClientCommands::setInfo);
-    plain(table, "setname", "2.6.9", 3, ClientCommands::setName);
+    table.group(CommandGroup.CONNECTION, FeatureVersion.INITIAL);
+    table.within(table.container("client", "2.4.0", -2).add(ON_ANCHOR));
+    plain(table, "capa", "8.0.0", -3, ClientCommands::capa)
+        .flags(CommandFlag.ALLOW_BUSY)
+        .add(ON_ANCHOR);
+    plain(table, "consistency", "7.2.0", -2, ClientCommands::consistency)
+        .flags(CommandFlag.NO_MULTI)
+        .add(KEYLESS, Routing.of(Policy.SETTING));
+    plain(table, "getname", "2.6.9", 2, ClientCommands::getName).add(KEYLESS, Routing.ANY_NODE);
+    plain(table, "id", "5.0.0", 2, ClientCommands::id).add(KEYLESS, Routing.of(Policy.LISTEN));
+    plain(table, "info", "6.2.0", 2, this::info).add(ON_ANCHOR);
+    admin(table, "kill", "2.4.0", -3, this::kill).add(KEYLESS, Routing.ANCHOR.forWholeCluster());
+    admin(table, "list", "2.4.0", -2, this::list)
+        .add(KEYLESS, Routing.ANCHOR.forWholeCluster(), MemoryCost.COPIED);
+    admin(table, "no-evict", "7.0.0", 3, ClientCommands::noEvict)
+        .add(KEYLESS, Routing.of(Policy.SETTING));
+    plain(table, "no-touch", "7.2.0", 3, ClientCommands::noTouch)
+        .add(KEYLESS, Routing.of(Policy.SETTING));
+    admin(table, "pause", "2.9.50", -3, this::pause).add(KEYLESS, Routing.allShards(FIRST));
+    plain(table, "reply", "3.2.0", 3, ClientCommands::reply)
+        .add(KEYLESS, Routing.of(Policy.REPLY_MODE));
+    plain(table, "setinfo", "7.2.0", 4, ClientCommands::setInfo)
+        .add(KEYLESS, Routing.of(Policy.SETTING), MemoryCost.COPIED_TWICE);
+    plain(table, "setname", "2.6.9", 3, ClientCommands::setName)
+        .add(KEYLESS, Routing.of(Policy.SETTING), MemoryCost.COPIED_TWICE);
     tracking.register(table);
-    admin(table, "unblock", "5.0.0", -3, this::unblock);
-    admin(table, "unpause", "6.2.0", 2, this::unpause);
+    admin(table, "unblock", "5.0.0", -3, this::unblock).add(KEYLESS, Routing.allShards(SUM));
+    admin(table, "unpause", "6.2.0", 2, this::unpause)
+        .flags(WHILE_PAUSED)
+        .add(KEYLESS, Routing.allShards(FIRST));
     table
         .other("help", "5.0.0", 2, (context, args, out) -> HelpReply.write(out, "CLIENT", HELP))
         .flags(LOADING, STALE)
-        .add();
+        .add(ON_ANCHOR);
     table.topLevel();
   }
 
@@ -137,24 +159,14 @@ public final class ClientCommands implements CommandFamily {
     }
   }
 
-  private static void plain(
+  private static Row plain(
       CommandTable.Builder table, String name, String since, int arity, CommandHandler handler) {
-    row(table, name, since, arity, handler);
+    return table.other(name, since, arity, handler).flags(NOSCRIPT, LOADING, STALE);
   }
 
-  private static void admin(
+  private static Row admin(
       CommandTable.Builder table, String name, String since, int arity, CommandHandler handler) {
-    row(table, name, since, arity, handler, ADMIN);
-  }
-
-  private static void row(
-      CommandTable.Builder table,
-      String name,
-      String since,
-      int arity,
-      CommandHandler handler,
-      CommandFlag... more) {
-    table.other(name, since, arity, handler).flags(NOSCRIPT, LOADING, STALE).flags(more).add();
+    return plain(table, name, since, arity, handler).flags(ADMIN);
   }
 
   /** {@code CLIENT CAPA capability ...}; reply: OK, also for unknown ones; no effects; O(1). */

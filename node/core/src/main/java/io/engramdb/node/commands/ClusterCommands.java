@@ -1,11 +1,14 @@
 package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.ADMIN;
+import static io.engramdb.node.command.CommandFlag.LISTS_KEYS;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.NO_ASYNC_LOADING;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ClusterNodesText;
@@ -19,6 +22,7 @@ import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandHandler;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.PeerPosition;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.ShardStatus;
@@ -100,25 +104,40 @@ public final class ClusterCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.CLUSTER);
-    table.within(table.container("cluster", "3.0.0", -2).add());
+    table.group(CommandGroup.CLUSTER, FeatureVersion.INITIAL);
+    table.within(table.container("cluster", "3.0.0", -2).add(ON_ANCHOR));
     table
         .other("count-failure-reports", "3.0.0", 3, inCluster(this::countFailureReports))
         .flags(ADMIN, STALE)
-        .add();
-    table.other("countkeysinslot", "3.0.0", 3, inCluster(this::countKeysInSlot)).flags(STALE).add();
-    table.other("getkeysinslot", "3.0.0", 4, inCluster(this::getKeysInSlot)).flags(STALE).add();
-    table.other("info", "3.0.0", 2, inCluster(this::info)).flags(STALE).add();
-    table.other("keyslot", "3.0.0", 3, inCluster(this::keySlot)).flags(STALE).add();
-    table.other("links", "7.0.0", 2, inCluster(this::links)).flags(STALE).add();
-    table.other("myid", "3.0.0", 2, inCluster(this::myId)).flags(STALE).add();
-    table.other("myshardid", "7.2.0", 2, inCluster(this::myShardId)).flags(STALE).add();
-    table.other("nodes", "3.0.0", 2, inCluster(this::nodes)).flags(STALE).add();
-    table.other("replicas", "5.0.0", 3, inCluster(this::replicas)).flags(ADMIN, STALE).add();
-    table.other("slaves", "3.0.0", 3, inCluster(this::replicas)).flags(ADMIN, STALE).add();
-    table.other("shards", "7.0.0", 2, inCluster(this::shards)).flags(STALE).add();
-    table.other("slots", "3.0.0", 2, this::slots).flags(STALE).add();
-    table.other("slot-stats", "8.2.0", -4, inCluster(SlotStats::reply)).flags(LOADING, STALE).add();
+        .add(ON_ANCHOR);
+    table
+        .other("countkeysinslot", "3.0.0", 3, inCluster(this::countKeysInSlot))
+        .flags(STALE, LISTS_KEYS)
+        .add(ON_ANCHOR);
+    table
+        .other("getkeysinslot", "3.0.0", 4, inCluster(this::getKeysInSlot))
+        .flags(STALE, LISTS_KEYS)
+        .add(ON_ANCHOR);
+    table.other("info", "3.0.0", 2, inCluster(this::info)).flags(STALE).add(ON_ANCHOR);
+    table
+        .other("keyslot", "3.0.0", 3, inCluster(this::keySlot))
+        .flags(STALE)
+        .add(ON_ANCHOR, MemoryCost.COPIED);
+    table.other("links", "7.0.0", 2, inCluster(this::links)).flags(STALE).add(ON_ANCHOR);
+    table.other("myid", "3.0.0", 2, inCluster(this::myId)).flags(STALE).add(ON_ANCHOR);
+    table.other("myshardid", "7.2.0", 2, inCluster(this::myShardId)).flags(STALE).add(ON_ANCHOR);
+    table.other("nodes", "3.0.0", 2, inCluster(this::nodes)).flags(STALE).add(ON_ANCHOR);
+    table
+        .other("replicas", "5.0.0", 3, inCluster(this::replicas))
+        .flags(ADMIN, STALE)
+        .add(ON_ANCHOR);
+    table.other("slaves", "3.0.0", 3, inCluster(this::replicas)).flags(ADMIN, STALE).add(ON_ANCHOR);
+    table.other("shards", "7.0.0", 2, inCluster(this::shards)).flags(STALE).add(ON_ANCHOR);
+    table.other("slots", "3.0.0", 2, this::slots).flags(STALE).add(ON_ANCHOR);
+    table
+        .other("slot-stats", "8.2.0", -4, inCluster(SlotStats::reply))
+        .flags(LOADING, STALE)
+        .add(ON_ANCHOR);
     table
         .other(
             "help",
@@ -126,7 +145,7 @@ public final class ClusterCommands implements CommandFamily {
             2,
             inCluster((view, context, args, reply) -> HelpReply.write(reply, "CLUSTER", HELP)))
         .flags(LOADING, STALE)
-        .add();
+        .add(ON_ANCHOR);
     registerRefused(table);
     new SlotCommands(services).register(table);
     table.topLevel();
@@ -158,8 +177,8 @@ public final class ClusterCommands implements CommandFamily {
                 table
                     .other(row.name, row.since, row.arity, refusal)
                     .flags(ADMIN, STALE, NO_ASYNC_LOADING)
-                    .add());
-    table.other("reset", "3.0.0", -2, refusal).flags(ADMIN, STALE, NOSCRIPT).add();
+                    .add(ON_ANCHOR));
+    table.other("reset", "3.0.0", -2, refusal).flags(ADMIN, STALE, NOSCRIPT).add(ON_ANCHOR);
   }
 
   private record Refused(String name, String since, int arity) {}
@@ -274,9 +293,9 @@ public final class ClusterCommands implements CommandFamily {
 
   /** CLUSTER SLOTS as it stands in a log, for where there is no cluster. */
   static void registerEffect(CommandTable.Builder table) {
-    table.group(CommandGroup.CLUSTER);
-    table.within(table.container("cluster", "3.0.0", -2).add());
-    table.other("slots", "3.0.0", 2, (context, args, reply) -> own(context, args)).add();
+    table.group(CommandGroup.CLUSTER, FeatureVersion.INITIAL);
+    table.within(table.container("cluster", "3.0.0", -2).add(ON_ANCHOR));
+    table.other("slots", "3.0.0", 2, (context, args, reply) -> own(context, args)).add(ON_ANCHOR);
     table.topLevel();
   }
 

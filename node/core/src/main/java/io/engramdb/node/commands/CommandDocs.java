@@ -7,6 +7,8 @@ import io.engramdb.node.command.CommandGroup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URL;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,14 +59,17 @@ public final class CommandDocs {
   }
 
   private static void load(ObjectMapper mapper, String file, Map<String, JsonNode> all) {
-    String path = "/commands/" + file + ".json";
-    try (InputStream stream = CommandDocs.class.getResourceAsStream(path)) {
-      // A group whose commands do not exist yet has no file.
-      if (stream != null) {
-        for (var command : mapper.readTree(stream).path("commands").properties()) {
-          Invariant.check(
-              all.put(command.getKey(), command.getValue()) == null,
-              path + " documents " + command.getKey() + " a second time");
+    String path = "commands/" + file + ".json";
+    try {
+      // A feature's jar may add to a group, and a group without commands has no file.
+      for (URL url : Collections.list(CommandDocs.class.getClassLoader().getResources(path))) {
+        try (InputStream stream = url.openStream()) {
+          for (var command : mapper.readTree(stream).path("commands").properties()) {
+            JsonNode earlier = all.put(command.getKey(), command.getValue());
+            Invariant.check(
+                earlier == null || earlier.equals(command.getValue()),
+                url + " documents " + command.getKey() + " a second time");
+          }
         }
       }
     } catch (IOException damaged) {

@@ -20,7 +20,7 @@ public final class CommandKeys {
   /** Knows the commands on data. */
   public CommandKeys() {
     CommandTable.Builder builder = new CommandTable.Builder();
-    AllCommands.dataFamilies(new ValueLimits()).forEach(family -> family.register(builder));
+    AllCommands.dataFamilies(new ValueLimits()).forEach(builder::include);
     table = builder.build();
   }
 

@@ -1,10 +1,15 @@
 package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.ADMIN;
+import static io.engramdb.node.command.CommandFlag.CHANGES_CATALOG;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.ReplyMerge.FIRST;
+import static io.engramdb.node.command.Traits.KEYLESS;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CatalogChange;
 import io.engramdb.node.command.ClientState;
@@ -15,6 +20,9 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.GlobPattern;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
+import io.engramdb.node.command.Routing.Policy;
+import io.engramdb.node.command.Secrets;
 import io.engramdb.node.config.ClusterParameters;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.ConfigFile;
@@ -55,6 +63,21 @@ public final class ConfigCommands implements CommandFamily {
   /** Where files are written is not for everybody who may administer the server. */
   private static final Set<String> PROTECTED = Set.of("dir", "dbfilename");
 
+  private static final Secrets PASSWORDS =
+      Secrets.ofOptions(
+          2,
+          Map.of(
+              "REQUIREPASS",
+              1,
+              "MASTERAUTH",
+              1,
+              "PRIMARYAUTH",
+              1,
+              "IAM-ACCESS-KEYS",
+              1,
+              "TLS-KEY-FILE-PASS",
+              1));
+
   private final ShardServices services;
 
   public ConfigCommands(ShardServices services) {
@@ -63,19 +86,28 @@ public final class ConfigCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.SERVER);
-    table.within(table.container("config", "2.0.0", -2).add());
-    table.other("get", "2.0.0", -3, this::get).flags(ADMIN, NOSCRIPT, LOADING, STALE).add();
-    table.other("set", "2.0.0", -4, this::set).flags(ADMIN, NOSCRIPT, LOADING, STALE).add();
+    table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
+    table.within(table.container("config", "2.0.0", -2).add(ON_ANCHOR));
+    table
+        .other("get", "2.0.0", -3, this::get)
+        .flags(ADMIN, NOSCRIPT, LOADING, STALE)
+        .add(ON_ANCHOR, PASSWORDS);
+    table
+        .other("set", "2.0.0", -4, this::set)
+        .flags(ADMIN, NOSCRIPT, LOADING, STALE, CHANGES_CATALOG)
+        .add(KEYLESS, Routing.of(Policy.CONFIGURE), PASSWORDS);
     table
         .other("resetstat", "2.0.0", 2, this::resetStat)
         .flags(ADMIN, NOSCRIPT, LOADING, STALE)
-        .add();
-    table.other("rewrite", "2.8.0", 2, this::rewrite).flags(ADMIN, NOSCRIPT, LOADING, STALE).add();
+        .add(KEYLESS, Routing.allShards(FIRST));
+    table
+        .other("rewrite", "2.8.0", 2, this::rewrite)
+        .flags(ADMIN, NOSCRIPT, LOADING, STALE)
+        .add(KEYLESS, Routing.allShards(FIRST));
     table
         .other("help", "5.0.0", 2, (context, args, reply) -> HelpReply.write(reply, "CONFIG", HELP))
         .flags(LOADING, STALE)
-        .add();
+        .add(ON_ANCHOR);
     table.topLevel();
   }
 

@@ -5,9 +5,14 @@ import static io.engramdb.node.command.CommandFlag.FAST;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.NO_AUTH;
+import static io.engramdb.node.command.CommandFlag.RUNS_IN_MULTI;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.CommandFlag.WHILE_SUBSCRIBED;
+import static io.engramdb.node.command.Traits.KEYLESS;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.AclCategory;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
@@ -18,13 +23,18 @@ import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.CompatibleVersion;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
+import io.engramdb.node.command.Routing.Policy;
+import io.engramdb.node.command.Secrets;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.security.AclLog;
 import io.engramdb.node.security.TokenLogin;
 import io.engramdb.node.security.User;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.security.Verdict;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -87,42 +97,51 @@ public final class ConnectionCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.CONNECTION);
-    table.other("ping", "1.0.0", -1, ConnectionCommands::ping).flags(FAST).add();
-    table.other("echo", "1.0.0", 2, ConnectionCommands::echo).flags(LOADING, STALE, FAST).add();
+    table.group(CommandGroup.CONNECTION, FeatureVersion.INITIAL);
+    table
+        .other("ping", "1.0.0", -1, ConnectionCommands::ping)
+        .flags(FAST, WHILE_SUBSCRIBED)
+        .add(KEYLESS, Routing.ANY_NODE, MemoryCost.COPIED);
+    table
+        .other("echo", "1.0.0", 2, ConnectionCommands::echo)
+        .flags(LOADING, STALE, FAST)
+        .add(KEYLESS, Routing.ANY_NODE, MemoryCost.COPIED);
     table
         .other("auth", "1.0.0", -2, this::auth)
         .flags(NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
-        .add();
+        .add(KEYLESS, Routing.of(Policy.SETTING), MemoryCost.COPIED, Secrets.from(1));
     table
         .other("hello", "6.0.0", -1, this::hello)
         .flags(NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
-        .add();
-    table.other("select", "1.0.0", 2, this::select).flags(LOADING, STALE, FAST).add();
+        .add(KEYLESS, Routing.of(Policy.SETTING), Secrets.ofOptions(2, Map.of("AUTH", 2)));
+    table
+        .other("select", "1.0.0", 2, this::select)
+        .flags(LOADING, STALE, FAST)
+        .add(KEYLESS, Routing.of(Policy.SETTING));
     table
         .other("reset", "6.2.0", 1, this::reset)
-        .flags(NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
-        .add();
+        .flags(NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY, RUNS_IN_MULTI, WHILE_SUBSCRIBED)
+        .add(KEYLESS, Routing.of(Policy.RESET));
     table
         .other("quit", "1.0.0", -1, ConnectionCommands::quit)
-        .flags(NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
-        .add();
-    table.group(CommandGroup.CLUSTER);
+        .flags(NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY, RUNS_IN_MULTI, WHILE_SUBSCRIBED)
+        .add(KEYLESS, Routing.of(Policy.QUIT));
+    table.group(CommandGroup.CLUSTER, FeatureVersion.INITIAL);
     table
         .other("readonly", "3.0.0", 1, (context, args, reply) -> readOnly(context, reply, true))
         .flags(LOADING, STALE, FAST)
         .categories(AclCategory.CONNECTION)
-        .add();
+        .add(ON_ANCHOR);
     table
         .other("readwrite", "3.0.0", 1, (context, args, reply) -> readOnly(context, reply, false))
         .flags(LOADING, STALE, FAST)
         .categories(AclCategory.CONNECTION)
-        .add();
+        .add(ON_ANCHOR);
     table
         .other("asking", "3.0.0", 1, this::asking)
         .flags(FAST)
         .categories(AclCategory.CONNECTION)
-        .add();
+        .add(ON_ANCHOR);
   }
 
   /** {@code PING [message]}; reply: PONG or the message; no effects; O(1). */

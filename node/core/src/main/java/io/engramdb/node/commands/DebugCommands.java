@@ -4,7 +4,9 @@ import static io.engramdb.node.command.CommandFlag.ADMIN;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
@@ -135,8 +137,11 @@ final class DebugCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.SERVER);
-    table.other("debug", "1.0.0", -2, this::debug).flags(ADMIN, NOSCRIPT, LOADING, STALE).add();
+    table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
+    table
+        .other("debug", "1.0.0", -2, this::debug)
+        .flags(ADMIN, NOSCRIPT, LOADING, STALE)
+        .add(ON_ANCHOR);
   }
 
   /** {@code DEBUG subcommand …}; refused unless {@code enable-debug-command} allows it. */

@@ -5,8 +5,16 @@ import static io.engramdb.node.command.CommandFlag.FAST;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.READONLY;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.ReplyMerge.FIRST;
+import static io.engramdb.node.command.ReplyMerge.SLOW_LOG;
+import static io.engramdb.node.command.ReplyMerge.SUM;
+import static io.engramdb.node.command.Traits.KEYLESS;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
+import static io.engramdb.node.command.Traits.READS;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ColdReads;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
@@ -15,7 +23,9 @@ import io.engramdb.node.command.CompatibleVersion;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.metrics.SlowLog;
 import java.nio.charset.StandardCharsets;
@@ -65,14 +75,23 @@ public final class DiagnosticsCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.SERVER);
-    table.within(table.container("slowlog", "2.2.12", -2).add());
-    table.other("get", "2.2.12", -2, this::slowLogGet).flags(ADMIN, LOADING, STALE).add();
-    table.other("len", "2.2.12", 2, this::slowLogLen).flags(ADMIN, LOADING, STALE).add();
-    table.other("reset", "2.2.12", 2, this::slowLogReset).flags(ADMIN, LOADING, STALE).add();
+    table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
+    table.within(table.container("slowlog", "2.2.12", -2).add(ON_ANCHOR));
+    table
+        .other("get", "2.2.12", -2, this::slowLogGet)
+        .flags(ADMIN, LOADING, STALE)
+        .add(KEYLESS, Routing.allShards(SLOW_LOG));
+    table
+        .other("len", "2.2.12", 2, this::slowLogLen)
+        .flags(ADMIN, LOADING, STALE)
+        .add(KEYLESS, Routing.allShards(SUM));
+    table
+        .other("reset", "2.2.12", 2, this::slowLogReset)
+        .flags(ADMIN, LOADING, STALE)
+        .add(KEYLESS, Routing.allShards(FIRST));
     HelpReply.row(table, "6.2.0", "SLOWLOG", SLOWLOG_HELP);
     table.topLevel();
-    table.within(table.container("memory", "4.0.0", -2).add());
+    table.within(table.container("memory", "4.0.0", -2).add(ON_ANCHOR));
     table
         .read(
             "usage",
@@ -80,14 +99,19 @@ public final class DiagnosticsCommands implements CommandFamily {
             -3,
             List.of(KeySpec.key(2).with(KeyFlag.RO)),
             DiagnosticsCommands::memoryUsage)
-        .add();
-    table.other("doctor", "4.0.0", 2, this::memoryDoctor).add();
-    table.other("stats", "4.0.0", 2, this::memoryStats).add();
-    table.other("purge", "4.0.0", 2, (context, args, reply) -> reply.ok()).add();
-    table.other("malloc-stats", "4.0.0", 2, DiagnosticsCommands::memoryAllocator).add();
+        .add(READS, ColdReads.NONE);
+    table.other("doctor", "4.0.0", 2, this::memoryDoctor).add(ON_ANCHOR);
+    table.other("stats", "4.0.0", 2, this::memoryStats).add(ON_ANCHOR);
+    table
+        .other("purge", "4.0.0", 2, (context, args, reply) -> reply.ok())
+        .add(KEYLESS, Routing.allShards(FIRST));
+    table.other("malloc-stats", "4.0.0", 2, DiagnosticsCommands::memoryAllocator).add(ON_ANCHOR);
     HelpReply.row(table, "4.0.0", "MEMORY", MEMORY_HELP);
     table.topLevel();
-    table.other("lolwut", "5.0.0", -1, DiagnosticsCommands::lolwut).flags(READONLY, FAST).add();
+    table
+        .other("lolwut", "5.0.0", -1, DiagnosticsCommands::lolwut)
+        .flags(READONLY, FAST)
+        .add(ON_ANCHOR, MemoryCost.COPIED);
   }
 
   // --- SLOWLOG

@@ -4,19 +4,25 @@ import static io.engramdb.node.command.AclCategory.DANGEROUS;
 import static io.engramdb.node.command.AclCategory.KEYSPACE;
 import static io.engramdb.node.command.CommandFlag.ASKING;
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
+import static io.engramdb.node.command.EventClass.GENERIC;
+import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.OW;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
 import io.engramdb.node.base.CommandMemory;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
@@ -63,8 +69,8 @@ final class DumpCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.GENERIC);
-    table.read("dump", "2.6.0", 2, List.of(KeySpec.key(1).with(RO, ACCESS)), this::dump).add();
+    table.group(CommandGroup.GENERIC, FeatureVersion.INITIAL);
+    table.read("dump", "2.6.0", 2, List.of(KeySpec.key(1).with(RO, ACCESS)), this::dump).add(READS);
     table
         .write(
             "restore",
@@ -75,9 +81,9 @@ final class DumpCommands implements CommandFamily {
             this::restore)
         .flags(DENYOOM)
         .categories(DANGEROUS)
-        .add();
+        .add(STORES, events(Shape.RESTORE, GENERIC, "restore"));
     // As MIGRATE of a cluster's node sends it.
-    table.group(CommandGroup.SERVER);
+    table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
     table
         .write(
             "restore-asking",
@@ -88,7 +94,7 @@ final class DumpCommands implements CommandFamily {
             this::restore)
         .flags(DENYOOM, ASKING)
         .categories(KEYSPACE, DANGEROUS)
-        .add();
+        .add(STORES, events(Shape.RESTORE, GENERIC, "restore"));
   }
 
   /** {@code DUMP key} / bulk, null if there is no key / none / O(size of the value). */

@@ -7,13 +7,18 @@ import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
+import static io.engramdb.node.command.Traits.CHANGES;
+import static io.engramdb.node.command.Traits.READS;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ColdReads;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
@@ -38,24 +43,42 @@ final class ExpiryCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.GENERIC);
+    table.group(CommandGroup.GENERIC, FeatureVersion.INITIAL);
     List<KeySpec> update = List.of(KeySpec.key(1).with(RW, UPDATE));
     List<KeySpec> read = List.of(KeySpec.key(1).with(RO, ACCESS));
-    table.write("expire", "1.0.0", -3, update, EFFECTS, ExpiryCommands::expire).flags(FAST).add();
-    table.write("pexpire", "2.6.0", -3, update, EFFECTS, ExpiryCommands::pExpire).flags(FAST).add();
+    table
+        .write("expire", "1.0.0", -3, update, EFFECTS, ExpiryCommands::expire)
+        .flags(FAST)
+        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY);
+    table
+        .write("pexpire", "2.6.0", -3, update, EFFECTS, ExpiryCommands::pExpire)
+        .flags(FAST)
+        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY);
     table
         .write("expireat", "1.2.0", -3, update, EFFECTS, ExpiryCommands::expireAt)
         .flags(FAST)
-        .add();
+        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY);
     table
         .write("pexpireat", "2.6.0", -3, update, EFFECTS, ExpiryCommands::pExpireAt)
         .flags(FAST)
-        .add();
-    table.write("persist", "2.2.0", 2, update, VERBATIM, ExpiryCommands::persist).flags(FAST).add();
-    table.read("ttl", "1.0.0", 2, read, ExpiryCommands::ttl).flags(FAST).add();
-    table.read("pttl", "2.6.0", 2, read, ExpiryCommands::pTtl).flags(FAST).add();
-    table.read("expiretime", "7.0.0", 2, read, ExpiryCommands::expireTime).flags(FAST).add();
-    table.read("pexpiretime", "7.0.0", 2, read, ExpiryCommands::pExpireTime).flags(FAST).add();
+        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY);
+    table
+        .write("persist", "2.2.0", 2, update, VERBATIM, ExpiryCommands::persist)
+        .flags(FAST)
+        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY);
+    table.read("ttl", "1.0.0", 2, read, ExpiryCommands::ttl).flags(FAST).add(READS, ColdReads.NONE);
+    table
+        .read("pttl", "2.6.0", 2, read, ExpiryCommands::pTtl)
+        .flags(FAST)
+        .add(READS, ColdReads.NONE);
+    table
+        .read("expiretime", "7.0.0", 2, read, ExpiryCommands::expireTime)
+        .flags(FAST)
+        .add(READS, ColdReads.NONE);
+    table
+        .read("pexpiretime", "7.0.0", 2, read, ExpiryCommands::pExpireTime)
+        .flags(FAST)
+        .add(READS, ColdReads.NONE);
   }
 
   /** Conditions on the present expiry. */

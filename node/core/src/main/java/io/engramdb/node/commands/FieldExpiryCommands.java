@@ -2,6 +2,8 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.FAST;
+import static io.engramdb.node.command.EventClass.HASH;
+import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.RO;
@@ -9,7 +11,11 @@ import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
+import static io.engramdb.node.command.Traits.CHANGES;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -17,6 +23,7 @@ import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandHandler;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.ReplyWriter;
@@ -66,7 +73,7 @@ final class FieldExpiryCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.HASH);
+    table.group(CommandGroup.HASH, FeatureVersion.INITIAL);
     expiring(table, "hexpire", (cx, args, reply) -> expire(cx, args, reply, true, true));
     expiring(table, "hpexpire", (cx, args, reply) -> expire(cx, args, reply, false, true));
     expiring(table, "hexpireat", (cx, args, reply) -> expire(cx, args, reply, true, false));
@@ -79,26 +86,32 @@ final class FieldExpiryCommands implements CommandFamily {
     table
         .write("hpersist", "7.4.0", -5, update, VERBATIM, FieldExpiryCommands::persist)
         .flags(FAST)
-        .add();
+        .add(CHANGES, events(HASH, "hpersist"));
     List<KeySpec> take = key(RW, ACCESS, DELETE);
     table
         .write("hgetdel", "8.0.0", -5, take, VERBATIM, FieldExpiryCommands::getDel)
         .flags(FAST)
-        .add();
+        .add(CHANGES, events(HASH, "hdel"));
     List<KeySpec> touch = key(RW, ACCESS, UPDATE);
     table
         .write("hgetex", "8.0.0", -5, touch, EFFECTS, FieldExpiryCommands::getEx)
         .flags(FAST)
-        .add();
-    table.write("hsetex", "8.0.0", -6, update, EFFECTS, this::setEx).flags(DENYOOM, FAST).add();
+        .add(STORES, KeyEvents.announced(HASH));
+    table
+        .write("hsetex", "8.0.0", -6, update, EFFECTS, this::setEx)
+        .flags(DENYOOM, FAST)
+        .add(STORES, KeyEvents.announced(HASH));
   }
 
   private static void expiring(CommandTable.Builder table, String name, CommandHandler handler) {
-    table.write(name, "7.4.0", -6, key(RW, UPDATE), EFFECTS, handler).flags(DENYOOM, FAST).add();
+    table
+        .write(name, "7.4.0", -6, key(RW, UPDATE), EFFECTS, handler)
+        .flags(DENYOOM, FAST)
+        .add(STORES, KeyEvents.announced(HASH));
   }
 
   private static void telling(CommandTable.Builder table, String name, CommandHandler handler) {
-    table.read(name, "7.4.0", -5, key(RO, ACCESS), handler).flags(FAST).add();
+    table.read(name, "7.4.0", -5, key(RO, ACCESS), handler).flags(FAST).add(READS);
   }
 
   // --- words

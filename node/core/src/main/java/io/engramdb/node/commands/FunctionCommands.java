@@ -5,13 +5,21 @@ import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.MAY_REPLICATE;
 import static io.engramdb.node.command.CommandFlag.MOVABLE_KEYS;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
+import static io.engramdb.node.command.CommandFlag.NOT_REPEATABLE;
 import static io.engramdb.node.command.CommandFlag.NO_MANDATORY_KEYS;
 import static io.engramdb.node.command.CommandFlag.READONLY;
 import static io.engramdb.node.command.CommandFlag.SKIP_MONITOR;
 import static io.engramdb.node.command.CommandFlag.STALE;
 import static io.engramdb.node.command.Replication.EFFECTS;
+import static io.engramdb.node.command.ReplyMerge.ANY_SUCCESS;
+import static io.engramdb.node.command.ReplyMerge.FIRST;
+import static io.engramdb.node.command.ReplyMerge.RUNNING_FUNCTION;
+import static io.engramdb.node.command.Traits.KEYLESS;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
+import static io.engramdb.node.command.Traits.READS;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -20,9 +28,12 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.GlobPattern;
+import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
 import io.engramdb.node.engine.StoredScripts;
 import io.engramdb.node.rdb.FunctionDump;
 import io.engramdb.node.rdb.ValueDump;
@@ -106,7 +117,7 @@ final class FunctionCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.SCRIPTING);
+    table.group(CommandGroup.SCRIPTING, FeatureVersion.INITIAL);
     List<KeySpec> changed =
         List.of(KeySpec.countedAt(2).with(KeyFlag.RW, KeyFlag.ACCESS, KeyFlag.UPDATE));
     List<KeySpec> read = List.of(KeySpec.countedAt(2).with(KeyFlag.RO, KeyFlag.ACCESS));
@@ -114,25 +125,40 @@ final class FunctionCommands implements CommandFamily {
         .keyed("fcall", "7.0.0", -3, changed, (cx, args, reply) -> call(cx, args, false, reply))
         .flags(NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLE_KEYS, MAY_REPLICATE)
         .declaring(args -> host.functions().declared(args))
-        .add();
+        .add(READS);
     table
         .keyed("fcall_ro", "7.0.0", -3, read, (cx, args, reply) -> call(cx, args, true, reply))
         .flags(READONLY, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLE_KEYS)
-        .add();
-    CommandSpec function = table.container("function", "7.0.0", -2).add();
+        .add(READS);
+    CommandSpec function = table.container("function", "7.0.0", -2).add(ON_ANCHOR);
     table.within(function);
     List<KeySpec> none = List.of();
-    table.write("load", "7.0.0", -3, none, EFFECTS, this::load).flags(DENYOOM, NOSCRIPT).add();
-    table.write("delete", "7.0.0", 3, none, EFFECTS, this::delete).flags(NOSCRIPT).add();
-    table.write("flush", "7.0.0", -2, none, EFFECTS, this::flush).flags(NOSCRIPT).add();
+    table
+        .write("load", "7.0.0", -3, none, EFFECTS, this::load)
+        .flags(DENYOOM, NOSCRIPT)
+        .add(KEYLESS, Routing.allShards(FIRST), MemoryCost.STORED, KeyEvents.NONE);
+    table
+        .write("delete", "7.0.0", 3, none, EFFECTS, this::delete)
+        .flags(NOSCRIPT)
+        .add(KEYLESS, Routing.allShards(FIRST), MemoryCost.COPIED, KeyEvents.NONE);
+    table
+        .write("flush", "7.0.0", -2, none, EFFECTS, this::flush)
+        .flags(NOSCRIPT)
+        .add(KEYLESS, Routing.allShards(FIRST), MemoryCost.COPIED, KeyEvents.NONE);
     table
         .write("restore", "7.0.0", -3, none, EFFECTS, this::restore)
         .flags(DENYOOM, NOSCRIPT)
-        .add();
-    table.other("list", "7.0.0", -2, this::list).flags(NOSCRIPT).add();
-    table.other("dump", "7.0.0", 2, FunctionCommands::dump).flags(NOSCRIPT).add();
-    table.other("stats", "7.0.0", 2, this::stats).flags(NOSCRIPT, ALLOW_BUSY).add();
-    table.other("kill", "7.0.0", 2, this::kill).flags(NOSCRIPT, ALLOW_BUSY).add();
+        .add(KEYLESS, Routing.allShards(FIRST), MemoryCost.STORED, KeyEvents.NONE);
+    table.other("list", "7.0.0", -2, this::list).flags(NOSCRIPT).add(ON_ANCHOR);
+    table.other("dump", "7.0.0", 2, FunctionCommands::dump).flags(NOSCRIPT).add(ON_ANCHOR);
+    table
+        .other("stats", "7.0.0", 2, this::stats)
+        .flags(NOSCRIPT, ALLOW_BUSY)
+        .add(KEYLESS, Routing.allShards(RUNNING_FUNCTION));
+    table
+        .other("kill", "7.0.0", 2, this::kill)
+        .flags(NOSCRIPT, ALLOW_BUSY, NOT_REPEATABLE)
+        .add(KEYLESS, Routing.allShards(ANY_SUCCESS));
     HelpReply.row(table, "7.0.0", "FUNCTION", HELP);
     table.topLevel();
   }

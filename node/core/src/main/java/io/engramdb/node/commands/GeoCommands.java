@@ -2,13 +2,18 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.MOVABLE_KEYS;
+import static io.engramdb.node.command.EventClass.SORTED_SET;
+import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.OW;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -17,7 +22,9 @@ import io.engramdb.node.command.CommandHandler;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.Doubles;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.commands.GeoQuery.Form;
@@ -59,32 +66,37 @@ final class GeoCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.GEO);
+    table.group(CommandGroup.GEO, FeatureVersion.INITIAL);
     KeySpec source = KeySpec.key(1).with(RO, ACCESS);
     List<KeySpec> read = List.of(source);
-    table.read("geodist", "3.2.0", -4, read, GeoCommands::geoDist).add();
-    table.read("geohash", "3.2.0", -2, read, GeoCommands::geoHash).add();
-    table.read("geopos", "3.2.0", -2, read, GeoCommands::geoPos).add();
-    table.read("geosearch", "6.2.0", -7, read, search(Form.SEARCH)).add();
-    table.read("georadius_ro", "3.2.10", -6, read, search(Form.RADIUS_READ_ONLY)).add();
-    table.read("georadiusbymember_ro", "3.2.10", -5, read, search(Form.MEMBER_READ_ONLY)).add();
+    table.read("geodist", "3.2.0", -4, read, GeoCommands::geoDist).add(READS);
+    table.read("geohash", "3.2.0", -2, read, GeoCommands::geoHash).add(READS);
+    table.read("geopos", "3.2.0", -2, read, GeoCommands::geoPos).add(READS);
+    table.read("geosearch", "6.2.0", -7, read, search(Form.SEARCH)).add(READS);
+    table.read("georadius_ro", "3.2.10", -6, read, search(Form.RADIUS_READ_ONLY)).add(READS);
+    table
+        .read("georadiusbymember_ro", "3.2.10", -5, read, search(Form.MEMBER_READ_ONLY))
+        .add(READS);
 
     List<KeySpec> update = List.of(KeySpec.key(1).with(RW, UPDATE));
-    table.write("geoadd", "3.2.0", -5, update, EFFECTS, this::geoAdd).flags(DENYOOM).add();
+    table
+        .write("geoadd", "3.2.0", -5, update, EFFECTS, this::geoAdd)
+        .flags(DENYOOM)
+        .add(STORES, MemoryCost.ASSEMBLED, events(SORTED_SET, "zadd"));
     List<KeySpec> stored =
         List.of(KeySpec.key(1).with(OW, UPDATE), KeySpec.key(2).with(RO, ACCESS));
     table
         .write("geosearchstore", "6.2.0", -8, stored, EFFECTS, search(Form.SEARCH_STORE))
         .flags(DENYOOM)
-        .add();
+        .add(STORES, events(Shape.STORE, SORTED_SET, "geosearchstore"));
     table
         .write("georadius", "3.2.0", -6, storing(source, 6), EFFECTS, search(Form.RADIUS))
         .flags(DENYOOM, MOVABLE_KEYS)
-        .add();
+        .add(STORES, events(Shape.STORE, SORTED_SET, "georadiusstore"));
     table
         .write("georadiusbymember", "3.2.0", -5, storing(source, 5), EFFECTS, search(Form.MEMBER))
         .flags(DENYOOM, MOVABLE_KEYS)
-        .add();
+        .add(STORES, events(Shape.STORE, SORTED_SET, "georadiusstore"));
   }
 
   private static List<KeySpec> storing(KeySpec source, int from) {

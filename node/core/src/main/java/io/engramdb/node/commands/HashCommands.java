@@ -2,6 +2,8 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.FAST;
+import static io.engramdb.node.command.EventClass.HASH;
+import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.INSERT;
@@ -10,7 +12,11 @@ import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
+import static io.engramdb.node.command.Traits.CHANGES;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -67,36 +73,45 @@ final class HashCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.HASH);
+    table.group(CommandGroup.HASH, FeatureVersion.INITIAL);
     List<KeySpec> read = key(RO, ACCESS);
-    table.read("hget", "2.0.0", 3, read, HashCommands::hGet).flags(FAST).add();
-    table.read("hmget", "2.0.0", -3, read, HashCommands::hMGet).flags(FAST).add();
-    table.read("hgetall", "2.0.0", 2, read, HashCommands::hGetAll).add();
-    table.read("hkeys", "2.0.0", 2, read, HashCommands::hKeys).add();
-    table.read("hvals", "2.0.0", 2, read, HashCommands::hVals).add();
-    table.read("hlen", "2.0.0", 2, key(RO), HashCommands::hLen).flags(FAST).add();
-    table.read("hexists", "2.0.0", 3, key(RO), HashCommands::hExists).flags(FAST).add();
-    table.read("hstrlen", "3.2.0", 3, key(RO), HashCommands::hStrLen).flags(FAST).add();
-    table.read("hrandfield", "6.2.0", -2, read, HashCommands::hRandField).add();
-    table.read("hscan", "2.8.0", -3, read, HashCommands::hScan).add();
+    table.read("hget", "2.0.0", 3, read, HashCommands::hGet).flags(FAST).add(READS);
+    table.read("hmget", "2.0.0", -3, read, HashCommands::hMGet).flags(FAST).add(READS);
+    table.read("hgetall", "2.0.0", 2, read, HashCommands::hGetAll).add(READS);
+    table.read("hkeys", "2.0.0", 2, read, HashCommands::hKeys).add(READS);
+    table.read("hvals", "2.0.0", 2, read, HashCommands::hVals).add(READS);
+    table.read("hlen", "2.0.0", 2, key(RO), HashCommands::hLen).flags(FAST).add(READS);
+    table.read("hexists", "2.0.0", 3, key(RO), HashCommands::hExists).flags(FAST).add(READS);
+    table.read("hstrlen", "3.2.0", 3, key(RO), HashCommands::hStrLen).flags(FAST).add(READS);
+    table.read("hrandfield", "6.2.0", -2, read, HashCommands::hRandField).add(READS);
+    table.read("hscan", "2.8.0", -3, read, HashCommands::hScan).add(READS);
 
     List<KeySpec> update = key(RW, UPDATE);
-    table.write("hset", "2.0.0", -4, update, VERBATIM, this::hSet).flags(DENYOOM, FAST).add();
-    table.write("hmset", "2.0.0", -4, update, VERBATIM, this::hMSet).flags(DENYOOM, FAST).add();
+    table
+        .write("hset", "2.0.0", -4, update, VERBATIM, this::hSet)
+        .flags(DENYOOM, FAST)
+        .add(STORES, events(HASH, "hset"));
+    table
+        .write("hmset", "2.0.0", -4, update, VERBATIM, this::hMSet)
+        .flags(DENYOOM, FAST)
+        .add(STORES, events(HASH, "hset"));
     table
         .write("hsetnx", "2.0.0", 4, key(RW, INSERT), VERBATIM, this::hSetNx)
         .flags(DENYOOM, FAST)
-        .add();
+        .add(STORES, events(HASH, "hset"));
     table
         .write("hdel", "2.0.0", -3, key(RW, DELETE), VERBATIM, HashCommands::hDel)
         .flags(FAST)
-        .add();
+        .add(CHANGES, events(HASH, "hdel"));
     List<KeySpec> count = key(RW, ACCESS, UPDATE);
-    table.write("hincrby", "2.0.0", 4, count, VERBATIM, this::hIncrBy).flags(DENYOOM, FAST).add();
+    table
+        .write("hincrby", "2.0.0", 4, count, VERBATIM, this::hIncrBy)
+        .flags(DENYOOM, FAST)
+        .add(STORES, events(HASH, "hincrby"));
     table
         .write("hincrbyfloat", "2.6.0", 4, count, EFFECTS, this::hIncrByFloat)
         .flags(DENYOOM, FAST)
-        .add();
+        .add(STORES, events(HASH, "hincrbyfloat"));
   }
 
   // --- reading

@@ -1,5 +1,7 @@
 package io.engramdb.node.commands;
 
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
+
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
@@ -19,7 +21,7 @@ public final class HelpReply {
     table
         .other("help", since, 2, (context, args, reply) -> write(reply, command, lines))
         .flags(CommandFlag.LOADING, CommandFlag.STALE)
-        .add();
+        .add(ON_ANCHOR);
   }
 
   /**
@@ -28,7 +30,7 @@ public final class HelpReply {
    * @param lines a subcommand with its arguments, then its explanation behind four blanks, and so
    *     on
    */
-  static void write(ReplyWriter reply, String command, List<String> lines) {
+  public static void write(ReplyWriter reply, String command, List<String> lines) {
     reply.array(lines.size() + 3);
     reply.simple(command + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:");
     lines.forEach(reply::simple);

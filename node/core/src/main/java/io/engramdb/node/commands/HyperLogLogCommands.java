@@ -4,19 +4,27 @@ import static io.engramdb.node.command.CommandFlag.ADMIN;
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.FAST;
 import static io.engramdb.node.command.CommandFlag.MAY_REPLICATE;
+import static io.engramdb.node.command.EventClass.STRING;
+import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.INSERT;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.Replication.EFFECTS;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.ExpiryMode;
@@ -63,23 +71,32 @@ public final class HyperLogLogCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.HYPERLOGLOG);
+    table.group(CommandGroup.HYPERLOGLOG, FeatureVersion.INITIAL);
     List<KeySpec> added = List.of(KeySpec.key(1).with(RW, INSERT));
-    table.write("pfadd", "2.8.9", -2, added, EFFECTS, this::pfAdd).flags(DENYOOM, FAST).add();
+    table
+        .write("pfadd", "2.8.9", -2, added, EFFECTS, this::pfAdd)
+        .flags(DENYOOM, FAST)
+        .add(STORES, MemoryCost.PACKED, events(STRING, "pfadd"));
     List<KeySpec> counted = List.of(KeySpec.keys(1, -1, 1).with(RW, ACCESS));
     table
         .read("pfcount", "2.8.9", -2, counted, HyperLogLogCommands::pfCount)
         .flags(MAY_REPLICATE)
-        .add();
+        .add(READS);
     List<KeySpec> merged =
         List.of(KeySpec.key(1).with(RW, ACCESS, INSERT), KeySpec.keys(2, -1, 1).with(RO, ACCESS));
-    table.write("pfmerge", "2.8.9", -2, merged, EFFECTS, this::pfMerge).flags(DENYOOM).add();
+    table
+        .write("pfmerge", "2.8.9", -2, merged, EFFECTS, this::pfMerge)
+        .flags(DENYOOM)
+        .add(STORES, events(STRING, "pfadd"));
     List<KeySpec> shown = List.of(KeySpec.key(2).with(RW, ACCESS));
     table
         .write("pfdebug", "2.8.9", 3, shown, EFFECTS, HyperLogLogCommands::pfDebug)
         .flags(DENYOOM, ADMIN)
-        .add();
-    table.other("pfselftest", "2.8.9", 1, HyperLogLogCommands::pfSelfTest).flags(ADMIN).add();
+        .add(STORES, KeyEvents.NONE);
+    table
+        .other("pfselftest", "2.8.9", 1, HyperLogLogCommands::pfSelfTest)
+        .flags(ADMIN)
+        .add(ON_ANCHOR);
   }
 
   private static @Nullable StringValue valueOf(@Nullable Entry entry) {

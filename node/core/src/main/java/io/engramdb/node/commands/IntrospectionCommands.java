@@ -2,7 +2,9 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.AclCategory;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
@@ -15,7 +17,6 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.GlobPattern;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
-import io.engramdb.node.command.KeyUse;
 import io.engramdb.node.command.ReplyWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ public final class IntrospectionCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.SERVER);
+    table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
     table.within(row(table, "command", "2.8.13", -1, this::command));
     row(table, "count", "2.8.13", 2, this::count);
     row(table, "docs", "7.0.0", -2, this::docs);
@@ -78,7 +79,7 @@ public final class IntrospectionCommands implements CommandFamily {
         .other(name, since, arity, handler)
         .flags(LOADING, STALE)
         .categories(AclCategory.CONNECTION)
-        .add();
+        .add(ON_ANCHOR);
   }
 
   private CommandTable table() {
@@ -168,7 +169,7 @@ public final class IntrospectionCommands implements CommandFamily {
   // --- keys of a command line
 
   /** A key's place in the line and what is done with it. */
-  private record Key(int place, KeySpec spec) {}
+  private record Key(int place, CommandSpec command, KeySpec spec) {}
 
   /** {@code COMMAND GETKEYS command [arg …]}; reply: array of keys. */
   private void getKeys(ExecutionContext context, Args args, ReplyWriter reply) {
@@ -186,7 +187,7 @@ public final class IntrospectionCommands implements CommandFamily {
     for (Key key : keys) {
       reply.array(2);
       reply.bulk(line.copy(key.place));
-      Set<KeyFlag> flags = KeyUse.flags(key.spec.flags(), line);
+      Set<KeyFlag> flags = key.command.keyFlags(key.spec, line);
       reply.set(flags.size());
       for (KeyFlag flag : flags) {
         reply.simple(flag.wireName());
@@ -215,7 +216,7 @@ public final class IntrospectionCommands implements CommandFamily {
     }
     List<Key> keys = new ArrayList<>();
     for (KeySpec keySpec : spec.keys()) {
-      if (!keySpec.visit(line, place -> keys.add(new Key(place, keySpec)))) {
+      if (!keySpec.visit(line, place -> keys.add(new Key(place, spec, keySpec)))) {
         if (spec.runsScript()) {
           // It may have no keys, so a number that is none means that it has none.
           return List.of();

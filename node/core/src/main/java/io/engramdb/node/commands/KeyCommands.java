@@ -2,10 +2,15 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.AclCategory.DANGEROUS;
 import static io.engramdb.node.command.AclCategory.KEYSPACE;
+import static io.engramdb.node.command.CommandFlag.ALWAYS_TOUCHES;
+import static io.engramdb.node.command.CommandFlag.CHANGES_ALL_KEYS;
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.FAST;
+import static io.engramdb.node.command.CommandFlag.LISTS_KEYS;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.EventClass.GENERIC;
+import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.INSERT;
@@ -16,8 +21,19 @@ import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
+import static io.engramdb.node.command.ReplyMerge.CONCATENATE;
+import static io.engramdb.node.command.ReplyMerge.FIRST;
+import static io.engramdb.node.command.ReplyMerge.RANDOM;
+import static io.engramdb.node.command.ReplyMerge.SUM;
+import static io.engramdb.node.command.Traits.CHANGES;
+import static io.engramdb.node.command.Traits.KEYLESS;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ColdReads;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
@@ -25,8 +41,13 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.GlobPattern;
+import io.engramdb.node.command.KeyEvents;
+import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
+import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.value.ByteRange;
@@ -99,69 +120,109 @@ final class KeyCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.GENERIC);
+    table.group(CommandGroup.GENERIC, FeatureVersion.INITIAL);
     registerReads(table);
     registerWrites(table);
     registerObject(table);
-    table.group(CommandGroup.SERVER);
+    table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
     table
         .read("dbsize", "1.0.0", 1, List.of(), KeyCommands::dbSize)
-        .flags(FAST)
+        .flags(FAST, LISTS_KEYS)
         .categories(KEYSPACE)
-        .add();
+        .add(KEYLESS, Routing.allSlots(SUM), MemoryCost.COPIED);
     table
         .write("flushdb", "1.0.0", -1, List.of(), EFFECTS, KeyCommands::flushDb)
         .categories(KEYSPACE, DANGEROUS)
-        .add();
+        .flags(CHANGES_ALL_KEYS)
+        .add(KEYLESS, Routing.allSlots(FIRST), MemoryCost.COPIED, KeyEvents.NONE);
     table
         .write("flushall", "1.0.0", -1, List.of(), EFFECTS, KeyCommands::flushAll)
         .categories(KEYSPACE, DANGEROUS)
-        .add();
+        .flags(CHANGES_ALL_KEYS)
+        .add(KEYLESS, Routing.allSlots(FIRST), MemoryCost.COPIED, KeyEvents.NONE);
     table
         .write("swapdb", "4.0.0", 3, List.of(), VERBATIM, KeyCommands::swapDb)
-        .flags(FAST)
+        .flags(FAST, CHANGES_ALL_KEYS)
         .categories(KEYSPACE, DANGEROUS)
-        .add();
+        .add(ON_ANCHOR, MemoryCost.COPIED, KeyEvents.NONE);
   }
 
   private static void registerReads(CommandTable.Builder table) {
     List<KeySpec> one = List.of(KeySpec.key(1).with(RO));
     List<KeySpec> all = List.of(KeySpec.keys(1, -1, 1).with(RO));
-    table.read("exists", "1.0.0", -2, all, KeyCommands::exists).flags(FAST).add();
-    table.read("touch", "3.2.1", -2, all, KeyCommands::touch).flags(FAST).add();
-    table.read("type", "1.0.0", 2, one, KeyCommands::type).flags(FAST).add();
-    table.read("randomkey", "1.0.0", 1, List.of(), KeyCommands::randomKey).add();
-    table.read("scan", "2.8.0", -2, List.of(), KeyCommands::scan).add();
-    table.read("keys", "1.0.0", 2, List.of(), KeyCommands::keys).categories(DANGEROUS).add();
+    table
+        .read("exists", "1.0.0", -2, all, KeyCommands::exists)
+        .flags(FAST)
+        .add(READS, Routing.bySlot(SUM), ColdReads.NONE);
+    table
+        .read("touch", "3.2.1", -2, all, KeyCommands::touch)
+        .flags(FAST, ALWAYS_TOUCHES)
+        .add(READS, Routing.bySlot(SUM), ColdReads.NONE);
+    table.read("type", "1.0.0", 2, one, KeyCommands::type).flags(FAST).add(READS, ColdReads.NONE);
+    table
+        .read("randomkey", "1.0.0", 1, List.of(), KeyCommands::randomKey)
+        .flags(LISTS_KEYS)
+        .add(KEYLESS, Routing.allSlots(RANDOM), MemoryCost.COPIED);
+    table
+        .read("scan", "2.8.0", -2, List.of(), KeyCommands::scan)
+        .flags(LISTS_KEYS)
+        .add(
+            KEYLESS, Routing.of(Policy.SCAN).matching(KeyCommands::scanPattern), MemoryCost.COPIED);
+    table
+        .read("keys", "1.0.0", 2, List.of(), KeyCommands::keys)
+        .categories(DANGEROUS)
+        .flags(LISTS_KEYS)
+        .add(KEYLESS, Routing.allSlots(CONCATENATE).matching(_ -> 1), MemoryCost.COPIED);
   }
 
   private static void registerWrites(CommandTable.Builder table) {
     List<KeySpec> removed = List.of(KeySpec.keys(1, -1, 1).with(RM, DELETE));
-    table.write("del", "1.0.0", -2, removed, VERBATIM, KeyCommands::del).add();
-    table.write("unlink", "4.0.0", -2, removed, VERBATIM, KeyCommands::unlink).flags(FAST).add();
+    table
+        .write("del", "1.0.0", -2, removed, VERBATIM, KeyCommands::del)
+        .add(CHANGES, Routing.bySlot(SUM), ColdReads.NONE, KeyEvents.REMOVAL);
+    table
+        .write("unlink", "4.0.0", -2, removed, VERBATIM, KeyCommands::unlink)
+        .flags(FAST)
+        .add(CHANGES, Routing.bySlot(SUM), ColdReads.NONE, KeyEvents.REMOVAL);
     KeySpec source = KeySpec.key(1).with(RW, ACCESS, DELETE);
     KeySpec over = KeySpec.key(2).with(OW, UPDATE);
     KeySpec inserted = KeySpec.key(2).with(OW, INSERT);
-    table.write("rename", "1.0.0", 3, List.of(source, over), VERBATIM, KeyCommands::rename).add();
+    table
+        .write("rename", "1.0.0", 3, List.of(source, over), VERBATIM, KeyCommands::rename)
+        .add(STORES, KeyEvents.withoutName(Shape.RENAME));
     table
         .write("renamenx", "1.0.0", 3, List.of(source, inserted), VERBATIM, KeyCommands::renameNx)
         .flags(FAST)
-        .add();
+        .add(STORES, KeyEvents.withoutName(Shape.RENAME));
     List<KeySpec> copied = List.of(KeySpec.key(1).with(RO, ACCESS), over);
-    table.write("copy", "6.2.0", -3, copied, VERBATIM, KeyCommands::copy).flags(DENYOOM).add();
+    table
+        .write("copy", "6.2.0", -3, copied, VERBATIM, KeyCommands::copy)
+        .flags(DENYOOM)
+        .add(STORES, events(GENERIC, "copy_to"));
     List<KeySpec> moved = List.of(KeySpec.key(1).with(RW, ACCESS, UPDATE));
-    table.write("move", "1.0.0", 3, moved, VERBATIM, KeyCommands::move).flags(FAST).add();
+    table
+        .write("move", "1.0.0", 3, moved, VERBATIM, KeyCommands::move)
+        .flags(FAST)
+        .add(CHANGES, KeyEvents.withoutName(Shape.MOVE));
   }
 
   private static void registerObject(CommandTable.Builder table) {
-    CommandSpec object = table.container("object", "2.2.3", -2).add();
+    CommandSpec object = table.container("object", "2.2.3", -2).add(ON_ANCHOR);
     table.within(object);
     List<KeySpec> key = List.of(KeySpec.key(2).with(RO));
-    table.read("encoding", "2.2.3", 3, key, KeyCommands::objectEncoding).add();
-    table.read("freq", "4.0.0", 3, key, KeyCommands::objectFreq).add();
-    table.read("idletime", "2.2.3", 3, key, KeyCommands::objectIdleTime).add();
-    table.read("refcount", "2.2.3", 3, key, KeyCommands::objectRefCount).add();
-    table.other("help", "6.2.0", 2, KeyCommands::objectHelp).flags(LOADING, STALE).add();
+    table
+        .read("encoding", "2.2.3", 3, key, KeyCommands::objectEncoding)
+        .add(READS, KeyEvents.NO_MISSES);
+    table
+        .read("freq", "4.0.0", 3, key, KeyCommands::objectFreq)
+        .add(READS, ColdReads.NONE, KeyEvents.NO_MISSES);
+    table
+        .read("idletime", "2.2.3", 3, key, KeyCommands::objectIdleTime)
+        .add(READS, ColdReads.NONE, KeyEvents.NO_MISSES);
+    table
+        .read("refcount", "2.2.3", 3, key, KeyCommands::objectRefCount)
+        .add(READS, KeyEvents.NO_MISSES);
+    table.other("help", "6.2.0", 2, KeyCommands::objectHelp).flags(LOADING, STALE).add(ON_ANCHOR);
     table.topLevel();
   }
 
@@ -542,5 +603,14 @@ final class KeyCommands implements CommandFamily {
     for (String line : OBJECT_HELP) {
       reply.simple(line);
     }
+  }
+
+  /** The index of the pattern in a SCAN request; 0 if there is none. */
+  private static int scanPattern(Args args) {
+    int index = 0;
+    for (int i = 2; i + 1 < args.count(); i += 2) {
+      index = args.is(i, "MATCH") ? i + 1 : index;
+    }
+    return index;
   }
 }

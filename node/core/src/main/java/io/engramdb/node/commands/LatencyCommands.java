@@ -4,7 +4,11 @@ import static io.engramdb.node.command.CommandFlag.ADMIN;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.ReplyMerge.SUM;
+import static io.engramdb.node.command.Traits.KEYLESS;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -12,8 +16,10 @@ import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandHandler;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.CommandTable.Builder.Row;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
 import io.engramdb.node.metrics.LatencyEvents;
 import io.engramdb.node.metrics.LatencyHistogram;
 import java.nio.charset.StandardCharsets;
@@ -60,21 +66,21 @@ public final class LatencyCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.SERVER);
-    table.within(table.container("latency", "2.8.13", -2).add());
-    row(table, "doctor", "2.8.13", 2, this::doctor);
-    row(table, "graph", "2.8.13", 3, this::graph);
-    row(table, "histogram", "7.0.0", -2, this::histogram);
-    row(table, "history", "2.8.13", 3, this::history);
-    row(table, "latest", "2.8.13", 2, this::latest);
-    row(table, "reset", "2.8.13", -2, this::reset);
+    table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
+    table.within(table.container("latency", "2.8.13", -2).add(ON_ANCHOR));
+    row(table, "doctor", "2.8.13", 2, this::doctor).add(ON_ANCHOR);
+    row(table, "graph", "2.8.13", 3, this::graph).add(ON_ANCHOR);
+    row(table, "histogram", "7.0.0", -2, this::histogram).add(ON_ANCHOR);
+    row(table, "history", "2.8.13", 3, this::history).add(ON_ANCHOR);
+    row(table, "latest", "2.8.13", 2, this::latest).add(ON_ANCHOR);
+    row(table, "reset", "2.8.13", -2, this::reset).add(KEYLESS, Routing.allShards(SUM));
     HelpReply.row(table, "2.8.13", "LATENCY", HELP);
     table.topLevel();
   }
 
-  private static void row(
+  private static Row row(
       CommandTable.Builder table, String name, String since, int arity, CommandHandler handler) {
-    table.other(name, since, arity, handler).flags(ADMIN, NOSCRIPT, LOADING, STALE).add();
+    return table.other(name, since, arity, handler).flags(ADMIN, NOSCRIPT, LOADING, STALE);
   }
 
   private LatencyEvents events() {

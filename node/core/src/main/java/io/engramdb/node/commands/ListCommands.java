@@ -3,6 +3,8 @@ package io.engramdb.node.commands;
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.FAST;
 import static io.engramdb.node.command.CommandFlag.MOVABLE_KEYS;
+import static io.engramdb.node.command.EventClass.LIST;
+import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.INSERT;
@@ -11,7 +13,11 @@ import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
+import static io.engramdb.node.command.Traits.CHANGES;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
@@ -19,9 +25,12 @@ import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents;
+import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.KeyWait;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ByteRange;
@@ -57,6 +66,10 @@ final class ListCommands implements CommandFamily {
   private static final CommandError NO_KEYS = CommandError.err("numkeys should be greater than 0");
   private static final CommandError NO_COUNT = CommandError.err("count should be greater than 0");
 
+  /** The events of LMOVE and BLMOVE. */
+  static final KeyEvents MOVE_EVENTS =
+      new KeyEvents(Shape.IN_AND_OUT, LIST, args -> args.is(3, "LEFT") ? "lpop" : "rpop");
+
   private final ValueLimits limits;
 
   ListCommands(ValueLimits limits) {
@@ -69,33 +82,70 @@ final class ListCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.LIST);
+    table.group(CommandGroup.LIST, FeatureVersion.INITIAL);
     List<KeySpec> read = key(RO, ACCESS);
-    table.read("llen", "1.0.0", 2, key(RO), ListCommands::lLen).flags(FAST).add();
-    table.read("lindex", "1.0.0", 3, read, ListCommands::lIndex).add();
-    table.read("lrange", "1.0.0", 4, read, ListCommands::lRange).add();
-    table.read("lpos", "6.0.6", -3, read, ListCommands::lPos).add();
+    table.read("llen", "1.0.0", 2, key(RO), ListCommands::lLen).flags(FAST).add(READS);
+    table.read("lindex", "1.0.0", 3, read, ListCommands::lIndex).add(READS);
+    table.read("lrange", "1.0.0", 4, read, ListCommands::lRange).add(READS);
+    table.read("lpos", "6.0.6", -3, read, ListCommands::lPos).add(READS);
 
     List<KeySpec> insert = key(RW, INSERT);
-    table.write("lpush", "1.0.0", -3, insert, VERBATIM, this::lPush).flags(DENYOOM, FAST).add();
-    table.write("rpush", "1.0.0", -3, insert, VERBATIM, this::rPush).flags(DENYOOM, FAST).add();
-    table.write("lpushx", "2.2.0", -3, insert, VERBATIM, this::lPushX).flags(DENYOOM, FAST).add();
-    table.write("rpushx", "2.2.0", -3, insert, VERBATIM, this::rPushX).flags(DENYOOM, FAST).add();
-    table.write("linsert", "2.2.0", 5, insert, VERBATIM, this::lInsert).flags(DENYOOM).add();
-    table.write("lset", "1.0.0", 4, key(RW, UPDATE), VERBATIM, this::lSet).flags(DENYOOM).add();
+    table
+        .write("lpush", "1.0.0", -3, insert, VERBATIM, this::lPush)
+        .flags(DENYOOM, FAST)
+        .add(STORES, MemoryCost.PACKED, events(LIST, "lpush"));
+    table
+        .write("rpush", "1.0.0", -3, insert, VERBATIM, this::rPush)
+        .flags(DENYOOM, FAST)
+        .add(STORES, MemoryCost.PACKED, events(LIST, "rpush"));
+    table
+        .write("lpushx", "2.2.0", -3, insert, VERBATIM, this::lPushX)
+        .flags(DENYOOM, FAST)
+        .add(STORES, MemoryCost.PACKED, events(LIST, "lpush"));
+    table
+        .write("rpushx", "2.2.0", -3, insert, VERBATIM, this::rPushX)
+        .flags(DENYOOM, FAST)
+        .add(STORES, MemoryCost.PACKED, events(LIST, "rpush"));
+    table
+        .write("linsert", "2.2.0", 5, insert, VERBATIM, this::lInsert)
+        .flags(DENYOOM)
+        .add(STORES, MemoryCost.ASSEMBLED, events(LIST, "linsert"));
+    table
+        .write("lset", "1.0.0", 4, key(RW, UPDATE), VERBATIM, this::lSet)
+        .flags(DENYOOM)
+        .add(STORES, MemoryCost.ASSEMBLED, events(LIST, "lset"));
 
     List<KeySpec> pop = key(RW, ACCESS, DELETE);
-    table.write("lpop", "1.0.0", -2, pop, VERBATIM, this::lPop).flags(FAST).add();
-    table.write("rpop", "1.0.0", -2, pop, VERBATIM, this::rPop).flags(FAST).add();
-    table.write("lrem", "1.0.0", 4, key(RW, DELETE), VERBATIM, this::lRem).add();
-    table.write("ltrim", "1.0.0", 4, key(RW, DELETE), VERBATIM, this::lTrim).add();
+    table
+        .write("lpop", "1.0.0", -2, pop, VERBATIM, this::lPop)
+        .flags(FAST)
+        .add(CHANGES, events(LIST, "lpop"));
+    table
+        .write("rpop", "1.0.0", -2, pop, VERBATIM, this::rPop)
+        .flags(FAST)
+        .add(CHANGES, events(LIST, "rpop"));
+    table
+        .write("lrem", "1.0.0", 4, key(RW, DELETE), VERBATIM, this::lRem)
+        .add(CHANGES, events(LIST, "lrem"));
+    table
+        .write("ltrim", "1.0.0", 4, key(RW, DELETE), VERBATIM, this::lTrim)
+        .add(CHANGES, events(LIST, "ltrim"));
 
     List<KeySpec> move =
         List.of(KeySpec.key(1).with(RW, ACCESS, DELETE), KeySpec.key(2).with(RW, INSERT));
-    table.write("lmove", "6.2.0", 5, move, VERBATIM, this::lMove).flags(DENYOOM).add();
-    table.write("rpoplpush", "1.2.0", 3, move, VERBATIM, this::rPopLPush).flags(DENYOOM).add();
+    table
+        .write("lmove", "6.2.0", 5, move, VERBATIM, this::lMove)
+        .flags(DENYOOM)
+        .add(STORES, MOVE_EVENTS);
+    table
+        .write("rpoplpush", "1.2.0", 3, move, VERBATIM, this::rPopLPush)
+        .flags(DENYOOM)
+        .add(STORES, events(Shape.IN_AND_OUT, LIST, "rpop"));
     List<KeySpec> counted = List.of(KeySpec.countedAt(1).with(RW, ACCESS, DELETE));
-    table.write("lmpop", "7.0.0", -4, counted, EFFECTS, this::lMPop).flags(MOVABLE_KEYS).add();
+    table
+        .write("lmpop", "7.0.0", -4, counted, EFFECTS, this::lMPop)
+        .flags(MOVABLE_KEYS)
+        .add(CHANGES, popEvents(1));
   }
 
   // --- reading
@@ -579,5 +629,12 @@ final class ListCommands implements CommandFamily {
     } else {
       cx.block(new KeyWait(args, countWord + 1, (int) keys, ValueType.LIST, false, deadlineMs));
     }
+  }
+
+  /** The events of LMPOP and BLMPOP, whose side follows the counted keys. */
+  static KeyEvents popEvents(int countIndex) {
+    return events(
+        LIST,
+        args -> args.is(countIndex + 1 + (int) args.longAt(countIndex), "LEFT") ? "lpop" : "rpop");
   }
 }

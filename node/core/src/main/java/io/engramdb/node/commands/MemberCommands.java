@@ -5,7 +5,10 @@ import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.NO_MULTI;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.CommandFlag.WHILE_REPLAYING;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.AdminAddress;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
@@ -67,28 +70,34 @@ final class MemberCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.SERVER);
-    table.within(table.container("engram", SINCE, -2).add());
-    table.other("members", SINCE, 2, this::members).flags(ADMIN, NOSCRIPT, LOADING, STALE).add();
+    table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
+    table.within(table.container("engram", SINCE, -2).add(ON_ANCHOR));
+    table
+        .other("members", SINCE, 2, this::members)
+        .flags(ADMIN, NOSCRIPT, LOADING, STALE, WHILE_REPLAYING)
+        .add(ON_ANCHOR);
     table
         .other("add", SINCE, 3, change(MembershipPort::add))
         .flags(ADMIN, NOSCRIPT, NO_MULTI)
-        .add();
+        .add(ON_ANCHOR);
     table
         .other("remove", SINCE, 3, change(MembershipPort::remove))
         .flags(ADMIN, NOSCRIPT, NO_MULTI)
-        .add();
+        .add(ON_ANCHOR);
     table
         .other("forget", SINCE, 3, change(MembershipPort::removeShard))
         .flags(ADMIN, NOSCRIPT, NO_MULTI)
-        .add();
-    table.other("config", SINCE, 2, this::config).flags(ADMIN, NOSCRIPT, LOADING, STALE).add();
-    table.other("replace", SINCE, 4, this::replace).flags(ADMIN, NOSCRIPT, NO_MULTI).add();
-    table.other("archive", SINCE, 2, this::archive).flags(ADMIN, NOSCRIPT, NO_MULTI).add();
+        .add(ON_ANCHOR);
+    table
+        .other("config", SINCE, 2, this::config)
+        .flags(ADMIN, NOSCRIPT, LOADING, STALE)
+        .add(ON_ANCHOR);
+    table.other("replace", SINCE, 4, this::replace).flags(ADMIN, NOSCRIPT, NO_MULTI).add(ON_ANCHOR);
+    table.other("archive", SINCE, 2, this::archive).flags(ADMIN, NOSCRIPT, NO_MULTI).add(ON_ANCHOR);
     table
         .other("admin", SINCE, 2, this::admin)
-        .flags(ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE)
-        .add();
+        .flags(ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE, WHILE_REPLAYING)
+        .add(ON_ANCHOR);
     HelpReply.row(table, SINCE, "ENGRAM", HELP);
     table.topLevel();
   }

@@ -8,8 +8,10 @@ import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.INCOMPLETE;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.Replication.EFFECTS;
+import static io.engramdb.node.command.Traits.CHANGES;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
@@ -20,10 +22,12 @@ import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.KeyTransfers;
 import io.engramdb.node.command.KeyTransfers.Item;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Secrets;
 import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.command.TransactionPort;
 import io.engramdb.node.engine.Entry;
@@ -105,7 +109,7 @@ public final class MigrateCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.GENERIC);
+    table.group(CommandGroup.GENERIC, FeatureVersion.INITIAL);
     List<KeySpec> places = KeySpec.either(PLACES, -2);
     table
         .write(
@@ -119,7 +123,7 @@ public final class MigrateCommands implements CommandFamily {
             this::migrate)
         .flags(MOVABLE_KEYS, NOT_QUEUED)
         .categories(DANGEROUS)
-        .add();
+        .add(CHANGES, KeyEvents.NONE, Secrets.ofOptions(5, Map.of("AUTH", 1, "AUTH2", 2)));
   }
 
   /** Options of a request. */

@@ -5,24 +5,37 @@ import static io.engramdb.node.command.CommandFlag.FAST;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.MAY_REPLICATE;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
+import static io.engramdb.node.command.CommandFlag.PUBLISHES;
 import static io.engramdb.node.command.CommandFlag.PUBSUB;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.CommandFlag.SUBSCRIBES;
+import static io.engramdb.node.command.CommandFlag.SUBSCRIBES_PATTERNS;
+import static io.engramdb.node.command.CommandFlag.WHILE_SUBSCRIBED;
+import static io.engramdb.node.command.Traits.KEYLESS;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
+import static io.engramdb.node.command.Traits.READS;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientDirectory;
+import io.engramdb.node.command.ColdReads;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandHandler;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.CommandTable.Builder.Row;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.GlobPattern;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
+import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.Subscriptions.Kind;
 import io.engramdb.node.pubsub.MessageHub;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +75,7 @@ public final class PubSubCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.PUBSUB);
+    table.group(CommandGroup.PUBSUB, FeatureVersion.INITIAL);
     List<KeySpec> channel = List.of(KeySpec.key(1).with(KeyFlag.NOT_KEY));
     List<KeySpec> channels = List.of(KeySpec.keys(1, -1, 1).with(KeyFlag.NOT_KEY));
     subscription(table, "subscribe", "2.0.0", List.of(), Kind.CHANNEL);
@@ -73,14 +86,14 @@ public final class PubSubCommands implements CommandFamily {
     cancellation(table, "sunsubscribe", "7.0.0", channels, Kind.SHARD_CHANNEL);
     table
         .other("publish", "2.0.0", 3, (context, args, reply) -> publish(args, reply, false))
-        .flags(PUBSUB, LOADING, STALE, FAST, MAY_REPLICATE)
-        .add();
+        .flags(PUBSUB, LOADING, STALE, FAST, MAY_REPLICATE, PUBLISHES)
+        .add(ON_ANCHOR, MemoryCost.PUBLISHED);
     table
         .keyed(
             "spublish", "7.0.0", 3, channel, (context, args, reply) -> publish(args, reply, true))
-        .flags(PUBSUB, LOADING, STALE, FAST, MAY_REPLICATE)
-        .add();
-    table.within(table.container("pubsub", "2.8.0", -2).add());
+        .flags(PUBSUB, LOADING, STALE, FAST, MAY_REPLICATE, PUBLISHES)
+        .add(READS, MemoryCost.PUBLISHED, ColdReads.NONE);
+    table.within(table.container("pubsub", "2.8.0", -2).add(ON_ANCHOR));
     question(table, "channels", "2.8.0", (args, reply) -> channels(args, reply, false));
     question(table, "numsub", "2.8.0", (args, reply) -> counts(args, reply, false));
     question(table, "shardchannels", "7.0.0", (args, reply) -> channels(args, reply, true));
@@ -88,40 +101,47 @@ public final class PubSubCommands implements CommandFamily {
     table
         .other("numpat", "2.8.0", 2, (context, args, reply) -> patternCount(reply))
         .flags(PUBSUB, LOADING, STALE)
-        .add();
+        .add(ON_ANCHOR);
     // HELP alone of these subcommands is in no category of its group.
     table
         .other("help", "6.2.0", 2, (context, args, reply) -> HelpReply.write(reply, "PUBSUB", HELP))
         .flags(LOADING, STALE)
         .withoutGroupCategory()
-        .add();
+        .add(ON_ANCHOR);
     table.topLevel();
-    table.group(CommandGroup.SERVER);
-    table.other("monitor", "1.0.0", 1, this::monitor).flags(ADMIN, NOSCRIPT, LOADING, STALE).add();
+    table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
+    table
+        .other("monitor", "1.0.0", 1, this::monitor)
+        .flags(ADMIN, NOSCRIPT, LOADING, STALE)
+        .add(KEYLESS, Routing.of(Policy.LISTEN));
   }
 
   private void subscription(
       CommandTable.Builder table, String name, String since, List<KeySpec> keys, Kind kind) {
     byte[] word = name.getBytes(StandardCharsets.US_ASCII);
-    listening(
-        table, name, since, -2, keys, (cx, args, out) -> subscribe(cx, args, out, word, kind));
+    listening(table, name, since, -2, keys, (cx, args, out) -> subscribe(cx, args, out, word, kind))
+        .flags(kind == Kind.PATTERN ? SUBSCRIBES_PATTERNS : SUBSCRIBES)
+        .add(KEYLESS, Routing.of(Policy.LISTEN), MemoryCost.REGISTERED);
   }
 
   private void cancellation(
       CommandTable.Builder table, String name, String since, List<KeySpec> keys, Kind kind) {
     byte[] word = name.getBytes(StandardCharsets.US_ASCII);
     listening(
-        table, name, since, -1, keys, (cx, args, out) -> unsubscribe(cx, args, out, word, kind));
+            table, name, since, -1, keys, (cx, args, out) -> unsubscribe(cx, args, out, word, kind))
+        .add(KEYLESS, Routing.of(Policy.LISTEN));
   }
 
-  private static void listening(
+  private static Row listening(
       CommandTable.Builder table,
       String name,
       String since,
       int arity,
       List<KeySpec> keys,
       CommandHandler handler) {
-    table.keyed(name, since, arity, keys, handler).flags(PUBSUB, NOSCRIPT, LOADING, STALE).add();
+    return table
+        .keyed(name, since, arity, keys, handler)
+        .flags(PUBSUB, NOSCRIPT, LOADING, STALE, WHILE_SUBSCRIBED);
   }
 
   private interface Question {
@@ -133,7 +153,7 @@ public final class PubSubCommands implements CommandFamily {
     table
         .other(name, since, -2, (context, args, reply) -> question.answer(args, reply))
         .flags(PUBSUB, LOADING, STALE)
-        .add();
+        .add(ON_ANCHOR);
   }
 
   private ConnectedClient self(ExecutionContext context) {

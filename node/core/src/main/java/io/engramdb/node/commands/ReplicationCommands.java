@@ -7,8 +7,11 @@ import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.NO_ASYNC_LOADING;
 import static io.engramdb.node.command.CommandFlag.NO_MULTI;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.Traits.KEYLESS;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
 
 import io.engramdb.node.base.Endpoint;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
@@ -19,6 +22,8 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplicaState;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
+import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.command.SourceStatus;
@@ -75,25 +80,25 @@ final class ReplicationCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.SERVER);
+    table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
     table
         .other("sync", "1.0.0", 1, this::sync)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI)
-        .add();
+        .add(KEYLESS, Routing.of(Policy.REPLICATE));
     table
         .other("psync", "2.8.0", -3, this::psync)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI)
-        .add();
+        .add(KEYLESS, Routing.of(Policy.REPLICATE));
     table
         .other("replconf", "3.0.0", -1, this::configure)
         .flags(ADMIN, NOSCRIPT, LOADING, STALE, ALLOW_BUSY)
-        .add();
+        .add(ON_ANCHOR);
     for (String[] name : new String[][] {{"replicaof", "5.0.0"}, {"slaveof", "1.0.0"}}) {
       table
           .other(name[0], name[1], REPLICAOF_WORDS, this::replicaOf)
           .flags(ADMIN, NOSCRIPT, STALE, NO_ASYNC_LOADING)
           .logged()
-          .add();
+          .add(ON_ANCHOR);
     }
   }
 
@@ -101,11 +106,11 @@ final class ReplicationCommands implements CommandFamily {
 
   /** REPLICAOF as it stands in a log, for where there is nobody to follow anybody. */
   static void registerEffect(CommandTable.Builder table) {
-    table.group(CommandGroup.SERVER);
+    table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
     table
         .other("replicaof", "5.0.0", REPLICAOF_WORDS, (context, args, reply) -> load(context, args))
         .logged()
-        .add();
+        .add(ON_ANCHOR);
   }
 
   /** The words of {@link ReplicationSource}. */

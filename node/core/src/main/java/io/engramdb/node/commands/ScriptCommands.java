@@ -1,14 +1,23 @@
 package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.ALLOW_BUSY;
+import static io.engramdb.node.command.CommandFlag.FROM_SOURCE;
 import static io.engramdb.node.command.CommandFlag.MAY_REPLICATE;
 import static io.engramdb.node.command.CommandFlag.MOVABLE_KEYS;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
+import static io.engramdb.node.command.CommandFlag.NOT_REPEATABLE;
 import static io.engramdb.node.command.CommandFlag.NO_MANDATORY_KEYS;
 import static io.engramdb.node.command.CommandFlag.READONLY;
 import static io.engramdb.node.command.CommandFlag.SKIP_MONITOR;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.ReplyMerge.ANY_SUCCESS;
+import static io.engramdb.node.command.ReplyMerge.FIRST;
+import static io.engramdb.node.command.ReplyMerge.MINIMUM;
+import static io.engramdb.node.command.Traits.KEYLESS;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
+import static io.engramdb.node.command.Traits.READS;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -18,7 +27,9 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
 import io.engramdb.node.script.ScriptHost;
 import java.util.List;
 
@@ -57,7 +68,7 @@ public final class ScriptCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.SCRIPTING);
+    table.group(CommandGroup.SCRIPTING, FeatureVersion.INITIAL);
     List<KeySpec> changed =
         List.of(KeySpec.countedAt(2).with(KeyFlag.RW, KeyFlag.ACCESS, KeyFlag.UPDATE));
     List<KeySpec> read = List.of(KeySpec.countedAt(2).with(KeyFlag.RO, KeyFlag.ACCESS));
@@ -65,28 +76,43 @@ public final class ScriptCommands implements CommandFamily {
         .keyed("eval", "2.6.0", -3, changed, (cx, args, reply) -> eval(cx, args, false, reply))
         .flags(NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLE_KEYS, MAY_REPLICATE)
         .declaring(args -> host.scripts().declared(args))
-        .add();
+        .add(READS);
     table
         .keyed("evalsha", "2.6.0", -3, changed, (cx, args, reply) -> sha(cx, args, false, reply))
         .flags(NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLE_KEYS, MAY_REPLICATE)
         .declaring(args -> host.scripts().declaredSha(args))
-        .add();
+        .add(READS);
     table
         .keyed("eval_ro", "7.0.0", -3, read, (cx, args, reply) -> eval(cx, args, true, reply))
         .flags(READONLY, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLE_KEYS)
-        .add();
+        .add(READS);
     table
         .keyed("evalsha_ro", "7.0.0", -3, read, (cx, args, reply) -> sha(cx, args, true, reply))
         .flags(READONLY, NOSCRIPT, STALE, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLE_KEYS)
-        .add();
-    CommandSpec script = table.container("script", "2.6.0", -2).add();
+        .add(READS);
+    CommandSpec script = table.container("script", "2.6.0", -2).add(ON_ANCHOR);
     table.within(script);
-    table.other("load", "2.6.0", 3, this::load).flags(NOSCRIPT, STALE).add();
-    table.other("exists", "2.6.0", -3, this::exists).flags(NOSCRIPT).add();
-    table.other("show", "8.0.0", 3, this::show).flags(NOSCRIPT, STALE).add();
-    table.other("flush", "2.6.0", -2, this::flush).flags(NOSCRIPT).add();
-    table.other("kill", "2.6.0", 2, this::kill).flags(NOSCRIPT, ALLOW_BUSY).add();
-    table.other("debug", "3.2.0", 3, ScriptCommands::debug).flags(NOSCRIPT).add();
+    table
+        .other("load", "2.6.0", 3, this::load)
+        .flags(NOSCRIPT, STALE, FROM_SOURCE)
+        .add(KEYLESS, Routing.allShards(FIRST), MemoryCost.STORED);
+    table
+        .other("exists", "2.6.0", -3, this::exists)
+        .flags(NOSCRIPT)
+        .add(KEYLESS, Routing.allShards(MINIMUM), MemoryCost.COPIED_TWICE);
+    table
+        .other("show", "8.0.0", 3, this::show)
+        .flags(NOSCRIPT, STALE)
+        .add(KEYLESS, Routing.allShards(ANY_SUCCESS));
+    table
+        .other("flush", "2.6.0", -2, this::flush)
+        .flags(NOSCRIPT, FROM_SOURCE, NOT_REPEATABLE)
+        .add(KEYLESS, Routing.allShards(FIRST));
+    table
+        .other("kill", "2.6.0", 2, this::kill)
+        .flags(NOSCRIPT, ALLOW_BUSY, NOT_REPEATABLE)
+        .add(KEYLESS, Routing.allShards(ANY_SUCCESS));
+    table.other("debug", "3.2.0", 3, ScriptCommands::debug).flags(NOSCRIPT).add(ON_ANCHOR);
     HelpReply.row(table, "5.0.0", "SCRIPT", HELP);
     table.topLevel();
   }

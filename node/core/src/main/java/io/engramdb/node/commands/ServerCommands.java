@@ -8,8 +8,12 @@ import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.NO_ASYNC_LOADING;
 import static io.engramdb.node.command.CommandFlag.NO_MULTI;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.ReplyMerge.MINIMUM;
+import static io.engramdb.node.command.Traits.KEYLESS;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
 
 import io.engramdb.node.base.Endpoint;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.AclCategory;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.AttachedReplica;
@@ -21,6 +25,8 @@ import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.PeerPosition;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
+import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.command.ShardMember;
 import io.engramdb.node.command.ShardStatus;
@@ -71,28 +77,34 @@ public final class ServerCommands implements CommandFamily {
   @Override
   public void register(CommandTable.Builder table) {
     WaitCommands wait = new WaitCommands(services.status(), services.control());
-    table.group(CommandGroup.SERVER);
+    table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
     table
         .other("info", "1.0.0", -1, this::info)
         .flags(LOADING, STALE)
         .categories(AclCategory.DANGEROUS)
-        .add();
-    table.other("time", "2.6.0", 1, this::time).flags(LOADING, STALE, FAST).add();
+        .add(KEYLESS, Routing.of(Policy.INFO));
+    table
+        .other("time", "2.6.0", 1, this::time)
+        .flags(LOADING, STALE, FAST)
+        .add(KEYLESS, Routing.ANY_NODE);
     table
         .other("role", "2.8.12", 1, this::role)
         .flags(NOSCRIPT, LOADING, STALE, FAST)
         .categories(AclCategory.ADMIN, AclCategory.DANGEROUS)
-        .add();
-    table.other("failover", "6.2.0", -1, this::failover).flags(ADMIN, NOSCRIPT, STALE).add();
+        .add(ON_ANCHOR);
+    table
+        .other("failover", "6.2.0", -1, this::failover)
+        .flags(ADMIN, NOSCRIPT, STALE)
+        .add(ON_ANCHOR);
     table
         .other("shutdown", "1.0.0", -1, this::shutdown)
         .flags(ADMIN, NOSCRIPT, LOADING, STALE, NO_MULTI, ALLOW_BUSY)
-        .add();
-    table.within(table.container("module", "4.0.0", -2).add());
+        .add(ON_ANCHOR);
+    table.within(table.container("module", "4.0.0", -2).add(ON_ANCHOR));
     table
         .other("list", "4.0.0", 2, (context, args, reply) -> reply.array(0))
         .flags(ADMIN, NOSCRIPT)
-        .add();
+        .add(ON_ANCHOR);
     for (String change : List.of("load", "loadex", "unload")) {
       table
           .other(
@@ -103,7 +115,7 @@ public final class ServerCommands implements CommandFamily {
                 throw NO_MODULES;
               })
           .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
-          .add();
+          .add(ON_ANCHOR);
     }
     table
         .other(
@@ -112,11 +124,16 @@ public final class ServerCommands implements CommandFamily {
             2,
             (context, args, reply) -> HelpReply.write(reply, "MODULE", MODULE_HELP))
         .flags(LOADING, STALE)
-        .add();
+        .add(ON_ANCHOR);
     // Upstream documents both as generic but gives them the category of connections.
-    table.group(CommandGroup.CONNECTION);
-    table.other("wait", "3.0.0", 3, wait::waitCopies).add();
-    table.other("waitaof", "7.2.0", 4, wait::waitDisk).flags(NOSCRIPT).add();
+    table.group(CommandGroup.CONNECTION, FeatureVersion.INITIAL);
+    table
+        .other("wait", "3.0.0", 3, wait::waitCopies)
+        .add(KEYLESS, Routing.of(Policy.WAIT, MINIMUM));
+    table
+        .other("waitaof", "7.2.0", 4, wait::waitDisk)
+        .flags(NOSCRIPT)
+        .add(KEYLESS, Routing.of(Policy.WAIT, MINIMUM));
   }
 
   /** Where this node stands in the log, as clients compare nodes: higher is newer. */

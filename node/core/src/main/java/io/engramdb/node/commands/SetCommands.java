@@ -3,6 +3,8 @@ package io.engramdb.node.commands;
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.FAST;
 import static io.engramdb.node.command.CommandFlag.MOVABLE_KEYS;
+import static io.engramdb.node.command.EventClass.SET;
+import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.INSERT;
@@ -12,13 +14,19 @@ import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
+import static io.engramdb.node.command.Traits.CHANGES;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents;
+import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.Numbers;
@@ -64,46 +72,64 @@ final class SetCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.SET);
+    table.group(CommandGroup.SET, FeatureVersion.INITIAL);
     List<KeySpec> read = key(RO, ACCESS);
-    table.read("smembers", "1.0.0", 2, read, SetCommands::sMembers).add();
-    table.read("sismember", "1.0.0", 3, key(RO), SetCommands::sIsMember).flags(FAST).add();
-    table.read("smismember", "6.2.0", -3, read, SetCommands::sMIsMember).flags(FAST).add();
-    table.read("scard", "1.0.0", 2, key(RO), SetCommands::sCard).flags(FAST).add();
-    table.read("srandmember", "1.0.0", -2, read, SetCommands::sRandMember).add();
-    table.read("sscan", "2.8.0", -3, read, SetCommands::sScan).add();
+    table.read("smembers", "1.0.0", 2, read, SetCommands::sMembers).add(READS);
+    table.read("sismember", "1.0.0", 3, key(RO), SetCommands::sIsMember).flags(FAST).add(READS);
+    table.read("smismember", "6.2.0", -3, read, SetCommands::sMIsMember).flags(FAST).add(READS);
+    table.read("scard", "1.0.0", 2, key(RO), SetCommands::sCard).flags(FAST).add(READS);
+    table.read("srandmember", "1.0.0", -2, read, SetCommands::sRandMember).add(READS);
+    table.read("sscan", "2.8.0", -3, read, SetCommands::sScan).add(READS);
 
     List<KeySpec> insert = key(RW, INSERT);
-    table.write("sadd", "1.0.0", -3, insert, VERBATIM, this::sAdd).flags(DENYOOM, FAST).add();
+    table
+        .write("sadd", "1.0.0", -3, insert, VERBATIM, this::sAdd)
+        .flags(DENYOOM, FAST)
+        .add(STORES, events(SET, "sadd"));
     List<KeySpec> delete = key(RW, DELETE);
-    table.write("srem", "1.0.0", -3, delete, VERBATIM, SetCommands::sRem).flags(FAST).add();
+    table
+        .write("srem", "1.0.0", -3, delete, VERBATIM, SetCommands::sRem)
+        .flags(FAST)
+        .add(CHANGES, events(SET, "srem"));
     List<KeySpec> pop = key(RW, ACCESS, DELETE);
-    table.write("spop", "1.0.0", -2, pop, EFFECTS, SetCommands::sPop).flags(FAST).add();
+    table
+        .write("spop", "1.0.0", -2, pop, EFFECTS, SetCommands::sPop)
+        .flags(FAST)
+        .add(CHANGES, events(SET, "spop"));
     List<KeySpec> move =
         List.of(KeySpec.key(1).with(RW, ACCESS, DELETE), KeySpec.key(2).with(RW, INSERT));
-    table.write("smove", "1.0.0", 4, move, VERBATIM, this::sMove).flags(FAST).add();
+    table
+        .write("smove", "1.0.0", 4, move, VERBATIM, this::sMove)
+        .flags(FAST)
+        .add(STORES, KeyEvents.withoutName(Shape.OUT_AND_IN));
     registerAlgebra(table);
   }
 
   private void registerAlgebra(CommandTable.Builder table) {
     List<KeySpec> all = List.of(KeySpec.keys(1, -1, 1).with(RO, ACCESS));
     List<KeySpec> counted = List.of(KeySpec.countedAt(1).with(RO, ACCESS));
-    table.read("sinter", "1.0.0", -2, all, SetCommands::sInter).add();
+    table.read("sinter", "1.0.0", -2, all, SetCommands::sInter).add(READS);
     table
         .read("sintercard", "7.0.0", -3, counted, SetCommands::sInterCard)
         .flags(MOVABLE_KEYS)
-        .add();
-    table.read("sunion", "1.0.0", -2, all, this::sUnion).add();
-    table.read("sdiff", "1.0.0", -2, all, this::sDiff).add();
+        .add(READS);
+    table.read("sunion", "1.0.0", -2, all, this::sUnion).add(READS);
+    table.read("sdiff", "1.0.0", -2, all, this::sDiff).add(READS);
     KeySpec sources = KeySpec.keys(2, -1, 1).with(RO, ACCESS);
     List<KeySpec> updated = List.of(KeySpec.key(1).with(RW, UPDATE), sources);
     List<KeySpec> over = List.of(KeySpec.key(1).with(OW, UPDATE), sources);
     table
         .write("sinterstore", "1.0.0", -3, updated, VERBATIM, this::sInterStore)
         .flags(DENYOOM)
-        .add();
-    table.write("sunionstore", "1.0.0", -3, over, VERBATIM, this::sUnionStore).flags(DENYOOM).add();
-    table.write("sdiffstore", "1.0.0", -3, over, VERBATIM, this::sDiffStore).flags(DENYOOM).add();
+        .add(STORES, events(Shape.STORE, SET, "sinterstore"));
+    table
+        .write("sunionstore", "1.0.0", -3, over, VERBATIM, this::sUnionStore)
+        .flags(DENYOOM)
+        .add(STORES, events(Shape.STORE, SET, "sunionstore"));
+    table
+        .write("sdiffstore", "1.0.0", -3, over, VERBATIM, this::sDiffStore)
+        .flags(DENYOOM)
+        .add(STORES, events(Shape.STORE, SET, "sdiffstore"));
   }
 
   // --- reading

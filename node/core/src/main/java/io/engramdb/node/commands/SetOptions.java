@@ -161,4 +161,14 @@ final class SetOptions {
     long baseMs = absoluteTime ? 0 : cx.nowMs();
     expireAtMs = ExpireTime.positive(args, timeWord, seconds, baseMs, command);
   }
+
+  /** Whether a request, which may be malformed, returns or compares the old value. */
+  static boolean readsOldValue(Args args) {
+    for (int i = 3; i < args.count(); i++) {
+      if (args.is(i, "GET") || ValueCondition.at(args, i) != null) {
+        return true;
+      }
+    }
+    return false;
+  }
 }

@@ -3,6 +3,7 @@ package io.engramdb.node.commands;
 import static io.engramdb.node.command.CommandFlag.ADMIN;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.NO_MULTI;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterView;
@@ -51,7 +52,7 @@ final class SlotCommands {
         .other("migration", "8.4.0", -4, this::migrate)
         .flags(ADMIN, NOSCRIPT, NO_MULTI)
         .logged()
-        .add();
+        .add(ON_ANCHOR);
   }
 
   private void migrate(ExecutionContext context, Args args, ReplyWriter reply) {

@@ -7,7 +7,11 @@ import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.NO_ASYNC_LOADING;
 import static io.engramdb.node.command.CommandFlag.NO_MULTI;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.ReplyMerge.FIRST;
+import static io.engramdb.node.command.ReplyMerge.MINIMUM;
+import static io.engramdb.node.command.Traits.KEYLESS;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.AclCategory;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
@@ -17,6 +21,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.command.SnapshotStatus;
@@ -44,24 +49,24 @@ final class SnapshotCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.SERVER);
+    table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
     table
         .other("bgsave", "1.0.0", -1, this::backgroundSave)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
-        .add();
+        .add(KEYLESS, Routing.allShards(FIRST));
     table
         .other("bgrewriteaof", "1.0.0", 1, this::rewriteLog)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
-        .add();
+        .add(KEYLESS, Routing.allShards(FIRST));
     table
         .other("save", "1.0.0", 1, this::save)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI)
-        .add();
+        .add(KEYLESS, Routing.allShards(FIRST));
     table
         .other("lastsave", "1.0.0", 1, this::lastSave)
         .flags(LOADING, STALE, FAST)
         .categories(AclCategory.ADMIN, AclCategory.DANGEROUS)
-        .add();
+        .add(KEYLESS, Routing.allShards(MINIMUM));
   }
 
   /**

@@ -6,12 +6,16 @@ import static io.engramdb.node.command.AclCategory.SET;
 import static io.engramdb.node.command.AclCategory.SORTEDSET;
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.MOVABLE_KEYS;
+import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.OW;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Account;
 import io.engramdb.node.command.Args;
@@ -19,7 +23,9 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.EventClass;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
@@ -66,7 +72,7 @@ final class SortCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.GENERIC);
+    table.group(CommandGroup.GENERIC, FeatureVersion.INITIAL);
     KeySpec source = KeySpec.key(1).with(RO, ACCESS);
     KeySpec stored =
         KeySpec.afterLastKeyword("STORE", 2, Map.of("BY", 1, "GET", 1, "LIMIT", 2))
@@ -76,13 +82,13 @@ final class SortCommands implements CommandFamily {
         .flags(DENYOOM, MOVABLE_KEYS)
         .withoutGroupCategory()
         .categories(SET, SORTEDSET, LIST, DANGEROUS)
-        .add();
+        .add(STORES, events(Shape.STORE, EventClass.LIST, "sortstore"));
     table
         .read("sort_ro", "7.0.0", -2, List.of(source), this::sortReadOnly)
         .flags(MOVABLE_KEYS)
         .withoutGroupCategory()
         .categories(SET, SORTEDSET, LIST, DANGEROUS)
-        .add();
+        .add(READS);
   }
 
   /** Options of a request. */

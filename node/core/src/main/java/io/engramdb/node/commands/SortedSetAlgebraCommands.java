@@ -2,20 +2,26 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.MOVABLE_KEYS;
+import static io.engramdb.node.command.EventClass.SORTED_SET;
+import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.OW;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
 import io.engramdb.node.base.CommandMemory;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.ReplyWriter;
@@ -72,29 +78,29 @@ final class SortedSetAlgebraCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.SORTED_SET);
+    table.group(CommandGroup.SORTED_SET, FeatureVersion.INITIAL);
     List<KeySpec> read = List.of(KeySpec.countedAt(1).with(RO, ACCESS));
-    table.read("zunion", "6.2.0", -3, read, this::zUnion).flags(MOVABLE_KEYS).add();
-    table.read("zinter", "6.2.0", -3, read, this::zInter).flags(MOVABLE_KEYS).add();
-    table.read("zdiff", "6.2.0", -3, read, this::zDiff).flags(MOVABLE_KEYS).add();
+    table.read("zunion", "6.2.0", -3, read, this::zUnion).flags(MOVABLE_KEYS).add(READS);
+    table.read("zinter", "6.2.0", -3, read, this::zInter).flags(MOVABLE_KEYS).add(READS);
+    table.read("zdiff", "6.2.0", -3, read, this::zDiff).flags(MOVABLE_KEYS).add(READS);
     table
         .read("zintercard", "7.0.0", -3, read, SortedSetAlgebraCommands::zInterCard)
         .flags(MOVABLE_KEYS)
-        .add();
+        .add(READS);
     List<KeySpec> stored =
         List.of(KeySpec.key(1).with(OW, UPDATE), KeySpec.countedAt(2).with(RO, ACCESS));
     table
         .write("zunionstore", "2.0.0", -4, stored, EFFECTS, this::zUnionStore)
         .flags(DENYOOM, MOVABLE_KEYS)
-        .add();
+        .add(STORES, events(Shape.STORE, SORTED_SET, "zunionstore"));
     table
         .write("zinterstore", "2.0.0", -4, stored, EFFECTS, this::zInterStore)
         .flags(DENYOOM, MOVABLE_KEYS)
-        .add();
+        .add(STORES, events(Shape.STORE, SORTED_SET, "zinterstore"));
     table
         .write("zdiffstore", "6.2.0", -4, stored, VERBATIM, this::zDiffStore)
         .flags(DENYOOM, MOVABLE_KEYS)
-        .add();
+        .add(STORES, events(Shape.STORE, SORTED_SET, "zdiffstore"));
   }
 
   /** One set or sorted set that takes part; null stands for an absent key. */

@@ -4,6 +4,8 @@ import static io.engramdb.node.command.CommandFlag.BLOCKING;
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.FAST;
 import static io.engramdb.node.command.CommandFlag.MOVABLE_KEYS;
+import static io.engramdb.node.command.EventClass.SORTED_SET;
+import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.RO;
@@ -11,7 +13,11 @@ import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
+import static io.engramdb.node.command.Traits.CHANGES;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -19,9 +25,11 @@ import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.Doubles;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.KeyWait;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ScoredVisitor;
@@ -73,50 +81,59 @@ final class SortedSetCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.SORTED_SET);
+    table.group(CommandGroup.SORTED_SET, FeatureVersion.INITIAL);
     List<KeySpec> read = key(RO, ACCESS);
-    table.read("zcard", "1.2.0", 2, key(RO), SortedSetCommands::zCard).flags(FAST).add();
-    table.read("zscore", "1.2.0", 3, read, SortedSetCommands::zScore).flags(FAST).add();
-    table.read("zmscore", "6.2.0", -3, read, SortedSetCommands::zMScore).flags(FAST).add();
-    table.read("zrank", "2.0.0", -3, read, SortedSetCommands::zRank).flags(FAST).add();
-    table.read("zrevrank", "2.0.0", -3, read, SortedSetCommands::zRevRank).flags(FAST).add();
-    table.read("zrandmember", "6.2.0", -2, read, SortedSetCommands::zRandMember).add();
-    table.read("zscan", "2.8.0", -3, read, SortedSetCommands::zScan).add();
+    table.read("zcard", "1.2.0", 2, key(RO), SortedSetCommands::zCard).flags(FAST).add(READS);
+    table.read("zscore", "1.2.0", 3, read, SortedSetCommands::zScore).flags(FAST).add(READS);
+    table.read("zmscore", "6.2.0", -3, read, SortedSetCommands::zMScore).flags(FAST).add(READS);
+    table.read("zrank", "2.0.0", -3, read, SortedSetCommands::zRank).flags(FAST).add(READS);
+    table.read("zrevrank", "2.0.0", -3, read, SortedSetCommands::zRevRank).flags(FAST).add(READS);
+    table.read("zrandmember", "6.2.0", -2, read, SortedSetCommands::zRandMember).add(READS);
+    table.read("zscan", "2.8.0", -3, read, SortedSetCommands::zScan).add(READS);
 
     List<KeySpec> update = key(RW, UPDATE);
-    table.write("zadd", "1.2.0", -4, update, EFFECTS, this::zAdd).flags(DENYOOM, FAST).add();
+    table
+        .write("zadd", "1.2.0", -4, update, EFFECTS, this::zAdd)
+        .flags(DENYOOM, FAST)
+        .add(STORES, events(SORTED_SET, SortedSetCommands::addEvent));
     List<KeySpec> count = key(RW, ACCESS, UPDATE);
-    table.write("zincrby", "1.2.0", 4, count, EFFECTS, this::zIncrBy).flags(DENYOOM, FAST).add();
+    table
+        .write("zincrby", "1.2.0", 4, count, EFFECTS, this::zIncrBy)
+        .flags(DENYOOM, FAST)
+        .add(STORES, events(SORTED_SET, "zincr"));
     List<KeySpec> delete = key(RW, DELETE);
-    table.write("zrem", "1.2.0", -3, delete, VERBATIM, SortedSetCommands::zRem).flags(FAST).add();
+    table
+        .write("zrem", "1.2.0", -3, delete, VERBATIM, SortedSetCommands::zRem)
+        .flags(FAST)
+        .add(CHANGES, events(SORTED_SET, "zrem"));
     List<KeySpec> pop = key(RW, ACCESS, DELETE);
     table
         .write("zpopmin", "5.0.0", -2, pop, VERBATIM, SortedSetCommands::zPopMin)
         .flags(FAST)
-        .add();
+        .add(CHANGES, events(SORTED_SET, "zpopmin"));
     table
         .write("zpopmax", "5.0.0", -2, pop, VERBATIM, SortedSetCommands::zPopMax)
         .flags(FAST)
-        .add();
+        .add(CHANGES, events(SORTED_SET, "zpopmax"));
     List<KeySpec> counted = List.of(KeySpec.countedAt(1).with(RW, ACCESS, DELETE));
     table
         .write("zmpop", "7.0.0", -4, counted, EFFECTS, SortedSetCommands::zMPop)
         .flags(MOVABLE_KEYS)
-        .add();
+        .add(CHANGES, popEvents(1));
     List<KeySpec> keys = List.of(KeySpec.keys(1, -2, 1).with(RW, ACCESS, DELETE));
     table
         .write("bzpopmin", "5.0.0", -3, keys, EFFECTS, SortedSetCommands::bzPopMin)
         .flags(BLOCKING, FAST)
-        .add();
+        .add(CHANGES, MemoryCost.WAITING, events(SORTED_SET, "zpopmin"));
     table
         .write("bzpopmax", "5.0.0", -3, keys, EFFECTS, SortedSetCommands::bzPopMax)
         .flags(BLOCKING, FAST)
-        .add();
+        .add(CHANGES, MemoryCost.WAITING, events(SORTED_SET, "zpopmax"));
     List<KeySpec> behindTime = List.of(KeySpec.countedAt(2).with(RW, ACCESS, DELETE));
     table
         .write("bzmpop", "7.0.0", -5, behindTime, EFFECTS, SortedSetCommands::bzMPop)
         .flags(BLOCKING, MOVABLE_KEYS)
-        .add();
+        .add(CHANGES, MemoryCost.WAITING, popEvents(2));
   }
 
   // --- reading
@@ -626,5 +643,23 @@ final class SortedSetCommands implements CommandFamily {
   /** {@code BZMPOP timeout numkeys key ... MIN|MAX [COUNT n]} / as ZMPOP, waiting / as ZMPOP. */
   private static void bzMPop(ExecutionContext cx, Args args, ReplyWriter reply) {
     popFirst(cx, args, reply, 1);
+  }
+
+  /** The events of ZMPOP and BZMPOP, whose side follows the counted keys. */
+  private static KeyEvents popEvents(int countIndex) {
+    return events(
+        SORTED_SET,
+        args ->
+            args.is(countIndex + 1 + (int) args.longAt(countIndex), "MIN") ? "zpopmin" : "zpopmax");
+  }
+
+  private static String addEvent(Args args) {
+    // The options precede the scores, and no score is named INCR.
+    for (int i = 2; i < args.count() - 1; i++) {
+      if (args.is(i, "INCR")) {
+        return "zincr";
+      }
+    }
+    return "zadd";
   }
 }

@@ -2,6 +2,8 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.FAST;
+import static io.engramdb.node.command.EventClass.SORTED_SET;
+import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.OW;
@@ -10,13 +12,18 @@ import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
+import static io.engramdb.node.command.Traits.CHANGES;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.commands.SortedSetRange.Kind;
@@ -51,25 +58,32 @@ final class SortedSetRangeCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.SORTED_SET);
+    table.group(CommandGroup.SORTED_SET, FeatureVersion.INITIAL);
     List<KeySpec> read = List.of(KeySpec.key(1).with(RO, ACCESS));
-    table.read("zrange", "1.2.0", -4, read, SortedSetRangeCommands::zRange).add();
-    table.read("zrevrange", "1.2.0", -4, read, SortedSetRangeCommands::zRevRange).add();
-    table.read("zrangebyscore", "1.0.5", -4, read, SortedSetRangeCommands::zRangeByScore).add();
+    table.read("zrange", "1.2.0", -4, read, SortedSetRangeCommands::zRange).add(READS);
+    table.read("zrevrange", "1.2.0", -4, read, SortedSetRangeCommands::zRevRange).add(READS);
+    table
+        .read("zrangebyscore", "1.0.5", -4, read, SortedSetRangeCommands::zRangeByScore)
+        .add(READS);
     table
         .read("zrevrangebyscore", "2.2.0", -4, read, SortedSetRangeCommands::zRevRangeByScore)
-        .add();
-    table.read("zrangebylex", "2.8.9", -4, read, SortedSetRangeCommands::zRangeByLex).add();
-    table.read("zrevrangebylex", "2.8.9", -4, read, SortedSetRangeCommands::zRevRangeByLex).add();
-    table.read("zcount", "2.0.0", 4, read, SortedSetRangeCommands::zCount).flags(FAST).add();
-    table.read("zlexcount", "2.8.9", 4, read, SortedSetRangeCommands::zLexCount).flags(FAST).add();
+        .add(READS);
+    table.read("zrangebylex", "2.8.9", -4, read, SortedSetRangeCommands::zRangeByLex).add(READS);
+    table
+        .read("zrevrangebylex", "2.8.9", -4, read, SortedSetRangeCommands::zRevRangeByLex)
+        .add(READS);
+    table.read("zcount", "2.0.0", 4, read, SortedSetRangeCommands::zCount).flags(FAST).add(READS);
+    table
+        .read("zlexcount", "2.8.9", 4, read, SortedSetRangeCommands::zLexCount)
+        .flags(FAST)
+        .add(READS);
 
     List<KeySpec> stored =
         List.of(KeySpec.key(1).with(OW, UPDATE), KeySpec.key(2).with(RO, ACCESS));
     table
         .write("zrangestore", "6.2.0", -5, stored, EFFECTS, this::zRangeStore)
         .flags(DENYOOM)
-        .add();
+        .add(STORES, events(Shape.STORE, SORTED_SET, "zrangestore"));
     List<KeySpec> delete = List.of(KeySpec.key(1).with(RW, DELETE));
     table
         .write(
@@ -79,7 +93,7 @@ final class SortedSetRangeCommands implements CommandFamily {
             delete,
             VERBATIM,
             SortedSetRangeCommands::zRemRangeByRank)
-        .add();
+        .add(CHANGES, events(SORTED_SET, "zremrangebyrank"));
     table
         .write(
             "zremrangebyscore",
@@ -88,11 +102,11 @@ final class SortedSetRangeCommands implements CommandFamily {
             delete,
             VERBATIM,
             SortedSetRangeCommands::zRemRangeByScore)
-        .add();
+        .add(CHANGES, events(SORTED_SET, "zremrangebyscore"));
     table
         .write(
             "zremrangebylex", "2.8.9", 4, delete, EFFECTS, SortedSetRangeCommands::zRemRangeByLex)
-        .add();
+        .add(CHANGES, events(SORTED_SET, "zremrangebylex"));
   }
 
   /** Range and options of a request of the ZRANGE family. */

@@ -1,18 +1,22 @@
 package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.FAST;
+import static io.engramdb.node.command.EventClass.STREAM;
 import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
+import static io.engramdb.node.command.Traits.STORES;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
@@ -62,21 +66,21 @@ final class StreamClaimCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.STREAM);
+    table.group(CommandGroup.STREAM, FeatureVersion.INITIAL);
     List<KeySpec> update = List.of(KeySpec.key(1).with(RW, UPDATE));
     table
         .write("xclaim", "5.0.0", -6, update, EFFECTS, StreamClaimCommands::xClaim)
         .flags(FAST)
-        .add();
+        .add(STORES, KeyEvents.announced(STREAM));
     table
         .write("xnack", "8.8.0", -7, update, EFFECTS, StreamClaimCommands::xNack)
         .flags(FAST)
-        .add();
+        .add(STORES, KeyEvents.NONE);
     List<KeySpec> delete = List.of(KeySpec.key(1).with(RW, DELETE));
     table
         .write("xautoclaim", "6.2.0", -6, delete, EFFECTS, StreamClaimCommands::xAutoClaim)
         .flags(FAST)
-        .add();
+        .add(STORES, KeyEvents.announced(STREAM));
   }
 
   /** One execution: what is claimed, for whom. */

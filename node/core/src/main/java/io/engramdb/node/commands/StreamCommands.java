@@ -2,6 +2,8 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.FAST;
+import static io.engramdb.node.command.EventClass.STREAM;
+import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.RO;
@@ -9,7 +11,11 @@ import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
+import static io.engramdb.node.command.Traits.CHANGES;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -18,6 +24,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ByteRange;
@@ -75,21 +82,29 @@ final class StreamCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.STREAM);
+    table.group(CommandGroup.STREAM, FeatureVersion.INITIAL);
     List<KeySpec> read = key(RO, ACCESS);
-    table.read("xlen", "5.0.0", 2, key(RO), StreamCommands::xLen).flags(FAST).add();
-    table.read("xrange", "5.0.0", -4, read, StreamCommands::xRange).add();
-    table.read("xrevrange", "5.0.0", -4, read, StreamCommands::xRevRange).add();
+    table.read("xlen", "5.0.0", 2, key(RO), StreamCommands::xLen).flags(FAST).add(READS);
+    table.read("xrange", "5.0.0", -4, read, StreamCommands::xRange).add(READS);
+    table.read("xrevrange", "5.0.0", -4, read, StreamCommands::xRevRange).add(READS);
 
     List<KeySpec> update = key(RW, UPDATE);
-    table.write("xadd", "5.0.0", -5, update, EFFECTS, this::xAdd).flags(DENYOOM, FAST).add();
+    table
+        .write("xadd", "5.0.0", -5, update, EFFECTS, this::xAdd)
+        .flags(DENYOOM, FAST)
+        .add(STORES, MemoryCost.ASSEMBLED, events(STREAM, "xadd"));
     List<KeySpec> delete = key(RW, DELETE);
-    table.write("xdel", "5.0.0", -3, delete, VERBATIM, StreamCommands::xDel).flags(FAST).add();
-    table.write("xtrim", "5.0.0", -4, delete, EFFECTS, this::xTrim).add();
+    table
+        .write("xdel", "5.0.0", -3, delete, VERBATIM, StreamCommands::xDel)
+        .flags(FAST)
+        .add(CHANGES, events(STREAM, "xdel"));
+    table
+        .write("xtrim", "5.0.0", -4, delete, EFFECTS, this::xTrim)
+        .add(CHANGES, events(STREAM, "xtrim"));
     table
         .write("xsetid", "5.0.0", -3, update, VERBATIM, StreamCommands::xSetId)
         .flags(DENYOOM, FAST)
-        .add();
+        .add(STORES, events(STREAM, "xsetid"));
   }
 
   // --- adding

@@ -1,17 +1,21 @@
 package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.FAST;
+import static io.engramdb.node.command.EventClass.STREAM;
 import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
+import static io.engramdb.node.command.Traits.CHANGES;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
@@ -43,7 +47,7 @@ final class StreamDeletionCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.STREAM);
+    table.group(CommandGroup.STREAM, FeatureVersion.INITIAL);
     table
         .write(
             "xdelex",
@@ -53,7 +57,7 @@ final class StreamDeletionCommands implements CommandFamily {
             EFFECTS,
             StreamDeletionCommands::xDelEx)
         .flags(FAST)
-        .add();
+        .add(CHANGES, KeyEvents.announced(STREAM));
     table
         .write(
             "xackdel",
@@ -63,7 +67,7 @@ final class StreamDeletionCommands implements CommandFamily {
             EFFECTS,
             StreamDeletionCommands::xAckDel)
         .flags(FAST)
-        .add();
+        .add(CHANGES, KeyEvents.announced(STREAM));
   }
 
   /** {@code [KEEPREF | DELREF | ACKED] IDS count id ...}, in any order; the last IDS counts. */

@@ -2,6 +2,8 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.FAST;
+import static io.engramdb.node.command.EventClass.STREAM;
+import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.INSERT;
@@ -10,14 +12,20 @@ import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
+import static io.engramdb.node.command.Traits.CHANGES;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.ReplyWriter;
@@ -72,29 +80,36 @@ final class StreamGroupCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.STREAM);
+    table.group(CommandGroup.STREAM, FeatureVersion.INITIAL);
     List<KeySpec> update = key(1, RW, UPDATE);
-    table.write("xack", "5.0.0", -4, update, VERBATIM, StreamGroupCommands::xAck).flags(FAST).add();
-    table.read("xpending", "5.0.0", -3, key(1, RO, ACCESS), StreamGroupCommands::xPending).add();
+    table
+        .write("xack", "5.0.0", -4, update, VERBATIM, StreamGroupCommands::xAck)
+        .flags(FAST)
+        .add(CHANGES, KeyEvents.NONE);
+    table
+        .read("xpending", "5.0.0", -3, key(1, RO, ACCESS), StreamGroupCommands::xPending)
+        .add(READS);
 
-    table.within(table.container("xgroup", "5.0.0", -2).add());
+    table.within(table.container("xgroup", "5.0.0", -2).add(ON_ANCHOR));
     List<KeySpec> insert = key(2, RW, INSERT);
     List<KeySpec> delete = key(2, RW, DELETE);
     table
         .write("create", "5.0.0", -5, insert, EFFECTS, StreamGroupCommands::create)
         .flags(DENYOOM)
-        .add();
+        .add(STORES, events(STREAM, "xgroup-create"));
     table
         .write("createconsumer", "6.2.0", 5, insert, VERBATIM, StreamGroupCommands::createConsumer)
         .flags(DENYOOM)
-        .add();
+        .add(STORES, events(STREAM, "xgroup-createconsumer"));
     table
         .write("delconsumer", "5.0.0", 5, delete, VERBATIM, StreamGroupCommands::deleteConsumer)
-        .add();
-    table.write("destroy", "5.0.0", 4, delete, VERBATIM, StreamGroupCommands::destroy).add();
+        .add(CHANGES, events(STREAM, "xgroup-delconsumer"));
+    table
+        .write("destroy", "5.0.0", 4, delete, VERBATIM, StreamGroupCommands::destroy)
+        .add(CHANGES, events(STREAM, "xgroup-destroy"));
     table
         .write("setid", "5.0.0", -5, key(2, RW, UPDATE), EFFECTS, StreamGroupCommands::setId)
-        .add();
+        .add(CHANGES, events(STREAM, "xgroup-setid"));
     HelpReply.row(table, "5.0.0", "XGROUP", HELP);
     table.topLevel();
   }

@@ -6,13 +6,17 @@ import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
+import static io.engramdb.node.command.Traits.CHANGES;
+import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
@@ -56,13 +60,16 @@ final class StreamProducerCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.STREAM);
+    table.group(CommandGroup.STREAM, FeatureVersion.INITIAL);
     List<KeySpec> update = List.of(KeySpec.key(1).with(RW, UPDATE));
-    table.write("xcfgset", "8.6.0", -2, update, EFFECTS, this::xCfgSet).flags(FAST).add();
+    table
+        .write("xcfgset", "8.6.0", -2, update, EFFECTS, this::xCfgSet)
+        .flags(FAST)
+        .add(CHANGES, KeyEvents.NONE);
     table
         .write("xidmprecord", "8.6.2", 5, update, VERBATIM, StreamProducerCommands::xIdmpRecord)
         .flags(DENYOOM, FAST)
-        .add();
+        .add(STORES, KeyEvents.NONE);
   }
 
   /**

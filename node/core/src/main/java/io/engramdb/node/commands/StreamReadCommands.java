@@ -2,19 +2,25 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.BLOCKING;
 import static io.engramdb.node.command.CommandFlag.MOVABLE_KEYS;
+import static io.engramdb.node.command.EventClass.STREAM;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.Replication.EFFECTS;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.KeyWait;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.PendingEntry;
@@ -75,7 +81,7 @@ final class StreamReadCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.STREAM);
+    table.group(CommandGroup.STREAM, FeatureVersion.INITIAL);
     KeySpec read = KeySpec.afterKeyword("STREAMS", 1, -1, 1, 2).with(RO, ACCESS);
     table
         .read(
@@ -85,7 +91,7 @@ final class StreamReadCommands implements CommandFamily {
             List.of(read),
             (cx, args, reply) -> new Read().run(cx, args, reply))
         .flags(BLOCKING, MOVABLE_KEYS)
-        .add();
+        .add(READS, MemoryCost.WAITING);
     KeySpec group = KeySpec.afterKeyword("STREAMS", 4, -1, 1, 2).with(RO, ACCESS);
     table
         .write(
@@ -96,7 +102,7 @@ final class StreamReadCommands implements CommandFamily {
             EFFECTS,
             (cx, args, reply) -> new GroupRead().run(cx, args, reply))
         .flags(BLOCKING, MOVABLE_KEYS)
-        .add();
+        .add(STORES, MemoryCost.WAITING.growing(), KeyEvents.announced(STREAM));
   }
 
   /**

@@ -2,7 +2,10 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.RO;
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
+import static io.engramdb.node.command.Traits.READS;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -46,12 +49,12 @@ final class StreamReportCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.STREAM);
+    table.group(CommandGroup.STREAM, FeatureVersion.INITIAL);
     List<KeySpec> key = List.of(KeySpec.key(2).with(RO, ACCESS));
-    table.within(table.container("xinfo", "5.0.0", -2).add());
-    table.read("stream", "5.0.0", -3, key, StreamReportCommands::stream).add();
-    table.read("groups", "5.0.0", 3, key, StreamReportCommands::groups).add();
-    table.read("consumers", "5.0.0", 4, key, StreamReportCommands::consumers).add();
+    table.within(table.container("xinfo", "5.0.0", -2).add(ON_ANCHOR));
+    table.read("stream", "5.0.0", -3, key, StreamReportCommands::stream).add(READS);
+    table.read("groups", "5.0.0", 3, key, StreamReportCommands::groups).add(READS);
+    table.read("consumers", "5.0.0", 4, key, StreamReportCommands::consumers).add(READS);
     HelpReply.row(table, "5.0.0", "XINFO", HELP);
     table.topLevel();
   }

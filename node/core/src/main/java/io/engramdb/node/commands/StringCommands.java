@@ -3,6 +3,8 @@ package io.engramdb.node.commands;
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.FAST;
 import static io.engramdb.node.command.CommandFlag.MOVABLE_KEYS;
+import static io.engramdb.node.command.EventClass.STRING;
+import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.INSERT;
@@ -14,17 +16,28 @@ import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.KeyFlag.VARIABLE_FLAGS;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
+import static io.engramdb.node.command.ReplyMerge.FIRST;
+import static io.engramdb.node.command.ReplyMerge.KEY_ORDER;
+import static io.engramdb.node.command.Traits.CHANGES;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ColdReads;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents;
+import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.KeyUse;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.ValueLimits;
@@ -78,39 +91,61 @@ final class StringCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.STRING);
+    table.group(CommandGroup.STRING, FeatureVersion.INITIAL);
     List<KeySpec> read = key(RO, ACCESS);
     List<KeySpec> readAll = List.of(KeySpec.keys(1, -1, 1).with(RO, ACCESS));
-    table.read("get", "1.0.0", 2, read, StringCommands::get).flags(FAST).add();
-    table.read("getrange", "2.4.0", 4, read, StringCommands::getRange).add();
-    table.read("substr", "1.0.0", 4, read, StringCommands::getRange).add();
-    table.read("strlen", "2.2.0", 2, key(RO), StringCommands::strLen).flags(FAST).add();
-    table.read("digest", "8.4.0", 2, key(RO, ACCESS), StringCommands::digest).flags(FAST).add();
-    table.read("mget", "1.0.0", -2, readAll, StringCommands::mGet).flags(FAST).add();
+    table.read("get", "1.0.0", 2, read, StringCommands::get).flags(FAST).add(READS);
+    table.read("getrange", "2.4.0", 4, read, StringCommands::getRange).add(READS);
+    table.read("substr", "1.0.0", 4, read, StringCommands::getRange).add(READS);
+    table.read("strlen", "2.2.0", 2, key(RO), StringCommands::strLen).flags(FAST).add(READS);
+    table
+        .read("digest", "8.4.0", 2, key(RO, ACCESS), StringCommands::digest)
+        .flags(FAST)
+        .add(READS);
+    table
+        .read("mget", "1.0.0", -2, readAll, StringCommands::mGet)
+        .flags(FAST)
+        .add(READS, Routing.bySlot(KEY_ORDER));
     List<KeySpec> pair = List.of(KeySpec.keys(1, 2, 1).with(RO, ACCESS));
-    table.read("lcs", "7.0.0", -3, pair, LongestCommonSubsequence::lcs).add();
+    table.read("lcs", "7.0.0", -3, pair, LongestCommonSubsequence::lcs).add(READS);
 
     List<KeySpec> variable = key(RW, ACCESS, UPDATE, VARIABLE_FLAGS);
-    table.write("set", "1.0.0", -3, variable, EFFECTS, StringCommands::set).flags(DENYOOM).add();
+    table
+        .write("set", "1.0.0", -3, variable, EFFECTS, StringCommands::set)
+        .flags(DENYOOM)
+        .add(
+            STORES,
+            events(Shape.SET, STRING, "set"),
+            KeyUse.SET,
+            new ColdReads(SetOptions::readsOldValue));
     List<KeySpec> over = key(OW, UPDATE);
     table
         .write("setnx", "1.0.0", 3, key(OW, INSERT), VERBATIM, StringCommands::setNx)
         .flags(DENYOOM, FAST)
-        .add();
-    table.write("setex", "2.0.0", 4, over, EFFECTS, StringCommands::setEx).flags(DENYOOM).add();
-    table.write("psetex", "2.6.0", 4, over, EFFECTS, StringCommands::pSetEx).flags(DENYOOM).add();
+        .add(STORES, events(STRING, "set"));
+    table
+        .write("setex", "2.0.0", 4, over, EFFECTS, StringCommands::setEx)
+        .flags(DENYOOM)
+        .add(STORES, events(Shape.SET, STRING, "set"));
+    table
+        .write("psetex", "2.6.0", 4, over, EFFECTS, StringCommands::pSetEx)
+        .flags(DENYOOM)
+        .add(STORES, events(Shape.SET, STRING, "set"));
     List<KeySpec> pairs = List.of(KeySpec.keys(1, -1, 2).with(OW, UPDATE));
     List<KeySpec> newPairs = List.of(KeySpec.keys(1, -1, 2).with(OW, INSERT));
-    table.write("mset", "1.0.1", -3, pairs, VERBATIM, StringCommands::mSet).flags(DENYOOM).add();
+    table
+        .write("mset", "1.0.1", -3, pairs, VERBATIM, StringCommands::mSet)
+        .flags(DENYOOM)
+        .add(STORES, Routing.bySlot(FIRST), events(Shape.PAIRS, STRING, "set"));
     table
         .write("msetnx", "1.0.1", -3, newPairs, VERBATIM, StringCommands::mSetNx)
         .flags(DENYOOM)
-        .add();
+        .add(STORES, events(Shape.PAIRS, STRING, "set"));
     List<KeySpec> countedPairs = List.of(KeySpec.countedPairsAt(1).with(OW, UPDATE));
     table
         .write("msetex", "8.4.0", -4, countedPairs, EFFECTS, StringCommands::mSetEx)
         .flags(DENYOOM, MOVABLE_KEYS)
-        .add();
+        .add(STORES, events(Shape.COUNTED_PAIRS, STRING, "set"));
     registerUpdates(table);
     registerCounters(table);
   }
@@ -120,29 +155,32 @@ final class StringCommands implements CommandFamily {
     table
         .write("getset", "1.0.0", 3, exchange, VERBATIM, StringCommands::getSet)
         .flags(DENYOOM, FAST)
-        .add();
-    table.write("getex", "6.2.0", -2, exchange, EFFECTS, StringCommands::getEx).flags(FAST).add();
+        .add(STORES, events(STRING, "set"));
+    table
+        .write("getex", "6.2.0", -2, exchange, EFFECTS, StringCommands::getEx)
+        .flags(FAST)
+        .add(CHANGES, KeyEvents.EXPIRY);
     table
         .write("getdel", "6.2.0", 2, key(RW, ACCESS, DELETE), EFFECTS, StringCommands::getDel)
         .flags(FAST)
-        .add();
+        .add(CHANGES, KeyEvents.REMOVAL);
     table
         .write(
             "delex", "8.4.0", -2, key(RW, DELETE, VARIABLE_FLAGS), EFFECTS, StringCommands::delEx)
         .flags(FAST)
-        .add();
+        .add(CHANGES, KeyEvents.REMOVAL, KeyUse.DELEX, new ColdReads(args -> args.count() > 2));
     table
         .write("delifeq", "9.0.0", 3, key(RM, DELETE), EFFECTS, StringCommands::delIfEq)
         .flags(FAST)
-        .add();
+        .add(CHANGES, KeyEvents.REMOVAL);
     table
         .write("append", "2.0.0", 3, key(RW, INSERT), VERBATIM, this::append)
         .flags(DENYOOM, FAST)
-        .add();
+        .add(STORES, events(STRING, "append"));
     table
         .write("setrange", "2.2.0", 4, key(RW, UPDATE), VERBATIM, this::setRange)
         .flags(DENYOOM)
-        .add();
+        .add(STORES, events(STRING, "setrange"));
   }
 
   private static void registerCounters(CommandTable.Builder table) {
@@ -150,27 +188,27 @@ final class StringCommands implements CommandFamily {
     table
         .write("incr", "1.0.0", 2, count, VERBATIM, StringCommands::incr)
         .flags(DENYOOM, FAST)
-        .add();
+        .add(STORES, events(STRING, "incrby"));
     table
         .write("decr", "1.0.0", 2, count, VERBATIM, StringCommands::decr)
         .flags(DENYOOM, FAST)
-        .add();
+        .add(STORES, events(STRING, "incrby"));
     table
         .write("incrby", "1.0.0", 3, count, VERBATIM, StringCommands::incrBy)
         .flags(DENYOOM, FAST)
-        .add();
+        .add(STORES, events(STRING, "incrby"));
     table
         .write("decrby", "1.0.0", 3, count, VERBATIM, StringCommands::decrBy)
         .flags(DENYOOM, FAST)
-        .add();
+        .add(STORES, events(STRING, "incrby"));
     table
         .write("incrbyfloat", "2.6.0", 3, count, EFFECTS, StringCommands::incrByFloat)
         .flags(DENYOOM, FAST)
-        .add();
+        .add(STORES, events(STRING, "incrbyfloat"));
     table
         .write("increx", "8.8.0", -2, count, EFFECTS, BoundedIncrement::incrEx)
         .flags(DENYOOM, FAST)
-        .add();
+        .add(STORES, new KeyEvents(Shape.UPDATE, STRING, BoundedIncrement::event));
   }
 
   // --- reading

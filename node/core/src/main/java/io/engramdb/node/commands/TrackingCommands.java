@@ -3,6 +3,7 @@ package io.engramdb.node.commands;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.Traits.KEYLESS;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.Invariant;
@@ -12,7 +13,10 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
+import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.TrackingState;
 import io.engramdb.node.command.TrackingState.Choice;
 import io.engramdb.node.pubsub.MessageHub;
@@ -41,10 +45,22 @@ final class TrackingCommands {
 
   /** Adds the rows; they stand within CLIENT. */
   void register(CommandTable.Builder table) {
-    table.other("caching", "6.0.0", 3, this::caching).flags(NOSCRIPT, LOADING, STALE).add();
-    table.other("getredir", "6.0.0", 2, this::getRedir).flags(NOSCRIPT, LOADING, STALE).add();
-    table.other("tracking", "6.0.0", -3, this::tracking).flags(NOSCRIPT, LOADING, STALE).add();
-    table.other("trackinginfo", "6.2.0", 2, this::info).flags(NOSCRIPT, LOADING, STALE).add();
+    table
+        .other("caching", "6.0.0", 3, this::caching)
+        .flags(NOSCRIPT, LOADING, STALE)
+        .add(KEYLESS, Routing.of(Policy.CACHING));
+    table
+        .other("getredir", "6.0.0", 2, this::getRedir)
+        .flags(NOSCRIPT, LOADING, STALE)
+        .add(KEYLESS, Routing.ANY_NODE);
+    table
+        .other("tracking", "6.0.0", -3, this::tracking)
+        .flags(NOSCRIPT, LOADING, STALE)
+        .add(KEYLESS, Routing.of(Policy.LISTEN), MemoryCost.COPIED_TWICE);
+    table
+        .other("trackinginfo", "6.2.0", 2, this::info)
+        .flags(NOSCRIPT, LOADING, STALE)
+        .add(KEYLESS, Routing.ANY_NODE);
   }
 
   /** The options of CLIENT TRACKING as they stand in the request. */

@@ -4,11 +4,16 @@ import static io.engramdb.node.command.CommandFlag.ALLOW_BUSY;
 import static io.engramdb.node.command.CommandFlag.FAST;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
+import static io.engramdb.node.command.CommandFlag.RUNS_IN_MULTI;
 import static io.engramdb.node.command.CommandFlag.SKIP_SLOWLOG;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.Traits.KEYLESS;
+import static io.engramdb.node.command.Traits.READS;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.ColdReads;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
@@ -16,7 +21,10 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
+import io.engramdb.node.command.Routing.Policy;
 import java.util.List;
 
 /**
@@ -29,28 +37,28 @@ public final class TransactionCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.TRANSACTIONS);
+    table.group(CommandGroup.TRANSACTIONS, FeatureVersion.INITIAL);
     List<KeySpec> watched = List.of(KeySpec.keys(1, -1, 1).with(KeyFlag.RO));
     table
         .other("multi", "1.2.0", 1, TransactionCommands::multi)
-        .flags(NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY)
-        .add();
+        .flags(NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, RUNS_IN_MULTI)
+        .add(KEYLESS, Routing.of(Policy.MULTI));
     table
         .other("exec", "1.2.0", 1, TransactionCommands::exec)
-        .flags(NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG)
-        .add();
+        .flags(NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG, RUNS_IN_MULTI)
+        .add(KEYLESS, Routing.of(Policy.EXEC));
     table
         .other("discard", "2.0.0", 1, TransactionCommands::discard)
-        .flags(NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY)
-        .add();
+        .flags(NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, RUNS_IN_MULTI)
+        .add(KEYLESS, Routing.of(Policy.DISCARD));
     table
         .keyed("watch", "2.2.0", -2, watched, TransactionCommands::watch)
-        .flags(NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY)
-        .add();
+        .flags(NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, RUNS_IN_MULTI)
+        .add(READS, Routing.of(Policy.WATCH), MemoryCost.REGISTERED, ColdReads.NONE);
     table
         .other("unwatch", "2.2.0", 1, TransactionCommands::unwatch)
         .flags(NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY)
-        .add();
+        .add(KEYLESS, Routing.of(Policy.UNWATCH));
   }
 
   /** {@code MULTI}: OK; no effects; O(1). A nested one is an error, and the first goes on. */

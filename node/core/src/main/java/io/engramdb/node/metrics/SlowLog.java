@@ -62,7 +62,7 @@ public final class SlowLog {
             nextId++,
             nowMs / 1000,
             elapsedUsec,
-            wordsOf(args),
+            wordsOf(spec, args),
             client.address,
             Excerpt.of(client.name)));
     trim();
@@ -74,7 +74,7 @@ public final class SlowLog {
     }
   }
 
-  private static List<Bytes> wordsOf(Args args) {
+  private static List<Bytes> wordsOf(CommandSpec spec, Args args) {
     int count = args.count();
     int kept = Math.min(count, MAX_WORDS);
     List<Bytes> words = new ArrayList<>(kept);
@@ -82,7 +82,7 @@ public final class SlowLog {
       if (i == MAX_WORDS - 1 && count > MAX_WORDS) {
         words.add(Bytes.utf8("... (" + (count - i) + " more arguments)"));
       } else {
-        words.add(isSecret(args, i) ? REDACTED : cut(args, i));
+        words.add(spec.secrets().includes(args, i) ? REDACTED : cut(args, i));
       }
     }
     return words;
@@ -99,32 +99,6 @@ public final class SlowLog {
     System.arraycopy(args.array(), args.offset(word), bytes, 0, MAX_WORD_BYTES);
     System.arraycopy(tail, 0, bytes, MAX_WORD_BYTES, tail.length);
     return Bytes.wrap(bytes);
-  }
-
-  /** Whether that word of a request is a password, or may be one. */
-  public static boolean isSecret(Args args, int word) {
-    if (args.is(0, "AUTH")) {
-      return word > 0;
-    }
-    if (args.is(0, "ACL")) {
-      return word > 1 && args.is(1, "SETUSER");
-    }
-    if (args.is(0, "CONFIG")) {
-      return word > 2
-          && (args.is(word - 1, "REQUIREPASS")
-              || args.is(word - 1, "MASTERAUTH")
-              || args.is(word - 1, "PRIMARYAUTH")
-              || args.is(word - 1, "IAM-ACCESS-KEYS")
-              || args.is(word - 1, "TLS-KEY-FILE-PASS"));
-    }
-    if (args.is(0, "MIGRATE")) {
-      return word > 6
-          && (args.is(word - 1, "AUTH")
-              || args.is(word - 1, "AUTH2")
-              || args.is(word - 2, "AUTH2"));
-    }
-    return args.is(0, "HELLO")
-        && (word > 2 && args.is(word - 1, "AUTH") || word > 3 && args.is(word - 2, "AUTH"));
   }
 
   /** Entries, newest first; at most {@code limit}. */

@@ -1,14 +1,15 @@
 package io.engramdb.node.pubsub;
 
-import static io.engramdb.node.pubsub.EventClass.GENERIC;
-import static io.engramdb.node.pubsub.EventClass.HASH;
-import static io.engramdb.node.pubsub.EventClass.LIST;
-import static io.engramdb.node.pubsub.EventClass.SET;
-import static io.engramdb.node.pubsub.EventClass.SORTED_SET;
-import static io.engramdb.node.pubsub.EventClass.STREAM;
-import static io.engramdb.node.pubsub.EventClass.STRING;
+import static io.engramdb.node.command.EventClass.GENERIC;
+import static io.engramdb.node.command.EventClass.HASH;
+import static io.engramdb.node.command.EventClass.LIST;
+import static io.engramdb.node.command.EventClass.SET;
+import static io.engramdb.node.command.EventClass.SORTED_SET;
+import static io.engramdb.node.command.EventClass.STREAM;
+import static io.engramdb.node.command.EventClass.STRING;
 
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.EventClass;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -3,11 +3,12 @@ package io.engramdb.node.pubsub;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
-import io.engramdb.node.pubsub.EventRules.Rule;
+import io.engramdb.node.command.EventClass;
+import io.engramdb.node.command.KeyEvents;
+import io.engramdb.node.command.KeyEvents.Shape;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Publishes keyspace events ({@code notify-keyspace-events}), on this node alone.
  *
  * <p>While a command runs, this class notes what happens to each key. When the command has run, its
- * row in {@link EventRules} says which events that makes. Expired and missed keys are reported at
- * once. All events leave through the {@link Outbox}, after the record of the change is committed.
- * Shard thread only.
+ * {@link KeyEvents} say which events that makes. Expired and missed keys are reported at once. All
+ * events leave through the {@link Outbox}, after the record of the change is committed. Shard
+ * thread only.
  */
 final class KeyspaceEvents {
 
@@ -51,9 +52,6 @@ final class KeyspaceEvents {
   private final Predicate<byte[]> hidden;
 
   private final Map<Place, Changes> noted = new LinkedHashMap<>();
-  private final Map<CommandSpec, Rule> rules = new IdentityHashMap<>();
-  private static final Rule NO_EVENT =
-      new Rule(EventRules.Shape.EACH_KEY, EventClass.GENERIC, args -> "");
 
   private int classes;
   private boolean byKey;
@@ -90,8 +88,7 @@ final class KeyspaceEvents {
 
   void begin(CommandSpec spec) {
     noted.clear();
-    CommandSpec outer = spec.container();
-    looksOnly = outer != null && outer.name().equals("object");
+    looksOnly = spec.events().shape() == Shape.NO_MISSES;
   }
 
   private Changes note(int database, byte[] key) {
@@ -167,27 +164,21 @@ final class KeyspaceEvents {
     if (noted.isEmpty()) {
       return;
     }
-    Rule rule = rules.computeIfAbsent(spec, KeyspaceEvents::ruleOf);
-    if (rule != NO_EVENT) {
-      switch (rule.shape()) {
-        case PAIRS -> tellPairs(rule, args, database, 1, args.count());
-        case COUNTED_PAIRS -> tellPairs(rule, args, database, 2, 2 + 2 * (int) args.longAt(1));
-        case RENAME -> tellTwo(args, database, "rename_from", "rename_to");
-        case MOVE -> tellMove(args, database);
-        case OUT_AND_IN -> tellOutAndIn(args, database);
-        case IN_AND_OUT -> tellInAndOut(rule, args, database);
-        default -> noted.forEach((place, changes) -> tellOne(rule, args, place, changes));
-      }
+    KeyEvents rule = spec.events();
+    switch (rule.shape()) {
+      case NO_WRITE, NO_MISSES, NONE -> {}
+      case PAIRS -> tellPairs(rule, args, database, 1, args.count());
+      case COUNTED_PAIRS -> tellPairs(rule, args, database, 2, 2 + 2 * (int) args.longAt(1));
+      case RENAME -> tellTwo(args, database, "rename_from", "rename_to");
+      case MOVE -> tellMove(args, database);
+      case OUT_AND_IN -> tellOutAndIn(args, database);
+      case IN_AND_OUT -> tellInAndOut(rule, args, database);
+      default -> noted.forEach((place, changes) -> tellOne(rule, args, place, changes));
     }
     noted.clear();
   }
 
-  private static Rule ruleOf(CommandSpec spec) {
-    Rule rule = EventRules.of(spec.fullName());
-    return rule == null ? NO_EVENT : rule;
-  }
-
-  private void tellOne(Rule rule, Args args, Place place, Changes changes) {
+  private void tellOne(KeyEvents rule, Args args, Place place, Changes changes) {
     switch (rule.shape()) {
       case REMOVE -> tellGone(place, changes);
       case EXPIRY -> {
@@ -217,12 +208,12 @@ final class KeyspaceEvents {
       }
       default -> {
         tellNew(place, changes);
-        boolean overdue = rule.shape() == EventRules.Shape.RESTORE && changes.gone;
-        if (rule.shape() != EventRules.Shape.OTHERS && !overdue) {
+        boolean overdue = rule.shape() == Shape.RESTORE && changes.gone;
+        if (rule.shape() != Shape.ANNOUNCED && !overdue) {
           tell(rule.group(), rule.event(args), place);
         }
         changes.others.forEach(event -> tell(rule.group(), event, place));
-        if (rule.shape() == EventRules.Shape.SET && changes.expirySet) {
+        if (rule.shape() == Shape.SET && changes.expirySet) {
           tell(EventClass.GENERIC, "expire", place);
         }
         tellGone(place, changes);
@@ -243,7 +234,7 @@ final class KeyspaceEvents {
     }
   }
 
-  private void tellPairs(Rule rule, Args args, int database, int from, int to) {
+  private void tellPairs(KeyEvents rule, Args args, int database, int from, int to) {
     for (int i = from; i + 1 < to; i += 2) {
       Place place = new Place(database, args.bytes(i));
       Changes changes = noted.get(place);
@@ -283,7 +274,7 @@ final class KeyspaceEvents {
     }
   }
 
-  private void tellInAndOut(Rule rule, Args args, int database) {
+  private void tellInAndOut(KeyEvents rule, Args args, int database) {
     Place source = new Place(database, args.bytes(1));
     Place target = new Place(database, args.bytes(2));
     // RPOPLPUSH names no sides.

@@ -5,6 +5,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.GlobPattern;
+import io.engramdb.node.command.Secrets;
 import io.engramdb.node.command.Subscriptions.Kind;
 import io.engramdb.node.command.TrackingState;
 import io.engramdb.node.metrics.NodeMetrics;
@@ -229,8 +230,8 @@ public final class MessageHub {
    *
    * @param fromScript a script has called it
    */
-  public void ran(Args args, ClientState client, boolean fromScript) {
-    MonitorLine line = new MonitorLine(args, client, fromScript, Instant.now());
+  public void ran(Args args, Secrets secrets, ClientState client, boolean fromScript) {
+    MonitorLine line = new MonitorLine(args, secrets, client, fromScript, Instant.now());
     for (ConnectedClient monitor : monitors) {
       outbox.addEarly(monitor, line);
     }

@@ -4,7 +4,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.PushMessage;
 import io.engramdb.node.command.ReplyWriter;
-import io.engramdb.node.metrics.SlowLog;
+import io.engramdb.node.command.Secrets;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Locale;
@@ -25,7 +25,7 @@ final class MonitorLine extends PushMessage {
    *
    * @param fromScript a script has called the command, and not the client itself
    */
-  MonitorLine(Args args, ClientState client, boolean fromScript, Instant now) {
+  MonitorLine(Args args, Secrets secrets, ClientState client, boolean fromScript, Instant now) {
     StringBuilder text = new StringBuilder();
     text.append(now.getEpochSecond())
         .append(String.format(Locale.ROOT, ".%06d", now.getNano() / 1000 % MICROS_PER_SECOND))
@@ -40,7 +40,7 @@ final class MonitorLine extends PushMessage {
         break;
       }
       text.append(" \"");
-      quote(text, SlowLog.isSecret(args, i) ? REDACTED : args.text(i));
+      quote(text, secrets.includes(args, i) ? REDACTED : args.text(i));
       text.append('"');
     }
     line = text.toString().getBytes(StandardCharsets.US_ASCII);

@@ -6,7 +6,6 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.GlobPattern;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
-import io.engramdb.node.command.KeyUse;
 import java.util.List;
 import java.util.Set;
 
@@ -91,7 +90,7 @@ final class RightsJudge {
     for (int i = 0; i < specs.size() && !denied; i++) {
       KeySpec keys = specs.get(i);
       if (!keys.flags().contains(KeyFlag.NOT_KEY)) {
-        access = access(keys.flags());
+        access = access(spec.keyFlags(keys, args));
         keys.visit(args, visitor);
       }
     }
@@ -117,8 +116,7 @@ final class RightsJudge {
     return false;
   }
 
-  private int access(Set<KeyFlag> declared) {
-    Set<KeyFlag> flags = KeyUse.flags(declared, args);
+  private static int access(Set<KeyFlag> flags) {
     int wanted = flags.contains(KeyFlag.ACCESS) ? KeyRule.READ : 0;
     boolean writes =
         flags.contains(KeyFlag.UPDATE)
@@ -130,12 +128,11 @@ final class RightsJudge {
   // --- channels
 
   private boolean mayUseChannels(CommandSpec spec) {
-    return switch (spec.name()) {
-      case "publish", "spublish" -> mayUse(1, 2, false);
-      case "subscribe", "ssubscribe" -> mayUse(1, args.count(), false);
-      case "psubscribe" -> mayUse(1, args.count(), true);
-      default -> true;
-    };
+    if (spec.has(CommandFlag.PUBLISHES)) {
+      return mayUse(1, 2, false);
+    }
+    boolean patterns = spec.has(CommandFlag.SUBSCRIBES_PATTERNS);
+    return !(patterns || spec.has(CommandFlag.SUBSCRIBES)) || mayUse(1, args.count(), patterns);
   }
 
   private boolean mayUse(int from, int to, boolean patterns) {

@@ -15,8 +15,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ReplicaReads {
 
-  private static final Set<String> SLOT_LISTINGS = Set.of("countkeysinslot", "getkeysinslot");
-
   private final Supplier<ReadBarrier> barriers;
   private final BooleanSupplier replacesRedirects;
   private volatile Set<String> users = Set.of();
@@ -62,6 +60,6 @@ public final class ReplicaReads {
     return spec.usesData()
         || !spec.keys().isEmpty()
         || spec.group() == CommandGroup.SCRIPTING
-        || SLOT_LISTINGS.contains(spec.name());
+        || spec.has(CommandFlag.LISTS_KEYS);
   }
 }

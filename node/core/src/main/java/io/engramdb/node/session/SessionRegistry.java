@@ -4,6 +4,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientDirectory;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.ReplyPages;
@@ -275,7 +276,7 @@ public final class SessionRegistry implements ClientDirectory {
     if (pausedUntilMs == 0 || spec == null || shard.nowMs() >= pausedUntilMs) {
       return false;
     }
-    if (spec.fullName().equals("client|unpause") || client.isReplica() || client.onSentinelPort) {
+    if (spec.has(CommandFlag.WHILE_PAUSED) || client.isReplica() || client.onSentinelPort) {
       return false;
     }
     if (!spec.acceptsWords(args.count())) {

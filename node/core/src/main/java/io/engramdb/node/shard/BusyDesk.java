@@ -91,7 +91,7 @@ public final class BusyDesk {
   private @Nullable CommandError refuse(CommandSpec spec, Args args, ClientState client) {
     boolean served =
         spec.has(CommandFlag.ALLOW_BUSY)
-            && !spec.name().equals("watch")
+            && spec.keys().isEmpty()
             && (!isShutdown(spec) || mentionsNoSave(args));
     LongScript waiting = script;
     return served || waiting == null ? null : waiting.busy();

@@ -117,7 +117,7 @@ public final class CommandExecutor implements TransactionPort {
 
   void install(CommandSet commands) {
     table = commands.table().forClients();
-    checks = commands.checks();
+    checks = VersionCheck.addTo(commands, keyspaces, stateCheck).checks();
     listener = commands.listener();
     scriptCalls =
         new ScriptCalls(

@@ -4,6 +4,7 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.TransactionState.Queued;
@@ -12,7 +13,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,19 +26,6 @@ public final class HeldKeys {
 
   private record Place(int database, Bytes key) {}
 
-  /** What changes keys without naming them. */
-  private static final Set<String> ALL_KEYS = Set.of("flushall", "flushdb", "swapdb");
-
-  /** These wait for a handover to end: they would miss the keys of slots that then come back. */
-  private static final Set<String> LIST_KEYS =
-      Set.of(
-          "scan",
-          "keys",
-          "dbsize",
-          "randomkey",
-          "cluster|countkeysinslot",
-          "cluster|getkeysinslot");
-
   private final Keyspaces keyspaces;
   private final Map<Place, Integer> held = new HashMap<>();
   private SlotSet heldSlots = SlotSet.NONE;
@@ -49,7 +36,6 @@ public final class HeldKeys {
   // The request at hand, for the visitor below.
   private Args request = new Args();
   private int database;
-  private boolean anyKey;
   private boolean anyHeld;
 
   private final KeySpec.PlaceVisitor visitor = this::visitKey;
@@ -133,7 +119,8 @@ public final class HeldKeys {
     if (heldSlots.isEmpty() || !spec.acceptsWords(args.count())) {
       return false;
     }
-    if (keyspaces.slots().leaving() != null && LIST_KEYS.contains(spec.fullName())) {
+    // A listing would miss the keys of slots that come back after the handover.
+    if (keyspaces.slots().leaving() != null && spec.has(CommandFlag.LISTS_KEYS)) {
       return true;
     }
     request = args;
@@ -156,16 +143,14 @@ public final class HeldKeys {
       return false;
     }
     request = args;
-    anyKey = false;
     anyHeld = false;
     for (KeySpec keys : spec.keys()) {
       keys.visit(args, visitor);
     }
-    return anyHeld || (!anyKey && ALL_KEYS.contains(spec.name()));
+    return anyHeld || spec.has(CommandFlag.CHANGES_ALL_KEYS);
   }
 
   private void visitKey(int place) {
-    anyKey = true;
     anyHeld |= held.containsKey(new Place(database, request.bytes(place)));
   }
 }

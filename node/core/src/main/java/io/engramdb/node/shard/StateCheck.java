@@ -78,15 +78,13 @@ final class StateCheck {
       return false;
     }
     if (!spec.isExec()) {
-      return isAcl(spec);
+      return spec.has(CommandFlag.CHANGES_CATALOG);
     }
     return !client.transaction.changesData()
         && client.transaction.queue().stream()
-            .allMatch(queued -> !queued.spec().isLogged() || isAcl(queued.spec()));
-  }
-
-  private static boolean isAcl(CommandSpec spec) {
-    return spec.fullName().startsWith("acl|");
+            .allMatch(
+                queued ->
+                    !queued.spec().isLogged() || queued.spec().has(CommandFlag.CHANGES_CATALOG));
   }
 
   /** Whether this is a primary that has the data of another server, which says when they change. */

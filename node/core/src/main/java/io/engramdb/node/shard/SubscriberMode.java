@@ -2,6 +2,7 @@ package io.engramdb.node.shard;
 
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import org.jspecify.annotations.Nullable;
 
@@ -12,26 +13,15 @@ final class SubscriberMode {
 
   /** Hardly anything: null if it is allowed. */
   static @Nullable CommandError refuse(CommandSpec spec, ClientState client) {
-    if (client.protocol != 2 || !client.subscriptions.any()) {
+    if (client.protocol != 2
+        || !client.subscriptions.any()
+        || spec.has(CommandFlag.WHILE_SUBSCRIBED)) {
       return null;
     }
-    return switch (spec.fullName()) {
-      case "ping",
-          "subscribe",
-          "psubscribe",
-          "ssubscribe",
-          "unsubscribe",
-          "punsubscribe",
-          "sunsubscribe",
-          "quit",
-          "reset" ->
-          null;
-      default ->
-          CommandError.err(
-              "Can't execute '"
-                  + spec.fullName()
-                  + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed"
-                  + " in this context");
-    };
+    return CommandError.err(
+        "Can't execute '"
+            + spec.fullName()
+            + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed"
+            + " in this context");
   }
 }

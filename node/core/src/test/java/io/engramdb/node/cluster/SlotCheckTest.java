@@ -1,15 +1,21 @@
 package io.engramdb.node.cluster;
 
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
+import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.engramdb.node.base.Allocated;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.Replication;
 import java.nio.charset.StandardCharsets;
@@ -23,9 +29,10 @@ class SlotCheckTest {
   private static final ClusterNode B =
       new ClusterNode("b".repeat(40), "10.0.0.2", "b.example", 7002, 17002, "z2", true);
 
-  private final CommandTable.Builder builder = new CommandTable.Builder();
+  private final CommandTable.Builder builder =
+      new CommandTable.Builder().group(CommandGroup.GENERIC, FeatureVersion.INITIAL);
   private final CommandSpec get =
-      builder.read("get", "1.0.0", 2, List.of(KeySpec.key(1)), (c, a, r) -> {}).add();
+      builder.read("get", "1.0.0", 2, List.of(KeySpec.key(1)), (c, a, r) -> {}).add(READS);
   private final CommandSpec mset =
       builder
           .write(
@@ -35,9 +42,11 @@ class SlotCheckTest {
               List.of(KeySpec.keys(1, -1, 2)),
               Replication.VERBATIM,
               (c, a, r) -> {})
-          .add();
-  private final CommandSpec eval = builder.other("ping", "1.0.0", -1, (c, a, r) -> {}).add();
-  private final CommandSpec exec = builder.other("exec", "1.0.0", 1, (c, a, r) -> {}).add();
+          .add(STORES, KeyEvents.NONE);
+  private final CommandSpec eval =
+      builder.other("ping", "1.0.0", -1, (c, a, r) -> {}).add(ON_ANCHOR);
+  private final CommandSpec exec =
+      builder.other("exec", "1.0.0", 1, (c, a, r) -> {}).add(ON_ANCHOR);
 
   private final ClientState client = new ClientState(1, "", "", 0);
   private ClusterView view = view(A, A, true, true);

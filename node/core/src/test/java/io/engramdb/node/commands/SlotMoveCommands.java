@@ -1,5 +1,7 @@
 package io.engramdb.node.commands;
 
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
+
 import io.engramdb.node.cluster.ClusterView;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandFamily;
@@ -38,14 +40,14 @@ public final class SlotMoveCommands {
     ShardServices services = new ShardServices(null, null, control, null, null, null, null, view);
     return table -> {
       new ReplicationCommands(services).register(table);
-      table.other("ping", "1.0.0", 1, (_, _, reply) -> reply.simple("PONG")).add();
+      table.other("ping", "1.0.0", 1, (_, _, reply) -> reply.simple("PONG")).add(ON_ANCHOR);
       table
           .other(
               "info",
               "1.0.0",
               2,
               (_, _, reply) -> reply.bulk("raft_commit_index:" + commitIndex.getAsLong()))
-          .add();
+          .add(ON_ANCHOR);
       new ClusterCommands(services).register(table);
     };
   }

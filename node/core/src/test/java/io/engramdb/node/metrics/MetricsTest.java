@@ -1,23 +1,33 @@
 package io.engramdb.node.metrics;
 
+import static io.engramdb.node.command.Traits.ON_ANCHOR;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandFlag;
+import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.Secrets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class MetricsTest {
 
-  private final CommandTable.Builder builder = new CommandTable.Builder();
-  private final CommandSpec ping = builder.other("ping", "1.0.0", -1, (c, a, r) -> {}).add();
+  private final CommandTable.Builder builder =
+      new CommandTable.Builder().group(CommandGroup.CONNECTION, FeatureVersion.INITIAL);
+  private final CommandSpec ping =
+      builder.other("ping", "1.0.0", -1, (c, a, r) -> {}).add(ON_ANCHOR);
   private final CommandSpec secret =
-      builder.other("auth", "1.0.0", -2, (c, a, r) -> {}).flags(CommandFlag.SKIP_SLOWLOG).add();
+      builder
+          .other("auth", "1.0.0", -2, (c, a, r) -> {})
+          .flags(CommandFlag.SKIP_SLOWLOG)
+          .add(ON_ANCHOR);
   private final ClientState client = new ClientState(7, "1.2.3.4:5", "1.2.3.4:6", 0);
 
   @Test
@@ -101,8 +111,10 @@ class MetricsTest {
   void theSlowLogHoldsNoPasswords() {
     SlowLog log = new SlowLog();
     log.setThresholdUsec(0);
-    log.offer(ping, Args.of("config", "SET", "maxmemory", "1", "RequirePass", "pw"), client, 1, 1);
-    log.offer(ping, Args.of("HELLO", "3", "auth", "user", "pw", "SETNAME", "n"), client, 1, 1);
+    Secrets options = Secrets.ofOptions(2, Map.of("REQUIREPASS", 1, "AUTH", 2));
+    CommandSpec spec = builder.other("x", "1.0.0", -1, (c, a, r) -> {}).add(ON_ANCHOR, options);
+    log.offer(spec, Args.of("config", "SET", "maxmemory", "1", "RequirePass", "pw"), client, 1, 1);
+    log.offer(spec, Args.of("HELLO", "3", "auth", "user", "pw", "SETNAME", "n"), client, 1, 1);
     assertEquals("[HELLO, 3, auth, (redacted), (redacted), SETNAME, n]", words(log, 0));
     assertEquals("[config, SET, maxmemory, 1, RequirePass, (redacted)]", words(log, 1));
   }

@@ -75,7 +75,16 @@ final class TestShard {
 
   /** With an interpreter of its own. */
   TestShard(int protocol, long nowMs, long seed, ScriptHost scripts) {
-    table = table(limits, scripts);
+    this(protocol, nowMs, seed, scripts, _ -> {});
+  }
+
+  /** With additional commands. */
+  TestShard(CommandFamily more) {
+    this(2, 1_000_000, 1, SCRIPTS, more);
+  }
+
+  private TestShard(int protocol, long nowMs, long seed, ScriptHost scripts, CommandFamily more) {
+    table = table(limits, scripts, more);
     scheduler = new ManualScheduler(nowMs);
     client.protocol = protocol;
     client.authenticated = true;
@@ -98,10 +107,14 @@ final class TestShard {
   }
 
   static CommandTable table(ValueLimits limits) {
-    return table(limits, SCRIPTS);
+    return table(limits, SCRIPTS, _ -> {});
   }
 
-  private static CommandTable table(ValueLimits limits, ScriptHost scripts) {
+  CommandTable table() {
+    return table;
+  }
+
+  private static CommandTable table(ValueLimits limits, ScriptHost scripts, CommandFamily more) {
     CommandTable.Builder builder = new CommandTable.Builder();
     List<CommandFamily> families = new ArrayList<>(AllCommands.dataFamilies(limits));
     if (families.stream().noneMatch(family -> family instanceof TransactionCommands)) {
@@ -109,7 +122,7 @@ final class TestShard {
     }
     families.addAll(AllCommands.scriptFamilies(scripts));
     families.forEach(family -> family.register(builder));
-    return builder.build();
+    return builder.include(more).build();
   }
 
   Keyspaces keyspaces() {

@@ -3,6 +3,7 @@ package io.engramdb.node.proxy;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ClientState.ReplyMode;
+import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.Subscriptions.Kind;
 import io.engramdb.node.net.Link;
 import java.util.Arrays;

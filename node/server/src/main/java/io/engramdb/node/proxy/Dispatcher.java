@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.session.Connection;
 import java.util.HashSet;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.proxy.MemoryQueues.Verdict;
 import io.engramdb.node.session.Connection;

@@ -7,6 +7,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ReplyPages;
+import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.net.LinkDialer;
 import io.engramdb.node.net.SessionFactory;
 import io.engramdb.node.security.AclCheck;
@@ -142,11 +143,11 @@ public final class EndpointService implements SessionFactory {
   }
 
   Policy policyOf(@Nullable CommandSpec spec, Args args) {
-    Policy policy = Policy.of(spec, args);
+    Policy policy = Policies.of(spec, args);
     if (policy != Policy.CONFIGURE) {
       return policy;
     }
-    return configuresAllShards.test(args) ? Policy.ALL_SHARDS : Policy.KEYED;
+    return configuresAllShards.test(args) ? Policy.ALL_SHARDS : Policy.ANCHOR;
   }
 
   /** Checks with this node's copy of the users. The primaries decide in any case. */

@@ -4,6 +4,7 @@ import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.Routing.Policy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -35,7 +36,7 @@ final class LocalReads {
         && spec.usesData()
         && !ScriptTexts.concerns(spec)
         && !spec.runsScript()
-        && Policy.of(spec, args) == Policy.KEYED;
+        && Policies.of(spec, args) == Policy.KEYED;
   }
 
   boolean isEmpty() {

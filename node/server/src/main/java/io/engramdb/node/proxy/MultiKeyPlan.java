@@ -13,29 +13,39 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Splits DEL, UNLINK, EXISTS, TOUCH, MGET and MSET into one request per slot. */
+/** Splits a command with several keys, such as MGET or DEL, into one request per slot. */
 final class MultiKeyPlan implements Plan {
   /** An argument's range in its part, with room to grow, and its entry in the index. */
   private static final int WORD_BYTES = 20;
 
-  private final String command;
-  private final int wordsPerKey;
+  private final CommandSpec spec;
   private final Predicate<Operation> permitted;
 
   /** For each key, the index of its part; null while the command is not split. */
   private int @Nullable [] partOfKey;
 
   MultiKeyPlan(CommandSpec spec, Predicate<Operation> permitted) {
-    command = spec.name();
-    wordsPerKey = spec.keys().getFirst().step();
+    this.spec = spec;
     this.permitted = permitted;
   }
 
   /** The most heap that the parts of a request take, without large replies. */
   static long heapBytes(CommandSpec spec, Args args) {
-    long keys = args.count() / spec.keys().getFirst().step();
-    return Operation.OVERHEAD_BYTES * Math.min(keys, SlotSet.COUNT)
-        + (long) WORD_BYTES * args.count();
+    KeyGroups groups = KeyGroups.of(spec, args);
+    // Each part repeats the arguments around the keys. Its overhead covers the command's name.
+    long partBytes =
+        Operation.OVERHEAD_BYTES
+            + bytesOf(args, 1, groups.first())
+            + bytesOf(args, groups.end(), args.count());
+    return partBytes * Math.min(groups.count(), SlotSet.COUNT) + (long) WORD_BYTES * args.count();
+  }
+
+  private static long bytesOf(Args args, int from, int to) {
+    long bytes = 0;
+    for (int i = from; i < to; i++) {
+      bytes += WORD_BYTES + args.length(i);
+    }
+    return bytes;
   }
 
   @Override
@@ -51,25 +61,31 @@ final class MultiKeyPlan implements Plan {
       return List.of(new Request(operation, Request.NEAREST));
     }
     Args args = operation.args;
-    partOfKey = new int[(args.count() - 1) / wordsPerKey];
+    KeyGroups groups = KeyGroups.of(spec, args);
+    partOfKey = new int[groups.count()];
     Map<Integer, Integer> partOfSlot = new HashMap<>();
     List<Request> parts = new ArrayList<>();
     for (int key = 0; key < partOfKey.length; key++) {
-      int first = 1 + key * wordsPerKey;
+      int first = groups.first() + key * groups.step();
       int slot = SlotHash.slotOf(args, first);
       partOfKey[key] = partOfSlot.computeIfAbsent(slot, _ -> parts.size());
       if (partOfKey[key] == parts.size()) {
         Request part = new Request(operation, slot);
         part.rewritten = new Args();
         part.rewritten.reset(args.array());
-        part.rewritten.add(args.offset(0), args.length(0));
+        append(part, args, 0, groups.first());
         parts.add(part);
       }
-      for (int word = first; word < first + wordsPerKey; word++) {
-        parts.get(partOfKey[key]).args().add(args.offset(word), args.length(word));
-      }
+      append(parts.get(partOfKey[key]), args, first, first + groups.step());
     }
+    parts.forEach(part -> append(part, args, groups.end(), args.count()));
     return parts;
+  }
+
+  private static void append(Request part, Args args, int from, int to) {
+    for (int i = from; i < to; i++) {
+      part.args().add(args.offset(i), args.length(i));
+    }
   }
 
   @Override
@@ -79,14 +95,7 @@ final class MultiKeyPlan implements Plan {
 
   @Override
   public Iterable<byte[]> merge(List<Request> parts) {
-    List<byte[]> error = Replies.firstError(parts);
-    if (!error.isEmpty()) {
-      return error;
-    }
-    return switch (command) {
-      case "mset" -> Replies.of(parts.subList(0, 1));
-      case "mget" -> () -> new MergedValues(Replies.collected(parts), requireNonNull(partOfKey));
-      default -> Replies.reduce(Replies.of(parts), Long::sum);
-    };
+    return ReplyMerger.merge(
+        spec.routing().merge(), parts, Long.MAX_VALUE, requireNonNull(partOfKey));
   }
 }

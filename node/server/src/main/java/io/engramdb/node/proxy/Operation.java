@@ -2,6 +2,7 @@ package io.engramdb.node.proxy;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.Routing.Policy;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

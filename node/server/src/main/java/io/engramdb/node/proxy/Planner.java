@@ -4,6 +4,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.EndpointScope;
+import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.commands.ScanCursor;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +30,12 @@ final class Planner {
     if (operation.policy == Policy.HIDDEN) {
       throw CommandError.err("unknown command '" + operation.args.briefToZero(0) + "'");
     }
-    operation.repeatable = Policy.isRepeatable(spec);
+    operation.repeatable = Policies.isRepeatable(spec);
     if (transaction != null && transaction.isOpen() && operation.policy != Policy.RESET) {
       planInTransaction(operation, transaction);
     } else if (spec == null) {
       operation.sendTo(Request.NEAREST);
-    } else if (operation.policy == Policy.KEYED) {
+    } else if (operation.policy.isDirect()) {
       planKeyed(operation, spec);
     } else {
       planSpecial(operation, spec);
@@ -88,10 +89,10 @@ final class Planner {
 
   private void planMultiKey(Operation operation, CommandSpec spec) {
     operation.ordered = false;
-    if (!endpoint.clusterMode() || Request.slotOf(spec, operation.args) >= 0) {
+    if (!endpoint.clusterMode() || Request.slotOf(spec, operation.args) != Request.SEVERAL_SLOTS) {
       operation.sendTo(Request.BY_KEYS);
-    } else if ((operation.args.count() - 1) % spec.keys().getFirst().step() != 0) {
-      throw CommandError.arity(spec.name());
+    } else if (!KeyGroups.of(spec, operation.args).isComplete()) {
+      throw CommandError.arity(spec.fullName());
     } else {
       operation.plan =
           new MultiKeyPlan(spec, whole -> endpoint.permits(mirror.state, spec, whole.args));
@@ -134,7 +135,7 @@ final class Planner {
     if (queues) {
       if (endpoint.routes().serving.size() > 1
           && operation.spec != null
-          && operation.policy.spansShards(operation.spec, operation.args)) {
+          && Policies.spansShards(operation.policy, operation.spec, operation.args)) {
         throw EndpointScope.SPANS_SHARDS;
       }
       open.slot = commonSlot(operation);

@@ -10,6 +10,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.KeyWait;
+import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.session.Connection;
 import io.engramdb.node.session.Relay;
@@ -91,7 +92,7 @@ final class RelayedSession implements Relay {
       fenced = true;
       session.signal(Frame.REFUSED.encode());
     }
-    policy = spec != null && spec.usesData() ? Policy.KEYED : Policy.of(spec, args);
+    policy = spec != null && spec.usesData() ? Policy.KEYED : Policies.of(spec, args);
     if (policy == Policy.EXEC && !fenced) {
       failPartialTransaction();
     }

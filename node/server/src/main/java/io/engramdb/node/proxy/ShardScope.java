@@ -25,22 +25,15 @@ record ShardScope(RelayHost.Parts parts) implements EndpointScope {
 
   @Override
   public boolean isPartial(CommandSpec spec, Args args) {
-    if (!spec.keys().isEmpty() || !Policy.of(spec, args).spansShards(spec, args) || hasAllSlots()) {
+    if (!spec.keys().isEmpty()
+        || !Policies.spansShards(Policies.of(spec, args), spec, args)
+        || hasAllSlots()) {
       return false;
     }
-    int pattern = patternPlace(spec, args);
+    int pattern = spec.routing().patternIndex().applyAsInt(args);
     return pattern == 0
         || !fixesSlot(args, pattern)
         || !slots().contains(SlotHash.slotOf(args, pattern));
-  }
-
-  /** The place of the pattern of KEYS or SCAN; 0 if there is none. */
-  private static int patternPlace(CommandSpec spec, Args args) {
-    int place = spec.name().equals("keys") ? 1 : 0;
-    for (int i = 2; spec.name().equals("scan") && i + 1 < args.count(); i += 2) {
-      place = args.is(i, "MATCH") ? i + 1 : place;
-    }
-    return place;
   }
 
   /**

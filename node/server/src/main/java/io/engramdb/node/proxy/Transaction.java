@@ -2,6 +2,7 @@ package io.engramdb.node.proxy;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.TransactionState;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ final class Transaction {
     operation.journaled = true;
     journal.add(new Entry(operation.spec, operation.args));
     heapBytes += TransactionState.heapBytesOf(operation.args);
-    repeatable &= Policy.isRepeatable(operation.spec);
+    repeatable &= Policies.isRepeatable(operation.spec);
     changesConnection |= operation.policy.changesConnection();
     startsListening |= operation.policy == Policy.LISTEN;
   }

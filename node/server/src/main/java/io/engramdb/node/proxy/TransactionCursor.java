@@ -1,6 +1,7 @@
 package io.engramdb.node.proxy;
 
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.Routing.Policy;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,9 @@
 package io.engramdb.node.sentinel;
 
+import static io.engramdb.node.command.Traits.KEYLESS;
+
 import io.engramdb.node.base.Endpoint;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.AclCategory;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
@@ -11,6 +14,9 @@ import io.engramdb.node.command.CommandHandler;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
+import io.engramdb.node.command.Routing.Policy;
+import io.engramdb.node.command.Traits;
 import io.engramdb.node.commands.HelpReply;
 import io.engramdb.node.sentinel.SentinelView.Instance;
 import java.util.List;
@@ -19,6 +25,7 @@ import java.util.function.Supplier;
 
 /** The queries of SENTINEL. They have no effects and cost O(nodes). */
 public final class SentinelCommands implements CommandFamily {
+  private static final Traits HIDDEN = Traits.of(KEYLESS, Routing.of(Policy.HIDDEN));
 
   private static final List<String> HELP =
       List.of(
@@ -38,8 +45,8 @@ public final class SentinelCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.SENTINEL);
-    table.within(table.container("sentinel", "2.8.4", -2).add());
+    table.group(CommandGroup.SENTINEL, FeatureVersion.INITIAL);
+    table.within(table.container("sentinel", "2.8.4", -2).add(HIDDEN));
     query(table, "ckquorum", "2.8.4", 3, this::checkQuorum);
     query(table, "get-master-addr-by-name", "2.8.4", 3, this::masterAddress);
     query(table, "master", "2.8.4", 3, this::master);
@@ -49,7 +56,10 @@ public final class SentinelCommands implements CommandFamily {
     query(table, "replicas", "5.0.0", 3, this::replicas);
     query(table, "sentinels", "2.8.4", 3, this::sentinels);
     query(table, "slaves", "2.8.0", 3, this::replicas);
-    HelpReply.row(table, "6.2.0", "SENTINEL", HELP);
+    table
+        .other("help", "6.2.0", 2, (_, _, reply) -> HelpReply.write(reply, "SENTINEL", HELP))
+        .flags(CommandFlag.LOADING, CommandFlag.STALE)
+        .add(HIDDEN);
     table.topLevel();
   }
 
@@ -59,7 +69,7 @@ public final class SentinelCommands implements CommandFamily {
         .other(name, since, arity, handler)
         .flags(CommandFlag.NOSCRIPT, CommandFlag.LOADING, CommandFlag.STALE, CommandFlag.ALLOW_BUSY)
         .categories(AclCategory.CONNECTION)
-        .add();
+        .add(HIDDEN);
   }
 
   /** Answers nil without a primary, which makes clients ask the next node. */

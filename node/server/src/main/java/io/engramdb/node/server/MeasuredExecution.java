@@ -5,6 +5,7 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.Secrets;
 import io.engramdb.node.metrics.LatencyEvents;
 import io.engramdb.node.metrics.ShardMetrics;
 import io.engramdb.node.pubsub.MessageHub;
@@ -55,7 +56,7 @@ final class MeasuredExecution implements ExecutionListener {
   @Override
   public void dispatched(CommandSpec spec, Args args, ClientState client) {
     if (hub.isMonitored() && !isHidden(spec)) {
-      hub.ran(args, client, scripts.isRunning());
+      hub.ran(args, spec.secrets(), client, scripts.isRunning());
     }
   }
 
@@ -68,7 +69,7 @@ final class MeasuredExecution implements ExecutionListener {
   /** Those who look on see a script before the commands that it calls. */
   private void scriptBegins(Args args, ClientState client) {
     if (hub.isMonitored()) {
-      hub.ran(args, client, false);
+      hub.ran(args, Secrets.NONE, client, false);
     }
   }
 

@@ -23,7 +23,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,9 +37,6 @@ import org.slf4j.LoggerFactory;
 final class ReplayGuard implements AdmissionCheck {
   private static final Logger LOG = LoggerFactory.getLogger(ReplayGuard.class);
   private static final String FILE = "users.digest";
-
-  /** They only report addresses, which the tools need to show the status of a loading node. */
-  private static final Set<String> EXEMPT = Set.of("engram|admin", "engram|members");
 
   private final Shard shard;
   private final UserRules logged;
@@ -69,7 +65,7 @@ final class ReplayGuard implements AdmissionCheck {
     if (!isReplaying()
         || client.onSentinelPort
         || !(spec.has(CommandFlag.ADMIN) || spec.has(CommandFlag.PUBSUB))
-        || EXEMPT.contains(spec.fullName())) {
+        || spec.has(CommandFlag.WHILE_REPLAYING)) {
       return null;
     }
     String name = Objects.requireNonNullElse(client.user, User.DEFAULT_NAME);

@@ -43,7 +43,7 @@ public final class ShardCommands {
     families.addAll(AllCommands.serverFamilies(services));
     families.add(new SentinelCommands(sentinel));
     CommandTable.Builder builder = new CommandTable.Builder();
-    families.forEach(family -> family.register(builder));
+    families.forEach(builder::include);
     return builder.build();
   }
 }

@@ -5,6 +5,7 @@ import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandSpec;
 import java.util.EnumSet;
@@ -21,9 +22,6 @@ final class SnapshotterRefusal implements AdmissionCheck {
   private static final Set<CommandGroup> SERVED =
       EnumSet.of(CommandGroup.CONNECTION, CommandGroup.SERVER, CommandGroup.CLUSTER);
 
-  /** Commands of those groups that look into data without naming keys. */
-  private static final Set<String> ABOUT_KEYS = Set.of("countkeysinslot", "getkeysinslot");
-
   /** What DEBUG tells of single keys. */
   private static final Set<String> DEBUG_OF_KEYS =
       Set.of(
@@ -38,7 +36,7 @@ final class SnapshotterRefusal implements AdmissionCheck {
         SERVED.contains(spec.group())
             && spec.keys().isEmpty()
             && !spec.categories().contains(AclCategory.KEYSPACE)
-            && !ABOUT_KEYS.contains(spec.name())
+            && !spec.has(CommandFlag.LISTS_KEYS)
             && !(spec.name().equals("debug") && isAboutKeys(args));
     return served ? null : NO_DATA;
   }

@@ -161,7 +161,7 @@ public final class PointInTime {
             }));
     families.add(AllCommands.shardInLog());
     CommandTable.Builder builder = new CommandTable.Builder();
-    families.forEach(family -> family.register(builder));
+    families.forEach(builder::include);
     CommandTable table = builder.build();
     users.speakOf(table);
     return table;

@@ -1,7 +1,7 @@
-package io.engramdb.node.pubsub;
+package io.engramdb.node.command;
 
 /** The classes of events of keys, each a letter of {@code notify-keyspace-events}. */
-enum EventClass {
+public enum EventClass {
   GENERIC('g'),
   STRING('$'),
   LIST('l'),
@@ -22,12 +22,12 @@ enum EventClass {
   }
 
   /** Its bit in a set of classes. */
-  int bit() {
+  public int bit() {
     return 1 << ordinal();
   }
 
   /** The classes that letters name; {@code A} stands for all but {@link #MISSED}, {@link #NEW}. */
-  static int bits(String letters) {
+  public static int bits(String letters) {
     int bits = 0;
     for (EventClass each : values()) {
       boolean ofAll = each != MISSED && each != NEW && letters.indexOf('A') >= 0;

@@ -1,0 +1,111 @@
+package io.engramdb.node.command;
+
+import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.command.Routing.Policy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The traits of one row of the command table, with exactly one value for each column. */
+@NullMarked
+record RowTraits(
+    FeatureVersion version,
+    MemoryCost cost,
+    Routing routing,
+    ColdReads coldReads,
+    KeyEvents events,
+    @Nullable KeyUse keyUse,
+    Secrets secrets) {
+
+  /**
+   * Selects the last stated value of each column.
+   *
+   * @throws IllegalArgumentException if a required column has no value
+   */
+  static RowTraits of(String command, FeatureVersion version, Traits stated) {
+    List<CommandTrait> all = new ArrayList<>();
+    flatten(stated, all);
+    return new RowTraits(
+        version,
+        required(command, all, MemoryCost.class),
+        required(command, all, Routing.class),
+        required(command, all, ColdReads.class),
+        required(command, all, KeyEvents.class),
+        last(all, KeyUse.class).orElse(null),
+        last(all, Secrets.class).orElse(Secrets.NONE));
+  }
+
+  private static void flatten(CommandTrait trait, List<CommandTrait> into) {
+    if (trait instanceof Traits preset) {
+      preset.parts().forEach(part -> flatten(part, into));
+    } else {
+      into.add(trait);
+    }
+  }
+
+  private static <T> T required(String command, List<CommandTrait> all, Class<T> column) {
+    return last(all, column)
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    command + ": the row states no " + column.getSimpleName()));
+  }
+
+  private static <T> Optional<T> last(List<CommandTrait> all, Class<T> column) {
+    for (int i = all.size() - 1; i >= 0; i--) {
+      if (column.isInstance(all.get(i))) {
+        return Optional.of(column.cast(all.get(i)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Checks the traits against the rest of their row, so that a wrong preset does not go unnoticed.
+   *
+   * @throws IllegalArgumentException if they contradict it
+   */
+  void check(CommandSpec spec) {
+    require(spec, cost.grows() || !spec.isDenyOom(), "DENYOOM needs a MemoryCost that grows");
+    boolean readOnlyEvents =
+        events.shape() == KeyEvents.Shape.NO_WRITE || events.shape() == KeyEvents.Shape.NO_MISSES;
+    require(spec, readOnlyEvents != spec.isWrite(), "writes, and only writes, state KeyEvents");
+    boolean variable =
+        spec.keys().stream().anyMatch(keys -> keys.flags().contains(KeyFlag.VARIABLE_FLAGS));
+    require(spec, variable == (keyUse != null), "VARIABLE_FLAGS and KeyUse go together");
+    checkRouting(spec);
+  }
+
+  private void checkRouting(CommandSpec spec) {
+    Policy policy = routing.policy();
+    boolean byKeys = policy == Policy.KEYED || policy == Policy.MULTI_KEY || policy == Policy.WATCH;
+    require(
+        spec,
+        policy == Policy.LISTEN || byKeys != spec.keys().isEmpty(),
+        "a command is routed by its keys if, and only if, it has keys");
+    require(
+        spec,
+        policy.isDirect() || !spec.has(CommandFlag.BLOCKING),
+        "a blocking command is routed BY_KEY or to the ANCHOR");
+    require(
+        spec,
+        policy == Policy.MULTI_KEY || routing.merge() != ReplyMerge.KEY_ORDER,
+        "KEY_ORDER needs a command that is split by slot");
+    require(
+        spec,
+        policy != Policy.MULTI_KEY || (spec.keys().size() == 1 && isOpenRange(spec.keys().get(0))),
+        "a command that is split by slot needs one range of keys, counted from the end");
+  }
+
+  private static boolean isOpenRange(KeySpec keys) {
+    return keys.keyword() == null && keys.keyCountPlace() < 0 && keys.last() < 0;
+  }
+
+  private static void require(CommandSpec spec, boolean condition, String rule) {
+    if (!condition) {
+      throw new IllegalArgumentException(spec + ": " + rule);
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.engramdb.node.security;
+
+import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.CommandTable;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Keeps rules that name a new command or category out of the log until the feature version allows
+ * them. A member of an older build could not parse such a user.
+ */
+@NullMarked
+public final class GatedRules {
+  /** Captures the command or category of a rule, which may begin or end a selector. */
+  private static final Pattern COMMAND_RULE = Pattern.compile("(?:^|\\s)\\(?[+-]([^\\s)]+)");
+
+  private GatedRules() {}
+
+  /**
+   * Checks a user's rules, or modifiers for them.
+   *
+   * @throws CommandError if they name something that needs a later version
+   */
+  public static void check(CommandTable table, FeatureVersion current, List<String> rules) {
+    for (CommandSpec spec : table.gated()) {
+      CommandError refusal = spec.refuseUnder(current);
+      if (refusal != null && rules.stream().anyMatch(text -> names(text, spec, table, current))) {
+        throw refusal;
+      }
+    }
+  }
+
+  private static boolean names(
+      String rules, CommandSpec spec, CommandTable table, FeatureVersion current) {
+    Matcher rule = COMMAND_RULE.matcher(rules);
+    while (rule.find()) {
+      String name = rule.group(1).toLowerCase(Locale.ROOT);
+      if ((name + '|').startsWith(spec.fullName() + '|')
+          || (isInCategory(spec, name) && isNewCategory(name, table, current))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isNewCategory(String name, CommandTable table, FeatureVersion current) {
+    return table.all().stream()
+        .noneMatch(spec -> isInCategory(spec, name) && spec.isAvailableUnder(current));
+  }
+
+  private static boolean isInCategory(CommandSpec spec, String name) {
+    return spec.categories().stream().anyMatch(each -> name.equals('@' + each.wireName()));
+  }
+}
