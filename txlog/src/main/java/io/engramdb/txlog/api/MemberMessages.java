@@ -39,6 +39,15 @@ public interface MemberMessages {
    */
   void send(String member, byte[] message);
 
+  /**
+   * Like {@link #send}, but returns false if the message is dropped at once, because the member is
+   * unknown or its queue is full.
+   */
+  default boolean offer(String member, byte[] message) {
+    send(member, message);
+    return true;
+  }
+
   /** Messages that were not sent because their member was away or too slow; for display. */
   long droppedCount();
 

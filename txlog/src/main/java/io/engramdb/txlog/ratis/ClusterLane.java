@@ -51,6 +51,11 @@ final class ClusterLane implements ClusterMessages, AutoCloseable {
   }
 
   @Override
+  public boolean offer(String address, byte[] message) {
+    return lanes.offer(address, message);
+  }
+
+  @Override
   public void limitMemory(long queueBytes, LongSupplier largestBytes) {
     lanes.limitMemory(queueBytes, largestBytes);
   }

@@ -97,19 +97,25 @@ final class MessageLanes implements MemberMessages, FrameListener, AutoCloseable
 
   @Override
   public void send(String member, byte[] message) {
+    offer(member, message);
+  }
+
+  @Override
+  public boolean offer(String member, byte[] message) {
     Invariant.check(message.length <= MAX_MESSAGE_BYTES, "message of %d bytes", message.length);
     Outgoing to = outgoing.get(member);
     if (to == null) {
       dropped.incrementAndGet();
-      return;
+      return false;
     }
     long waiting = to.waitingBytes.getAndAdd(message.length);
     if (waiting > 0 && waiting + message.length > maxWaitingBytes) {
       to.waitingBytes.addAndGet(-message.length);
       dropped.incrementAndGet();
-      return;
+      return false;
     }
     loop.execute(() -> to.put(message));
+    return true;
   }
 
   @Override

@@ -194,7 +194,10 @@ public final class MessageRouter implements MemberMessages.Receiver {
               .setKind(Envelope.Kind.REQUEST)
               .setRequestId(call.id())
               .setTimeoutMs(limitedMs);
-      lane.send(peer, format.write(header, request));
+      if (!lane.offer(peer, format.write(header, request))) {
+        throw new PeerCallException(
+            CallError.Code.UNAVAILABLE, peer + " is unknown, or its queue is full");
+      }
       return call.result();
     } catch (PeerCallException e) {
       if (call != null) {
@@ -273,17 +276,18 @@ public final class MessageRouter implements MemberMessages.Receiver {
     }
     CompletableFuture.completedStage(request)
         .thenCompose(handler)
-        .thenAccept(
-            reply -> {
-              if (!isExpired(request)) {
-                lane.send(request.from(), format.write(header, Objects.requireNonNull(reply)));
-              }
-            })
+        .thenAccept(body -> reply(request, header, Objects.requireNonNull(body)))
         .exceptionally(
             failure -> {
               replyError(request.from(), header, asCallException(header.getType(), failure));
               return null;
             });
+  }
+
+  private void reply(PeerRequest<?> request, Envelope.Builder header, MessageLite body) {
+    if (!isExpired(request) && !lane.offer(request.from(), format.write(header, body))) {
+      throw new PeerCallException(CallError.Code.OVERLOADED, "the queue of replies is full");
+    }
   }
 
   private boolean isExpired(PeerRequest<?> request) {

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.Int32Value;
 import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.peer.v1.CallError;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.txlog.api.ClusterMessages;
 import io.engramdb.txlog.api.Member;
@@ -96,6 +97,8 @@ class ClusterCallTest {
       for (int i = 0; i < sizes.size(); i++) {
         assertEquals(data.substring(0, sizes.get(i)), calls.get(i).join().getValue());
       }
+      var unknown = caller.call("127.0.0.1:0", FETCH, Int32Value.of(1), 60_000);
+      assertEquals(CallError.Code.UNAVAILABLE, ((PeerCallException) unknown.exceptionNow()).code());
     }
   }
 }

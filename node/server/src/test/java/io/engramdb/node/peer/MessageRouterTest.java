@@ -261,6 +261,16 @@ class MessageRouterTest {
   }
 
   @Test
+  void aFullQueueFailsACallBeforeItsTimeout() {
+    serveEcho();
+    StringValue large = StringValue.of("x".repeat(1000));
+    b.freeBytes = 100;
+    assertFails(Code.OVERLOADED, exchange(a.router.call("b", ECHO, large, 100)));
+    a.freeBytes = 100;
+    assertFails(Code.UNAVAILABLE, a.router.call("b", ECHO, large, 100));
+  }
+
+  @Test
   void anOversizedPayloadFailsItsCall() {
     ByteString rope = ByteString.copyFrom(new byte[1 << 10]);
     while (rope.size() < 1 << 30) {

@@ -14,6 +14,7 @@ final class TestLane implements MemberMessages {
   final MessageRouter router;
   final Deque<byte[]> sent = new ArrayDeque<>();
   String lastReceiver = "";
+  int freeBytes = Integer.MAX_VALUE;
 
   /** Received frames that count against the lane's backpressure. */
   int unreleased;
@@ -45,6 +46,11 @@ final class TestLane implements MemberMessages {
   public void send(String member, byte[] message) {
     lastReceiver = member;
     sent.add(message);
+  }
+
+  @Override
+  public boolean offer(String member, byte[] message) {
+    return message.length <= freeBytes && MemberMessages.super.offer(member, message);
   }
 
   @Override
