@@ -85,6 +85,9 @@ public interface KeyspaceObserver {
   /** Stored scripts or functions are about to change. */
   default void scriptsChanging() {}
 
+  /** A replicated state is about to change; reads report the same hash to {@link #touched}. */
+  default void stateChanging(int hash) {}
+
   /** Ignores everything. */
   KeyspaceObserver NONE =
       new KeyspaceObserver() {

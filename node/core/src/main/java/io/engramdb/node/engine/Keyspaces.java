@@ -5,7 +5,6 @@ import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.RoomMaker;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -34,6 +33,9 @@ public final class Keyspaces {
   private final StoredScripts scripts = new StoredScripts(this);
   private final ReplicationSource source = new ReplicationSource();
   private final ShardSlots slots = new ShardSlots();
+  private final CatalogTable catalog = new CatalogTable(this);
+  private final ReplicatedStates states =
+      new ReplicatedStates(this, users, scripts, source, slots, catalog);
   private final FeatureGate features = new FeatureGate();
 
   /** What entries carry that no running snapshot has to write. */
@@ -333,9 +335,9 @@ public final class Keyspaces {
     return total;
   }
 
-  /** The heap of ACL users, and of stored scripts beyond their texts. */
+  /** The heap of the replicated states. */
   public long metadataBytes() {
-    return users.heapBytes() + scripts.overheadBytes();
+    return states.heapBytes();
   }
 
   /** Estimated bytes of keys and values alone. */
@@ -395,6 +397,16 @@ public final class Keyspaces {
     return slots;
   }
 
+  /** The catalog's rows, and the kinds that features have registered. */
+  public CatalogTable catalog() {
+    return catalog;
+  }
+
+  /** Everything that is replicated and is no key. */
+  public ReplicatedStates states() {
+    return states;
+  }
+
   /** Keys of all databases. */
   public long keyCount() {
     long total = 0;
@@ -405,14 +417,12 @@ public final class Keyspaces {
   }
 
   /**
-   * Throws all data away without telling anybody: it was never worth anything. Users stay: they
-   * change with commits alone.
+   * Throws all data away without telling anybody: it was never worth anything. States that change
+   * only at commit stay.
    */
   public void reset() {
     resetKeys();
-    scripts.reset();
-    source.load(List.of());
-    slots.load(List.of());
+    states.resetUncommitted();
     streamsOfRedis88 = false;
   }
 
@@ -438,10 +448,7 @@ public final class Keyspaces {
     for (int i = 0; i < databases.length; i++) {
       databases[i].takeOver(other.databases[i]);
     }
-    users.takeOver(other.users);
-    scripts.takeOver(other.scripts);
-    source.takeOver(other.source);
-    slots.load(other.slots.words());
+    states.takeOver(other.states);
     streamsOfRedis88 = other.streamsOfRedis88;
     changeCount++;
   }

@@ -8,7 +8,7 @@ import java.util.List;
  * database. Belongs to {@link Keyspaces}, so it is always that of the data beside it, after a
  * failover, a rebuild or a restart as well. Shard thread only.
  */
-public final class ReplicationSource {
+public final class ReplicationSource implements ReplicatedState {
 
   /** What stands for a history while the data are the shard's own. */
   private static final String OWN_DATA = "-";
@@ -17,6 +17,7 @@ public final class ReplicationSource {
   private static final String LOADING = "?";
 
   private static final long NO_OFFSET = -1;
+  private static final int WORDS = 5;
   private static final List<String> NOBODY = List.of("NO", "ONE");
 
   private String host = "";
@@ -133,9 +134,38 @@ public final class ReplicationSource {
     decided = !words.isEmpty();
   }
 
+  @Override
+  public String name() {
+    return "source";
+  }
+
+  /** The words are reversed, because the host is unchecked and may contain spaces. */
+  @Override
+  public List<byte[]> saveRows() {
+    return decided
+        ? List.of(String.join(" ", words().reversed()).getBytes(StandardCharsets.US_ASCII))
+        : List.of();
+  }
+
+  @Override
+  public void loadRows(List<byte[]> rows) {
+    load(
+        rows.isEmpty()
+            ? List.of()
+            : List.of(new String(rows.getLast(), StandardCharsets.US_ASCII).split(" ", WORDS))
+                .reversed());
+  }
+
+  /** The size is small. */
+  @Override
+  public long heapBytes() {
+    return 0;
+  }
+
   /** Whoever follows must look anew: the data are not those that it has written to. */
-  void takeOver(ReplicationSource other) {
-    load(other.words());
+  @Override
+  public void takeOver(ReplicatedState other) {
+    load(((ReplicationSource) other).words());
     version++;
   }
 }

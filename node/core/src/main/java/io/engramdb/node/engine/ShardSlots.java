@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>While slots move they are <em>arriving</em> in one shard and, from a moment on that its log
  * decides, <em>leaving</em> in the other one; in between nobody has them.
  */
-public final class ShardSlots {
+public final class ShardSlots implements ReplicatedState {
 
   /** The command whose effect says what slots there are. */
   public static final byte[] COMMAND = "CLUSTER".getBytes(StandardCharsets.US_ASCII);
@@ -132,6 +132,32 @@ public final class ShardSlots {
       released = released.plus(leaving.slots);
     }
     version++;
+  }
+
+  @Override
+  public String name() {
+    return "slots";
+  }
+
+  @Override
+  public List<byte[]> saveRows() {
+    return owned == null
+        ? List.of()
+        : List.of(String.join(" ", words()).getBytes(StandardCharsets.US_ASCII));
+  }
+
+  @Override
+  public void loadRows(List<byte[]> rows) {
+    load(
+        rows.isEmpty()
+            ? List.of()
+            : List.of(new String(rows.getLast(), StandardCharsets.US_ASCII).split(" ")));
+  }
+
+  /** The size is small and bounded. */
+  @Override
+  public long heapBytes() {
+    return 0;
   }
 
   private static @Nullable Move move(List<String> words) {

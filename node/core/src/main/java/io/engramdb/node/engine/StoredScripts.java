@@ -2,7 +2,11 @@ package io.engramdb.node.engine;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.base.Xxh3;
+import java.util.AbstractList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -11,15 +15,18 @@ import org.jspecify.annotations.Nullable;
  * database. Belongs to {@link Keyspaces}, so that whoever throws memory away, rebuilds it or saves
  * it has these texts as well. What is compiled from them is not here. Shard thread only.
  *
- * <p>Scripts are found by the hexadecimal SHA-1 of their text, libraries by their name.
+ * <p>Scripts are found by the hexadecimal SHA-1 of their text, libraries by their name. The saved
+ * rows hold only the scripts: RDB files have standard records for libraries.
  */
-public final class StoredScripts {
+public final class StoredScripts implements ReplicatedState {
 
   /** Bytes of all texts together; a text that would exceed it is refused. */
   public static final long MAX_BYTES = 64L << 20;
 
   /** The hash or name of a text, and its entries in the tables of stored and compiled code. */
   private static final int ENTRY_BYTES = 320;
+
+  private static final int SHA_CHARS = 40;
 
   private final Keyspaces owner;
   private long scriptOverheadBytes;
@@ -137,9 +144,9 @@ public final class StoredScripts {
     return libraryBytes;
   }
 
-  /** The heap that scripts and libraries take beyond the lengths of their texts. */
-  public long overheadBytes() {
-    return scriptOverheadBytes + libraryOverheadBytes;
+  @Override
+  public long heapBytes() {
+    return scriptBytes + libraryBytes + scriptOverheadBytes + libraryOverheadBytes;
   }
 
   private static long overheadOf(Bytes text) {
@@ -161,7 +168,54 @@ public final class StoredScripts {
     owner.changeCount++;
   }
 
-  void reset() {
+  @Override
+  public String name() {
+    return "script";
+  }
+
+  /**
+   * A row is a script's hash and text. Each is built on access, so the texts are not all copied.
+   */
+  @Override
+  public List<byte[]> saveRows() {
+    List<Bytes> hashes = List.copyOf(scripts.keySet());
+    List<Bytes> texts = List.copyOf(scripts.values());
+    return new AbstractList<>() {
+      @Override
+      public byte[] get(int index) {
+        byte[] text = texts.get(index).array();
+        byte[] row = Arrays.copyOf(hashes.get(index).array(), SHA_CHARS + text.length);
+        System.arraycopy(text, 0, row, SHA_CHARS, text.length);
+        return row;
+      }
+
+      @Override
+      public int size() {
+        return hashes.size();
+      }
+    };
+  }
+
+  @Override
+  public void loadRows(List<byte[]> rows) {
+    flushScripts();
+    for (int i = 0; i < rows.size(); i++) {
+      // Releases each row, so that the texts are not all in the heap twice.
+      byte[] row = rows.set(i, Bytes.EMPTY.array());
+      addScript(Bytes.copy(row, 0, SHA_CHARS), Bytes.copy(row, SHA_CHARS, row.length - SHA_CHARS));
+    }
+  }
+
+  @Override
+  public long digest() {
+    return ReplicatedState.super.digest()
+        + libraries.values().stream()
+            .mapToLong(text -> Xxh3.hash64(text.array(), text.length()))
+            .sum();
+  }
+
+  @Override
+  public void reset() {
     scriptOverheadBytes = 0;
     libraryOverheadBytes = 0;
     scripts = new LinkedHashMap<>();
@@ -171,7 +225,9 @@ public final class StoredScripts {
     libraryVersion++;
   }
 
-  void takeOver(StoredScripts other) {
+  @Override
+  public void takeOver(ReplicatedState state) {
+    StoredScripts other = (StoredScripts) state;
     scriptOverheadBytes = other.scriptOverheadBytes;
     libraryOverheadBytes = other.libraryOverheadBytes;
     scripts = other.scripts;

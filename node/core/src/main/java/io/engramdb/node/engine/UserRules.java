@@ -1,6 +1,7 @@
 package io.engramdb.node.engine;
 
 import io.engramdb.node.base.HeapCost;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * passwords. Only texts are kept here; {@code security} interprets them.
  *
  * <p>The rules change when a record is committed and never before, on the primary as on replicas,
- * so they always match a prefix of the log. A primary that saves a snapshot at index S must read
- * them after S is committed. A later state does no harm, because each effect contains the whole
- * user. Texts hold bytes as characters (ISO 8859-1). Shard thread only.
+ * so they always match a prefix of the log. Snapshots of earlier releases may hold a later state
+ * than their index. That does no harm, because each effect contains the whole user. Texts hold
+ * bytes as characters (ISO 8859-1). Shard thread only.
  */
-public final class UserRules {
+public final class UserRules implements ReplicatedState {
 
   /** Hears of each user that may have changed. */
   @FunctionalInterface
@@ -38,9 +39,6 @@ public final class UserRules {
   /** The stored text, its patterns as text and as bytes, and its line in a snapshot. */
   private static final int TEXT_COPIES = 4;
 
-  /** A new state of one name; {@code rules} as in {@link Listener#changed}. */
-  public record Change(String name, @Nullable String rules) {}
-
   private final TreeMap<String, String> byName = new TreeMap<>();
 
   /** On a primary: what is recorded and not committed, the newest for each name. */
@@ -50,6 +48,7 @@ public final class UserRules {
   private long heapBytes;
 
   /** The estimated heap of all users and proposals, including their parsed form. */
+  @Override
   public long heapBytes() {
     return heapBytes;
   }
@@ -80,7 +79,7 @@ public final class UserRules {
     return byName.get(name);
   }
 
-  /** Returns all committed names, including deleted users and the rows of the catalog. */
+  /** Returns all committed names, including deleted users and legacy rows of the catalog. */
   public List<String> names() {
     return List.copyOf(byName.keySet());
   }
@@ -107,6 +106,18 @@ public final class UserRules {
       heapBytes -= heapBytes(name, removed);
       listener.changed(name, null);
     }
+  }
+
+  /** Returns the change that gives a name these rules, as in {@link Listener#changed}. */
+  public StateChange change(String name, @Nullable String rules) {
+    return rules == null
+        ? new StateChange(this, "acl", latin1(List.of("DELUSER", name)), () -> remove(name))
+        : new StateChange(
+            this, "acl", latin1(List.of("SETUSER", name, rules)), () -> put(name, rules));
+  }
+
+  private static List<byte[]> latin1(List<String> texts) {
+    return texts.stream().map(text -> text.getBytes(StandardCharsets.ISO_8859_1)).toList();
   }
 
   /** A primary has recorded these rules; empty for none. They hold when they are committed. */
@@ -138,18 +149,35 @@ public final class UserRules {
     return lines;
   }
 
-  /** Takes over what {@link #lines} has written; everything that is here is forgotten. */
-  public void load(List<String> lines) {
+  @Override
+  public String name() {
+    return "user";
+  }
+
+  @Override
+  public boolean changesAtCommit() {
+    return true;
+  }
+
+  @Override
+  public List<byte[]> saveRows() {
+    return latin1(lines());
+  }
+
+  @Override
+  public void loadRows(List<byte[]> rows) {
     UserRules loaded = new UserRules();
-    for (String line : lines) {
+    for (byte[] row : rows) {
+      String line = new String(row, StandardCharsets.ISO_8859_1);
       int end = line.indexOf(' ');
       loaded.put(end < 0 ? line : line.substring(0, end), end < 0 ? "" : line.substring(end + 1));
     }
     takeOver(loaded);
   }
 
-  /** Takes over all users of another shard's memory. */
-  void takeOver(UserRules other) {
+  @Override
+  public void takeOver(ReplicatedState state) {
+    UserRules other = (UserRules) state;
     // Proposals went with the memory that was thrown away.
     Map.copyOf(proposed).forEach(this::settled);
     for (String name : List.copyOf(byName.keySet())) {

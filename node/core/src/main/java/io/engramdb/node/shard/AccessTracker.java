@@ -230,6 +230,11 @@ final class AccessTracker implements KeyspaceObserver {
   }
 
   @Override
+  public void stateChanging(int hash) {
+    markDirty(0, hash);
+  }
+
+  @Override
   public void expired(int database, byte[] key) {
     recorder.begin(database, DEL, 1);
     recorder.argument(key, 0, key.length);

@@ -302,6 +302,19 @@ public final class CommitPipeline {
     changes.addLast(new Change(openSequence, change));
   }
 
+  /**
+   * Runs a task when the records in flight have committed and no later one has: at once if there
+   * are none, and never if one is lost. Nothing may be unsent.
+   */
+  public void afterInFlight(Runnable task) {
+    Invariant.check(!hasUnsent(), "a task behind unsent effects");
+    if (inFlight.isEmpty()) {
+      task.run();
+    } else {
+      changes.addLast(new Change(inFlight.getLast().sequence, task));
+    }
+  }
+
   /** Number of pending {@link #whenCommitted} actions. */
   int commitActionCount() {
     return changes.size();

@@ -20,8 +20,6 @@ final class DataGauge {
       // A rebuild fills other keyspaces on another thread, so assume the maximum.
       return budget.rebuildBytes();
     }
-    return keyspaces.usedBytes()
-        + keyspaces.scripts().scriptBytes()
-        + keyspaces.scripts().libraryBytes();
+    return keyspaces.usedBytes();
   }
 }

@@ -17,6 +17,7 @@ import io.engramdb.node.command.TransactionPort;
 import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.StateChange;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -209,6 +210,11 @@ public final class ReplayExecutor implements ExecutionContext {
     client.database = database;
 
     CommandSpec spec = table.resolve(args);
+    if (spec == null && args.is(0, StateChange.EFFECT)) {
+      keyspaces.states().replay(args.text(1), args.copy(2));
+      keyspaces.writes().commandEnded(true);
+      return at;
+    }
     if (spec == null || spec.isContainer()) {
       throw new IllegalStateException("the log holds a command that is not known: " + args.text(0));
     }

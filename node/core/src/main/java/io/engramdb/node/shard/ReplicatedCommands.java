@@ -14,6 +14,7 @@ import io.engramdb.node.command.EffectRecorder;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.command.Replication;
+import io.engramdb.node.command.StateCommands;
 import io.engramdb.node.command.TransactionPort;
 import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.ExpiryMode;
@@ -21,7 +22,7 @@ import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.ReplicationSource;
 import io.engramdb.node.engine.ShardSlots;
-import io.engramdb.node.engine.UserRules;
+import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.shard.EffectReader.Effect;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -124,28 +125,20 @@ public final class ReplicatedCommands implements ExecutionContext {
     pipeline.endRun();
   }
 
-  /** Logs users as one atomic batch, within a turn. They change when it is committed. */
-  public void changeUsers(List<UserRules.Change> changed) {
+  /** Logs changes of replicated states as one atomic batch, within a turn. */
+  public void changeStates(List<StateChange> batched) {
     int effectsBefore = pipeline.recorder().effectCount();
-    for (UserRules.Change change : changed) {
-      String name = change.name();
-      String rules = change.rules();
-      if (rules == null) {
-        pipeline.recorder().record(0, latin1("acl"), latin1("DELUSER"), latin1(name));
-        pipeline.whenCommitted(() -> keyspaces.users().remove(name));
+    for (StateChange change : batched) {
+      if (change.state().changesAtCommit()) {
+        pipeline.whenCommitted(change.apply());
       } else {
-        pipeline
-            .recorder()
-            .record(0, latin1("acl"), latin1("SETUSER"), latin1(name), latin1(rules));
-        pipeline.whenCommitted(() -> keyspaces.users().put(name, rules));
+        keyspaces.states().changing(change.state());
+        change.apply().run();
       }
+      StateCommands.record(change, pipeline.recorder());
     }
     pipeline.recorder().endRun(effectsBefore, true);
     pipeline.endRun();
-  }
-
-  private static byte[] latin1(String text) {
-    return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 
   /** A source says what its data are: no other command of it runs, or gets into the log. */

@@ -2,6 +2,7 @@ package io.engramdb.node.catalog;
 
 import io.engramdb.node.command.CatalogChange;
 import io.engramdb.node.command.CatalogPort;
+import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.config.ClusterParameters;
 import io.engramdb.node.security.AclRules;
@@ -52,6 +53,7 @@ final class CatalogEdit {
         case CatalogChange.DeleteUsers delete -> deleteUsers(delete.names());
         case CatalogChange.LoadUsers load -> loadUsers(load.rulesByName());
         case CatalogChange.SetParameters set -> setParameters(set.values());
+        case CatalogChange.EditEntry edit -> editEntry(edit);
       };
     } catch (RuleException e) {
       return new Result(reply -> reply.error(e.asSetUserError()), false, Set.of());
@@ -90,7 +92,7 @@ final class CatalogEdit {
     names.addAll(conflicts);
     users.all().forEach(user -> names.add(user.name()));
     writes.keySet().stream().filter(CatalogKey::isUser).forEach(key -> names.add(key.name()));
-    names.removeIf(CatalogRows::isRow);
+    names.removeIf(LegacyRows::isRow);
     for (String name : names) {
       String rules = wanted.getOrDefault(name, "");
       // An unchanged user stays under the control of the configuration.
@@ -115,6 +117,18 @@ final class CatalogEdit {
     }
     String modifier = password.isEmpty() ? "nopass" : "#" + PasswordHash.of(password).hex();
     return setUser(User.DEFAULT_NAME, List.of("resetpass", modifier));
+  }
+
+  private Result editEntry(CatalogChange.EditEntry edit) {
+    CatalogKey key = new CatalogKey(edit.kind().name(), edit.name());
+    CatalogWrite earlier = writes.get(key);
+    String current = earlier == null ? store.valueOf(edit.kind(), edit.name()) : earlier.value();
+    try {
+      writes.put(key, CatalogWrite.ofFeature(key, edit.applyTo(current)));
+      return new Result(ReplyWriter::ok, true, Set.of());
+    } catch (CommandError refused) {
+      return new Result(reply -> reply.error(refused), false, Set.of());
+    }
   }
 
   private String rulesOf(String name) {

@@ -131,6 +131,7 @@ final class CatalogHome {
   /** Logs the next version of an active catalog, if there is one to log. */
   void writeNext() {
     writeIfIdle(registrations());
+    writeIfIdle(store.unordered());
     while (store.canWrite() && !queue.isEmpty()) {
       Proposal proposal = queue.pollFirstEntry().getValue();
       if (!isCurrent(proposal)) {
@@ -155,7 +156,7 @@ final class CatalogHome {
     }
   }
 
-  /** Whether the proposal is no duplicate and overwrites no user that its sender has not seen. */
+  /** Whether the proposal is no duplicate and overwrites nothing that its values depend on. */
   private boolean isCurrent(Proposal proposal) {
     long age = store.version() - proposal.base();
     if (age < 0 || age >= CatalogHead.WINDOW || store.head().versionOf(proposal.request()) > 0) {
@@ -167,10 +168,13 @@ final class CatalogHome {
     }
     for (CatalogWrite write : proposal.writes()) {
       CatalogEntry entry = store.find(write.key());
+      if (!store.canStore(write.key())) {
+        return false;
+      }
       if (entry != null
-          && write.key().isUser()
           && entry.version() > proposal.base()
-          && !entry.value().equals(write.value())) {
+          && (write.key().isOfFeature()
+              || (write.key().isUser() && !entry.value().equals(write.value())))) {
         return false;
       }
     }

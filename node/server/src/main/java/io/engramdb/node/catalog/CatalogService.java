@@ -73,7 +73,7 @@ public final class CatalogService implements CatalogPort {
   /** Ticks in which this node served and discovered no further member or shard. */
   private long quietTicks;
 
-  /** Creates the service and subscribes it to the shard's committed users. */
+  /** Creates the service and subscribes it to the shard's committed users and rows. */
   public CatalogService(
       Shard shard,
       ShardScheduler scheduler,
@@ -90,15 +90,11 @@ public final class CatalogService implements CatalogPort {
     requests = new CatalogRequests(store, users, scheduler, this::propose);
     members = new MemberVersions(topology::otherDataMembers);
     operations = new HomeOperations(store, topology, scheduler::nanoTime);
-    shard
-        .keyspaces()
-        .users()
-        .listen(
-            (name, rules) -> {
-              store.changed(name, rules);
-              changed = true;
-              scheduleStep();
-            });
+    store.follow(
+        () -> {
+          changed = true;
+          scheduleStep();
+        });
   }
 
   @Override
@@ -238,6 +234,7 @@ public final class CatalogService implements CatalogPort {
   private void copy(Update update) {
     CatalogHead head = update.head();
     if (store.canWrite()
+        && update.entries().stream().map(CatalogEntry::key).allMatch(store::canStore)
         && update.base() == store.version()
         && head.version() > store.version()
         && (!store.isActive() || head.id() == store.head().id())) {
@@ -348,6 +345,7 @@ public final class CatalogService implements CatalogPort {
   }
 
   private void stepAsPrimary() {
+    store.migrate();
     CatalogMessage.Sender self =
         new CatalogMessage.Sender(
             topology.shardId(),

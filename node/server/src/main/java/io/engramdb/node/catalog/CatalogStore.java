@@ -4,6 +4,9 @@ import io.engramdb.node.base.Invariant;
 import io.engramdb.node.config.ClusterParameters;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
+import io.engramdb.node.engine.CatalogKind;
+import io.engramdb.node.engine.CatalogRow;
+import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.engine.UserRules;
 import io.engramdb.node.peer.ClusterCipher;
 import io.engramdb.node.security.User;
@@ -39,10 +42,12 @@ final class CatalogStore {
   private final UserRegistry users;
   private final Configuration configuration;
   private final ParameterCodec parameters;
-  private final CatalogRows rows = new CatalogRows();
+  private final LegacyRows legacy;
+  private final TableRows table;
   private @Nullable Summary summary;
   private long writtenEpoch;
   private long writtenVersion;
+  private long migrationEpoch;
 
   CatalogStore(
       Shard shard,
@@ -53,6 +58,8 @@ final class CatalogStore {
     this.logged = shard.keyspaces().users();
     this.users = users;
     this.configuration = configuration;
+    legacy = new LegacyRows(logged);
+    table = new TableRows(shard.keyspaces().catalog());
     parameters = new ParameterCodec(configuration.table(), cipher);
   }
 
@@ -60,20 +67,46 @@ final class CatalogStore {
     return parameters;
   }
 
-  /** Follows the committed state; see {@link UserRules.Listener}. */
-  void changed(String name, @Nullable String rules) {
+  /** Starts to follow the committed users and rows, and reports each change. */
+  void follow(Runnable listener) {
+    logged.listen(
+        (name, rules) -> {
+          userChanged(name, rules);
+          listener.run();
+        });
+    shard
+        .keyspaces()
+        .catalog()
+        .listenToRows(
+            row -> {
+              rowChanged(row);
+              listener.run();
+            });
+  }
+
+  private void userChanged(String name, @Nullable String rules) {
     summary = null;
-    if (!CatalogRows.isRow(name)) {
+    if (!LegacyRows.isRow(name)) {
       return;
     }
     if (rules == null) {
-      rows.remove(name);
-      return;
+      legacy.remove(name);
+    } else {
+      applyIfParameter(legacy.add(name));
     }
-    CatalogEntry entry = rows.add(name);
-    if (entry != null
-        && entry.key().kind() == CatalogKey.Kind.PARAMETER
-        && !entry.key().equals(CatalogKey.OPERATION)) {
+  }
+
+  private void rowChanged(CatalogRow row) {
+    summary = null;
+    CatalogEntry entry = table.changed(row);
+    // A migrated entry is in effect already, and this node may have set a newer value since.
+    if (entry != null && !entry.equals(legacy.find(entry.key()))) {
+      applyIfParameter(entry);
+    }
+  }
+
+  private void applyIfParameter(@Nullable CatalogEntry entry) {
+    if (entry != null && entry.key().isParameter() && !entry.key().equals(CatalogKey.OPERATION)) {
       try {
         String parameter = entry.key().name();
         ClusterParameters.apply(
@@ -84,8 +117,40 @@ final class CatalogStore {
     }
   }
 
+  private boolean isInTable() {
+    return table.head().version() > 0;
+  }
+
+  private CatalogRows rows() {
+    return isInTable() ? table : legacy;
+  }
+
+  private boolean supportsTable() {
+    return shard.keyspaces().features().current().supportsReplicatedState();
+  }
+
+  /** Whether the next version goes to the table. An active catalog must {@link #migrate} first. */
+  private boolean writesTable() {
+    return isActive() ? isInTable() : supportsTable();
+  }
+
+  /** Legacy rows hold no entries of features, because earlier releases would stop at them. */
+  boolean canStore(CatalogKey key) {
+    return !key.isOfFeature() || writesTable();
+  }
+
+  /** Returns the value of a feature's entry, also if it is {@link #unordered}; empty for none. */
+  String valueOf(CatalogKind kind, String name) {
+    return shard.keyspaces().catalog().get(kind, name);
+  }
+
+  /** Returns the entries that the home shard has yet to order, once it may store them. */
+  List<CatalogWrite> unordered() {
+    return writesTable() ? table.unordered() : List.of();
+  }
+
   CatalogHead head() {
-    return rows.head();
+    return rows().head();
   }
 
   long version() {
@@ -97,11 +162,11 @@ final class CatalogStore {
   }
 
   @Nullable CatalogEntry find(CatalogKey key) {
-    return rows.find(key);
+    return rows().find(key);
   }
 
   List<CatalogEntry> entriesAfter(long version) {
-    return rows.entries().stream().filter(entry -> entry.version() > version).toList();
+    return rows().entries().stream().filter(entry -> entry.version() > version).toList();
   }
 
   /** Names a shard for operators: its id and, if known, one of its members. */
@@ -134,7 +199,7 @@ final class CatalogStore {
   }
 
   List<String> loggedUsers() {
-    return logged.names().stream().filter(name -> !CatalogRows.isRow(name)).toList();
+    return logged.names().stream().filter(name -> !LegacyRows.isRow(name)).toList();
   }
 
   Summary summary() {
@@ -148,9 +213,9 @@ final class CatalogStore {
     List<String> shards = new ArrayList<>();
     List<String> removed = new ArrayList<>();
     Set<String> conflicts = new TreeSet<>();
-    for (CatalogEntry entry : rows.entries()) {
+    for (CatalogEntry entry : rows().entries()) {
       String name = entry.key().name();
-      if (entry.key().kind() == CatalogKey.Kind.SHARD) {
+      if (entry.key().isShard()) {
         (isRemoved(name) ? removed : shards).add(name);
       } else if (entry.key().isUser() && !entry.value().equals(localRules(name))) {
         conflicts.add(name);
@@ -171,11 +236,11 @@ final class CatalogStore {
         shards, removed, List.copyOf(conflicts), CatalogEntry.digest(configured.toString()));
   }
 
-  /** Whether a version that this primary has logged is not committed yet. */
+  /** Whether a version or migration that this primary has logged is not committed yet. */
   boolean isWriting() {
     return shard.state().leads()
         && writtenEpoch == shard.pipeline().epoch()
-        && writtenVersion > version();
+        && (writtenVersion > version() || (migrationEpoch == writtenEpoch && !isInTable()));
   }
 
   /** Each version is computed from committed state, so only one is in flight. */
@@ -190,18 +255,16 @@ final class CatalogStore {
    */
   void write(CatalogHead head, List<CatalogEntry> entries, boolean newShard) {
     Invariant.check(canWrite() && head.version() > version(), "a catalog write out of turn");
-    List<UserRules.Change> changes = new ArrayList<>();
-    for (CatalogEntry entry : rows.entries()) {
+    CatalogRows target = writesTable() ? table : legacy;
+    List<StateChange> changes = new ArrayList<>();
+    for (CatalogEntry entry : target.entries()) {
       if (entry.isPrunedAt(head)) {
-        changes.add(new UserRules.Change(CatalogRows.encode(entry), null));
+        changes.add(target.delete(entry));
       }
     }
     for (CatalogEntry entry : entries) {
       CatalogEntry previous = find(entry.key());
-      if (previous != null) {
-        changes.add(new UserRules.Change(CatalogRows.encode(previous), null));
-      }
-      changes.add(new UserRules.Change(CatalogRows.encode(entry), ""));
+      changes.addAll(target.store(entry));
       String name = entry.key().name();
       if (entry.key().isUser()
           && ((newShard && logged.find(name) == null)
@@ -209,17 +272,34 @@ final class CatalogStore {
         boolean forget = entry.value().isEmpty() && !entry.permanent() && !users.isConfigured(name);
         // Repeating a user in the first version would undo a replica's own requirepass.
         if (entry.version() > 1 || !entry.value().equals(logged.find(name))) {
-          changes.add(new UserRules.Change(name, forget ? null : entry.value()));
+          changes.add(logged.change(name, forget ? null : entry.value()));
         }
       }
     }
-    changes.add(new UserRules.Change(CatalogRows.encode(head), ""));
-    if (isActive()) {
-      changes.add(new UserRules.Change(CatalogRows.encode(head()), null));
+    changes.addAll(target.store(head));
+    log(head, changes);
+  }
+
+  /**
+   * Moves the legacy rows to the table, if that is possible now. It is one atomic batch, so after
+   * any failure a member has one form or the other.
+   */
+  void migrate() {
+    if (!isActive() || isInTable() || !supportsTable() || !canWrite()) {
+      return;
     }
+    List<StateChange> changes = new ArrayList<>();
+    legacy.entries().forEach(entry -> changes.addAll(table.store(entry)));
+    changes.addAll(table.store(head()));
+    changes.addAll(legacy.deleteAll());
+    migrationEpoch = shard.pipeline().epoch();
+    log(head(), changes);
+  }
+
+  private void log(CatalogHead head, List<StateChange> changes) {
     writtenEpoch = shard.pipeline().epoch();
     writtenVersion = head.version();
     shard.beginTurn();
-    shard.replicated().changeUsers(changes);
+    shard.replicated().changeStates(changes);
   }
 }

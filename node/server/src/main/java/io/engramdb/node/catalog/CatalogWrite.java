@@ -21,6 +21,11 @@ record CatalogWrite(
     return new CatalogWrite(key, value, true, "", true, List.of());
   }
 
+  /** As {@link #of}, but a tombstone is dropped once all shards have it. */
+  static CatalogWrite ofFeature(CatalogKey key, String value) {
+    return new CatalogWrite(key, value, true, "", false, List.of());
+  }
+
   /** Returns the entry that replaces {@code previous}, for a proposer that was at {@code base}. */
   CatalogEntry toEntry(@Nullable CatalogEntry previous, long base, long version) {
     if (previous == null) {

@@ -79,7 +79,7 @@ final class HomeOperations {
 
   /** Returns what the operation waits for, or an empty string once it is complete. */
   private String advance(CatalogWrite write, CatalogHome home) throws MembershipException {
-    boolean removal = write.key().kind() == CatalogKey.Kind.SHARD;
+    boolean removal = write.key().isShard();
     if (removal) {
       // Checked again after the commit, because an import may have begun meanwhile.
       requireRemovable(write.key());

@@ -63,16 +63,14 @@ public record LoadedSnapshot(SnapshotHead head, Keyspaces keyspaces) {
       transport.run(to -> file.read(new RdbTee(to, digest, remarks::aux).withSizeHints()), loader);
       loader.end();
       into.endCommand();
-      into.users().load(remarks.users());
-      remarks.scripts().forEach(into.scripts()::addScript);
-      into.source().load(remarks.source());
-      into.slots().load(remarks.slots());
       SnapshotDirectory.compare(manifest, digest);
       SnapshotHead head = remarks.head();
       SnapshotHead said = SnapshotHead.of(manifest);
       if (!head.equals(said) || loader.keys() != manifest.keys()) {
         throw new IOException("the snapshot says " + head + ", its manifest " + said);
       }
+      // After the checks, so that damage is never reported as an unknown state.
+      remarks.states().moveInto(into.states());
       return new LoadedSnapshot(head, into);
     } catch (IOException | RuntimeException failure) {
       // The collector would free their memory, but not their records on flash.

@@ -116,9 +116,7 @@ final class SeedSlots {
     if (timeMs < 0) {
       return null;
     }
-    ShardSlots slots = new ShardSlots();
-    slots.load(remarks.reader.coveredSlots());
-    return new Head(slots, timeMs, hasKeys);
+    return new Head(remarks.reader.coveredSlots(), timeMs, hasKeys);
   }
 
   /** Answers the slots that are in no file. */

@@ -4,6 +4,7 @@ import io.engramdb.node.base.DataCapacity;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.rdb.DataSize;
 import io.engramdb.node.rdb.RdbTee;
+import io.engramdb.node.rdb.SavedStates;
 import io.engramdb.snapshot.rdb.RdbDigest;
 import io.engramdb.snapshot.rdb.RdbFault;
 import io.engramdb.snapshot.rdb.RdbRefusal;
@@ -74,7 +75,8 @@ final class SeedWriter {
   }
 
   /** Verifies and publishes the snapshot in every directory; returns its number of keys. */
-  long publish(long nowMs) throws IOException {
+  long publish(SavedStates states, long nowMs) throws IOException {
+    states.writeTo(writer);
     writer.end();
     upload.complete();
     SnapshotManifest manifest = head.manifest(target.shard(), digest, upload, RDB_VERSION, nowMs);

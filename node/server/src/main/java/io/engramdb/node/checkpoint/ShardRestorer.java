@@ -1,6 +1,7 @@
 package io.engramdb.node.checkpoint;
 
 import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.UnknownStateException;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.snapshot.store.SnapshotManifest;
@@ -52,7 +53,7 @@ public final class ShardRestorer {
   /**
    * The newest snapshot that holds; null if there is none.
    *
-   * @throws IOException if the directory can't be read at all
+   * @throws IOException if the directory can't be read at all, or a snapshot needs a later build
    */
   public @Nullable LoadedSnapshot newest(LoadProgress progress) throws IOException {
     List<SnapshotManifest> all = directory.list();
@@ -99,7 +100,8 @@ public final class ShardRestorer {
     return newest == null ? null : newest.incarnation();
   }
 
-  private @Nullable LoadedSnapshot tryLoad(SnapshotManifest manifest, LongConsumer onOffset) {
+  private @Nullable LoadedSnapshot tryLoad(SnapshotManifest manifest, LongConsumer onOffset)
+      throws IOException {
     long startNanos = System.nanoTime();
     try {
       LoadedSnapshot loaded = load(manifest, onOffset);
@@ -109,6 +111,9 @@ public final class ShardRestorer {
           manifest.keys(),
           (System.nanoTime() - startNanos) / NANOS_PER_MS);
       return loaded;
+    } catch (UnknownStateException e) {
+      // The file is intact, and an older one would only lead to the same state in the log.
+      throw new IOException(directory.file(manifest) + ": " + e.getMessage(), e);
     } catch (IOException e) {
       directory.reject(manifest);
       LOG.error("SNAPSHOT {} IS DAMAGED, the one before it is tried", manifest.name(), e);

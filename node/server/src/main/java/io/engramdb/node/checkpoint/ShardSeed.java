@@ -2,6 +2,9 @@ package io.engramdb.node.checkpoint;
 
 import io.engramdb.node.base.DataCapacity;
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.ReplicatedStates;
+import io.engramdb.node.rdb.SavedStates;
 import io.engramdb.node.rdb.SeedFilter;
 import io.engramdb.snapshot.rdb.MemberSet;
 import io.engramdb.snapshot.rdb.ModulePolicy;
@@ -106,11 +109,11 @@ public final class ShardSeed {
         visitors.add(writers.getLast().begin());
       }
       SeedFilter filter = new SeedFilter(visitors, databases, nowMs);
-      copy(files, filter, shardsBySlot(targets), writers, terms);
+      SavedStates states = copy(files, filter, shardsBySlot(targets), writers, terms);
 
       List<Long> keys = new ArrayList<>();
       for (SeedWriter writer : writers) {
-        keys.add(writer.publish(nowMs));
+        keys.add(writer.publish(states, nowMs));
       }
       return new Report(
           keys,
@@ -135,7 +138,8 @@ public final class ShardSeed {
     return shards;
   }
 
-  private static void copy(
+  /** Returns the replicated states that every shard starts with. */
+  private static SavedStates copy(
       List<Path> files,
       SeedFilter filter,
       int[] shardsBySlot,
@@ -146,6 +150,9 @@ public final class ShardSeed {
         Runtime.getRuntime().maxMemory() / DUPLICATE_CHECK_SHARE / RdbLimits.TRACKED_SIZE_BYTES;
     MemberSet seen = new MemberSet((int) Math.min(RdbLimits.MAX_TRACKED, tracked));
     filter.compare(key -> seen.add(key.name(), key.database()));
+    ReplicatedStates known = Keyspaces.growing().states();
+    SavedStates states = new SavedStates();
+    filter.onAux(states::add);
     long doneBytes = 0;
     SeedSlots slots = SeedSlots.of(files);
     for (int i = 0; i < files.size(); i++) {
@@ -170,8 +177,10 @@ public final class ShardSeed {
       } catch (RdbException e) {
         throw files.size() == 1 ? e : new IOException(file + ": " + e.getMessage(), e);
       }
+      states.retainRestorable(known);
       doneBytes += Files.size(file);
     }
+    return states;
   }
 
   /** A damaged length must end in a message, not in an exhausted heap. */

@@ -442,7 +442,7 @@ public final class ShardSnapshotter {
 
   /**
    * A snapshot ends once the newest record in it is committed: before that it must not exist, and
-   * users, which change with the commit, would not be those of its index.
+   * the states that change at commit are not those of its index.
    */
   private void endIfCommitted() {
     SnapshotRun complete = run;
@@ -463,7 +463,7 @@ public final class ShardSnapshotter {
       drop(complete, broken);
       return;
     }
-    complete.end(shard.keyspaces().users().lines());
+    complete.end();
     long nowMs = scheduler.wallMs();
     settings.writer().execute(() -> publish(complete, nowMs));
   }

@@ -6,7 +6,6 @@ import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -138,7 +137,7 @@ public final class SlotExporter {
       finish();
       return;
     }
-    complete.end(List.of());
+    complete.end();
     writer.execute(() -> write(export, complete));
   }
 

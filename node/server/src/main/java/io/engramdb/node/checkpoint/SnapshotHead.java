@@ -1,20 +1,15 @@
 package io.engramdb.node.checkpoint;
 
-import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.SlotSet;
-import io.engramdb.node.engine.ReplicationSource;
 import io.engramdb.node.engine.ShardSlots;
-import io.engramdb.node.engine.StoredScripts;
+import io.engramdb.node.rdb.SavedStates;
 import io.engramdb.snapshot.rdb.RdbDigest;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.snapshot.store.SnapshotUpload;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -34,14 +29,8 @@ public record SnapshotHead(
     Genesis genesis, long term, long index, long timeMs, long records, int runningChecksum) {
 
   private static final String PREFIX = "engram-";
-  private static final String USER = "user";
-  private static final String SCRIPT = "script";
-  private static final String SOURCE = "source";
-  private static final String SLOTS = "slots";
   private static final String SEED_SLOTS = "seed-slots";
   private static final String TIME = "time-ms";
-  private static final int SOURCE_WORDS = 5;
-  private static final int SHA_CHARS = 40;
 
   /** The head of which a manifest tells. */
   static SnapshotHead of(SnapshotManifest manifest) {
@@ -88,34 +77,6 @@ public record SnapshotHead(
     remark(to, "running-checksum", Integer.toHexString(runningChecksum));
   }
 
-  /** Says the users that the log knows, one remark each. */
-  static void sayUsers(List<String> lines, RdbVisitor to) throws IOException {
-    for (String line : lines) {
-      to.aux(
-          (PREFIX + USER).getBytes(StandardCharsets.US_ASCII),
-          line.getBytes(StandardCharsets.ISO_8859_1));
-    }
-  }
-
-  /** Says the loaded scripts, one remark each: the hash by which it is found, then its text. */
-  static void sayScripts(StoredScripts scripts, RdbVisitor to) throws IOException {
-    for (Map.Entry<Bytes, Bytes> script : scripts.all().entrySet()) {
-      byte[] sha = script.getKey().array();
-      byte[] text = script.getValue().array();
-      byte[] value = Arrays.copyOf(sha, sha.length + text.length);
-      System.arraycopy(text, 0, value, sha.length, text.length);
-      to.aux((PREFIX + SCRIPT).getBytes(StandardCharsets.US_ASCII), value);
-    }
-  }
-
-  /** Says whom the shard follows, if the log has said anything of it. */
-  static void saySource(ReplicationSource source, RdbVisitor to) throws IOException {
-    if (source.isDecided()) {
-      // The host last: nobody has checked what is in it.
-      remark(to, SOURCE, String.join(" ", source.words().reversed()));
-    }
-  }
-
   /** Says of which moment the keys are. */
   public static void sayTime(long timeMs, RdbVisitor to) throws IOException {
     remark(to, TIME, Long.toString(timeMs));
@@ -123,9 +84,7 @@ public record SnapshotHead(
 
   /** Says which slots the shard has, if the log has said so. */
   public static void saySlots(ShardSlots slots, RdbVisitor to) throws IOException {
-    if (slots.owned() != null) {
-      remark(to, SLOTS, String.join(" ", slots.words()));
-    }
+    SavedStates.write(slots.name(), slots.saveRows(), to);
   }
 
   /** Records which slots a seed covers. Only a restore reads this; a node logs its own slots. */
@@ -142,48 +101,29 @@ public record SnapshotHead(
   /** Collects the remarks of a file that is being read. */
   static final class Reader {
     private final Map<String, String> remarks = new HashMap<>();
-    private final List<String> users = new ArrayList<>();
-    private final Map<Bytes, Bytes> scripts = new LinkedHashMap<>();
+    private final SavedStates states = new SavedStates();
 
     void aux(byte[] name, byte[] value) {
       String text = new String(name, StandardCharsets.US_ASCII);
-      if (text.equals(PREFIX + USER)) {
-        users.add(new String(value, StandardCharsets.ISO_8859_1));
-      } else if (text.equals(PREFIX + SCRIPT) && value.length >= SHA_CHARS) {
-        scripts.put(
-            Bytes.copy(value, 0, SHA_CHARS),
-            Bytes.copy(value, SHA_CHARS, value.length - SHA_CHARS));
-      } else if (text.startsWith(PREFIX)) {
+      if (!states.add(name, value) && text.startsWith(PREFIX)) {
         remarks.put(text.substring(PREFIX.length()), new String(value, StandardCharsets.US_ASCII));
       }
     }
 
-    /** What {@link #sayScripts} said, by hash. */
-    Map<Bytes, Bytes> scripts() {
-      return scripts;
+    SavedStates states() {
+      return states;
     }
 
-    /** What {@link #saySource} said; nothing if it did not. */
-    List<String> source() {
-      String words = remarks.get(SOURCE);
-      return words == null ? List.of() : List.of(words.split(" ", SOURCE_WORDS)).reversed();
-    }
-
-    /** What {@link #saySlots} said; nothing if it did not. */
-    List<String> slots() {
-      String words = remarks.get(SLOTS);
-      return words == null ? List.of() : List.of(words.split(" "));
-    }
-
-    /** As {@link #slots}, but also for a seed. */
-    List<String> coveredSlots() {
+    /** The slots that the file covers, also if it is a seed. */
+    ShardSlots coveredSlots() {
+      ShardSlots slots = new ShardSlots();
       String words = remarks.get(SEED_SLOTS);
-      return words == null ? slots() : List.of(words.split(" "));
-    }
-
-    /** What {@link #sayUsers} said. */
-    List<String> users() {
-      return users;
+      if (words == null) {
+        states.moveInto(slots);
+      } else {
+        slots.load(List.of(words.split(" ")));
+      }
+      return slots;
     }
 
     /** Shard time of the newest record in it; -1 if the file is none of ours. */

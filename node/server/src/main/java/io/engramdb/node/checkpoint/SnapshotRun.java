@@ -7,11 +7,13 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.ReplicatedState;
 import io.engramdb.node.engine.SnapshotWalk;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.rdb.KeyImage;
 import io.engramdb.node.rdb.RdbTee;
+import io.engramdb.node.rdb.SavedStates;
 import io.engramdb.node.rdb.ValueToRdb;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
@@ -27,7 +29,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
-import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
@@ -130,7 +132,8 @@ final class SnapshotRun {
   /** Whether images may still be written. An object of its own: hashes keep it for long. */
   private final AtomicBoolean needsImages = new AtomicBoolean(true);
 
-  private List<String> users = List.of();
+  /** The states that change at commit, as of the snapshot's index; null until that commits. */
+  private @Nullable SavedStates atCommit;
 
   /** Why it will come to nothing; null as long as it may. Shard thread only. */
   private @Nullable String broken;
@@ -167,9 +170,11 @@ final class SnapshotRun {
     writer.header(writer.version());
     if (slots == null) {
       writeSnapshotHeader();
+      shard.pipeline().afterInFlight(this::saveCommitted);
       walk = SnapshotWalk.begin(keyspaces, this::show);
     } else {
       writeExportHeader();
+      atCommit = new SavedStates();
       walk = SnapshotWalk.beginSlots(keyspaces, slots, this::show);
     }
   }
@@ -177,9 +182,7 @@ final class SnapshotRun {
   private void writeSnapshotHeader() throws IOException {
     head.say(writer);
     // At once, while they are those of this index.
-    SnapshotHead.sayScripts(keyspaces.scripts(), writer);
-    SnapshotHead.saySource(keyspaces.source(), writer);
-    SnapshotHead.saySlots(keyspaces.slots(), writer);
+    SavedStates.of(keyspaces.states(), state -> !state.changesAtCommit()).writeTo(writer);
     writeLibraries();
     for (int i = 0; i < keyspaces.count(); i++) {
       int size = keyspaces.database(i).size();
@@ -187,6 +190,10 @@ final class SnapshotRun {
         writer.databaseSize(i, size, keyspaces.database(i).expiringCount());
       }
     }
+  }
+
+  private void saveCommitted() {
+    atCommit = SavedStates.of(keyspaces.states(), ReplicatedState::changesAtCommit);
   }
 
   private void writeExportHeader() throws IOException {
@@ -388,9 +395,8 @@ final class SnapshotRun {
     scheduler.scheduleMicros(() -> walk(scheduler, whenDone), PAUSE_MICROS);
   }
 
-  /** All keys were met: the file will end with these users. */
-  void end(List<String> lastUsers) {
-    users = lastUsers;
+  /** All keys were met: the snapshot thread takes over. */
+  void end() {
     publishing = true;
   }
 
@@ -428,7 +434,7 @@ final class SnapshotRun {
     }
     releaseImages();
     cold.writeLarge();
-    SnapshotHead.sayUsers(users, writer);
+    Objects.requireNonNull(atCommit, "the index is not committed").writeTo(writer);
     writer.end();
     stream.flush();
     return stream.complete();

@@ -1,5 +1,6 @@
 package io.engramdb.node.feed;
 
+import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.rdb.ValueDump;
 import io.engramdb.node.shard.EffectReader.Effect;
@@ -29,8 +30,8 @@ final class ReplicaCommands {
     }
   }
 
-  /** Each shard has its own users and source. */
-  private static final Set<String> OWN = Set.of("ACL", "REPLICAOF");
+  /** Each shard has its own users, source and feature states. */
+  private static final Set<String> OWN = Set.of("ACL", "REPLICAOF", StateChange.EFFECT);
 
   private static final String RESTORE = "RESTORE";
   private static final int FOOTER_BYTES = 10;
@@ -142,7 +143,7 @@ final class ReplicaCommands {
     }
     switch (name) {
       // Servers of other makes have their own, and their own slots.
-      case "ACL", "SCRIPT", "REPLICAOF", "CLUSTER" -> {}
+      case "ACL", "SCRIPT", "REPLICAOF", "CLUSTER", StateChange.EFFECT -> {}
       case RESTORE -> to.add(new Effect(effect.database(), restore(words)));
       case "HPEXPIREAT", "HPERSIST" -> {
         requireFieldTimes(name);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.catalog.CatalogMessage.Update;
+import io.engramdb.node.engine.UserRules;
 import io.engramdb.txlog.api.MemberMessages;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,19 +49,19 @@ class CatalogFormatTest {
 
   @Test
   void storedRowsKeepTheirEncoding() {
-    CatalogRows rows = new CatalogRows();
+    LegacyRows rows = new LegacyRows(new UserRules());
     rows.add(HEAD_ROW);
     assertEquals(HEAD, rows.head());
     assertEquals(ENTRY, rows.add(ENTRY_ROW));
-    assertEquals(HEAD_ROW, CatalogRows.encode(HEAD));
-    assertEquals(ENTRY_ROW, CatalogRows.encode(ENTRY));
+    assertEquals(HEAD_ROW, LegacyRows.encode(HEAD));
+    assertEquals(ENTRY_ROW, LegacyRows.encode(ENTRY));
   }
 
   @Test
   void replayAfterALaterSnapshotKeepsTheNewestRow() {
-    CatalogRows rows = new CatalogRows();
+    LegacyRows rows = new LegacyRows(new UserRules());
     rows.add(ENTRY_ROW);
-    String older = CatalogRows.encode(CatalogWrite.of(ENTRY.key(), "off").toEntry(null, 3, 4));
+    String older = LegacyRows.encode(CatalogWrite.of(ENTRY.key(), "off").toEntry(null, 3, 4));
     assertNull(rows.add(older));
     rows.remove(older);
     assertEquals(ENTRY, rows.find(ENTRY.key()));

@@ -2,6 +2,7 @@ package io.engramdb.node.sim;
 
 import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.ReplicatedState;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.ListValue;
 import io.engramdb.node.engine.value.SetValue;
@@ -32,8 +33,10 @@ final class Digest {
                 sum[0] += mix(hash, value(entry.peekValue()));
               });
     }
-    sum[0] += keyspaces.scripts().all().hashCode();
-    return sum[0] + mix(1, keyspaces.scripts().libraries().hashCode());
+    for (ReplicatedState state : keyspaces.states().all()) {
+      sum[0] = mix(sum[0], state.digest());
+    }
+    return sum[0];
   }
 
   private static long value(Value value) {

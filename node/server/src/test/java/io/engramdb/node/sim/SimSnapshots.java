@@ -120,7 +120,7 @@ final class SimSnapshots {
       for (SnapshotManifest each : directory(node).list()) {
         found++;
         // Without slots, so that the digest includes the keys that a move hides.
-        Keyspaces keyspaces = new Keyspaces(SimNode.DATABASES, null);
+        Keyspaces keyspaces = world.prepared(new Keyspaces(SimNode.DATABASES, null));
         ReplayExecutor replay = new ReplayExecutor(world.table(), keyspaces);
         world
             .log()

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -69,6 +70,7 @@ final class SimWorld {
   private final BiFunction<SimNode, TxLog, TxLog> wrap;
   private final List<Member> members = new ArrayList<>();
   private Function<SimNode, CommandSet> clusterCommands;
+  private Consumer<Keyspaces> preparation = _ -> {};
   private SimSnapshots snapshots;
   private boolean spillsAll;
   private long traceHash = 1;
@@ -138,10 +140,21 @@ final class SimWorld {
     return clusterCommands == null ? CommandSet.of(table) : clusterCommands.apply(node);
   }
 
+  /** Sets what is done with all keyspaces that are created from now on. */
+  void prepareKeyspaces(Consumer<Keyspaces> action) {
+    preparation = action;
+  }
+
+  Keyspaces prepared(Keyspaces empty) {
+    preparation.accept(empty);
+    return empty;
+  }
+
   Keyspaces emptyKeyspaces() {
-    return clusterCommands == null
-        ? new Keyspaces(SimNode.DATABASES, null)
-        : new Keyspaces(1, SlotHash::slotOf);
+    return prepared(
+        clusterCommands == null
+            ? new Keyspaces(SimNode.DATABASES, null)
+            : new Keyspaces(1, SlotHash::slotOf));
   }
 
   /** A world without faults but those that a test makes. */
@@ -290,6 +303,14 @@ final class SimWorld {
       }
     }
     return best;
+  }
+
+  /** Lets a node win an election, and waits until it serves. */
+  void promote(SimNode node) {
+    log.forceElection(node.name());
+    if (!runUntil(() -> node.shard().state() == ShardState.LEADING, 8_000)) {
+      throw new AssertionError(node.name() + " does not lead: " + states() + violations);
+    }
   }
 
   /** The primary as a rule, somebody else now and then; null if nobody runs. */

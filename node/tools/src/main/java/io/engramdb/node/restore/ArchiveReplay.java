@@ -9,9 +9,11 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.GlobPattern;
 import io.engramdb.node.engine.KeyspaceObserver;
 import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.ReplicatedState;
 import io.engramdb.node.engine.ReplicationSource;
 import io.engramdb.node.engine.SnapshotWalk;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.rdb.SavedStates;
 import io.engramdb.node.rdb.ValueToRdb;
 import io.engramdb.node.shard.EffectCodec;
 import io.engramdb.node.shard.ReplayExecutor;
@@ -174,7 +176,7 @@ public final class ArchiveReplay {
    * Writes the state as an RDB file.
    *
    * @param file must not exist
-   * @param pattern only keys that match, and no functions; null: everything
+   * @param pattern only keys that match, and no functions or states; null: everything
    */
   public void write(Path file, @Nullable GlobPattern pattern) throws IOException {
     ReplicationSource source = keyspaces.source();
@@ -195,6 +197,9 @@ public final class ArchiveReplay {
       SnapshotHead.sayTime(replay.lastStampMs(), writer);
       SnapshotHead.saySlots(keyspaces.slots(), writer);
       if (pattern == null) {
+        SavedStates states = SavedStates.of(keyspaces.states(), ReplicatedState::survivesRestore);
+        states.retainRestorable(keyspaces.states());
+        states.writeTo(writer);
         for (Bytes library : keyspaces.scripts().libraries().values()) {
           writer.function(library.array());
         }

@@ -1,0 +1,24 @@
+package io.engramdb.node.engine;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A feature's kind of catalog entries: named texts that every shard holds. An empty text means that
+ * there is no such entry.
+ *
+ * @param name stored with each entry: lower-case letters, digits and hyphens
+ * @param survivesRestore whether a restored cluster starts with the entries
+ */
+@NullMarked
+public record CatalogKind(String name, boolean survivesRestore) {
+  public CatalogKind {
+    if (!ReplicatedStates.NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException("the catalog kind '" + name + "' has an invalid name");
+    }
+  }
+
+  /** Whether a stored kind is a feature's. The catalog's own kinds are in upper case. */
+  public static boolean isOfFeature(String name) {
+    return !name.isEmpty() && Character.isLowerCase(name.charAt(0));
+  }
+}
