@@ -1,8 +1,10 @@
 package io.engramdb.snapshot.tool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.engramdb.snapshot.rdb.ModulePolicy;
@@ -24,7 +26,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -50,20 +51,14 @@ class CorpusTest {
   /** The loading server's clock went on while it was asked. */
   private static final long IDLE_TOLERANCE_SECONDS = 2;
 
-  @BeforeAll
-  static void say() {
-    if (!Files.isDirectory(CORPUS)) {
-      System.out.println("CorpusTest: left out, there is no " + CORPUS.toAbsolutePath());
-    }
-  }
-
   private static List<Path> files(String folder) throws IOException {
-    Path directory = CORPUS.resolve(folder);
-    if (!Files.isDirectory(directory)) {
-      return List.of();
-    }
-    try (Stream<Path> all = Files.list(directory)) {
-      return all.filter(file -> file.toString().endsWith(".rdb")).sorted().toList();
+    assumeTrue(
+        Files.isDirectory(CORPUS),
+        "-Dengram.rdb.corpus must name the RDB corpus; there is no " + CORPUS);
+    try (Stream<Path> all = Files.list(CORPUS.resolve(folder))) {
+      List<Path> files = all.filter(file -> file.toString().endsWith(".rdb")).sorted().toList();
+      assertFalse(files.isEmpty(), "no RDB file is in " + CORPUS.resolve(folder));
+      return files;
     }
   }
 

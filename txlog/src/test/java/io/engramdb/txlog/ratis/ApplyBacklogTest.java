@@ -3,10 +3,16 @@ package io.engramdb.txlog.ratis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.engramdb.txlog.api.LogPosition;
+import io.engramdb.txlog.wire.WireLink;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.TimeDuration;
@@ -14,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /**
  * A follower whose listener is blocked takes a bounded number of entries. The tests block a
@@ -29,12 +36,16 @@ class ApplyBacklogTest {
   private static final int REFUSAL = 16;
 
   @TempDir Path root;
+  private final Logger linkLogger = (Logger) LoggerFactory.getLogger(WireLink.class);
   private RatisLogCluster cluster;
   private String leader;
   private String follower;
 
   @AfterEach
   void stop() {
+    linkLogger.setLevel(null);
+    linkLogger.setAdditive(true);
+    linkLogger.detachAndStopAllAppenders();
     cluster.close();
   }
 
@@ -63,6 +74,27 @@ class ApplyBacklogTest {
   private long unapplied() {
     RaftServer.Division division = RatisLogCluster.division(cluster.logs.get(follower));
     return division.getRaftLog().getNextIndex() - 1 - division.getInfo().getLastAppliedIndex();
+  }
+
+  /** Counts from now on how often the leader reconnects to send appends to the follower. */
+  private AtomicInteger countReconnections() {
+    AtomicInteger count = new AtomicInteger();
+    AppenderBase<ILoggingEvent> appender =
+        new AppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            if (event
+                .getFormattedMessage()
+                .startsWith("APPENDS: connected again with " + follower)) {
+              count.incrementAndGet();
+            }
+          }
+        };
+    appender.start();
+    linkLogger.setAdditive(false);
+    linkLogger.addAppender(appender);
+    linkLogger.setLevel(Level.INFO);
+    return count;
   }
 
   private void assertCatchesUp(LogPosition last) {
@@ -111,9 +143,9 @@ class ApplyBacklogTest {
 
     synchronized (cluster.heard.get(follower)) {
       last = write(2 * REFUSAL);
-      RatisLogCluster.await("reconnections", () -> unapplied() >= REFUSAL);
-      // Four more reconnections, none of which may add an entry.
-      Thread.sleep(2000);
+      RatisLogCluster.await("the point of refusal", () -> unapplied() >= REFUSAL);
+      AtomicInteger reconnections = countReconnections();
+      RatisLogCluster.await("four more reconnections", () -> reconnections.get() >= 4);
       long held = unapplied();
       assertTrue(held <= REFUSAL + 1, held + " records");
     }

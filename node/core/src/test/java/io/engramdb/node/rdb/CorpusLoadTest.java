@@ -1,8 +1,10 @@
 package io.engramdb.node.rdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.engramdb.node.engine.KeyspaceValidator;
 import io.engramdb.node.engine.Keyspaces;
@@ -29,7 +31,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Foreign files go into the engine and out of it again with equal content. The folder lies beside
- * the checkout, or where {@code -Dengram.rdb.corpus=DIR} says; without it one line says so.
+ * the checkout, or where {@code -Dengram.rdb.corpus=DIR} says; without it the test is skipped.
  */
 class CorpusLoadTest {
 
@@ -40,14 +42,14 @@ class CorpusLoadTest {
 
   @TestFactory
   Stream<DynamicTest> goodFilesGoInAndOut() throws IOException {
-    if (!Files.isDirectory(CORPUS)) {
-      System.out.println("CorpusLoadTest: left out, there is no " + CORPUS.toAbsolutePath());
-      return Stream.empty();
-    }
+    assumeTrue(
+        Files.isDirectory(CORPUS),
+        "-Dengram.rdb.corpus must name the RDB corpus; there is no " + CORPUS);
     List<Path> files;
     try (Stream<Path> all = Files.list(CORPUS)) {
       files = all.filter(file -> file.toString().endsWith(".rdb")).sorted().toList();
     }
+    assertFalse(files.isEmpty(), "no RDB file is in " + CORPUS);
     return files.stream()
         .map(file -> DynamicTest.dynamicTest(file.getFileName().toString(), () -> check(file)));
   }

@@ -1,6 +1,7 @@
 package io.engramdb.node.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -71,9 +72,7 @@ class AclDiffTest extends ServerClients {
 
   @Test
   void bothJudgeAlike() throws Exception {
-    if (!oracle) {
-      return;
-    }
+    assumeTrue(oracle, "-Doracle=PORT must name a running redis-server");
     long seed = Long.getLong("seed", 3);
     Random random = new Random(seed);
     String[] rulesToGive = items(RULES);

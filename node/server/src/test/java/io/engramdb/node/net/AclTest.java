@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.engramdb.node.security.PasswordHash;
 import java.io.IOException;
@@ -323,9 +324,7 @@ class AclTest extends ServerClients {
 
   @Test
   void aChangeHoldsWhenItIsCommittedAndTheConnectionWaitsForIt() throws Exception {
-    if (oracle) {
-      return;
-    }
+    assumeFalse(oracle, "needs a server in this process");
     RespSocket admin = client();
     RespSocket bob = user(admin, "+get ~a");
     RespSocket other = client();

@@ -1,6 +1,7 @@
 package io.engramdb.node.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.engramdb.node.base.Bytes;
 import java.nio.charset.StandardCharsets;
@@ -95,9 +96,7 @@ class PauseTest extends ServerClients {
 
   @Test
   void whatAFunctionDeclaredBeforeItWasExchangedDoesNotCount() throws Exception {
-    if (oracle) {
-      return;
-    }
+    assumeFalse(oracle, "needs a server in this process");
     String reading = library("'no-writes'", 5).replace("\n", "\\n");
     expect(client(), "function load replace \"" + reading + '"', "$1|l|", "fcall f 0", ":5|");
     // As a replica takes it from the log; then it becomes the primary.

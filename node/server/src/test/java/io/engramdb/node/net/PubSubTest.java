@@ -2,6 +2,7 @@ package io.engramdb.node.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -217,9 +218,7 @@ class PubSubTest extends ServerClients {
 
   @Test
   void aListenerThatDoesNotReadIsClosed() throws Exception {
-    if (Integer.getInteger("oracle") != null) {
-      return;
-    }
+    assumeFalse(Integer.getInteger("oracle") != null, "needs a server in this process");
     RespSocket slow = client();
     expect(slow, "subscribe a", "*3|$9|subscribe|$1|a|:1|");
     local.onLoop(

@@ -2,6 +2,7 @@ package io.engramdb.node.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -233,9 +234,7 @@ class TrackingTest extends ServerClients {
 
   @Test
   void keysAboveTheLimitAreInvalidatedAndForgotten() throws Exception {
-    if (oracle) {
-      return;
-    }
+    assumeFalse(oracle, "needs a server in this process");
     local.onLoop(
         () -> {
           local.hub().limitTrackedKeys(2);
@@ -266,9 +265,7 @@ class TrackingTest extends ServerClients {
 
   @Test
   void theWordOfAChangeLeavesWithItsRecord() throws Exception {
-    if (oracle) {
-      return;
-    }
+    assumeFalse(oracle, "needs a server in this process");
     RespSocket reader = client3();
     RespSocket writer = client();
     expect(reader, "client tracking on", "+OK|", "get k", "_|");
@@ -285,9 +282,7 @@ class TrackingTest extends ServerClients {
   /** Who reads again before the change is committed must hear of the next one too. */
   @Test
   void nothingStaleStaysCachedWhateverIsCommittedWhen() throws Exception {
-    if (oracle) {
-      return;
-    }
+    assumeFalse(oracle, "needs a server in this process");
     RespSocket reader = client3();
     RespSocket writer = client();
     expect(reader, "client tracking on", "+OK|", "get k", "_|");
@@ -308,9 +303,7 @@ class TrackingTest extends ServerClients {
 
   @Test
   void whoeverLeadsNextEverythingCachedIsInvalid() throws Exception {
-    if (oracle) {
-      return;
-    }
+    assumeFalse(oracle, "needs a server in this process");
     RespSocket reader = client3();
     expect(reader, "client tracking on", "+OK|", "get k", "_|");
     local.onLoop(() -> local.shard().demote());
