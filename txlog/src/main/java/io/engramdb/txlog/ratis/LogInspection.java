@@ -111,7 +111,7 @@ final class LogInspection {
     membership = null;
   }
 
-  private static @Nullable String problemOf(
+  static @Nullable String problemOf(
       SegmentFile segment, SegmentScan scan, @Nullable SegmentFile next) {
     if (scan.problem() != null) {
       return scan.problem();

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.NullMarked;
 
@@ -104,6 +105,11 @@ public final class LogRepair implements Closeable {
         highest - kept,
         Math.max(0, highest - kept - readable.get()),
         voters);
+  }
+
+  /** Passes on one line per readable entry, oldest first. Returns what it could not read. */
+  public List<String> dump(Consumer<String> lines) throws IOException {
+    return LogDump.read(directory.segments(), lines);
   }
 
   /** Drops what {@link #check} reported as lost; returns where the original files are kept. */

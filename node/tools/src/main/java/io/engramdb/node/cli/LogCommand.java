@@ -1,26 +1,40 @@
 package io.engramdb.node.cli;
 
+import static java.util.Objects.requireNonNull;
+
 import io.engramdb.node.restore.OfflineLog;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
-/** {@code engram log}: checks and repairs the transaction log of a stopped member. */
+/** {@code engram log}: checks, lists and repairs the transaction log of a stopped member. */
 @Command(
     name = "log",
-    description = "Check or repair the transaction log of a stopped member.",
+    description = "Check, list or repair the transaction log of a stopped member.",
     mixinStandardHelpOptions = true)
 @NullMarked
 final class LogCommand {
   private static final String DIRECTORY = "the member's data directory, such as .engram/node-a";
   private static final String LIMIT = "list at most this many lost writes (default: 1000)";
+  private static final int MAX_LAST = 100_000;
+
+  @Spec @Nullable CommandSpec spec;
 
   @Command(
       name = "check",
@@ -43,6 +57,46 @@ final class LogCommand {
       return findings.log().lacksEntries() ? ExitCode.FAILED : ExitCode.OK;
     } catch (IOException e) {
       throw new CliException("cannot check the log: " + e.getMessage(), e);
+    }
+  }
+
+  @Command(
+      name = "dump",
+      description = "List the entries: term and index, kind, epoch, sequence number and size.",
+      mixinStandardHelpOptions = true,
+      exitCodeListHeading = "%nExit codes:%n",
+      exitCodeList = {"0:the log was read to its end", "1:a part of the log cannot be read"})
+  int dump(
+      @Parameters(paramLabel = "DIR", description = DIRECTORY) Path directory,
+      @Option(names = "--last", paramLabel = "N", description = "list only the last N entries")
+          @Nullable Integer last)
+      throws CliException {
+    CommandLine command = requireNonNull(requireNonNull(spec).subcommands().get("dump"));
+    if (last != null && (last < 1 || last > MAX_LAST)) {
+      throw new ParameterException(command, "--last must be between 1 and " + MAX_LAST);
+    }
+    PrintWriter out = command.getOut();
+    Deque<String> kept = new ArrayDeque<>();
+    List<String> problems;
+    try {
+      problems =
+          OfflineLog.dump(
+              directory, last == null ? out::println : line -> keepLast(kept, line, last));
+    } catch (IOException e) {
+      problems = List.of(String.valueOf(e.getMessage()));
+    }
+    kept.forEach(out::println);
+    out.flush();
+    if (!problems.isEmpty()) {
+      throw new CliException("cannot read the whole log: " + String.join("; ", problems));
+    }
+    return ExitCode.OK;
+  }
+
+  private static void keepLast(Deque<String> lines, String line, int count) {
+    lines.addLast(line);
+    if (lines.size() > count) {
+      lines.removeFirst();
     }
   }
 

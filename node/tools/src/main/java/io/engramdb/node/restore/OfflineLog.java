@@ -56,12 +56,7 @@ public final class OfflineLog implements Closeable {
 
   /** Locks the log in a member's {@code dir}; the log directory itself is accepted too. */
   public OfflineLog(Path directory) throws IOException {
-    Path root =
-        LogRepair.isLog(directory) ? directory : directory.resolve(StorageNames.LOG_DIRECTORY);
-    if (!LogRepair.isLog(root)) {
-      throw new IOException(
-          directory + " holds no log; name the directory of one member, such as .engram/node-a");
-    }
+    Path root = logDirectory(directory);
     log = new LogRepair(root);
     try {
       snapshot =
@@ -71,6 +66,23 @@ public final class OfflineLog implements Closeable {
     } catch (IOException e) {
       log.close();
       throw e;
+    }
+  }
+
+  private static Path logDirectory(Path directory) throws IOException {
+    Path root =
+        LogRepair.isLog(directory) ? directory : directory.resolve(StorageNames.LOG_DIRECTORY);
+    if (!LogRepair.isLog(root)) {
+      throw new IOException(
+          directory + " holds no log; name the directory of one member, such as .engram/node-a");
+    }
+    return root;
+  }
+
+  /** See {@link LogRepair#dump}. Needs no snapshot. */
+  public static List<String> dump(Path directory, Consumer<String> lines) throws IOException {
+    try (LogRepair log = new LogRepair(logDirectory(directory))) {
+      return log.dump(lines);
     }
   }
 

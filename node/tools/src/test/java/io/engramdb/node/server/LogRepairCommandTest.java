@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code engram log check} and {@code repair} on the directory of a real lone node. */
+/**
+ * {@code engram log check}, {@code dump} and {@code repair} on the directory of a real lone node.
+ */
 @NullMarked
 @Tag("long")
 class LogRepairCommandTest {
@@ -36,6 +38,9 @@ class LogRepairCommandTest {
       assertContains("is used by another process", run(1, "", "repair", "--yes"));
     }
     assertContains("OK: the log is intact", run(0, "", "check"));
+    String tail = run(0, "", "dump", "--last", "2");
+    assertTrue(tail.matches("(\\d+:\\d+ [A-Z_]+.*\n){2}"), tail);
+    assertContains("--last must be", run(64, "", "dump", "--last", "0"));
     Path segment;
     try (Stream<Path> files = Files.walk(directory)) {
       segment = files.filter(file -> file.endsWith("log_inprogress_0")).findFirst().orElseThrow();
@@ -44,6 +49,7 @@ class LogRepairCommandTest {
     bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("value3")] ^= 1;
     Files.write(segment, bytes);
 
+    assertContains("checksum", run(1, "", "dump"));
     JsonNode report = new ObjectMapper().readTree(run(1, "", "check", "-o", "json"));
     assertEquals("damaged", report.at("/log/verdict").asText());
     assertEquals(List.of("SET key8", "SET key9"), report.findValuesAsText("command"));
