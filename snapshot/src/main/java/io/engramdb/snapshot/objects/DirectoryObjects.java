@@ -2,7 +2,7 @@ package io.engramdb.snapshot.objects;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -14,13 +14,11 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -67,53 +65,35 @@ public final class DirectoryObjects implements ObjectStore {
         name,
         () -> {
           DurableDirectories.create(file.getParent());
-          Path temporary =
-              file.resolveSibling(
-                  file.getFileName() + "." + UUID.randomUUID() + ObjectNames.TEMPORARY);
-          try {
-            write(content, temporary);
-            if (onlyNew) {
-              // A link, because a rename would replace what came meanwhile.
-              Files.createLink(file, temporary);
-              Files.delete(temporary);
-            } else {
-              Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-            }
-          } finally {
-            Files.deleteIfExists(temporary);
+          if (onlyNew) {
+            AtomicFiles.create(file, out -> write(content, out));
+          } else {
+            AtomicFiles.replace(file, out -> write(content, out));
           }
           forceDirectories(file.getParent());
           return new PutReport(1, 0);
         });
   }
 
-  private static void write(Content content, Path file) throws IOException {
-    try (InputStream in = content.open(0);
-        FileChannel channel =
-            FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      byte[] buffer = new byte[BUFFER_SIZE_BYTES];
+  private static void write(Content content, OutputStream out) throws IOException {
+    try (InputStream in = content.open(0)) {
       long written = 0;
+      byte[] buffer = new byte[BUFFER_SIZE_BYTES];
       for (int size = in.read(buffer); size >= 0; size = in.read(buffer)) {
-        ByteBuffer bytes = ByteBuffer.wrap(buffer, 0, size);
-        while (bytes.hasRemaining()) {
-          written += channel.write(bytes);
-        }
+        out.write(buffer, 0, size);
+        written += size;
       }
       if (written != content.sizeBytes()) {
         throw new IOException(
             "the content has " + written + " bytes, expected " + content.sizeBytes());
       }
-      channel.force(true);
     }
   }
 
   /** New directories are entries of those above them. */
   private void forceDirectories(Path lowest) throws IOException {
-    for (Path each = lowest; ; each = each.getParent()) {
-      DurableDirectories.sync(each);
-      if (each.equals(root)) {
-        return;
-      }
+    for (Path each = lowest; !each.equals(root); each = each.getParent()) {
+      DurableDirectories.sync(each.getParent());
     }
   }
 

@@ -1,16 +1,13 @@
 package io.engramdb.snapshot.store;
 
+import io.engramdb.snapshot.objects.AtomicFiles;
 import io.engramdb.snapshot.rdb.ReadWatcher;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.io.OutputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.UUID;
 
 /** Writes a stream to a file that is there whole, or not at all. */
 public final class FileCopy {
@@ -36,31 +33,22 @@ public final class FileCopy {
   /** As {@link #write(InputStream, Path, Check)}, with somebody who hears how far it is. */
   public static void write(InputStream in, Path file, Check check, ReadWatcher watcher)
       throws IOException {
-    Path temporary = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ".tmp");
     try (in) {
       if (Files.exists(file)) {
         throw new FileAlreadyExistsException(file.toString());
       }
-      check.accept(copy(in, temporary, watcher));
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(temporary);
+      AtomicFiles.replace(file, out -> check.accept(copy(in, out, watcher)));
     }
   }
 
-  private static long copy(InputStream in, Path to, ReadWatcher watcher) throws IOException {
+  private static long copy(InputStream in, OutputStream out, ReadWatcher watcher)
+      throws IOException {
     long sizeBytes = 0;
-    try (FileChannel channel =
-        FileChannel.open(to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      byte[] buffer = new byte[BUFFER_SIZE_BYTES];
-      for (int size = in.read(buffer); size >= 0; size = in.read(buffer)) {
-        ByteBuffer bytes = ByteBuffer.wrap(buffer, 0, size);
-        while (bytes.hasRemaining()) {
-          sizeBytes += channel.write(bytes);
-        }
-        watcher.at(0, sizeBytes);
-      }
-      channel.force(true);
+    byte[] buffer = new byte[BUFFER_SIZE_BYTES];
+    for (int size = in.read(buffer); size >= 0; size = in.read(buffer)) {
+      out.write(buffer, 0, size);
+      sizeBytes += size;
+      watcher.at(0, sizeBytes);
     }
     return sizeBytes;
   }

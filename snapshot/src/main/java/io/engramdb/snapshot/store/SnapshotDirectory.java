@@ -1,5 +1,6 @@
 package io.engramdb.snapshot.store;
 
+import io.engramdb.snapshot.objects.AtomicFiles;
 import io.engramdb.snapshot.objects.DurableDirectories;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbDigest;
@@ -205,17 +206,7 @@ public final class SnapshotDirectory {
     Files.move(upload.file(), file(manifest), StandardCopyOption.ATOMIC_MOVE);
     DurableDirectories.sync(root);
     rejected.remove(manifest.name());
-    Path temporary = root.resolve(UUID.randomUUID() + TEMPORARY);
-    try (FileChannel channel =
-        FileChannel.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      ByteBuffer bytes = ByteBuffer.wrap(manifest.encode());
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      channel.force(true);
-    }
-    Files.move(temporary, manifestFile(manifest), StandardCopyOption.ATOMIC_MOVE);
-    DurableDirectories.sync(root);
+    AtomicFiles.replace(manifestFile(manifest), manifest.encode(), AtomicFiles.Access.DEFAULT);
   }
 
   /** Part of a snapshot's file; fewer bytes only at its end. Any thread. */

@@ -3,12 +3,11 @@ package io.engramdb.control.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.engramdb.snapshot.objects.AtomicFiles;
 import io.engramdb.snapshot.objects.DurableDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.stream.Stream;
@@ -30,16 +29,8 @@ public final class PrivateFiles {
   }
 
   public static void write(Path file, byte[] bytes) throws IOException {
-    Path directory = requireNonNull(file.toAbsolutePath().getParent());
-    createDirectory(directory);
-    Path temporary = Files.createTempFile(directory, ".new-", ""); // Created with mode 0600.
-    try {
-      Files.write(temporary, bytes, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-      DurableDirectories.sync(directory);
-    } finally {
-      Files.deleteIfExists(temporary);
-    }
+    createDirectory(requireNonNull(file.toAbsolutePath().getParent()));
+    AtomicFiles.replace(file, bytes, AtomicFiles.Access.PRIVATE);
   }
 
   /** Deletes a directory if it exists, without following links. */

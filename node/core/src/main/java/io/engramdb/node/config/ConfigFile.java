@@ -1,19 +1,15 @@
 package io.engramdb.node.config;
 
 import io.engramdb.node.base.TextLines;
+import io.engramdb.snapshot.objects.AtomicFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFileAttributeView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -262,49 +258,15 @@ public final class ConfigFile {
   }
 
   private static void replace(Path file, String content) throws ConfigException {
-    Path directory = file.toAbsolutePath().getParent();
-    Path temporary = null;
     try {
       Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
       if (Files.exists(target) && !Files.isWritable(target)) {
         throw new AccessDeniedException(target.toString());
       }
-      directory = target.getParent();
-      temporary = Files.createTempFile(directory, target.getFileName().toString(), ".tmp");
-      copyPermissions(target, temporary);
-      try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-        channel.write(StandardCharsets.ISO_8859_1.encode(content));
-        channel.force(true);
-      }
-      move(temporary, target);
-      try (FileChannel channel = FileChannel.open(directory)) {
-        channel.force(true);
-      }
+      AtomicFiles.replace(
+          target, content.getBytes(StandardCharsets.ISO_8859_1), AtomicFiles.Access.PRIVATE_IF_NEW);
     } catch (IOException failed) {
-      deleteQuietly(temporary);
       throw new ConfigException("Rewriting config file: " + TextLines.reason(failed));
-    }
-  }
-
-  private static void move(Path temporary, Path target) throws IOException {
-    try {
-      Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-    } catch (AtomicMoveNotSupportedException unsupported) {
-      throw new IOException("the file system can't replace a file in one step", unsupported);
-    }
-  }
-
-  private static void copyPermissions(Path from, Path to) throws IOException {
-    PosixFileAttributeView view = Files.getFileAttributeView(to, PosixFileAttributeView.class);
-    if (view != null && Files.exists(from)) {
-      view.setPermissions(Files.getPosixFilePermissions(from));
-    }
-  }
-
-  private static void deleteQuietly(@Nullable Path temporary) {
-    if (temporary != null) {
-      // Left behind at worst; the failure that led here is what the user must hear of.
-      boolean ignored = temporary.toFile().delete();
     }
   }
 }

@@ -1,11 +1,12 @@
 package io.engramdb.node.config;
 
 import io.engramdb.node.base.TextLines;
+import io.engramdb.snapshot.objects.AtomicFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -87,7 +88,8 @@ public record HostFile(int shards, List<Path> members) {
     StringBuilder text = new StringBuilder("shards " + shards + "\n");
     members.forEach(
         member -> text.append("member ").append(ConfigWords.quote(member.toString())).append('\n'));
-    replace(file, text.toString());
+    AtomicFiles.replace(
+        file, text.toString().getBytes(StandardCharsets.UTF_8), AtomicFiles.Access.DEFAULT);
   }
 
   /**
@@ -95,9 +97,8 @@ public record HostFile(int shards, List<Path> members) {
    * {@code --log-create yes} can never recreate a lost log.
    */
   public static void requestStart(Path memberFile, List<String> flags) throws IOException {
-    replace(
-        startRequest(memberFile),
-        flags.stream().map(ConfigWords::quote).collect(Collectors.joining(" ", "", "\n")));
+    String text = flags.stream().map(ConfigWords::quote).collect(Collectors.joining(" ", "", "\n"));
+    AtomicFiles.replaceWithoutSync(startRequest(memberFile), text.getBytes(StandardCharsets.UTF_8));
   }
 
   public static boolean isStartRequested(Path memberFile) {
@@ -121,10 +122,5 @@ public record HostFile(int shards, List<Path> members) {
 
   private static Path startRequest(Path memberFile) {
     return Path.of(memberFile + ".start");
-  }
-
-  static void replace(Path file, String text) throws IOException {
-    Path fresh = Files.writeString(Path.of(file + ".new"), text);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
   }
 }

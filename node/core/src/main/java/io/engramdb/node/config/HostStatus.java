@@ -1,6 +1,8 @@
 package io.engramdb.node.config;
 
+import io.engramdb.snapshot.objects.AtomicFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,8 +60,8 @@ public record HostStatus(long pid, List<Member> members) {
 
   /** Replaces the status file atomically. */
   public void write(Path hostFile) throws IOException {
-    HostFile.replace(
-        file(hostFile), members.stream().map(this::line).collect(Collectors.joining()));
+    String text = members.stream().map(this::line).collect(Collectors.joining());
+    AtomicFiles.replaceWithoutSync(file(hostFile), text.getBytes(StandardCharsets.UTF_8));
   }
 
   private String line(Member member) {

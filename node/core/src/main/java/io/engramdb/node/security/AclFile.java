@@ -1,11 +1,10 @@
 package io.engramdb.node.security;
 
 import io.engramdb.node.base.TextLines;
+import io.engramdb.snapshot.objects.AtomicFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -99,15 +98,9 @@ public final class AclFile {
    * @throws IOException if that is not possible; the file is then as it was
    */
   public static void write(Path file, Collection<User> users) throws IOException {
-    List<String> lines = new ArrayList<>();
-    users.forEach(user -> lines.add("user " + user.name() + ' ' + user.rules()));
-    Path parent = file.toAbsolutePath().getParent();
-    Path written = Files.createTempFile(parent, file.getFileName().toString(), ".tmp");
-    try {
-      Files.write(written, lines, StandardCharsets.ISO_8859_1);
-      Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(written);
-    }
+    StringBuilder text = new StringBuilder();
+    users.forEach(user -> text.append("user " + user.name() + ' ' + user.rules() + '\n'));
+    byte[] bytes = text.toString().getBytes(StandardCharsets.ISO_8859_1);
+    AtomicFiles.replace(file, bytes, AtomicFiles.Access.PRIVATE_IF_NEW);
   }
 }

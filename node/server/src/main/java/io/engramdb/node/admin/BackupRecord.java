@@ -1,11 +1,11 @@
 package io.engramdb.node.admin;
 
+import io.engramdb.snapshot.objects.AtomicFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 
 /**
  * The time of a shard's last manual backup, as Unix milliseconds in a file in a member's directory.
@@ -33,8 +33,8 @@ public final class BackupRecord {
     if (takenMs <= read(directory)) {
       return false;
     }
-    Path fresh = Files.writeString(directory.resolve(FILE + ".new"), takenMs + "\n");
-    Files.move(fresh, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+    byte[] text = (takenMs + "\n").getBytes(StandardCharsets.US_ASCII);
+    AtomicFiles.replace(directory.resolve(FILE), text, AtomicFiles.Access.DEFAULT);
     return true;
   }
 }

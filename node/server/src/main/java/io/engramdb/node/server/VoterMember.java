@@ -5,12 +5,12 @@ import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.MemberSetting;
 import io.engramdb.node.monitoring.VoterHealth;
+import io.engramdb.snapshot.objects.AtomicFiles;
 import io.engramdb.txlog.api.LogStatus;
 import io.engramdb.txlog.voter.LogVoterServer;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
@@ -109,10 +109,7 @@ final class VoterMember implements MemberRuntime {
                 voter.isRecovering(),
                 expiry == null ? null : expiry.toEpochMilli(),
                 voter.state().isReady());
-    Path fresh = statusFile.resolveSibling("status.json.new");
-    Files.writeString(fresh, text);
-    Files.move(
-        fresh, statusFile, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    AtomicFiles.replaceWithoutSync(statusFile, text.getBytes(StandardCharsets.UTF_8));
   }
 
   @Override

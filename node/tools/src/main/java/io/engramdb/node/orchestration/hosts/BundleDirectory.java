@@ -115,7 +115,8 @@ public record BundleDirectory(Path root) {
       try (Stream<Path> entries = Files.list(root)) {
         require(
             entries.allMatch(
-                entry -> entry.getFileName().toString().matches("\\..*|hosts\\.json\\.new")),
+                entry ->
+                    entry.getFileName().toString().matches("\\..*|hosts\\.json\\.(new|.+\\.tmp)")),
             root + " is not empty and holds no bundles; use another --dir");
       }
     }

@@ -3,12 +3,12 @@ package io.engramdb.node.orchestration.local;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.orchestration.setup.CertificateAuthority;
+import io.engramdb.snapshot.objects.AtomicFiles;
 import io.engramdb.snapshot.objects.DurableDirectories;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -81,10 +81,6 @@ public final class CertificateMaker {
   }
 
   private static void writeCertificate(Path file, String pem) throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    Files.deleteIfExists(fresh);
-    Files.writeString(fresh, pem, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-    DurableDirectories.sync(file.getParent());
+    AtomicFiles.replace(file, pem.getBytes(StandardCharsets.UTF_8), AtomicFiles.Access.DEFAULT);
   }
 }
