@@ -46,10 +46,15 @@ public final class RespClient implements AutoCloseable {
   private final Socket plain;
 
   private RespClient(Socket plain, Socket socket) throws IOException {
+    this(plain, socket, socket.getOutputStream());
+  }
+
+  /** Writes to the socket through the given stream. */
+  RespClient(Socket plain, Socket socket, OutputStream output) throws IOException {
     this.plain = plain;
     this.socket = socket;
     this.in = new RespInput(socket.getInputStream());
-    this.out = new BufferedOutputStream(socket.getOutputStream(), OUTPUT_BUFFER_BYTES);
+    this.out = new BufferedOutputStream(output, OUTPUT_BUFFER_BYTES);
   }
 
   /** The server answered with an error. */

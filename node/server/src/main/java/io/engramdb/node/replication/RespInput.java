@@ -112,13 +112,19 @@ public final class RespInput extends InputStream {
 
   /** The next line, without its end. */
   public String line() throws IOException {
+    return new String(
+        rawLine(MAX_LINE_BYTES).getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+  }
+
+  /** Returns the next line without its end, with one character per byte. */
+  String rawLine(int maxBytes) throws IOException {
     StringBuilder line = new StringBuilder();
     int next = read();
     while (next != '\n') {
       if (next < 0) {
         throw closed();
       }
-      if (line.length() > MAX_LINE_BYTES) {
+      if (line.length() > maxBytes) {
         throw new MalformedException("malformed reply: a line without end");
       }
       line.append((char) next);
@@ -128,8 +134,7 @@ public final class RespInput extends InputStream {
     if (end >= 0 && line.charAt(end) == '\r') {
       line.setLength(end);
     }
-    return new String(
-        line.toString().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    return line.toString();
   }
 
   /** A string of the length that its line has said. */

@@ -7,7 +7,7 @@ import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.commands.ShardServices;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
-import io.engramdb.node.net.RestoreSockets;
+import io.engramdb.node.replication.RestoreSockets;
 import io.engramdb.node.security.AclCheck;
 import io.engramdb.node.security.AuthCheck;
 import io.engramdb.node.security.UserRegistry;

@@ -1,8 +1,8 @@
 package io.engramdb.node.server;
 
 import io.engramdb.node.feed.ReplicaFeeds;
-import io.engramdb.node.net.RestoreSockets;
 import io.engramdb.node.replication.Follower;
+import io.engramdb.node.replication.RestoreSockets;
 import java.time.InstantSource;
 
 /** Data exchange with servers outside the shard: PSYNC, REPLICAOF and MIGRATE. */

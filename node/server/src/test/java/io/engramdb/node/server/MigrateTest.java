@@ -248,6 +248,20 @@ class MigrateTest {
   }
 
   @Test
+  void aLargeValueMovesUnlessTheTargetStopsReading() throws Exception {
+    // 16 MB that do not compress, and so exceed the socket buffers.
+    String block = "local s = '' for i = 1, 400 do s = s .. redis.sha1hex(i) end ";
+    expect("+OK|", node, "eval \"" + block + "return redis.call('set', 'k', s:rep(1000))\" 1 k");
+    try (Slow slow = new Slow()) {
+      node.client.send(slow.migration("k 0 1000"));
+      slow.prepare();
+      assertEquals("-IOERR error or timeout writing to target instance|", node.client.reply());
+    }
+    assertEquals("+OK|", migrate("k 0 60000"));
+    expect(":16000000|", target, "strlen k");
+  }
+
+  @Test
   void whoWaitsForATargetCanBeEnded() throws Exception {
     try (Slow slow = new Slow();
         RespSocket mover = new RespSocket(node.port)) {

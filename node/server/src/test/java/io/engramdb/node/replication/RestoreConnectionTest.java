@@ -1,4 +1,4 @@
-package io.engramdb.node.net;
+package io.engramdb.node.replication;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

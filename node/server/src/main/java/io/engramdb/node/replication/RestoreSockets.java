@@ -1,4 +1,4 @@
-package io.engramdb.node.net;
+package io.engramdb.node.replication;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.CommandError;
@@ -196,7 +196,7 @@ public final class RestoreSockets implements KeyTransfers {
         int preparations = connection.writePreparations(delivery);
         writing = false;
         for (int i = 0; i < preparations; i++) {
-          note(connection.readLine(delivery.timeoutMs()), refusals);
+          note(connection.readLine(), refusals);
           answered = true;
         }
         if (!refusals.isEmpty()) {
@@ -207,7 +207,7 @@ public final class RestoreSockets implements KeyTransfers {
         BitSet written = connection.writeItems(delivery);
         writing = false;
         for (int i = written.nextSetBit(0); i >= 0; i = written.nextSetBit(i + 1)) {
-          taken.set(i, note(connection.readLine(delivery.timeoutMs()), refusals));
+          taken.set(i, note(connection.readLine(), refusals));
           answered = true;
         }
       } catch (IOException e) {
