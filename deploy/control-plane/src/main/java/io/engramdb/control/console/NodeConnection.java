@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * A connection to a data node for one query. It keeps only the beginning of long strings: Redis has
@@ -50,11 +49,7 @@ final class NodeConnection implements AutoCloseable {
 
   /** Returns the fields of INFO for the blank-separated sections. */
   Map<String, String> info(String sections) throws IOException {
-    return String.valueOf(client.call(("INFO " + sections).split(" ", -1)))
-        .lines()
-        .map(line -> line.split(":", 2))
-        .filter(field -> field.length == 2)
-        .collect(Collectors.toMap(field -> field[0], field -> field[1], (first, _) -> first));
+    return RespClient.infoFields(client.call(("INFO " + sections).split(" ", -1)));
   }
 
   /** Sends byte arrays unchanged and other arguments as text. */

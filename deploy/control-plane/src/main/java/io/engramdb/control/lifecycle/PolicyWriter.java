@@ -1,16 +1,12 @@
 package io.engramdb.control.lifecycle;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
-
 import io.engramdb.control.model.PolicyChange;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.User;
 import io.engramdb.control.platform.ClusterHandle;
 import io.engramdb.control.platform.Topology;
 import io.engramdb.control.user.AccessStrings;
-import io.engramdb.control.worker.Failures;
-import io.engramdb.node.replication.RespClient;
+import io.engramdb.node.orchestration.MemberClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,12 +56,16 @@ final class PolicyWriter {
         resources
             .store()
             .transaction(() -> Policy.of(resources.clusters().get(clusterName), resources));
-    Map<String, String> directives = new TreeMap<>(policy.directives());
+    List<List<String>> settings = new ArrayList<>();
     if (policy.allowList() != null && !handle.driver().filterClients(policy.allowList())) {
-      directives.put("client-allow-list", String.join(" ", policy.allowList()));
+      // A command of its own, so that a refused directive cannot leave open access without it.
+      settings.add(configSet(Map.of("client-allow-list", String.join(" ", policy.allowList()))));
     }
-    if (!directives.isEmpty()) {
-      write(directives, policy.users(), fresh);
+    if (!policy.directives().isEmpty()) {
+      settings.add(configSet(policy.directives()));
+    }
+    if (!settings.isEmpty()) {
+      write(settings, policy.users(), fresh);
     }
     fresh.forEach(member -> configured.add(process(member)));
     usersWritten = true;
@@ -80,58 +79,39 @@ final class PolicyWriter {
             });
   }
 
+  private static List<String> configSet(Map<String, String> directives) {
+    List<String> command = new ArrayList<>(List.of("CONFIG", "SET"));
+    directives.forEach((name, value) -> Collections.addAll(command, name, value));
+    return command;
+  }
+
   private void write(
-      Map<String, String> directives, @Nullable List<User> users, List<Topology.Member> nodes)
+      List<List<String>> settings, @Nullable List<User> users, List<Topology.Member> nodes)
       throws IOException {
     if (nodes.isEmpty()) {
       throw new IOException("no data node is online");
     }
-    List<String> configSet = new ArrayList<>(List.of("CONFIG", "SET"));
-    directives.forEach((name, value) -> Collections.addAll(configSet, name, value));
     for (Topology.Member node : nodes) {
-      try (RespClient client = handle.connect(node, TIMEOUT)) {
-        if (!String.valueOf(client.call("INFO", "catalog")).contains("catalog_state:active")) {
+      try (MemberClient client = handle.connect(node, TIMEOUT)) {
+        if (!"active".equals(client.info("catalog").get("catalog_state"))) {
           throw new IOException("the catalog is not active yet");
         }
-        // The allow list comes first, so that open access never applies without it.
-        List<List<String>> commands = new ArrayList<>(List.of(configSet));
+        List<List<String>> commands = new ArrayList<>(settings);
         if (!usersWritten && users != null) {
           commands.addAll(userCommands(client, users));
         }
-        run(client, commands);
+        client.changeCatalog(commands);
         usersWritten = true;
       }
     }
   }
 
-  /** Continues while only the confirmation of a shard is missing: the others must revoke users. */
-  private static void run(RespClient client, List<List<String>> commands) throws IOException {
-    IOException unconfirmed = null;
-    for (List<String> command : commands) {
-      try {
-        client.call(command.toArray(String[]::new));
-      } catch (RespClient.ErrorReply e) {
-        if (!Failures.describe(e).contains("The change is stored")) {
-          throw e;
-        }
-        unconfirmed = e;
-      }
-    }
-    if (unconfirmed != null) {
-      throw unconfirmed;
-    }
-  }
-
-  private List<List<String>> userCommands(RespClient client, List<User> users) throws IOException {
+  private List<List<String>> userCommands(MemberClient client, List<User> users) {
     String manager = handle.driver().login().user();
     List<List<String>> commands = new ArrayList<>();
-    for (Object each : (List<?>) requireNonNull(client.ask("ACL", "USERS"))) {
-      String name = new String((byte[]) each, UTF_8);
+    for (String name : client.userNames()) {
       if (!name.equals(manager) && users.stream().noneMatch(user -> user.name().equals(name))) {
-        commands.add(
-            name.equals(User.DEFAULT.name())
-                ? List.of("ACL", "SETUSER", name, "reset")
-                : List.of("ACL", "DELUSER", name));
+        commands.add(MemberClient.revocation(name));
       }
     }
     users.stream()

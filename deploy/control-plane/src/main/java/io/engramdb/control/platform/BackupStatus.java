@@ -1,12 +1,12 @@
 package io.engramdb.control.platform;
 
 import io.engramdb.node.admin.AdminException;
-import io.engramdb.node.replication.RespClient;
-import java.io.IOException;
+import io.engramdb.node.orchestration.MemberClient;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,36 +27,38 @@ public record BackupStatus(
 
   /** Asks all members, because any of them may be the one that uploads. */
   public static BackupStatus read(ClusterHandle handle, Topology.Shard shard) {
-    List<String> lines = new ArrayList<>();
+    List<Map<String, String>> members = new ArrayList<>();
     for (Topology.Member member : shard.members()) {
       if (member.takesCommands()) {
-        try (RespClient client = handle.connect(member, TIMEOUT)) {
-          String.valueOf(client.call("INFO", "persistence")).lines().forEach(lines::add);
-        } catch (IOException | AdminException e) {
+        try (MemberClient client = handle.connect(member, TIMEOUT)) {
+          members.add(client.info("persistence"));
+        } catch (AdminException e) {
           LOG.debug("No backup status from {}", member.name(), e);
         }
       }
     }
     return new BackupStatus(
-        newest(lines, "snapshot_store_last_time"),
-        newest(lines, "snapshot_store_last_verified_time"),
-        newest(lines, "archive_covered_time"),
-        values(lines, "archive_lag_sec").map(Long::valueOf).min(Long::compare).orElse(null),
-        values(lines, "snapshot_store_last_error").findFirst().orElse(null),
-        values(lines, "archive_last_error")
+        newest(members, "snapshot_store_last_time"),
+        newest(members, "snapshot_store_last_verified_time"),
+        newest(members, "archive_covered_time"),
+        values(members, "archive_lag_sec").map(Long::valueOf).min(Long::compare).orElse(null),
+        values(members, "snapshot_store_last_error").findFirst().orElse(null),
+        values(members, "archive_last_error")
             .findFirst()
-            .orElse(lines.contains("archive_status:degraded") ? "the archive has a gap" : null));
+            .orElse(
+                values(members, "archive_status").anyMatch("degraded"::equals)
+                    ? "the archive has a gap"
+                    : null));
   }
 
-  private static @Nullable Instant newest(List<String> lines, String field) {
-    long seconds = values(lines, field).mapToLong(Long::parseLong).max().orElse(0);
+  private static @Nullable Instant newest(List<Map<String, String>> members, String field) {
+    long seconds = values(members, field).mapToLong(Long::parseLong).max().orElse(0);
     return seconds <= 0 ? null : Instant.ofEpochSecond(seconds);
   }
 
-  private static Stream<String> values(List<String> lines, String field) {
-    return lines.stream()
-        .filter(line -> line.startsWith(field + ":"))
-        .map(line -> line.substring(field.length() + 1))
+  private static Stream<String> values(List<Map<String, String>> members, String field) {
+    return members.stream()
+        .map(fields -> fields.getOrDefault(field, ""))
         .filter(value -> !value.isEmpty());
   }
 }

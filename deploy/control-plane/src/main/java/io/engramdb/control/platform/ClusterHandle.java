@@ -3,10 +3,9 @@ package io.engramdb.control.platform;
 import io.engramdb.control.api.Json;
 import io.engramdb.control.model.Cluster;
 import io.engramdb.node.admin.AdminException;
+import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.Progress;
 import io.engramdb.node.orchestration.Step;
-import io.engramdb.node.replication.RespClient;
-import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,8 +73,7 @@ public final class ClusterHandle {
   }
 
   /** Connects to a member as the management user. */
-  public RespClient connect(Topology.Member member, Duration timeout) throws IOException {
-    return RespClient.connect(
-        driver.login().at(member.address(), member.port()), (int) timeout.toMillis());
+  public MemberClient connect(Topology.Member member, Duration timeout) {
+    return new MemberClient(driver.login().at(member.address(), member.port()), timeout);
   }
 }

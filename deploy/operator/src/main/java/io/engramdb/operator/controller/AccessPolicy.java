@@ -2,6 +2,7 @@ package io.engramdb.operator.controller;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.ObservedCluster;
 import io.engramdb.node.orchestration.ObservedMember;
 import io.engramdb.node.security.PasswordHash;
@@ -66,7 +67,10 @@ final class AccessPolicy {
     for (String name : all.users()) {
       complete &=
           problems.attempt(
-              () -> send(primary, users.getOrDefault(name, () -> removal(name)).get()));
+              () ->
+                  send(
+                      primary,
+                      users.getOrDefault(name, () -> MemberClient.revocation(name)).get()));
     }
     if (complete) {
       store.put(
@@ -119,17 +123,11 @@ final class AccessPolicy {
     return command;
   }
 
-  private static List<String> removal(String name) {
-    return name.equals(DEFAULT_USER)
-        ? List.of("ACL", "SETUSER", name, "reset")
-        : List.of("ACL", "DELUSER", name);
-  }
-
   private void send(ObservedMember primary, List<String> command) {
     String subject = command.getFirst() + " " + command.get(2);
     // A command that fails may still have taken effect.
     if (!command.equals(confirmed.remove(subject))) {
-      connections.send(primary, command);
+      connections.onClientPort(primary, client -> client.call(command));
     }
     confirmed.put(subject, command);
   }

@@ -1,6 +1,7 @@
 package io.engramdb.operator.controller;
 
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.ObservedMember;
 import io.engramdb.node.orchestration.ObservedShard;
 import io.engramdb.node.orchestration.Phase;
@@ -103,8 +104,8 @@ record KubernetesProvisioner(
   }
 
   @Override
-  public void activateShard(String name) {
-    changeShard(name, shard -> shard.in(Phase.ACTIVE));
+  public void setShardPhase(String name, Phase phase, long timeMs) {
+    changeShard(name, shard -> phase == Phase.LEAVING ? shard.retired(timeMs) : shard.in(phase));
   }
 
   @Override
@@ -113,9 +114,7 @@ record KubernetesProvisioner(
   }
 
   @Override
-  public void retireShard(String name) {
-    // Every archive must reach this time, since restores of later states omit the shard.
-    long drainedMs = System.currentTimeMillis();
+  public void archiveLogs() {
     ClusterSpec.Backup backup = store.get().spec().backup();
     if (backup != null
         && backup.retentionDays() > 0
@@ -123,11 +122,10 @@ record KubernetesProvisioner(
       for (ObservedShard shard : connections.latest().shards()) {
         // A shard that is about to leave was not restarted for a store that is new in the spec.
         if (!shard.primaryStatus().getArchiveState().equals("off")) {
-          connections.send(shard.requirePrimary(), List.of("ENGRAM", "ARCHIVE"));
+          connections.onClientPort(shard.requirePrimary(), MemberClient::archiveLog);
         }
       }
     }
-    changeShard(name, shard -> shard.retired(drainedMs));
   }
 
   @Override

@@ -11,10 +11,10 @@ import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.config.MemberSetting.HostPort;
 import io.engramdb.node.orchestration.ClusterAccess;
+import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.ObservedCluster;
 import io.engramdb.node.orchestration.ObservedMember;
 import io.engramdb.node.orchestration.ObservedShard;
-import io.engramdb.node.orchestration.Phase;
 import io.engramdb.node.orchestration.SnapshotDownload;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.ServerAddress;
@@ -33,11 +33,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** Connects to the members in the inventory, including those that the cluster does not list. */
 final class MemberConnections implements ClusterAccess {
-  private static final int COMMAND_TIMEOUT_MS = 30_000;
+  private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
 
   private record Connection(long process, AdminClient client) {}
 
@@ -81,7 +80,7 @@ final class MemberConnections implements ClusterAccess {
   ObservedCluster latest() {
     return new ObservedCluster(
         store.get().roster().shards().stream()
-            .filter(shard -> shard.phase() != Phase.DELETING)
+            .filter(shard -> shard.phase().isInCluster())
             .map(this::shard)
             .toList(),
         SlotSet.NONE);
@@ -175,8 +174,8 @@ final class MemberConnections implements ClusterAccess {
     return requireNonNull(connections.get(member.name())).client;
   }
 
-  /** Sends a command that the admin API lacks. An error reply fails with OPERATION_FAILED. */
-  void send(ObservedMember member, List<String> command) {
+  /** Sends commands that the admin API lacks. An error reply fails with OPERATION_FAILED. */
+  void onClientPort(ObservedMember member, Consumer<MemberClient> commands) {
     AdminCredentials credentials = login.read(store.get());
     ServerAddress address =
         new ServerAddress(
@@ -186,13 +185,12 @@ final class MemberConnections implements ClusterAccess {
             credentials.authority(),
             credentials.user(),
             credentials.password());
-    try (RespClient client = RespClient.connect(address, COMMAND_TIMEOUT_MS)) {
-      client.ask(command.toArray(String[]::new));
-    } catch (IOException e) {
-      throw new AdminException(
-          e instanceof RespClient.ErrorReply ? Reason.OPERATION_FAILED : Reason.UNAVAILABLE,
-          command.stream().limit(3).collect(Collectors.joining(" ")),
-          e);
+    try (MemberClient client = new MemberClient(address, COMMAND_TIMEOUT)) {
+      commands.accept(client);
+    } catch (AdminException e) {
+      throw e.getCause() instanceof RespClient.ErrorReply
+          ? new AdminException(Reason.OPERATION_FAILED, e.getMessage())
+          : e;
     }
   }
 

@@ -74,7 +74,7 @@ public record Roster(
 
   /** Appends a member, which has to join unless its shard is new as well. */
   public Roster addMember(ShardEntry shard, Position position) {
-    Phase phase = shard.phase() == Phase.NEW ? Phase.ACTIVE : Phase.NEW;
+    Phase phase = shard.phase().ofAddedMember();
     MemberEntry member =
         new MemberEntry(
             shard.number(), nextMember, RandomIds.id(), position, phase, null, false, "");

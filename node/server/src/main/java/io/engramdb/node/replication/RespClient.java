@@ -14,7 +14,9 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -278,6 +280,20 @@ public final class RespClient implements AutoCloseable {
       elements.add(receive(depth + 1));
     }
     return elements;
+  }
+
+  /** Returns the fields of an INFO reply. */
+  public static Map<String, String> infoFields(@Nullable String info) {
+    Map<String, String> fields = new HashMap<>();
+    if (info != null) {
+      for (String line : info.split("\r?\n")) {
+        int colon = line.indexOf(':');
+        if (colon > 0 && line.charAt(0) != '#') {
+          fields.put(line.substring(0, colon), line.substring(colon + 1));
+        }
+      }
+    }
+    return fields;
   }
 
   /** A number in a line; a larger one than that is refused. */

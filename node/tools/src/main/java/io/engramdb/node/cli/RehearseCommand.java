@@ -5,7 +5,6 @@ import io.engramdb.node.orchestration.local.ClusterDirectory;
 import io.engramdb.node.orchestration.local.ClusterFile;
 import io.engramdb.node.orchestration.local.ClusterMember;
 import io.engramdb.node.orchestration.local.ClusterPlan;
-import io.engramdb.node.orchestration.local.ClusterProbe;
 import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.orchestration.local.MemberConfig;
 import io.engramdb.node.replication.RespClient;
@@ -93,7 +92,7 @@ final class RehearseCommand implements Callable<Integer> {
     while (System.nanoTime() < deadlineNs) {
       for (ClusterMember member : cluster.members()) {
         try (RespClient client = RespClient.connect(member.address(SETTINGS, null), TIMEOUT_MS)) {
-          Map<String, String> facts = ClusterProbe.facts(client.call("INFO", "raft"));
+          Map<String, String> facts = RespClient.infoFields(client.call("INFO", "raft"));
           if (facts.getOrDefault("raft_state", "").equals("leading")) {
             return member;
           }

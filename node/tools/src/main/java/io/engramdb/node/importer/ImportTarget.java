@@ -1,7 +1,6 @@
 package io.engramdb.node.importer;
 
 import io.engramdb.node.commands.CommandKeys;
-import io.engramdb.node.orchestration.local.ClusterProbe;
 import io.engramdb.node.replication.CommandTarget;
 import io.engramdb.node.replication.ImportException;
 import io.engramdb.node.replication.RespClient;
@@ -56,8 +55,8 @@ public final class ImportTarget implements CommandTarget, AutoCloseable {
     String reason = "";
     for (ServerAddress seed : seeds) {
       try (RespClient client = RespClient.connect(seed, TIMEOUT_MS)) {
-        Map<String, String> facts = ClusterProbe.facts(client.call("INFO", "replication"));
-        facts.putAll(ClusterProbe.facts(client.call("INFO", "cluster")));
+        Map<String, String> facts = RespClient.infoFields(client.call("INFO", "replication"));
+        facts.putAll(RespClient.infoFields(client.call("INFO", "cluster")));
         if ("1".equals(facts.get("cluster_enabled"))) {
           return ofSlots(seed, client.ask("CLUSTER", "SLOTS"));
         }

@@ -1,6 +1,5 @@
 package io.engramdb.node.importer;
 
-import io.engramdb.node.orchestration.local.ClusterProbe;
 import io.engramdb.node.replication.DatabaseMap;
 import io.engramdb.node.replication.ImportException;
 import io.engramdb.node.replication.RespClient;
@@ -49,7 +48,7 @@ final class SourceQuestions implements AutoCloseable {
 
   private Map<String, String> facts(String section) throws IOException {
     try {
-      return ClusterProbe.facts(ask("INFO", section));
+      return RespClient.infoFields(ask("INFO", section));
     } catch (RespClient.ErrorReply e) {
       throw new ImportException("the source does not answer INFO: " + e.getMessage());
     }

@@ -10,6 +10,16 @@ public enum Phase {
   /** It has left the cluster and holds nothing that is needed. Its disks may be partly deleted. */
   DELETING;
 
+  /** Returns the phase of a member added to a shard in this phase. Founders need not join. */
+  public Phase ofAddedMember() {
+    return this == NEW ? ACTIVE : NEW;
+  }
+
+  /** Returns whether it still counts as part of the cluster, and must be observed. */
+  public boolean isInCluster() {
+    return this != DELETING;
+  }
+
   boolean stays() {
     return this == NEW || this == ACTIVE;
   }

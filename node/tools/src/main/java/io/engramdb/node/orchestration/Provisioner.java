@@ -50,13 +50,26 @@ public interface Provisioner {
   /** Creates a NEW shard of the desired layout without slots, and returns its members. */
   List<String> createShard();
 
-  void activateShard(String shard);
+  /** Stores a shard's phase. For LEAVING, the time is that at which it had no slots left. */
+  void setShardPhase(String shard, Phase phase, long timeMs);
+
+  /** Archives every acknowledged write, if the cluster archives its log. */
+  void archiveLogs();
+
+  default void activateShard(String shard) {
+    setShardPhase(shard, Phase.ACTIVE, System.currentTimeMillis());
+  }
 
   /** Applies the desired heap size to later starts of the shard's members. */
   void resizeShard(String shard);
 
   /** Completes the backups of a drained shard and marks it as LEAVING. */
-  void retireShard(String shard);
+  default void retireShard(String shard) {
+    // Every archive must reach this time, since restores of later states omit the shard.
+    long drainedMs = System.currentTimeMillis();
+    archiveLogs();
+    setShardPhase(shard, Phase.LEAVING, drainedMs);
+  }
 
   /** Marks a removed shard as DELETING, stops its members and deletes their disks. */
   void deleteShard(String shard);

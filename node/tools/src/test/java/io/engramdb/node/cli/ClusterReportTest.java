@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.orchestration.ClusterReport;
 import io.engramdb.node.orchestration.MemberReport;
-import io.engramdb.node.orchestration.local.ClusterProbe;
+import io.engramdb.node.replication.RespClient;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -76,7 +76,7 @@ class ClusterReportTest {
   void infoFieldsAreReadAndSectionTitlesAreNot() {
     assertEquals(
         Map.of("role", "master", "x", "a:b"),
-        ClusterProbe.facts("# Replication\r\nrole:master\r\n\r\nx:a:b\r\n"));
+        RespClient.infoFields("# Replication\r\nrole:master\r\n\r\nx:a:b\r\n"));
   }
 
   @Test

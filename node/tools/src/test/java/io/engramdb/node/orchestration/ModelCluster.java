@@ -2,7 +2,6 @@ package io.engramdb.node.orchestration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.admin.AdminClient;
@@ -209,8 +208,9 @@ final class ModelCluster implements Provisioner, ClusterAccess {
   }
 
   @Override
-  public void activateShard(String shard) {
-    groups.get(shard).phase = Phase.ACTIVE;
+  public void setShardPhase(String shard, Phase phase, long timeMs) {
+    assertTrue(phase != Phase.LEAVING || !shard.equals(home), "the home shard stays");
+    groups.get(shard).phase = phase;
     afterChange.run();
   }
 
@@ -221,9 +221,7 @@ final class ModelCluster implements Provisioner, ClusterAccess {
   }
 
   @Override
-  public void retireShard(String shard) {
-    assertNotEquals(home, shard);
-    groups.get(shard).phase = Phase.LEAVING;
+  public void archiveLogs() {
     afterChange.run();
   }
 

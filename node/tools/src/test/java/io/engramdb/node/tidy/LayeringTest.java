@@ -58,11 +58,11 @@ class LayeringTest {
               "node.engine",
               List.of("node.engine.dict", "node.engine.records", "node.engine.value")),
           Map.entry("node.tier", List.of("node.engine")),
-          Map.entry("node.config", List.of()),
+          Map.entry("node.config", List.of("snapshot.objects")),
           Map.entry("node.command", engine()),
           Map.entry("node.metrics", List.of("node.command")),
           Map.entry("node.rdb", with(engine(), "snapshot.rdb")),
-          Map.entry("node.security", List.of("node.command")),
+          Map.entry("node.security", List.of("node.command", "snapshot.objects")),
           Map.entry("node.cluster", List.of("node.command", "node.engine")),
           Map.entry(
               "node.membership",
@@ -142,10 +142,7 @@ class LayeringTest {
                   "txlog.api",
                   "txlog.ratis",
                   "txlog.voter")),
-          Map.entry(
-              "node.importer",
-              List.of(
-                  "node.commands", "node.orchestration.local", "node.replication", "snapshot.rdb")),
+          Map.entry("node.importer", List.of("node.commands", "node.replication", "snapshot.rdb")),
           Map.entry(
               "node.durability",
               with(
@@ -199,7 +196,7 @@ class LayeringTest {
                   "snapshot.store")),
           Map.entry(
               "node.replication",
-              List.of("node.engine", "node.command", "node.shard", "snapshot.rdb")),
+              List.of("node.metrics", "node.engine", "node.command", "node.shard", "snapshot.rdb")),
           Map.entry(
               "node.resharding",
               List.of(
@@ -247,6 +244,7 @@ class LayeringTest {
           Map.entry(
               "node.admin",
               List.of(
+                  "snapshot.objects",
                   "node.checkpoint",
                   "node.admin.v1",
                   "node.cluster",
@@ -294,6 +292,7 @@ class LayeringTest {
           Map.entry(
               "node.orchestration",
               List.of(
+                  "node.replication",
                   "node.admin",
                   "node.restore",
                   "node.admin.v1",
@@ -330,7 +329,6 @@ class LayeringTest {
           Map.entry("txlog.patch", List.of("txlog", "txlog.wire")),
           Map.entry("txlog.ratis", List.of("txlog", "txlog.api", "txlog.patch", "txlog.wire")),
           Map.entry("txlog.voter", List.of("txlog", "txlog.api", "txlog.ratis")),
-          Map.entry("txlog.tool", List.of("txlog", "txlog.api", "txlog.ratis")),
           Map.entry("snapshot", List.of()),
           Map.entry("snapshot.rdb.encoding", List.of("snapshot")),
           Map.entry("snapshot.rdb", List.of("snapshot", "snapshot.rdb.encoding")),
@@ -381,8 +379,7 @@ class LayeringTest {
           Map.entry("txlog.wire", NETTY),
           Map.entry("txlog.patch", RATIS),
           Map.entry("txlog.ratis", RATIS),
-          Map.entry("txlog.voter", RATIS),
-          Map.entry("txlog.tool", RATIS));
+          Map.entry("txlog.voter", RATIS));
 
   private static final Pattern TYPE_IN_DESCRIPTOR = Pattern.compile("L([^;<]+);");
 

@@ -10,10 +10,10 @@ import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.orchestration.ClusterBackup;
 import io.engramdb.node.orchestration.ClusterConnection;
 import io.engramdb.node.orchestration.Failover;
+import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.Progress;
+import io.engramdb.node.orchestration.WritePause;
 import io.engramdb.node.orchestration.local.Release;
-import io.engramdb.node.orchestration.local.WritePause;
-import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.node.restore.RestoreRequest;
 import io.engramdb.operator.api.ClusterSpec;
@@ -234,12 +234,9 @@ final class KubernetesDriver implements ClusterDriver {
   @Override
   public void archive() {
     for (Topology.Shard shard : members.observe()) {
-      try (RespClient client =
-          RespClient.connect(
-              address(shard.primary().orElseThrow(() -> new IOException("it has no primary"))),
-              (int) CALL_LIMIT.toMillis())) {
-        client.call("ENGRAM", "ARCHIVE");
-      } catch (IOException e) {
+      try (MemberClient client = new MemberClient(address(primary(shard)), CALL_LIMIT)) {
+        client.archiveLog();
+      } catch (AdminException e) {
         throw new AdminException(
             Reason.UNAVAILABLE, "cannot archive the log of shard " + shard.name(), e);
       }
@@ -258,6 +255,12 @@ final class KubernetesDriver implements ClusterDriver {
       backup(store);
       stop();
     }
+  }
+
+  private static Topology.Member primary(Topology.Shard shard) {
+    return shard
+        .primary()
+        .orElseThrow(() -> new AdminException(Reason.UNAVAILABLE, "it has no primary"));
   }
 
   private ServerAddress address(Topology.Member member) {

@@ -2,9 +2,10 @@ package io.engramdb.node.orchestration.local;
 
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.ObservedCluster;
 import io.engramdb.node.orchestration.ObservedMember;
-import io.engramdb.node.replication.RespClient;
+import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.node.restore.RemovedShards;
 import io.engramdb.snapshot.objects.StoreUrl;
 import java.io.IOException;
@@ -35,7 +36,6 @@ final class ClusterArchiver {
    */
   static void archive(ClusterDirectory files, ClusterFile cluster, Duration limit) {
     ObservedCluster observed = new ClusterProbe(files, cluster).ask();
-    int timeoutMs = Math.clamp(limit.toMillis(), 1, Integer.MAX_VALUE);
     Set<String> failures = new ConcurrentSkipListSet<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (ShardEntry shard : cluster.currentShards()) {
@@ -46,14 +46,14 @@ final class ClusterArchiver {
                     observed
                         .shard(shard.id())
                         .primary()
-                        .orElseThrow(() -> new IOException("no primary answers"));
-                try (RespClient client =
-                    RespClient.connect(
-                        files.address(cluster.requireMember(primary.name()), cluster.settings()),
-                        timeoutMs)) {
-                  client.call("ENGRAM", "ARCHIVE");
+                        .orElseThrow(
+                            () -> new AdminException(Reason.UNAVAILABLE, "no primary answers"));
+                ServerAddress address =
+                    files.address(cluster.requireMember(primary.name()), cluster.settings());
+                try (MemberClient client = new MemberClient(address, limit)) {
+                  client.archiveLog();
                 }
-              } catch (IOException e) {
+              } catch (AdminException e) {
                 failures.add("can't archive the log of " + shard.name() + ": " + e.getMessage());
               }
             });

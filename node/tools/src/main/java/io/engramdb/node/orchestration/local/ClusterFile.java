@@ -3,7 +3,6 @@ package io.engramdb.node.orchestration.local;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.config.MemberSetting.HostPort;
-import io.engramdb.node.orchestration.Phase;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.store.SnapshotStore;
 import java.util.Collections;
@@ -61,7 +60,7 @@ public record ClusterFile(
 
   /** Returns the shards that are not being deleted. */
   List<ShardEntry> currentShards() {
-    return shards.stream().filter(each -> each.phase() != Phase.DELETING).toList();
+    return shards.stream().filter(each -> each.phase().isInCluster()).toList();
   }
 
   public List<ClusterMember> membersOf(ShardEntry shard) {

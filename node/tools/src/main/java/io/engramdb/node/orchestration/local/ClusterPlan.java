@@ -79,7 +79,7 @@ public final class ClusterPlan {
             shard.number(),
             process,
             position.role() == MemberRole.DATA ? portOffset(cluster, process, usable) : 0,
-            shard.phase() == Phase.NEW ? Phase.ACTIVE : Phase.NEW,
+            shard.phase().ofAddedMember(),
             null);
     return cluster.withMembers(append(cluster.members(), member));
   }

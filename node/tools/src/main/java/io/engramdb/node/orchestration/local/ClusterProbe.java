@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,14 +23,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Asks every member of a local cluster how it is, all at once and each for a bounded time. It uses
  * INFO and the status files of log voters, which every release has and which spare the members from
  * loading gRPC.
  */
-public final class ClusterProbe {
+final class ClusterProbe {
 
   /** How long one member may take to answer. */
   private static final int TIMEOUT_MS = 1500;
@@ -131,7 +129,8 @@ public final class ClusterProbe {
     try (RespClient client =
         RespClient.connect(directory.address(member, cluster.settings()), TIMEOUT_MS)) {
       Map<String, String> facts =
-          facts(client.call("INFO", "raft", "persistence", "memory", "catalog", "flash"));
+          RespClient.infoFields(
+              client.call("INFO", "raft", "persistence", "memory", "catalog", "flash"));
       String state = facts.getOrDefault("raft_state", "unknown");
       status
           .setState(state)
@@ -195,20 +194,6 @@ public final class ClusterProbe {
   private static boolean knowsAllShards(RespClient client) throws IOException {
     return String.valueOf(client.call("CLUSTER", "INFO"))
         .contains("cluster_slots_assigned:" + SlotSet.COUNT + "\r");
-  }
-
-  /** The fields of an INFO reply. */
-  public static Map<String, String> facts(@Nullable String info) {
-    Map<String, String> facts = new HashMap<>();
-    if (info != null) {
-      for (String line : info.split("\r?\n")) {
-        int colon = line.indexOf(':');
-        if (colon > 0 && line.charAt(0) != '#') {
-          facts.put(line.substring(0, colon), line.substring(colon + 1));
-        }
-      }
-    }
-    return facts;
   }
 
   private static long number(Map<String, String> facts, String name) {

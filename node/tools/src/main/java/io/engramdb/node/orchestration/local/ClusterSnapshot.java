@@ -2,8 +2,8 @@ package io.engramdb.node.orchestration.local;
 
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.Poll;
-import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.restore.HistoryChoice;
 import io.engramdb.snapshot.objects.DirectoryObjects;
 import io.engramdb.snapshot.store.SnapshotSeries;
@@ -14,30 +14,35 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /** A snapshot of a member on this machine, which needs no download and no admin API. */
 record ClusterSnapshot(ClusterDirectory files, ClusterSettings settings, ClusterMember member) {
 
-  private static final int TIMEOUT_MS = 5000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration CATCH_UP = Duration.ofSeconds(10);
 
   /** Has the member make one that includes this log index. Returns when it began. */
   long make(long minIndex, Duration limit) {
-    if (!Poll.until(
-        CATCH_UP, () -> Long.parseLong(info("raft", "raft_applied_index")) >= minIndex)) {
+    try (MemberClient client = new MemberClient(files.address(member, settings), TIMEOUT)) {
+      return make(client, minIndex, limit);
+    }
+  }
+
+  private long make(MemberClient client, long minIndex, Duration limit) {
+    if (!Poll.until(CATCH_UP, () -> appliedIndex(client) >= minIndex)) {
       throw new AdminException(
           Reason.UNAVAILABLE, member.name() + " has not applied index " + minIndex);
     }
     long takenMs = System.currentTimeMillis();
     // One that runs may have begun before the newest writes: another one follows it.
-    call("BGSAVE", "SCHEDULE");
-    if (!Poll.until(limit, () -> info("persistence", "rdb_bgsave_in_progress").equals("0"))) {
+    client.call("BGSAVE", "SCHEDULE");
+    if (!Poll.until(
+        limit, () -> "0".equals(client.info("persistence").get("rdb_bgsave_in_progress")))) {
       throw new AdminException(
           Reason.DEADLINE_EXCEEDED,
           member.name() + " has not made it within " + limit.toSeconds() + " s");
     }
-    if (!info("persistence", "rdb_last_bgsave_status").equals("ok")) {
+    if (!"ok".equals(client.info("persistence").get("rdb_last_bgsave_status"))) {
       throw new AdminException(
           Reason.OPERATION_FAILED,
           member.name() + " could not make it, see " + files.logFile(member));
@@ -45,16 +50,8 @@ record ClusterSnapshot(ClusterDirectory files, ClusterSettings settings, Cluster
     return takenMs;
   }
 
-  private String info(String section, String field) {
-    return ClusterProbe.facts(call("INFO", section)).getOrDefault(field, "-1");
-  }
-
-  private @Nullable String call(String... words) {
-    try (RespClient client = RespClient.connect(files.address(member, settings), TIMEOUT_MS)) {
-      return client.call(words);
-    } catch (IOException e) {
-      throw new AdminException(Reason.UNAVAILABLE, member.name(), e);
-    }
+  private static long appliedIndex(MemberClient client) {
+    return Long.parseLong(client.info("raft").getOrDefault("raft_applied_index", "-1"));
   }
 
   Path directory() {

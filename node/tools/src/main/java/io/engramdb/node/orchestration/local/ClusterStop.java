@@ -3,6 +3,8 @@ package io.engramdb.node.orchestration.local;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.orchestration.ClusterBackup;
 import io.engramdb.node.orchestration.Progress;
+import io.engramdb.node.orchestration.WritePause;
+import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.snapshot.objects.StoreUrl;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,17 +21,24 @@ record ClusterStop(ClusterDirectory files, ClusterFile cluster, Progress progres
   LocalCluster.Stopped withSnapshot(
       @Nullable StoreUrl store, Duration snapshotLimit, Duration limit) {
     // The pause lasts until all have stopped: a write in between would be in no snapshot.
-    try (WritePause _ = WritePause.begin(files, cluster)) {
+    try (WritePause _ = WritePause.begin(dataNodes(cluster.members()))) {
       snapshot(store == null ? cluster.settings().store() : store, snapshotLimit);
       return run(limit);
     }
+  }
+
+  private List<ServerAddress> dataNodes(List<ClusterMember> members) {
+    return members.stream()
+        .filter(ClusterMember::holdsData)
+        .map(each -> files.address(each, cluster.settings()))
+        .toList();
   }
 
   private void snapshot(@Nullable StoreUrl store, Duration limit) {
     LocalAccess access = new LocalAccess(files);
     try {
       for (ShardEntry shard : cluster.currentShards()) {
-        long index = WritePause.newestIndex(files, cluster, shard);
+        long index = WritePause.awaitCommit(dataNodes(cluster.membersOf(shard)));
         if (store == null) {
           ClusterSnapshot snapshot =
               access.snapshotOf(ClusterBackup.requireSource(access.observe().shard(shard.id())));

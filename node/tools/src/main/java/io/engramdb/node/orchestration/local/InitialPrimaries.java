@@ -1,14 +1,13 @@
 package io.engramdb.node.orchestration.local;
 
 import io.engramdb.node.admin.AdminException;
+import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.ObservedShard;
 import io.engramdb.node.orchestration.Poll;
-import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.node.spreading.Placement;
 import io.engramdb.node.spreading.Site;
 import io.engramdb.node.spreading.SpreadingPlan;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +19,7 @@ import java.util.Map;
 record InitialPrimaries(LocalAccess access, ClusterFile cluster) {
 
   private static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final int TIMEOUT_MS = 1500;
+  private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
   /** Returns whether the primaries were even, and known to all nodes, in time. */
   boolean spread() {
@@ -29,13 +28,13 @@ record InitialPrimaries(LocalAccess access, ClusterFile cluster) {
         () -> {
           try {
             return advance();
-          } catch (AdminException | IOException electionInProgress) {
+          } catch (AdminException electionInProgress) {
             return false;
           }
         });
   }
 
-  private boolean advance() throws IOException {
+  private boolean advance() {
     List<Placement> placements = access.observe().shards().stream().map(this::placement).toList();
     Map<String, Site> moves = SpreadingPlan.moves(placements);
     for (Placement each : placements) {
@@ -66,7 +65,7 @@ record InitialPrimaries(LocalAccess access, ClusterFile cluster) {
     return new Placement(shard.id(), 0, primary, candidates, false);
   }
 
-  private boolean allNodesKnow(List<Placement> placements) throws IOException {
+  private boolean allNodesKnow(List<Placement> placements) {
     List<String> primaries =
         placements.stream().map(each -> member(each.primary()).nodeId()).toList();
     for (ClusterMember member : cluster.members()) {
@@ -77,9 +76,9 @@ record InitialPrimaries(LocalAccess access, ClusterFile cluster) {
     return true;
   }
 
-  private List<String> primariesKnownTo(ClusterMember member) throws IOException {
-    try (RespClient client = RespClient.connect(address(member), TIMEOUT_MS)) {
-      return String.valueOf(client.call("CLUSTER", "NODES"))
+  private List<String> primariesKnownTo(ClusterMember member) {
+    try (MemberClient client = new MemberClient(address(member), TIMEOUT)) {
+      return MemberClient.text(client.call("CLUSTER", "NODES"))
           .lines()
           .map(line -> line.split(" ", 4))
           .filter(fields -> fields.length == 4 && fields[2].endsWith("master"))

@@ -38,10 +38,9 @@ record LocalProvisioner(ClusterDirectory files, Progress progress) implements Pr
   }
 
   @Override
-  public void activateShard(String shard) {
+  public void setShardPhase(String shard, Phase phase, long timeMs) {
     ClusterFile cluster = files.read();
-    files.write(
-        cluster.withShard(cluster.shard(shard).in(Phase.ACTIVE, System.currentTimeMillis())));
+    files.write(cluster.withShard(cluster.shard(shard).in(phase, timeMs)));
   }
 
   @Override
@@ -51,14 +50,11 @@ record LocalProvisioner(ClusterDirectory files, Progress progress) implements Pr
   }
 
   @Override
-  public void retireShard(String shard) {
+  public void archiveLogs() {
     ClusterFile cluster = files.read();
-    // Every archive must reach this time, since restores of later states omit the shard.
-    long drainedMs = System.currentTimeMillis();
     if (ClusterArchiver.isEnabled(cluster)) {
       ClusterArchiver.archive(files, cluster, ARCHIVE_LIMIT);
     }
-    files.write(cluster.withShard(cluster.shard(shard).in(Phase.LEAVING, drainedMs)));
   }
 
   @Override

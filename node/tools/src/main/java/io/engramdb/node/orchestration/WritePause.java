@@ -1,10 +1,9 @@
-package io.engramdb.node.orchestration.local;
+package io.engramdb.node.orchestration;
 
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
-import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.ServerAddress;
-import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,13 +11,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 
 /**
  * Keeps clients that write to a cluster waiting while it is open. It is renewed all the time, so
  * that they soon go on if this process dies.
  */
 public final class WritePause implements AutoCloseable {
-  private static final int TIMEOUT_MS = 5000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int PAUSE_MS = 30_000;
   private static final int RENEW_MS = 5_000;
   private static final int POLL_MS = 5;
@@ -32,10 +32,6 @@ public final class WritePause implements AutoCloseable {
     this.nodes = nodes;
   }
 
-  static WritePause begin(ClusterDirectory files, ClusterFile cluster) {
-    return begin(dataNodes(files, cluster));
-  }
-
   /** Begins: on all data nodes, because each may become the primary meanwhile. */
   public static WritePause begin(List<ServerAddress> dataNodes) {
     WritePause pause = new WritePause(dataNodes);
@@ -44,33 +40,24 @@ public final class WritePause implements AutoCloseable {
     return pause;
   }
 
-  private static List<ServerAddress> dataNodes(ClusterDirectory files, ClusterFile cluster) {
-    return cluster.members().stream()
-        .filter(ClusterMember::holdsData)
-        .map(each -> files.address(each, cluster.settings()))
-        .toList();
-  }
-
   private void renew() {
-    tell(nodes, "CLIENT", "PAUSE", Integer.toString(PAUSE_MS), "WRITE");
+    sendToAll("CLIENT", "PAUSE", Integer.toString(PAUSE_MS), "WRITE");
   }
 
-  /** A node that does not answer takes no writes either. */
-  private static List<Map<String, String>> tell(List<ServerAddress> nodes, String... words) {
-    List<Map<String, String>> answers = new ArrayList<>();
+  private void sendToAll(String... command) {
+    askAll(nodes, client -> MemberClient.text(client.call(command)));
+  }
+
+  private static <T> List<T> askAll(List<ServerAddress> nodes, Function<MemberClient, T> request) {
+    List<T> answers = new ArrayList<>();
     for (ServerAddress node : nodes) {
-      try (RespClient client = RespClient.connect(node, TIMEOUT_MS)) {
-        answers.add(ClusterProbe.facts(client.call(words)));
-      } catch (IOException away) {
-        // See above.
+      try (MemberClient client = new MemberClient(node, TIMEOUT)) {
+        answers.add(request.apply(client));
+      } catch (AdminException away) {
+        // A node that does not answer takes no writes either.
       }
     }
     return answers;
-  }
-
-  /** Position of a shard's last write before the pause in its log. */
-  static long newestIndex(ClusterDirectory files, ClusterFile cluster, ShardEntry shard) {
-    return awaitCommit(dataNodes(files, cluster.withShards(List.of(shard))));
   }
 
   /** Waits until one shard has committed its writes from before the pause. Returns their index. */
@@ -79,7 +66,7 @@ public final class WritePause implements AutoCloseable {
     boolean leads = true;
     while (leads && System.nanoTime() < endNs) {
       leads = false;
-      for (Map<String, String> each : tell(nodes, "INFO", "raft")) {
+      for (Map<String, String> each : askAll(nodes, client -> client.info("raft"))) {
         if (each.getOrDefault("raft_state", "").equals("leading")) {
           leads = true;
           // What was executed before the pause may still be on its way into the log.
@@ -102,10 +89,10 @@ public final class WritePause implements AutoCloseable {
   public void close() {
     thread.shutdownNow();
     try {
-      thread.awaitTermination((long) TIMEOUT_MS * nodes.size(), TimeUnit.MILLISECONDS);
+      thread.awaitTermination(TIMEOUT.toMillis() * nodes.size(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    tell(nodes, "CLIENT", "UNPAUSE");
+    sendToAll("CLIENT", "UNPAUSE");
   }
 }
