@@ -79,6 +79,12 @@ public interface KeyspaceObserver {
   /** A key that a command wanted to read is not there. */
   default void missed(int database, byte[] buffer, int offset, int length) {}
 
+  /** All keys were dropped, because they held changes that will never commit. */
+  default void discarded() {}
+
+  /** All keys were replaced with committed ones. */
+  default void reloaded() {}
+
   /** Stored scripts or functions were looked at. */
   default void scriptsTouched() {}
 

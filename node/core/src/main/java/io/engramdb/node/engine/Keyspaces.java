@@ -426,7 +426,7 @@ public final class Keyspaces {
     streamsOfRedis88 = false;
   }
 
-  /** Drops all keys without notifying the observer, and abandons a running snapshot. */
+  /** Drops all keys without logging that, and abandons a running snapshot. */
   public void resetKeys() {
     SnapshotWalk running = walk;
     if (running != null) {
@@ -436,6 +436,7 @@ public final class Keyspaces {
     for (Keyspace database : databases) {
       database.reset();
     }
+    observer.discarded();
   }
 
   /** Takes over all data of another one, which must not be used any more. */
@@ -451,6 +452,7 @@ public final class Keyspaces {
     states.takeOver(other.states);
     streamsOfRedis88 = other.streamsOfRedis88;
     changeCount++;
+    observer.reloaded();
   }
 
   /** Exchanges two databases, as clients see them. */

@@ -2,16 +2,20 @@ package io.engramdb.node.pubsub;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.EventClass;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyEvents.Shape;
+import io.engramdb.node.engine.Entry;
+import io.engramdb.node.shard.KeyChangeListener;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * events leave through the {@link Outbox}, after the record of the change is committed. Shard
  * thread only.
  */
-final class KeyspaceEvents {
+final class KeyspaceEvents implements KeyChangeListener {
 
   /** A key of a database. */
   private record Place(int database, Bytes key) {}
@@ -51,6 +55,9 @@ final class KeyspaceEvents {
   /** Keys that a slot move copies or cleans up; they cause no events. */
   private final Predicate<byte[]> hidden;
 
+  /** Whether the node replays its own log after a start, which causes no events. */
+  private final BooleanSupplier loading;
+
   private final Map<Place, Changes> noted = new LinkedHashMap<>();
 
   private int classes;
@@ -67,7 +74,8 @@ final class KeyspaceEvents {
   /** The hash that is about to lose fields whose time has passed. */
   private byte @Nullable [] losingFields;
 
-  KeyspaceEvents(Publisher publisher, Predicate<byte[]> hidden) {
+  KeyspaceEvents(Publisher publisher, Predicate<byte[]> hidden, BooleanSupplier loading) {
+    this.loading = loading;
     this.hidden = hidden;
     this.publisher = publisher;
   }
@@ -86,16 +94,27 @@ final class KeyspaceEvents {
 
   // --- what keys go through
 
-  void begin(CommandSpec spec) {
+  @Override
+  public void begin(CommandSpec spec, ClientState client) {
     noted.clear();
     looksOnly = spec.events().shape() == Shape.NO_MISSES;
   }
 
   private Changes note(int database, byte[] key) {
+    if (loading.getAsBoolean()) {
+      return new Changes();
+    }
     return noted.computeIfAbsent(new Place(database, Bytes.wrap(key)), unused -> new Changes());
   }
 
-  void changing(int database, byte[] key) {
+  @Override
+  public void changingUnwatched(int database, Entry entry) {
+    changing(database, entry);
+  }
+
+  @Override
+  public void changing(int database, Entry entry) {
+    byte[] key = entry.key();
     if (losingFields != null && Arrays.equals(losingFields, key)) {
       losingFields = null;
     } else if (expiring == null || !Arrays.equals(expiring, key)) {
@@ -103,13 +122,16 @@ final class KeyspaceEvents {
     }
   }
 
-  void added(int database, byte[] key) {
-    Changes changes = note(database, key);
+  @Override
+  public void added(int database, Entry entry) {
+    Changes changes = note(database, entry.key());
     changes.added = true;
     changes.gone = false;
   }
 
-  void removing(int database, byte[] key) {
+  @Override
+  public void removing(int database, Entry entry) {
+    byte[] key = entry.key();
     if (expiring != null && Arrays.equals(expiring, key)) {
       expiring = null;
       return;
@@ -119,20 +141,24 @@ final class KeyspaceEvents {
     changes.gone = true;
   }
 
-  void expirySet(int database, byte[] key) {
-    note(database, key).expirySet = true;
+  @Override
+  public void expirySet(int database, Entry entry) {
+    note(database, entry.key()).expirySet = true;
   }
 
-  void expiryCleared(int database, byte[] key) {
-    note(database, key).expiryCleared = true;
+  @Override
+  public void expiryCleared(int database, Entry entry) {
+    note(database, entry.key()).expiryCleared = true;
   }
 
-  void expired(int database, byte[] key) {
+  @Override
+  public void expired(int database, byte[] key) {
     expiring = key;
     tell(EventClass.EXPIRED, "expired", database, key);
   }
 
-  void fieldsExpired(int database, byte[] key, boolean all) {
+  @Override
+  public void fieldsExpired(int database, byte[] key, boolean all) {
     tell(EventClass.HASH, "hexpired", database, key);
     if (all) {
       tell(EventClass.GENERIC, "del", database, key);
@@ -142,16 +168,19 @@ final class KeyspaceEvents {
     }
   }
 
-  void evicted(int database, byte[] key) {
+  @Override
+  public void evicted(int database, byte[] key) {
     expiring = key;
     tell(EventClass.EVICTED, "evicted", database, key);
   }
 
-  void announced(int database, byte[] buffer, int offset, int length, String event) {
+  @Override
+  public void announced(int database, byte[] buffer, int offset, int length, String event) {
     note(database, Arrays.copyOfRange(buffer, offset, offset + length)).others.add(event);
   }
 
-  void missed(int database, byte[] buffer, int offset, int length) {
+  @Override
+  public void missed(int database, byte[] buffer, int offset, int length) {
     if ((classes & EventClass.MISSED.bit()) != 0 && !looksOnly) {
       byte[] key = Arrays.copyOfRange(buffer, offset, offset + length);
       tell(EventClass.MISSED, "keymiss", database, key);
@@ -160,10 +189,12 @@ final class KeyspaceEvents {
 
   // --- what that is called
 
-  void ran(CommandSpec spec, Args args, int database) {
+  @Override
+  public void ran(CommandSpec spec, Args args, ClientState client) {
     if (noted.isEmpty()) {
       return;
     }
+    int database = client.database;
     KeyEvents rule = spec.events();
     switch (rule.shape()) {
       case NO_WRITE, NO_MISSES, NONE -> {}
@@ -290,7 +321,7 @@ final class KeyspaceEvents {
   }
 
   private void tell(EventClass group, String event, int database, byte[] key) {
-    if ((classes & group.bit()) == 0 || hidden.test(key)) {
+    if ((classes & group.bit()) == 0 || hidden.test(key) || loading.getAsBoolean()) {
       return;
     }
     byte[] word = event.getBytes(StandardCharsets.US_ASCII);

@@ -11,6 +11,7 @@ import io.engramdb.node.command.TrackingState;
 import io.engramdb.node.metrics.NodeMetrics;
 import io.engramdb.node.pubsub.PatternIndex.Listened;
 import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -36,7 +37,6 @@ public final class MessageHub {
   private final NodeMetrics metrics;
   private final KeyspaceEvents events;
   private final TrackingTable tracking;
-  private final ChangeFeed feed;
 
   /**
    * @param clients the connection of a number, or null
@@ -53,9 +53,15 @@ public final class MessageHub {
     events =
         new KeyspaceEvents(
             (channel, payload) -> deliver(false, channel, payload, false),
+            shard.keyspaces().database(0)::isHidden,
+            () -> shard.state() == ShardState.LOADING);
+    tracking =
+        new TrackingTable(
+            outbox,
+            clients,
+            metrics,
+            shard.memory().budget(),
             shard.keyspaces().database(0)::isHidden);
-    tracking = new TrackingTable(outbox, clients, metrics, shard.memory().budget());
-    feed = new ChangeFeed(shard, events, tracking);
     // Whoever leads next may change what is cached before this node hears of it.
     outbox.attach(tracking::broadcast, tracking::invalidateAll);
   }
@@ -209,7 +215,11 @@ public final class MessageHub {
   /** Which events of keys are published: the letters of {@code notify-keyspace-events}. */
   public void configureEvents(String letters) {
     events.configure(letters);
-    feed.update();
+    if (events.isOn()) {
+      shard.changes().subscribe(events);
+    } else {
+      shard.changes().unsubscribe(events);
+    }
   }
 
   // --- MONITOR
@@ -242,13 +252,15 @@ public final class MessageHub {
   /** Keys that this client reads, or all with these prefixes, are watched over for it. */
   public void track(ConnectedClient client, TrackingState state, List<Bytes> prefixes) {
     tracking.enable(client, state, prefixes);
-    feed.update();
+    shard.changes().subscribe(tracking);
   }
 
   public void untrack(ConnectedClient client) {
     if (client.state().tracking != null) {
       tracking.disable(client);
-      feed.update();
+      if (!tracking.isOn()) {
+        shard.changes().unsubscribe(tracking);
+      }
     }
   }
 

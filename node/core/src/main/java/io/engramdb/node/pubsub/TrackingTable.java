@@ -9,7 +9,9 @@ import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.TrackingState;
+import io.engramdb.node.engine.Entry;
 import io.engramdb.node.metrics.NodeMetrics;
+import io.engramdb.node.shard.KeyChangeListener;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * cached, in whatever order records are committed. Keys are remembered without their database, as
  * in Redis. Shard thread only.
  */
-final class TrackingTable {
+final class TrackingTable implements KeyChangeListener {
 
   /** The table takes at most one part in this many of the heap, whatever its limit in keys. */
   private static final int HEAP_SHARE = 16;
@@ -49,6 +51,9 @@ final class TrackingTable {
   private final LongFunction<@Nullable ConnectedClient> clients;
   private final NodeMetrics metrics;
 
+  /** Keys that a slot move copies or cleans up; no client has cached them. */
+  private final Predicate<byte[]> hidden;
+
   /** Numbers of clients by key, the longest remembered first. Numbers may be of the departed. */
   private final Map<Bytes, Set<Long>> readers = new ShrinkingMap<>(LinkedHashMap::new);
 
@@ -63,6 +68,10 @@ final class TrackingTable {
 
   private long maxKeys;
   private long currentId;
+  private boolean inCommand;
+
+  /** Whether the running command has invalidated everything already. */
+  private boolean flushed;
 
   private final KeyCollector collector = new KeyCollector();
 
@@ -70,7 +79,9 @@ final class TrackingTable {
       Outbox outbox,
       LongFunction<@Nullable ConnectedClient> clients,
       NodeMetrics metrics,
-      MemoryBudget budget) {
+      MemoryBudget budget,
+      Predicate<byte[]> hidden) {
+    this.hidden = hidden;
     maxBytes = budget.heapBytes() / HEAP_SHARE;
     budget.track(MemoryBudget.Use.CLIENTS, this::heapBytes);
     this.outbox = outbox;
@@ -145,8 +156,10 @@ final class TrackingTable {
 
   // --- reading
 
-  /** A command is about to run for that client. */
-  void begin(ClientState client) {
+  @Override
+  public void begin(CommandSpec spec, ClientState client) {
+    inCommand = true;
+    flushed = false;
     currentId = client.id;
   }
 
@@ -154,7 +167,9 @@ final class TrackingTable {
    * A command has run: the keys that it read are remembered if its client wants that. Of a script
    * these are the keys that its commands read, not those that it declares, as in Redis 7.2.
    */
-  void ran(CommandSpec spec, Args args, ClientState client) {
+  @Override
+  public void ran(CommandSpec spec, Args args, ClientState client) {
+    inCommand = false;
     currentId = 0;
     TrackingState state = client.tracking;
     if (state == null || !state.remembers()) {
@@ -204,8 +219,21 @@ final class TrackingTable {
 
   // --- changes
 
-  /** A key changes. */
-  void changed(byte[] key) {
+  @Override
+  public void changingAll(int database) {
+    // FLUSHALL empties sixteen databases, and nobody can cache anything in between.
+    if (!(inCommand && flushed)) {
+      flushed = true;
+      invalidateAll();
+    }
+  }
+
+  @Override
+  public void changing(int database, Entry entry) {
+    byte[] key = entry.key();
+    if (hidden.test(key)) {
+      return;
+    }
     Bytes name = Bytes.wrap(key);
     invalidateReaders(name, true);
     if (!broadcasts.isEmpty()) {

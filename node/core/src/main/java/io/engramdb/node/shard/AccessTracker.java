@@ -25,11 +25,9 @@ final class AccessTracker implements KeyspaceObserver {
   private final DirtyKeys dirty;
   private final WatchedKeys watched;
   private final BlockedClients blocked;
+  private final KeyChanges changes = new KeyChanges();
   private @Nullable CommitPipeline pipeline;
   private EffectRecorder recorder = EffectRecorder.NONE;
-
-  /** Null unless somebody wants to hear of changes: one look, and nothing more, is the cost. */
-  private @Nullable KeyChangeListener listener;
 
   private long newestTouched;
   private boolean touchedAnything;
@@ -41,9 +39,8 @@ final class AccessTracker implements KeyspaceObserver {
     this.watched = watched;
   }
 
-  /** Who hears of changes from now on; null for nobody. */
-  void tell(@Nullable KeyChangeListener newListener) {
-    listener = newListener;
+  KeyChanges changes() {
+    return changes;
   }
 
   /** On a primary: changes are marked with the number of the open record. */
@@ -111,17 +108,13 @@ final class AccessTracker implements KeyspaceObserver {
   public void changing(int database, Entry entry) {
     markDirty(database, entry.hash());
     watched.changed(database, entry);
-    if (listener != null) {
-      listener.changing(database, entry);
-    }
+    changes.changing(database, entry);
   }
 
   @Override
   public void changingUnwatched(int database, Entry entry) {
     markDirty(database, entry.hash());
-    if (listener != null) {
-      listener.changingUnwatched(database, entry);
-    }
+    changes.changingUnwatched(database, entry);
   }
 
   /** Replies that depend on it wait from now on for the open record. */
@@ -133,45 +126,33 @@ final class AccessTracker implements KeyspaceObserver {
 
   @Override
   public void added(int database, Entry entry) {
-    if (listener != null) {
-      listener.added(database, entry);
-    }
+    changes.added(database, entry);
   }
 
   @Override
   public void removing(int database, Entry entry) {
-    if (listener != null) {
-      listener.removing(database, entry);
-    }
+    changes.removing(database, entry);
   }
 
   @Override
   public void expirySet(int database, Entry entry) {
-    if (listener != null) {
-      listener.expirySet(database, entry);
-    }
+    changes.expirySet(database, entry);
   }
 
   @Override
   public void expiryCleared(int database, Entry entry) {
-    if (listener != null) {
-      listener.expiryCleared(database, entry);
-    }
+    changes.expiryCleared(database, entry);
   }
 
   @Override
   public void rewritten(int database, Entry entry) {
     watched.changed(database, entry);
-    if (listener != null) {
-      listener.changing(database, entry);
-    }
+    changes.changing(database, entry);
   }
 
   @Override
   public void announced(int database, byte[] buffer, int offset, int length, String event) {
-    if (listener != null) {
-      listener.announced(database, buffer, offset, length, event);
-    }
+    changes.announced(database, buffer, offset, length, event);
   }
 
   @Override
@@ -181,9 +162,7 @@ final class AccessTracker implements KeyspaceObserver {
 
   @Override
   public void missed(int database, byte[] buffer, int offset, int length) {
-    if (listener != null) {
-      listener.missed(database, buffer, offset, length);
-    }
+    changes.missed(database, buffer, offset, length);
   }
 
   @Override
@@ -193,18 +172,14 @@ final class AccessTracker implements KeyspaceObserver {
     }
     watched.changedAll(keyspaces, database);
     blocked.signalAll(database);
-    if (listener != null) {
-      listener.changingAll(database);
-    }
+    changes.changingAll(database);
   }
 
   @Override
   public void evicted(int database, byte[] key) {
     recorder.begin(database, DEL, 1);
     recorder.argument(key, 0, key.length);
-    if (listener != null) {
-      listener.evicted(database, key);
-    }
+    changes.evicted(database, key);
   }
 
   @Override
@@ -214,9 +189,17 @@ final class AccessTracker implements KeyspaceObserver {
     for (byte[] field : fields) {
       recorder.argument(field, 0, field.length);
     }
-    if (listener != null) {
-      listener.fieldsExpired(database, key, all);
-    }
+    changes.fieldsExpired(database, key, all);
+  }
+
+  @Override
+  public void discarded() {
+    changes.discarded();
+  }
+
+  @Override
+  public void reloaded() {
+    changes.reloaded();
   }
 
   @Override
@@ -238,8 +221,6 @@ final class AccessTracker implements KeyspaceObserver {
   public void expired(int database, byte[] key) {
     recorder.begin(database, DEL, 1);
     recorder.argument(key, 0, key.length);
-    if (listener != null) {
-      listener.expired(database, key);
-    }
+    changes.expired(database, key);
   }
 }

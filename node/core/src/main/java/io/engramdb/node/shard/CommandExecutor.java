@@ -15,23 +15,17 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.EffectRecorder;
-import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyWait;
-import io.engramdb.node.command.Replication;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.ScriptPort;
 import io.engramdb.node.command.TransactionPort;
 import io.engramdb.node.command.TransactionState;
-import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.Entry;
-import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs requests: admission, handler, effects. Afterwards {@link #outcome} says what the reply has
@@ -42,7 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class CommandExecutor implements TransactionPort {
 
-  private static final Logger LOG = LoggerFactory.getLogger(CommandExecutor.class);
   private static final byte[] QUEUED = {'Q', 'U', 'E', 'U', 'E', 'D'};
 
   /** How often a request starts again in a row because the data have shrunk for it. */
@@ -54,12 +47,11 @@ public final class CommandExecutor implements TransactionPort {
   private final AtomicBatch batch;
   private final WatchedKeys watched;
   private final StateCheck stateCheck;
-  private final RandomGenerator random;
   private final CommandMemory memory;
   private final RequestCosts costs;
   private final CommandRoom room;
   private final BooleanSupplier batchHasChanged;
-  private final Context context = new Context();
+  private final Context context;
   private final Outcome outcome = new Outcome();
 
   // Derived from the installed commands.
@@ -74,8 +66,6 @@ public final class CommandExecutor implements TransactionPort {
 
   /** When the last command ended, while {@link #clockedRequests} counts. */
   private long clockNanos;
-
-  private @Nullable KeyChangeListener changes;
 
   private long nowMs;
 
@@ -107,7 +97,7 @@ public final class CommandExecutor implements TransactionPort {
     this.batch = batch;
     this.watched = watched;
     this.stateCheck = new StateCheck(keyspaces, limits, memory.budget());
-    this.random = random;
+    this.context = new Context(keyspaces, memory, random, tracker.changes());
     this.memory = memory;
     this.costs = new RequestCosts(memory);
     this.room = new CommandRoom(memory.budget(), costs, outcome);
@@ -123,11 +113,6 @@ public final class CommandExecutor implements TransactionPort {
         new ScriptCalls(
             table, checks, stateCheck, pipeline, batch, listener, context::client, context::nested);
     preview = new RequestPreview(table, keyspaces, tracker);
-  }
-
-  /** Who hears of commands that run from now on; null for nobody. */
-  void tell(@Nullable KeyChangeListener newChanges) {
-    changes = newChanges;
   }
 
   void enter(ShardState newState) {
@@ -461,55 +446,13 @@ public final class CommandExecutor implements TransactionPort {
 
   private void run(CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {
     keyspaces.beginCommand(nowMs, stateCheck.expiryMode(spec), !client.noTouch || spec.isTouch());
-    long changesBefore = keyspaces.changeCount();
-    int mark = reply.mark();
     long startNanos = clockedRequests > 0 ? clockNanos : System.nanoTime();
-    CommandError failure = null;
-    if (changes != null) {
-      changes.begin(spec, client);
-    }
-    long reserved = memory.reservedBytes();
-    boolean begun = false;
-    try {
-      requireMemory(spec, args, client);
-      begun = true;
-      batch.includes(spec);
-      spec.handler().execute(context, args, reply);
-    } catch (MemoryBudget.Exceeded exceeded) {
-      reply.rewind(mark);
-      failure = outOfMemory(spec, args, client, begun, exceeded);
-    } catch (ColdReadException unreadable) {
-      failure = CommandError.FLASH_READ_FAILED;
-      batch.abort(failure);
-    } catch (CommandError error) {
-      Invariant.check(
-          keyspaces.changeCount() == changesBefore, "an error after a change by " + spec);
-      failure = error;
-    } catch (RuntimeException bug) {
-      // Nothing changed: the client alone is affected. Otherwise memory and log may differ: stop.
-      Invariant.check(
-          keyspaces.changeCount() == changesBefore, "a fault after a change by " + spec);
-      LOG.error("{} failed", spec, bug);
-      failure = CommandError.err("internal error, see the server's log");
-    }
-    memory.releaseTo(reserved);
+    CommandError failure = context.invoke(spec, args, reply);
     if (failure != null) {
       outcome.error = failure;
-      reply.rewind(mark);
-      reply.error(failure);
     } else if (spec.runsScript()) {
       failure = scriptCalls.takeFailure();
       outcome.error = failure;
-    } else if (spec.replication() == Replication.VERBATIM
-        && keyspaces.changeCount() != changesBefore) {
-      pipeline.recorder().request(client.database, args);
-    }
-    if (!spec.runsScript() && !spec.isExec()) {
-      keyspaces.writes().commandEnded(keyspaces.changeCount() != changesBefore);
-    }
-    keyspaces.endCommand();
-    if (changes != null) {
-      changes.ran(spec, args, client);
     }
     clockNanos = System.nanoTime();
     if (repeats()) {
@@ -646,43 +589,31 @@ public final class CommandExecutor implements TransactionPort {
   }
 
   /** What handlers see. */
-  private final class Context implements ExecutionContext {
-    private @Nullable ClientState client;
+  private final class Context extends HandlerContext {
     private int depth;
     private boolean inScript;
 
-    @Override
-    public Keyspaces keyspaces() {
-      return keyspaces;
+    Context(Keyspaces keyspaces, CommandMemory memory, RandomGenerator random, KeyChanges changes) {
+      super(keyspaces, memory, random, changes);
     }
 
     @Override
-    public Keyspace db() {
-      return keyspaces.database(client().database);
+    void prepare(CommandSpec spec, Args args) {
+      requireMemory(spec, args, client);
+      batch.includes(spec);
+    }
+
+    @Override
+    @Nullable CommandError recover(
+        CommandSpec spec, Args args, RuntimeException thrown, boolean begun, boolean changed) {
+      return thrown instanceof MemoryBudget.Exceeded exceeded
+          ? outOfMemory(spec, args, client, begun, exceeded)
+          : errorFor(spec, thrown, changed, batch);
     }
 
     @Override
     public long nowMs() {
       return nowMs;
-    }
-
-    @Override
-    public RandomGenerator random() {
-      return random;
-    }
-
-    @Override
-    public ClientState client() {
-      ClientState present = client;
-      if (present == null) {
-        throw new IllegalStateException("no client");
-      }
-      return present;
-    }
-
-    @Override
-    public CommandMemory memory() {
-      return memory;
     }
 
     @Override
@@ -714,11 +645,6 @@ public final class CommandExecutor implements TransactionPort {
     @Override
     public ScriptPort scripts() {
       return scriptCalls;
-    }
-
-    @Override
-    public boolean replaying() {
-      return false;
     }
 
     @Override

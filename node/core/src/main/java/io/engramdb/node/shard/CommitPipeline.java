@@ -75,6 +75,7 @@ public final class CommitPipeline {
   private final ShardScheduler scheduler;
   private final ShardClock clock;
   private final Listener listener;
+  private final KeyChanges keyChanges;
   private final GroupCommit group = new GroupCommit();
   private final Runnable waitOver = this::waitOver;
   private final RecordBuffer open;
@@ -105,12 +106,14 @@ public final class CommitPipeline {
       ShardScheduler scheduler,
       ShardClock clock,
       CommandMemory memory,
+      KeyChanges keyChanges,
       Listener listener) {
     open = new RecordBuffer(memory);
     memory.budget().track(MemoryBudget.Use.EFFECTS, this::waitingBytes);
     this.log = log;
     this.scheduler = scheduler;
     this.clock = clock;
+    this.keyChanges = keyChanges;
     this.listener = listener;
   }
 
@@ -243,6 +246,7 @@ public final class CommitPipeline {
       flags = 0;
     }
     seal(open.detach(), flags | EffectCodec.LAST_PART, effects);
+    ready.getLast().changeNumber = keyChanges.recordEnded();
   }
 
   /** Seals a whole record, or a part of a larger run; replies wait for the last part. */
@@ -385,6 +389,9 @@ public final class CommitPipeline {
     committedSequence = head.sequence;
     while (!changes.isEmpty() && changes.peekFirst().sequence <= committedSequence) {
       changes.removeFirst().apply.run();
+    }
+    if (head.kind == Kind.DATA) {
+      keyChanges.committed(head.changeNumber);
     }
     for (int i = 0; i < head.waiters.size(); i++) {
       head.waiters.get(i).recordCommitted();

@@ -6,51 +6,86 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.engine.Entry;
 
 /**
- * Hears what commands do to keys, to tell clients that asked for it: on a primary while they
- * execute, on a replica while their effects are applied. Called only while there is somebody to
- * tell. Must not change the data. Shard thread only.
+ * Receives a shard's key changes: on a primary as commands, expiry and eviction make them, and on a
+ * replica as committed records are applied. Subscribe through {@link Shard#changes}.
+ *
+ * <p>A primary reports changes before they commit. A listener that may expose only committed data
+ * notes the keys in {@link #changing}, copies what it needs in {@link #recordEnded}, and publishes
+ * the copy in {@link #committed}. That sequence is the same on primaries and replicas.
+ *
+ * <p>Listeners must not throw or change data, so they read with {@code Keyspace.inspect}, which
+ * expires nothing. An {@link Entry} is valid only during the call. Shard thread only.
  */
 public interface KeyChangeListener {
 
   /** A command is about to run. */
-  void begin(CommandSpec spec, ClientState client);
+  default void begin(CommandSpec spec, ClientState client) {}
 
-  /** A key was added, will be removed, changes otherwise; see {@code KeyspaceObserver}. */
-  void changing(int database, Entry entry);
+  /** A key is about to change or be removed, has just been added, or was rewritten unchanged. */
+  default void changing(int database, Entry entry) {}
 
-  void changingUnwatched(int database, Entry entry);
+  /** Replaces {@link #changing} for a change that breaks no WATCH, as of a stream's groups. */
+  default void changingUnwatched(int database, Entry entry) {}
 
-  void added(int database, Entry entry);
+  /** A key was just added; {@link #changing} follows. */
+  default void added(int database, Entry entry) {}
 
-  void removing(int database, Entry entry);
+  /** A key is about to be removed; {@link #changing} has been called. */
+  default void removing(int database, Entry entry) {}
 
   /** A key will expire from now on, or will no more. */
-  void expirySet(int database, Entry entry);
+  default void expirySet(int database, Entry entry) {}
 
-  void expiryCleared(int database, Entry entry);
+  default void expiryCleared(int database, Entry entry) {}
 
-  /** A key whose time had passed is removed; {@link #removing} of the same key follows. */
-  void expired(int database, byte[] key);
+  /**
+   * A key whose time had passed is removed; {@link #removing} of the same key follows. A replica
+   * reports only the removal, here and for expired fields and evictions.
+   */
+  default void expired(int database, byte[] key) {}
 
   /**
    * Fields of a hash whose time had passed are removed; {@link #changing} of the key follows.
    *
    * @param all whether the hash goes with them; {@link #removing} follows then, too
    */
-  void fieldsExpired(int database, byte[] key, boolean all);
+  default void fieldsExpired(int database, byte[] key, boolean all) {}
 
   /** A key is given up for room; {@link #removing} of the same key follows. */
-  void evicted(int database, byte[] key);
+  default void evicted(int database, byte[] key) {}
 
   /** Something else happened to a key; see {@code KeyspaceObserver}. */
-  void announced(int database, byte[] buffer, int offset, int length, String event);
+  default void announced(int database, byte[] buffer, int offset, int length, String event) {}
 
   /** A key that was read is not there. */
-  void missed(int database, byte[] buffer, int offset, int length);
+  default void missed(int database, byte[] buffer, int offset, int length) {}
 
-  /** A whole database vanishes or changes places with another. */
-  void changingAll(int database);
+  /** A database is flushed or swapped with another. Its keys are not reported one by one. */
+  default void changingAll(int database) {}
 
   /** The command has run; one that is part of a transaction or script as well. */
-  void ran(CommandSpec spec, Args args, ClientState client);
+  default void ran(CommandSpec spec, Args args, ClientState client) {}
+
+  /**
+   * The changes since the previous call form one record, and memory holds exactly the state after
+   * it. Never called inside a command, transaction or script.
+   *
+   * @param number identifies the record for {@link #committed}; it increases across epochs too
+   */
+  default void recordEnded(long number) {}
+
+  /** A record has committed, after all earlier ones. None of its replies has been sent yet. */
+  default void committed(long number) {}
+
+  /**
+   * The shard has dropped all keys, because memory held changes that will never commit: a batch was
+   * aborted, or a record was lost. Drop everything derived from them until {@link #reloaded}.
+   */
+  default void discarded() {}
+
+  /**
+   * A snapshot or a rebuild has replaced all keys, without reporting them one by one. Everything in
+   * memory is committed.
+   */
+  default void reloaded() {}
 }

@@ -23,6 +23,9 @@ final class PendingRecord {
   /** Effects that it carries; those of a split run count in its last part. */
   int effects;
 
+  /** Its number for {@link KeyChangeListener}s; set for the last part of a DATA record. */
+  long changeNumber;
+
   long term;
   long index;
   long submittedNanos;

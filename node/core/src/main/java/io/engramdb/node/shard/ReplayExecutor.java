@@ -5,21 +5,15 @@ import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
-import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
-import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.EffectRecorder;
-import io.engramdb.node.command.ExecutionContext;
-import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.command.TransactionPort;
 import io.engramdb.node.engine.ExpiryMode;
-import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.StateChange;
 import java.util.SplittableRandom;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,18 +25,13 @@ import org.jspecify.annotations.Nullable;
  * effect count. A violation means that log and memory can no longer be trusted, and stops the
  * process.
  */
-public final class ReplayExecutor implements ExecutionContext {
+public final class ReplayExecutor extends HandlerContext {
 
-  private final Keyspaces keyspaces;
-  private final CommandMemory memory;
   private final RequestCosts costs;
   private final DiscardingReplyWriter reply = new DiscardingReplyWriter();
-  private final ClientState client = new ClientState(0, "", "", 0);
   private Args args = new Args();
-  private final RandomGenerator random = new SplittableRandom(0);
 
   private CommandTable table;
-  private @Nullable KeyChangeListener changes;
   private int runningChecksum;
   private long lastStampMs;
   private long appliedRecords;
@@ -50,27 +39,21 @@ public final class ReplayExecutor implements ExecutionContext {
   private long openRunEpoch;
 
   public ReplayExecutor(CommandTable table, Keyspaces keyspaces) {
-    this(table, keyspaces, CommandMemory.detached());
+    this(table, keyspaces, CommandMemory.detached(), new KeyChanges());
   }
 
-  ReplayExecutor(CommandTable table, Keyspaces keyspaces, CommandMemory memory) {
-    this.memory = memory;
+  ReplayExecutor(
+      CommandTable table, Keyspaces keyspaces, CommandMemory memory, KeyChanges changes) {
+    super(keyspaces, memory, new SplittableRandom(0), changes);
     costs = new RequestCosts(memory);
     memory
         .budget()
         .track(MemoryBudget.Use.EFFECTS, () -> openRun == null ? 0 : openRun.bodyBytes());
     this.table = table;
-    this.keyspaces = keyspaces;
-    client.authenticated = true;
   }
 
   void install(CommandSet commands) {
     table = commands.table();
-  }
-
-  /** Who hears of effects that are applied from now on; null for nobody. */
-  void tell(@Nullable KeyChangeListener newChanges) {
-    changes = newChanges;
   }
 
   /** Running checksum of the newest DATA record applied. */
@@ -195,6 +178,7 @@ public final class ReplayExecutor implements ExecutionContext {
     Invariant.check(
         at == to && effects == effectCount, "%d effects, expected %d", effects, effectCount);
     keyspaces.endCommand();
+    changes.committed(changes.recordEnded());
   }
 
   private int applyEffect(byte[] body, int offset) {
@@ -218,19 +202,7 @@ public final class ReplayExecutor implements ExecutionContext {
     if (spec == null || spec.isContainer()) {
       throw new IllegalStateException("the log holds a command that is not known: " + args.text(0));
     }
-    if (changes != null) {
-      changes.begin(spec, client);
-    }
-    long mark = memory.reservedBytes();
-    costs.requireToReplay(spec, args);
-    spec.handler().execute(this, args, reply);
-    memory.releaseTo(mark);
-    keyspaces.writes().commandEnded(true);
-    if (changes != null) {
-      changes.ran(spec, args, client);
-    }
-    // As on the primary: a long run must not pile up arena space that awaits cleaning.
-    keyspaces.endCommand();
+    invoke(spec, args, reply);
     CommandError error = reply.takeError();
     if (error != null) {
       throw new IllegalStateException(
@@ -239,36 +211,23 @@ public final class ReplayExecutor implements ExecutionContext {
     return at;
   }
 
+  @Override
+  void prepare(CommandSpec spec, Args args) {
+    costs.requireToReplay(spec, args);
+  }
+
+  /** A committed effect cannot be refused or skipped. */
+  @Override
+  CommandError recover(
+      CommandSpec spec, Args args, RuntimeException thrown, boolean begun, boolean changed) {
+    throw thrown;
+  }
+
   // --- what handlers see
-
-  @Override
-  public Keyspaces keyspaces() {
-    return keyspaces;
-  }
-
-  @Override
-  public Keyspace db() {
-    return keyspaces.database(client.database);
-  }
 
   @Override
   public long nowMs() {
     return lastStampMs;
-  }
-
-  @Override
-  public RandomGenerator random() {
-    return random;
-  }
-
-  @Override
-  public ClientState client() {
-    return client;
-  }
-
-  @Override
-  public CommandMemory memory() {
-    return memory;
   }
 
   @Override
@@ -284,25 +243,5 @@ public final class ReplayExecutor implements ExecutionContext {
   @Override
   public boolean replaying() {
     return true;
-  }
-
-  @Override
-  public void defer(DeferredReply deferred) {
-    throw new IllegalStateException("an effect that waits");
-  }
-
-  @Override
-  public boolean mayDefer() {
-    return false;
-  }
-
-  @Override
-  public boolean mayBlock() {
-    return false;
-  }
-
-  @Override
-  public void block(KeyWait wait) {
-    throw new IllegalStateException("an effect that blocks");
   }
 }

@@ -4,22 +4,14 @@ import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
-import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
-import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.EffectRecorder;
-import io.engramdb.node.command.ExecutionContext;
-import io.engramdb.node.command.KeyWait;
-import io.engramdb.node.command.Replication;
 import io.engramdb.node.command.StateCommands;
 import io.engramdb.node.command.TransactionPort;
-import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.ExpiryMode;
-import io.engramdb.node.engine.Keyspace;
-import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.ReplicationSource;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.StateChange;
@@ -27,35 +19,26 @@ import io.engramdb.node.shard.EffectReader.Effect;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs, on a primary, what no client has asked for but another server has replicated: no admission,
  * no reply, nothing that waits, and what has expired stays until a command removes it. Effects are
  * recorded as those of clients are. Shard thread only.
  */
-public final class ReplicatedCommands implements ExecutionContext {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicatedCommands.class);
+public final class ReplicatedCommands extends HandlerContext {
   private static final byte[] REPLICAOF = "REPLICAOF".getBytes(StandardCharsets.US_ASCII);
 
   /** What Redis before 7.0 replicates although it writes nothing. */
   private static final Set<String> OF_OLD_SOURCES = Set.of("script|load", "script|flush");
 
-  private final Keyspaces keyspaces;
-  private final CommandMemory memory;
   private final RequestCosts costs;
-  private final RandomGenerator random;
   private final CommitPipeline pipeline;
   private final AtomicBatch batch;
   private final TransactionPort transactions;
   private final DiscardingReplyWriter reply = new DiscardingReplyWriter();
-  private final ClientState source = new ClientState(0, "", "", 0);
   private CommandTable table = CommandSet.EMPTY.table();
   private ExecutionListener listener = ExecutionListener.NONE;
-  private @Nullable KeyChangeListener changes;
   private long nowMs;
 
   ReplicatedCommands(
@@ -63,25 +46,18 @@ public final class ReplicatedCommands implements ExecutionContext {
       CommitPipeline pipeline,
       TransactionPort transactions,
       CommandMemory memory,
-      Rollback rollback) {
-    this.memory = memory;
+      Rollback rollback,
+      KeyChanges changes) {
+    super(parts.keyspaces(), memory, parts.random(), changes);
     costs = new RequestCosts(memory);
-    keyspaces = parts.keyspaces();
-    random = parts.random();
     this.pipeline = pipeline;
     batch = new AtomicBatch(pipeline, keyspaces, rollback);
     this.transactions = transactions;
-    source.authenticated = true;
   }
 
   void install(CommandSet commands) {
     table = commands.table();
     listener = commands.listener();
-  }
-
-  /** Who hears of commands that run from now on; null for nobody. */
-  void tell(@Nullable KeyChangeListener newChanges) {
-    changes = newChanges;
   }
 
   /**
@@ -97,7 +73,7 @@ public final class ReplicatedCommands implements ExecutionContext {
     batch.begin();
     CommandError failure = null;
     for (int i = 0; i < commands.size() && failure == null; i++) {
-      source.database = commands.get(i).database();
+      client.database = commands.get(i).database();
       Args args = Args.of(commands.get(i).words());
       CommandSpec spec = table.resolve(args);
       failure = spec == null || spec.isContainer() ? UnknownCommand.command(args) : run(spec, args);
@@ -164,73 +140,34 @@ public final class ReplicatedCommands implements ExecutionContext {
     keyspaces.beginCommand(nowMs, ExpiryMode.REPLAY, true);
     long changesBefore = keyspaces.changeCount();
     long startNanos = System.nanoTime();
-    CommandError failure;
-    if (changes != null) {
-      changes.begin(spec, source);
+    invoke(spec, args, reply);
+    CommandError failure = reply.takeError();
+    if (failure != null && keyspaces.changeCount() != changesBefore) {
+      Invariant.check(batch.isAborted(), "an error after a change by " + spec);
     }
-    long mark = memory.reservedBytes();
-    try {
-      costs.require(spec, args);
-      batch.includes(spec);
-      spec.handler().execute(this, args, reply);
-      failure = reply.takeError();
-    } catch (CommandError error) {
-      failure = error;
-    } catch (MemoryBudget.Exceeded tooLarge) {
-      failure = CommandError.OOM;
-    } catch (ColdReadException unreadable) {
-      failure = CommandError.FLASH_READ_FAILED;
-      batch.abort(failure);
-    } catch (RuntimeException bug) {
-      LOG.error("{} of a source failed", spec, bug);
-      failure = CommandError.err("internal error, see the server's log");
-    }
-    memory.releaseTo(mark);
-    boolean changed = keyspaces.changeCount() != changesBefore;
-    keyspaces.writes().commandEnded(changed);
-    Invariant.check(
-        failure == null || !changed || batch.isAborted(), "an error after a change by " + spec);
-    if (changed && spec.replication() == Replication.VERBATIM) {
-      pipeline.recorder().request(source.database, args);
-    }
-    keyspaces.endCommand();
-    if (changes != null) {
-      changes.ran(spec, args, source);
-    }
-    listener.executed(spec, args, source, System.nanoTime() - startNanos, failure);
+    listener.executed(spec, args, client, System.nanoTime() - startNanos, failure);
     return failure;
+  }
+
+  @Override
+  void prepare(CommandSpec spec, Args args) {
+    costs.require(spec, args);
+    batch.includes(spec);
+  }
+
+  @Override
+  CommandError recover(
+      CommandSpec spec, Args args, RuntimeException thrown, boolean begun, boolean changed) {
+    return thrown instanceof MemoryBudget.Exceeded
+        ? CommandError.OOM
+        : errorFor(spec, thrown, changed, batch);
   }
 
   // --- what handlers see
 
   @Override
-  public Keyspaces keyspaces() {
-    return keyspaces;
-  }
-
-  @Override
-  public Keyspace db() {
-    return keyspaces.database(source.database);
-  }
-
-  @Override
   public long nowMs() {
     return nowMs;
-  }
-
-  @Override
-  public RandomGenerator random() {
-    return random;
-  }
-
-  @Override
-  public ClientState client() {
-    return source;
-  }
-
-  @Override
-  public CommandMemory memory() {
-    return memory;
   }
 
   @Override
@@ -244,32 +181,7 @@ public final class ReplicatedCommands implements ExecutionContext {
   }
 
   @Override
-  public boolean replaying() {
-    return false;
-  }
-
-  @Override
   public boolean keepsExpired() {
     return true;
-  }
-
-  @Override
-  public void defer(DeferredReply deferred) {
-    throw new IllegalStateException("a replicated command that answers later");
-  }
-
-  @Override
-  public boolean mayDefer() {
-    return false;
-  }
-
-  @Override
-  public boolean mayBlock() {
-    return false;
-  }
-
-  @Override
-  public void block(KeyWait wait) {
-    throw new IllegalStateException("a replicated command that waits");
   }
 }

@@ -116,9 +116,10 @@ public final class Shard {
     eviction = new EvictionCycle(keyspaces, limits, scheduler, parts.budget(), new EvictionTurn());
     tracker = new AccessTracker(keyspaces, dirty, watched, blocked);
     keyspaces.observe(tracker);
-    pipeline = new CommitPipeline(parts.log(), scheduler, clock, memory, new PipelineEvents());
+    pipeline =
+        new CommitPipeline(parts.log(), scheduler, clock, memory, changes(), new PipelineEvents());
     leaseKeeper = new LeaseKeeper(lease, pipeline, clients, scheduler, this::state);
-    replay = new ReplayExecutor(commands.table(), keyspaces, memory);
+    replay = new ReplayExecutor(commands.table(), keyspaces, memory, changes());
     deferrals = new Deferrals(scheduler, new DeferralHost());
     expiry = new ActiveExpiry(this, scheduler);
     rollback = new Rollback(this);
@@ -126,7 +127,7 @@ public final class Shard {
     heldKeys = new HeldKeys(keyspaces);
     parts.budget().roomMaker(new DataShrinker(this, scheduler));
     tier = keyspaces.tier() instanceof ColdTier cold ? new ShardTier(this, scheduler, cold) : null;
-    replicated = new ReplicatedCommands(parts, pipeline, executor, memory, rollback);
+    replicated = new ReplicatedCommands(parts, pipeline, executor, memory, rollback, changes());
     AccessTracker unused = new AccessTracker(keyspaces, dirty, watched, blocked);
     CommandMemory detached = new CommandMemory(new MemoryBudget(parts.budget().heapBytes()));
     busyDesk = new BusyDesk(executor(parts, unused, detached));
@@ -172,12 +173,9 @@ public final class Shard {
     join(waiter);
   }
 
-  /** Who hears of changes of keys from now on; null for nobody, which costs nothing. */
-  public void tellOfChanges(@Nullable KeyChangeListener changes) {
-    tracker.tell(changes);
-    executor.tell(changes);
-    replay.tell(changes);
-    replicated.tell(changes);
+  /** Where features subscribe to key changes and their commits. */
+  public KeyChanges changes() {
+    return tracker.changes();
   }
 
   /** Data may take so much from now on, 0 for no limit; what is too much goes at once. */
