@@ -13,13 +13,10 @@ import io.engramdb.node.engine.UserRules;
 import io.engramdb.node.security.User;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.shard.Shard;
-import io.engramdb.snapshot.objects.DurableDirectories;
+import io.engramdb.snapshot.objects.AtomicFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -141,12 +138,7 @@ final class ReplayGuard implements AdmissionCheck {
       return;
     }
     try {
-      Path fresh = Files.writeString(file.resolveSibling(FILE + ".new"), text, ISO_8859_1);
-      try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
-        channel.force(true);
-      }
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-      DurableDirectories.sync(file.toAbsolutePath().resolveSibling("."));
+      AtomicFiles.replace(file, text.getBytes(ISO_8859_1), AtomicFiles.Access.DEFAULT);
       savedDigest = digest;
     } catch (IOException e) {
       LOG.warn("Cannot write {}: {}", file, e.toString());
