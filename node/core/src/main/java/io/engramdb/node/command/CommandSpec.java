@@ -42,7 +42,6 @@ public final class CommandSpec {
   private final boolean onlyReads;
   private final Function<Args, DeclaredEffect> declared;
   private final RowTraits traits;
-  private final MemoryCost cost;
   private final List<KeySpec> readKeys;
 
   /** Filled by the builder for containers. */
@@ -90,7 +89,6 @@ public final class CommandSpec {
     this.logged = logged;
     this.declared = declared;
     this.traits = traits;
-    this.cost = traits.cost();
     this.readKeys = keys.stream().filter(CommandSpec::isRead).toList();
     this.exec = container == null && name.equals("exec");
     this.touch = flags.contains(CommandFlag.ALWAYS_TOUCHES);
@@ -292,7 +290,7 @@ public final class CommandSpec {
   }
 
   public MemoryCost cost() {
-    return cost;
+    return traits.cost();
   }
 
   public Routing routing() {

@@ -39,6 +39,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * CONFIG. Upstream behaviour: Redis 7.2 {@code config.c}.
@@ -66,17 +68,13 @@ public final class ConfigCommands implements CommandFamily {
   private static final Secrets PASSWORDS =
       Secrets.ofOptions(
           2,
-          Map.of(
-              "REQUIREPASS",
-              1,
-              "MASTERAUTH",
-              1,
-              "PRIMARYAUTH",
-              1,
-              "IAM-ACCESS-KEYS",
-              1,
-              "TLS-KEY-FILE-PASS",
-              1));
+          Stream.of(
+                  "REQUIREPASS",
+                  "MASTERAUTH",
+                  "PRIMARYAUTH",
+                  "IAM-ACCESS-KEYS",
+                  "TLS-KEY-FILE-PASS")
+              .collect(Collectors.toMap(name -> name, _ -> 1)));
 
   private final ShardServices services;
 

@@ -18,7 +18,6 @@ import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.shard.EffectReader.Effect;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicatedCommands extends HandlerContext {
   private static final byte[] REPLICAOF = "REPLICAOF".getBytes(StandardCharsets.US_ASCII);
-
-  /** What Redis before 7.0 replicates although it writes nothing. */
-  private static final Set<String> OF_OLD_SOURCES = Set.of("script|load", "script|flush");
 
   private final RequestCosts costs;
   private final CommitPipeline pipeline;
@@ -118,7 +114,7 @@ public final class ReplicatedCommands extends HandlerContext {
   }
 
   /** A source says what its data are: no other command of it runs, or gets into the log. */
-  private static @Nullable CommandError refuse(CommandSpec spec, Args args) {
+  private @Nullable CommandError refuse(CommandSpec spec, Args args) {
     if (!spec.acceptsWords(args.count())) {
       return CommandError.arity(spec.fullName());
     }
@@ -126,10 +122,10 @@ public final class ReplicatedCommands extends HandlerContext {
       return CommandError.err("the source replicates scripts, not what they did");
     }
     boolean replicates =
-        spec.isWrite()
-            || spec.has(CommandFlag.MAY_REPLICATE)
-            || OF_OLD_SOURCES.contains(spec.fullName());
-    return replicates ? null : CommandError.err("'" + spec.fullName() + "' is not replicated");
+        spec.isWrite() || spec.has(CommandFlag.MAY_REPLICATE) || spec.has(CommandFlag.FROM_SOURCE);
+    return replicates
+        ? spec.refuseUnder(keyspaces.features().current())
+        : CommandError.err("'" + spec.fullName() + "' is not replicated");
   }
 
   private @Nullable CommandError run(CommandSpec spec, Args args) {

@@ -2,11 +2,14 @@ package io.engramdb.node.scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandHandler;
 import io.engramdb.node.command.CommandTable;
@@ -18,7 +21,9 @@ import io.engramdb.node.command.Traits;
 import io.engramdb.node.commands.AclCommands;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.security.GatedRules;
 import io.engramdb.node.security.UserRegistry;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
@@ -84,6 +89,29 @@ class VersionCheckTest {
     raiseVersion();
     assertEquals(":1\r\n", run("EVAL", call, "0"));
     assertEquals(":2\r\n", run("FCALL", "f", "0"));
+  }
+
+  @Test
+  void aReplicationSourceIsRefused() {
+    byte[] refusal = Objects.requireNonNull(shard.replicate("NEW.INCR", "k")).line();
+    assertEquals(REFUSAL, new String(refusal, StandardCharsets.US_ASCII));
+    raiseVersion();
+    assertNull(shard.replicate("NEW.INCR", "k"));
+    assertEquals(List.of("NEW.INCR k"), shard.commit());
+  }
+
+  @Test
+  void aCategoryThatOnlyNewCommandsHaveIsRefused() {
+    CommandTable.Builder builder = new CommandTable.Builder();
+    builder
+        .group(CommandGroup.GEO, FeatureVersion.EXTENSIONS)
+        .other("x", "1.0.0", 1, (_, _, _) -> {})
+        .add(Traits.ON_ANCHOR);
+    CommandTable table = builder.build();
+    List<String> rules = List.of("on ~* +@GEO");
+    assertThrows(CommandError.class, () -> GatedRules.check(table, FeatureVersion.CATALOG, rules));
+    GatedRules.check(table, FeatureVersion.CATALOG, List.of("on ~* +@all"));
+    GatedRules.check(table, FeatureVersion.EXTENSIONS, rules);
   }
 
   @Test
