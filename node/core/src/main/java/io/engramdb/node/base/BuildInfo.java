@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class BuildInfo {
   /** The newest feature version that this build supports. */
-  public static final long FEATURE_VERSION = 1;
+  public static final long FEATURE_VERSION = FeatureVersion.LATEST.number();
 
   private static final String UNKNOWN = "0";
   private static final String ID = digest();

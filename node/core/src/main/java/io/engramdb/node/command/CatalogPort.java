@@ -24,6 +24,9 @@ public interface CatalogPort {
   /** Whether this is a new shard that must copy the catalog before it imports slots. */
   boolean awaitsFirstCopy();
 
+  /** Whether this shard is about to follow the home shard to a higher feature version. */
+  boolean awaitsFeatureVersion();
+
   /**
    * Applies the changes of one command or transaction together.
    *

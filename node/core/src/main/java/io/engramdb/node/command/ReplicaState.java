@@ -21,6 +21,9 @@ public final class ReplicaState {
   /** It wants to know which slots the shard has. */
   public boolean takesSlots;
 
+  /** The version in force on an importing shard; 0 if its build does not state one. */
+  public int featureVersion;
+
   /** The slots that it imports; null if it wants all keys. */
   public @Nullable SlotSet slotFilter;
 

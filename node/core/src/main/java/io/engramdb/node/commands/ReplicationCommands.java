@@ -31,6 +31,8 @@ import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.ReplicationSource;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -54,6 +56,9 @@ final class ReplicationCommands implements CommandFamily {
 
   /** What another shard of the cluster asks for, which takes some of the slots. */
   private static final String SLOTS = "SLOTS";
+
+  /** A capability rather than an option, because earlier builds ignore unknown capabilities. */
+  private static final Pattern FEATURE_VERSION = Pattern.compile("feature-version=([0-9]{1,9})");
 
   private static final CommandError NO_MASTER_LINK =
       new CommandError("NOMASTERLINK", "Can't SYNC while not connected with my master");
@@ -198,6 +203,12 @@ final class ReplicationCommands implements CommandFamily {
     if (replica.attached) {
       throw ATTACHED;
     }
+    FeatureVersion inForce = context.keyspaces().features().current();
+    if (replica.takesSlots && inForce.isStored() && replica.featureVersion < inForce.number()) {
+      throw CommandError.err(
+          "the importing shard needs feature version %d: upgrade and start all of its members"
+              .formatted(inForce.number()));
+    }
     replica.partial = partial;
     String refusal = control.replicateTo(client);
     if (refusal != null) {
@@ -260,6 +271,10 @@ final class ReplicationCommands implements CommandFamily {
       replica.takesEndMark |= args.is(place + 1, "EOF");
       replica.takesLogIndex |= args.is(place + 1, LOG_INDEX);
       replica.takesSlots |= args.is(place + 1, SLOTS);
+      Matcher version = FEATURE_VERSION.matcher(args.text(place + 1));
+      if (version.matches()) {
+        replica.featureVersion = Integer.parseInt(version.group(1));
+      }
     } else if (args.is(place, "SLOT-FILTER")) {
       replica.slotFilter = slots(args, place + 1);
     } else if (args.is(place, "RDB-FILTER-ONLY")) {

@@ -2,6 +2,7 @@ package io.engramdb.node.commands;
 
 import io.engramdb.node.base.BuildInfo;
 import io.engramdb.node.base.Endpoint;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.ArchiveStatus;
 import io.engramdb.node.command.AttachedReplica;
@@ -123,8 +124,15 @@ final class ServerReport {
     section(wanted, "raft", "Raft", this::raft);
     if (catalog != null) {
       section(wanted, "catalog", "Catalog", () -> catalog.info().forEach(this::line));
+    } else {
+      section(wanted, "catalog", "Catalog", this::featureVersion);
     }
     return text.toString();
+  }
+
+  private void featureVersion() {
+    line("feature_version", keyspaces.features().current().number());
+    line("feature_version_supported", FeatureVersion.LATEST.number());
   }
 
   private void section(Set<String> wanted, String name, String title, Runnable content) {

@@ -6,17 +6,16 @@ import io.engramdb.snapshot.rdb.StreamId;
 import io.engramdb.snapshot.rdb.StreamProducers;
 import io.engramdb.snapshot.rdb.StreamState;
 import java.io.IOException;
-import java.util.function.BiConsumer;
 
 /** Tells two visitors the same keys and functions, and a third the remarks of the file. */
 public final class RdbTee implements RdbVisitor {
 
   private final RdbVisitor first;
   private final RdbVisitor second;
-  private final BiConsumer<byte[], byte[]> remarks;
+  private final SeedFilter.AuxHandler remarks;
   private boolean passesSizeHints;
 
-  public RdbTee(RdbVisitor first, RdbVisitor second, BiConsumer<byte[], byte[]> remarks) {
+  public RdbTee(RdbVisitor first, RdbVisitor second, SeedFilter.AuxHandler remarks) {
     this.first = first;
     this.second = second;
     this.remarks = remarks;
@@ -36,7 +35,7 @@ public final class RdbTee implements RdbVisitor {
   }
 
   @Override
-  public void aux(byte[] name, byte[] value) {
+  public void aux(byte[] name, byte[] value) throws IOException {
     remarks.accept(name, value);
   }
 

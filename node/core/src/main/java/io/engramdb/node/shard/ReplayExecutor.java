@@ -199,6 +199,9 @@ public final class ReplayExecutor extends HandlerContext {
       keyspaces.writes().commandEnded(true);
       return at;
     }
+    if (spec == null && FeatureEffect.replay(args, keyspaces.features())) {
+      return at;
+    }
     if (spec == null || spec.isContainer()) {
       throw new IllegalStateException("the log holds a command that is not known: " + args.text(0));
     }

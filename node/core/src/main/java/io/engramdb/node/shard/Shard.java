@@ -17,6 +17,7 @@ import io.engramdb.node.metrics.NodeMetrics;
 import io.engramdb.node.shard.EffectLog.Kind;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +100,7 @@ public final class Shard {
   private long turnStartNanos;
   private long turnCount;
   private boolean stopped;
+  private @Nullable Predicate<CommandSpec> delayed;
 
   /** Runs once, as soon as everything executed stands in appended records. */
   private @Nullable Runnable whenSent;
@@ -299,9 +301,17 @@ public final class Shard {
     blocked.forget(client);
   }
 
+  /** Makes matching commands wait until the next commit or {@link #resumeStalled}; null: none. */
+  public void delayCommands(@Nullable Predicate<CommandSpec> condition) {
+    delayed = condition;
+  }
+
   /** Whether this command may run just now; otherwise the client waits for {@code resume}. */
   public boolean admits(@Nullable CommandSpec spec, ClientState client) {
     if (spec != null && limits.catalog != null && limits.catalog.delays(spec)) {
+      return false;
+    }
+    if (spec != null && delayed != null && delayed.test(spec)) {
       return false;
     }
     if (spec == null || !CommandExecutor.usesData(spec, client)) {
@@ -568,6 +578,7 @@ public final class Shard {
   /** The memory rebuilt from the log takes the place of what was thrown away. */
   public void adopt(Keyspaces rebuilt, ReplayExecutor rebuiltBy) {
     keyspaces.takeOver(rebuilt);
+    keyspaces.features().set(rebuilt.features().current());
     replay.continueFrom(rebuiltBy);
     watched.breakAll();
   }
@@ -594,6 +605,7 @@ public final class Shard {
   /** Takes over what a snapshot holds, before anything else happened. */
   public void restore(Keyspaces loaded, int checksum, long timeMs, long records) {
     keyspaces.takeOver(loaded);
+    keyspaces.features().set(loaded.features().current());
     replay.restore(checksum, timeMs, records);
   }
 

@@ -37,6 +37,7 @@ final class CatalogHome {
   private final LinkedHashMap<Long, Proposal> queue = new LinkedHashMap<>();
   private long deniedRequest;
   private long pushedVersion;
+  private FeatureStatus features = FeatureStatus.NONE;
 
   CatalogHome(
       CatalogMessage.Sender self,
@@ -208,6 +209,19 @@ final class CatalogHome {
     return writes;
   }
 
+  /** Negotiates the feature version. Shards that have not answered yet hold it back. */
+  void negotiate(FeatureNegotiator negotiator, boolean discovering) {
+    features =
+        negotiator.stepAsHome(
+            () -> {
+              Set<String> voters = shards();
+              if (discovering || !topology.coversAllSlotsWithout("")) {
+                voters.add(FeatureNegotiator.UNKNOWN_SHARDS);
+              }
+              return voters;
+            });
+  }
+
   private Set<String> shards() {
     Set<String> shards = new TreeSet<>(store.summary().shards());
     shards.addAll(reports.keySet());
@@ -234,6 +248,7 @@ final class CatalogHome {
         exceptions.add(new ShardProgress(shard, version, report.conflicts(), differs));
       }
     }
-    return new Announcement(self, store.head().id(), store.version(), exceptions, deniedRequest);
+    return new Announcement(
+        self, store.head().id(), store.version(), exceptions, deniedRequest, features);
   }
 }

@@ -18,6 +18,8 @@ sealed interface CatalogMessage {
         case "report" -> Report.read(in);
         case "update" -> Update.read(in);
         case "proposal" -> Proposal.read(in);
+        case "feature-query" -> new FeatureQuery(in.number());
+        case "feature-vote" -> new FeatureVote(FeatureStatus.read(in));
         default -> null;
       };
     } catch (BufferUnderflowException | IllegalArgumentException malformed) {
@@ -59,6 +61,26 @@ sealed interface CatalogMessage {
     }
   }
 
+  /** From a primary to the members that replay its log, which confirm the round with a vote. */
+  record FeatureQuery(long round) implements CatalogMessage {
+
+    @Override
+    public void write(Fields.Writer out) {
+      out.text("feature-query");
+      out.number(round);
+    }
+  }
+
+  /** From a member that replays the log to the data nodes of its shard. */
+  record FeatureVote(FeatureStatus status) implements CatalogMessage {
+
+    @Override
+    public void write(Fields.Writer out) {
+      out.text("feature-vote");
+      status.write(out);
+    }
+  }
+
   /**
    * The catalog version in effect on a shard.
    *
@@ -91,7 +113,8 @@ sealed interface CatalogMessage {
       long catalogId,
       long version,
       List<ShardProgress> exceptions,
-      long deniedRequest)
+      long deniedRequest,
+      FeatureStatus features)
       implements CatalogMessage {
 
     /** The version that every shard has. */
@@ -107,6 +130,7 @@ sealed interface CatalogMessage {
       out.number(version);
       out.list(exceptions, each -> each.write(out));
       out.number(deniedRequest);
+      features.write(out);
     }
 
     private static Announcement read(Fields.Reader in) {
@@ -115,7 +139,8 @@ sealed interface CatalogMessage {
           in.number(),
           in.number(),
           in.list(() -> ShardProgress.read(in)),
-          in.number());
+          in.number(),
+          FeatureStatus.read(in));
     }
   }
 
@@ -136,7 +161,8 @@ sealed interface CatalogMessage {
       long confirmedVersion,
       List<String> conflicts,
       String configuredUsers,
-      List<String> addresses)
+      List<String> addresses,
+      FeatureStatus features)
       implements CatalogMessage {
 
     @Override
@@ -150,6 +176,7 @@ sealed interface CatalogMessage {
       out.list(conflicts, out::text);
       out.text(configuredUsers);
       out.list(addresses, out::text);
+      features.write(out);
     }
 
     private static Report read(Fields.Reader in) {
@@ -161,7 +188,8 @@ sealed interface CatalogMessage {
           in.number(),
           in.list(in::text),
           in.text(),
-          in.hasMore() ? in.list(in::text) : List.of());
+          in.hasMore() ? in.list(in::text) : List.of(),
+          FeatureStatus.read(in));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.catalog;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.catalog.CatalogMessage.Announcement;
 import io.engramdb.node.catalog.CatalogMessage.MemberStatus;
 import io.engramdb.node.catalog.CatalogMessage.Proposal;
@@ -53,6 +54,8 @@ public final class CatalogService implements CatalogPort {
   private final CatalogRequests requests;
   private final MemberVersions members;
   private final HomeOperations operations;
+  private final FeatureLog featureLog;
+  private final FeatureNegotiator features;
   private final CatalogStatus status = new CatalogStatus();
 
   /** Present on the home primary, and before the activation on the primary that owns slot 0. */
@@ -89,6 +92,14 @@ public final class CatalogService implements CatalogPort {
     store = new CatalogStore(shard, users, configuration, transport.cipher());
     requests = new CatalogRequests(store, users, scheduler, this::propose);
     members = new MemberVersions(topology::otherDataMembers);
+    featureLog = new FeatureLog(shard, topology::otherReplayers);
+    features =
+        new FeatureNegotiator(
+            FeatureVersion.LATEST.number(),
+            featureLog,
+            transport::sendToMembers,
+            scheduler::nanoTime);
+    shard.keyspaces().features().listen(this::scheduleStep);
     operations = new HomeOperations(store, topology, scheduler::nanoTime);
     store.follow(
         () -> {
@@ -126,6 +137,13 @@ public final class CatalogService implements CatalogPort {
   }
 
   @Override
+  public boolean awaitsFeatureVersion() {
+    return announcement != null
+        && announcement.features().version() > featureLog.version()
+        && (featureLog.isStarting() || features.heldBy(announcement).isEmpty());
+  }
+
+  @Override
   public void submit(ClientState client, List<CatalogChange> changes, Consumer<List<Reply>> done) {
     requests.submit(client, changes, done);
     scheduleStep();
@@ -133,12 +151,16 @@ public final class CatalogService implements CatalogPort {
 
   @Override
   public Map<String, Object> info() {
-    return CatalogStatus.info(store, announcement);
+    List<String> heldBy =
+        topology.isDataNode() && shard.state().showsData()
+            ? features.heldBy(announcement)
+            : List.of();
+    return CatalogStatus.info(state(), heldBy, announcement != null);
   }
 
   @Override
   public CatalogState state() {
-    return CatalogStatus.state(store, announcement);
+    return CatalogStatus.state(store, shard.keyspaces().features().current(), announcement);
   }
 
   @Override
@@ -187,6 +209,8 @@ public final class CatalogService implements CatalogPort {
     if (message instanceof MemberStatus memberStatus) {
       members.received(member, memberStatus, scheduler.nanoTime());
       scheduleStep();
+    } else if (message != null && features.receivedFromMember(member, message)) {
+      scheduleStep();
     } else if (message != null && topology.otherDataMembers().contains(member)) {
       received(message);
     }
@@ -209,11 +233,17 @@ public final class CatalogService implements CatalogPort {
     } else if (message instanceof Update update) {
       copy(update);
     } else if (home != null && message instanceof Report report) {
-      home.record(report);
+      record(home, report);
     } else if (home != null && message instanceof Proposal proposal) {
       home.enqueue(proposal);
     }
     scheduleStep();
+  }
+
+  private void record(CatalogHome role, Report report) {
+    role.record(report);
+    features.receivedFromShard(
+        report.sender().shard(), report.sender().member(), report.features());
   }
 
   private void follow(Announcement next) {
@@ -292,6 +322,10 @@ public final class CatalogService implements CatalogPort {
         status.logConflicts(announcement);
       }
     }
+    featureLog.tick();
+    if (ticks % (featureLog.isStarting() ? QUICK_REPEAT_TICKS : REPEAT_TICKS) == 0) {
+      features.repeat(topology.otherDataMembers());
+    }
     step();
   }
 
@@ -307,6 +341,9 @@ public final class CatalogService implements CatalogPort {
   }
 
   private void step() {
+    if (store.isActive()) {
+      shard.keyspaces().features().set(FeatureVersion.CATALOG);
+    }
     if (!topology.isDataNode()) {
       return;
     }
@@ -361,7 +398,9 @@ public final class CatalogService implements CatalogPort {
             members.confirm(store.version(), scheduler.nanoTime()),
             store.summary().conflicts(),
             store.summary().configuredUsers(),
-            topology.dataAddresses());
+            topology.dataAddresses(),
+            features.stepAsPrimary(
+                announcement == null ? FeatureStatus.NONE : announcement.features()));
     boolean isHome =
         store.isActive()
             ? store.head().home().equals(self.shard())
@@ -371,7 +410,7 @@ public final class CatalogService implements CatalogPort {
         home = new CatalogHome(self, store, users, topology, transport);
         sentAnnouncement = null;
       }
-      home.record(report);
+      record(home, report);
       stepAsHome(home);
     } else {
       home = null;
@@ -394,10 +433,18 @@ public final class CatalogService implements CatalogPort {
     } else if (!discovering) {
       role.activateIfSupported();
     }
+    role.negotiate(features, discovering);
     Announcement next = role.announcement();
     announcement = next;
+    boolean negotiated =
+        sentAnnouncement == null || next.features().isNews(sentAnnouncement.features());
+    if (negotiated && next.features().round() != 0) {
+      // This shard has to confirm the round too.
+      scheduleStep();
+    }
     // This lists each lagging shard to every node, so partial progress waits for the timer.
     if (sentAnnouncement == null
+        || negotiated
         || next.catalogId() != sentAnnouncement.catalogId()
         || next.commonVersion() != sentAnnouncement.commonVersion()
         || next.deniedRequest() != sentAnnouncement.deniedRequest()) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.catalog;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.catalog.CatalogMessage.Announcement;
 import io.engramdb.node.catalog.CatalogMessage.ShardProgress;
 import io.engramdb.node.command.CatalogState;
@@ -21,12 +22,13 @@ final class CatalogStatus {
 
   private String loggedConflicts = "";
 
-  static CatalogState state(CatalogStore store, @Nullable Announcement announcement) {
+  static CatalogState state(
+      CatalogStore store, FeatureVersion inForce, @Nullable Announcement announcement) {
     CatalogHead head = store.head();
     CatalogEntry operation = store.find(CatalogKey.OPERATION);
     return new CatalogState(
         head.version(),
-        head.featureVersion(),
+        Math.max(inForce.number(), head.featureVersion()),
         head.home(),
         store.summary().shards(),
         store.summary().removedShards(),
@@ -38,15 +40,15 @@ final class CatalogStatus {
         operation == null ? "" : operation.value());
   }
 
-  static Map<String, Object> info(CatalogStore store, @Nullable Announcement announcement) {
-    CatalogState state = state(store, announcement);
+  static Map<String, Object> info(CatalogState state, List<String> heldBy, boolean announced) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("feature_version", state.featureVersion());
     fields.put("feature_version_supported", MemberVersions.SUPPORTED_FEATURE);
+    fields.put("feature_version_held_by", String.join(",", heldBy));
     fields.put("catalog_state", state.version() > 0 ? "active" : "inactive");
     fields.put("catalog_home_shard", state.homeShard());
     fields.put("catalog_version", state.version());
-    if (announcement != null) {
+    if (announced) {
       fields.put("catalog_pending_shards", String.join(",", state.pendingShards()));
       fields.put("catalog_conflict_shards", String.join(",", state.conflictShards()));
       fields.put("catalog_conflict_users", String.join(",", state.conflictUsers()));

@@ -19,6 +19,9 @@ public interface CatalogTopology {
 
   List<String> otherDataMembers();
 
+  /** The other members that replay the log, including snapshotters and those that ask to join. */
+  List<String> otherReplayers();
+
   /** This shard's slots; all of them outside cluster mode. */
   SlotSet slots();
 

@@ -71,6 +71,7 @@ public record LoadedSnapshot(SnapshotHead head, Keyspaces keyspaces) {
       }
       // After the checks, so that damage is never reported as an unknown state.
       remarks.states().moveInto(into.states());
+      into.features().set(remarks.featureVersion());
       return new LoadedSnapshot(head, into);
     } catch (IOException | RuntimeException failure) {
       // The collector would free their memory, but not their records on flash.

@@ -1,6 +1,7 @@
 package io.engramdb.node.checkpoint;
 
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.base.UnsupportedFeatureVersionException;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.snapshot.rdb.KeyVisitor;
 import io.engramdb.snapshot.rdb.ModulePolicy;
@@ -62,7 +63,7 @@ final class SeedSlots {
     final SnapshotHead.Reader reader = new SnapshotHead.Reader();
 
     @Override
-    public void aux(byte[] name, byte[] value) {
+    public void aux(byte[] name, byte[] value) throws IOException {
       reader.aux(name, value);
     }
 
@@ -109,7 +110,7 @@ final class SeedSlots {
       reader.read(remarks);
     } catch (Enough behindTheRemarks) {
       hasKeys = true;
-    } catch (RdbException e) {
+    } catch (RdbException | UnsupportedFeatureVersionException e) {
       throw new IOException(file + ": " + e.getMessage(), e);
     }
     long timeMs = remarks.reader.timeMs();

@@ -1,5 +1,6 @@
 package io.engramdb.node.checkpoint;
 
+import io.engramdb.node.base.UnsupportedFeatureVersionException;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.UnknownStateException;
 import io.engramdb.node.engine.value.ValueLimits;
@@ -111,7 +112,7 @@ public final class ShardRestorer {
           manifest.keys(),
           (System.nanoTime() - startNanos) / NANOS_PER_MS);
       return loaded;
-    } catch (UnknownStateException e) {
+    } catch (UnknownStateException | UnsupportedFeatureVersionException e) {
       // The file is intact, and an older one would only lead to the same state in the log.
       throw new IOException(directory.file(manifest) + ": " + e.getMessage(), e);
     } catch (IOException e) {

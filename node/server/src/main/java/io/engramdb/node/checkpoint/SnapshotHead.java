@@ -1,6 +1,8 @@
 package io.engramdb.node.checkpoint;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.base.UnsupportedFeatureVersionException;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.rdb.SavedStates;
 import io.engramdb.snapshot.rdb.RdbDigest;
@@ -102,12 +104,21 @@ public record SnapshotHead(
   static final class Reader {
     private final Map<String, String> remarks = new HashMap<>();
     private final SavedStates states = new SavedStates();
+    private FeatureVersion featureVersion = FeatureVersion.INITIAL;
 
-    void aux(byte[] name, byte[] value) {
+    void aux(byte[] name, byte[] value) throws UnsupportedFeatureVersionException {
+      if (SnapshotVersion.read(name, value) instanceof FeatureVersion stated) {
+        featureVersion = stated;
+        return;
+      }
       String text = new String(name, StandardCharsets.US_ASCII);
       if (!states.add(name, value) && text.startsWith(PREFIX)) {
         remarks.put(text.substring(PREFIX.length()), new String(value, StandardCharsets.US_ASCII));
       }
+    }
+
+    FeatureVersion featureVersion() {
+      return featureVersion;
     }
 
     SavedStates states() {

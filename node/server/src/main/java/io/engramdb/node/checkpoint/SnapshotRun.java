@@ -2,6 +2,7 @@ package io.engramdb.node.checkpoint;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.CommandMemory;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.engine.ColdReadException;
@@ -135,6 +136,8 @@ final class SnapshotRun {
   /** The states that change at commit, as of the snapshot's index; null until that commits. */
   private @Nullable SavedStates atCommit;
 
+  private FeatureVersion versionAtCommit = FeatureVersion.INITIAL;
+
   /** Why it will come to nothing; null as long as it may. Shard thread only. */
   private @Nullable String broken;
 
@@ -181,6 +184,7 @@ final class SnapshotRun {
 
   private void writeSnapshotHeader() throws IOException {
     head.say(writer);
+    SnapshotVersion.write(keyspaces.features().current(), writer);
     // At once, while they are those of this index.
     SavedStates.of(keyspaces.states(), state -> !state.changesAtCommit()).writeTo(writer);
     writeLibraries();
@@ -193,6 +197,7 @@ final class SnapshotRun {
   }
 
   private void saveCommitted() {
+    versionAtCommit = keyspaces.features().current();
     atCommit = SavedStates.of(keyspaces.states(), ReplicatedState::changesAtCommit);
   }
 
@@ -435,6 +440,8 @@ final class SnapshotRun {
     releaseImages();
     cold.writeLarge();
     Objects.requireNonNull(atCommit, "the index is not committed").writeTo(writer);
+    // Again, because a rise may have been in flight when the head was written.
+    SnapshotVersion.write(versionAtCommit, writer);
     writer.end();
     stream.flush();
     return stream.complete();

@@ -1,5 +1,6 @@
 package io.engramdb.node.feed;
 
+import io.engramdb.node.base.FeatureMarker;
 import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.rdb.ValueDump;
@@ -137,6 +138,9 @@ final class ReplicaCommands {
   private void translate(Effect effect, List<Effect> to) {
     String name = name(effect);
     byte[][] words = effect.words();
+    if (FeatureMarker.matches(words[0])) {
+      return;
+    }
     if (ofThisMake && !OWN.contains(name)) {
       to.add(effect);
       return;

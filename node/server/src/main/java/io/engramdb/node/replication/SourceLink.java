@@ -1,5 +1,6 @@
 package io.engramdb.node.replication;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import java.io.IOException;
 import java.io.InputStream;
@@ -89,8 +90,9 @@ public final class SourceLink implements AutoCloseable {
   }
 
   /** Takes over a connection to import these slots. An older source sends the keys of all slots. */
-  public static SourceLink openWithSlots(RespClient client, SlotSet slots) throws IOException {
-    return open(client, 0, slots);
+  public static SourceLink openWithSlots(RespClient client, SlotSet slots, FeatureVersion inForce)
+      throws IOException {
+    return open(client, 0, slots, inForce);
   }
 
   /** Connects and introduces itself as a tool, which serves nobody. */
@@ -104,17 +106,18 @@ public final class SourceLink implements AutoCloseable {
    * @param port on which it serves clients itself; 0 for none
    */
   public static SourceLink open(ServerAddress source, int port) throws IOException {
-    return open(logIn(source), port, null);
+    return open(logIn(source), port, null, FeatureVersion.INITIAL);
   }
 
-  private static SourceLink open(RespClient client, int port, @Nullable SlotSet slots)
+  private static SourceLink open(
+      RespClient client, int port, @Nullable SlotSet slots, FeatureVersion inForce)
       throws IOException {
     try {
       client.call("PING");
       client.call("REPLCONF", "listening-port", "" + port);
       client.call("REPLCONF", "capa", "eof", "capa", "psync2", "capa", LOG_INDEX);
       if (slots != null) {
-        client.call("REPLCONF", "capa", "SLOTS");
+        client.call("REPLCONF", "capa", "SLOTS", "capa", "feature-version=" + inForce.number());
         requestFilter(client, slots);
       } else {
         announceVersion(client);

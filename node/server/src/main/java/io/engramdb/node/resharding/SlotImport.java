@@ -250,7 +250,8 @@ final class SlotImport implements Runnable {
     ClusterNode primary = source();
     SlotTarget target = new SlotTarget(mover, this, libraries);
     try (SourceLink source =
-        SourceLink.openWithSlots(mover.node().connect(primary, SILENCE_MS), move.slots())) {
+        SourceLink.openWithSlots(
+            mover.node().connect(primary, SILENCE_MS), move.slots(), mover.featureVersion())) {
       source.beginFullSync();
       DatabaseMap only = new DatabaseMap(null, true);
       loadSnapshot(source, target, only);

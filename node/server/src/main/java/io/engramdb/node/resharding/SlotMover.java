@@ -1,6 +1,7 @@
 package io.engramdb.node.resharding;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ShardDescriptor;
@@ -345,6 +346,11 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
         && task.move().equals(shard.keyspaces().slots().arriving());
   }
 
+  /** Any thread. */
+  FeatureVersion featureVersion() {
+    return shard.keyspaces().features().current();
+  }
+
   /** Whether nothing is left of an earlier copy; then the next one may begin. */
   CompletableFuture<Boolean> isEmpty(SlotImport task) {
     return ask(
@@ -353,6 +359,9 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
           CatalogPort catalog = shard.limits().catalog;
           if (catalog != null && catalog.awaitsFirstCopy()) {
             // No key may arrive before the users that protect it.
+            return false;
+          }
+          if (catalog != null && catalog.awaitsFeatureVersion()) {
             return false;
           }
           SlotSet others = SlotSet.ALL.minus(task.move().slots());

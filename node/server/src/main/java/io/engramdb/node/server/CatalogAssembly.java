@@ -4,6 +4,7 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.catalog.CatalogService;
 import io.engramdb.node.catalog.CatalogTopology;
 import io.engramdb.node.catalog.CatalogTransport;
+import io.engramdb.node.catalog.FeatureLog;
 import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.config.ConfigException;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Connects the catalog to a shard. A node that belongs to no cluster has none. */
@@ -35,7 +37,11 @@ final class CatalogAssembly {
       String shardId)
       throws ConfigException {
     Configuration configuration = context.configuration();
+    Supplier<List<String>> replayers =
+        () -> LogFeatures.otherReplayers(storage.log(), context.settings().self().name());
+    LogFeatures.follow(storage.shard().keyspaces().features(), storage.log(), context.scheduler());
     if (configuration.text("cluster-id").isEmpty()) {
+      FeatureLog.raiseAlone(storage.shard(), context.scheduler(), replayers);
       return;
     }
 
@@ -51,7 +57,7 @@ final class CatalogAssembly {
             ? SlotSet.parseOrNone(configuration.text("cluster-slots"))
             : SlotSet.ALL;
     CatalogTopology topology =
-        new Topology(shardId, shard, initialSlots, storage.members(), peers.news());
+        new Topology(shardId, shard, initialSlots, storage.members(), replayers, peers.news());
     UserRegistry users = clients.users();
     CatalogService catalog =
         new CatalogService(shard, context.scheduler(), users, configuration, topology, transport);
@@ -85,7 +91,12 @@ final class CatalogAssembly {
   }
 
   private record Topology(
-      String shardId, Shard shard, SlotSet initialSlots, ShardMembers members, ClusterNews news)
+      String shardId,
+      Shard shard,
+      SlotSet initialSlots,
+      ShardMembers members,
+      Supplier<List<String>> replayers,
+      ClusterNews news)
       implements CatalogTopology {
     @Override
     public String memberName() {
@@ -105,6 +116,11 @@ final class CatalogAssembly {
     @Override
     public List<String> otherDataMembers() {
       return members.otherDataMembers();
+    }
+
+    @Override
+    public List<String> otherReplayers() {
+      return replayers.get();
     }
 
     @Override

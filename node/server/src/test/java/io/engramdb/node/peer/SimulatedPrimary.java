@@ -152,6 +152,11 @@ final class SimulatedPrimary implements CatalogTopology {
   }
 
   @Override
+  public List<String> otherReplayers() {
+    return List.of();
+  }
+
+  @Override
   public SlotSet slots() {
     return descriptor.slots();
   }

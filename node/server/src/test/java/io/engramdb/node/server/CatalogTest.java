@@ -233,19 +233,21 @@ class CatalogTest {
       try (Stream<Path> files = Files.list(node.directory.resolve("snapshots"))) {
         snapshot = files.filter(file -> file.toString().endsWith(".rdb")).findFirst().orElseThrow();
       }
-      // The head, the shard, the configured user's entry and deletion, and 65 recent tombstones.
-      assertEquals(69, userFields(snapshot));
+      // The head, the shard, the configured user's entry, and 65 recent tombstones.
+      assertEquals(68, countFields(snapshot, "engram-state-catalog"));
+      assertEquals(1, countFields(snapshot, "engram-user"));
 
       Path seeds = root.resolve("seeds");
       ShardSeed.Target target =
           new ShardSeed.Target(new UUID(1, 1), new UUID(1, 2), SlotSet.ALL, List.of(seeds));
       ShardSeed.plant(List.of(snapshot), 1, List.of(target), 1000, ShardSeed.Terms.NONE);
-      assertEquals(0, userFields(seeds.resolve("seed.rdb")));
+      assertEquals(0, countFields(seeds.resolve("seed.rdb"), "engram-state-catalog"));
+      assertEquals(0, countFields(seeds.resolve("seed.rdb"), "engram-user"));
     }
   }
 
-  private static int userFields(Path rdb) throws IOException {
-    return Files.readString(rdb, StandardCharsets.ISO_8859_1).split("engram-user", -1).length - 1;
+  private static int countFields(Path rdb, String name) throws IOException {
+    return Files.readString(rdb, StandardCharsets.ISO_8859_1).split(name, -1).length - 1;
   }
 
   private static void assertContains(String expected, String actual) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
@@ -245,7 +246,8 @@ class SlotMoveTest {
 
   private SourceLink openImport() throws IOException {
     ServerAddress address = new ServerAddress("127.0.0.1", source.port(), false, null, null, null);
-    return SourceLink.openWithSlots(RespClient.connect(address, 30_000), SlotSet.of(SLOT, SLOT));
+    return SourceLink.openWithSlots(
+        RespClient.connect(address, 30_000), SlotSet.of(SLOT, SLOT), FeatureVersion.LATEST);
   }
 
   private long saves() throws IOException {
