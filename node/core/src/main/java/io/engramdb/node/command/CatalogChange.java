@@ -38,13 +38,13 @@ public sealed interface CatalogChange {
       implements CatalogChange {
 
     /** Every data node of the cluster holds every entry. */
-    private static final int MAX_LENGTH = 8 << 20;
+    private static final int MAX_LENGTH = 1 << 20;
 
     /** Returns the new value, or throws a {@link CommandError}. */
     public String applyTo(String current) {
       String value = edit.apply(current);
       if ((long) name.length() + value.length() > MAX_LENGTH) {
-        throw CommandError.err("A catalog entry may not exceed 8 MiB");
+        throw CommandError.err("A catalog entry may not exceed 1 MiB");
       }
       return value;
     }

@@ -44,7 +44,8 @@ public final class StateCommands {
 
   /**
    * Changes a catalog entry, and replies OK once every shard has committed it. The handler writes
-   * no reply of its own. A server without a catalog logs the entry itself.
+   * no reply of its own. A server without a catalog logs the entry itself. With the flag {@link
+   * CommandFlag#CHANGES_CATALOG}, replicas accept the command too.
    *
    * @param command the full name of the running command, which must have no keys. The home shard
    *     checks the user's permission for it again

@@ -24,6 +24,7 @@ import io.engramdb.node.config.ConfigFile;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspace;
+import io.engramdb.node.engine.ReplicatedState;
 import io.engramdb.node.engine.value.ListValue;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
@@ -31,6 +32,7 @@ import io.engramdb.node.rdb.DatasetDigest;
 import io.engramdb.node.rdb.ValueDump;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
@@ -58,6 +60,8 @@ final class DebugCommands implements CommandFamily {
           "    CONFIG REWRITE with the values of all directives.",
           "DIGEST",
           "    A digest of all data; equal data have equal digests.",
+          "DIGEST-STATE",
+          "    A digest of each replicated state that is no key, such as the users.",
           "DIGEST-VALUE <key> [<key> ...]",
           "    A digest of each value.",
           "ERROR <string>",
@@ -172,6 +176,7 @@ final class DebugCommands implements CommandFamily {
         checkReadable();
         reply.simple(DatasetDigest.of(cx.keyspaces()));
       }
+      case "digest-state" -> stateDigests(cx, reply);
       case "loadaof" -> reload(cx, reply, false);
       case "change-repl-id" -> reply.ok();
       case "config-rewrite-force-all" -> {
@@ -271,6 +276,17 @@ final class DebugCommands implements CommandFamily {
       throw CommandError.NO_SUCH_KEY;
     }
     return entry;
+  }
+
+  /** {@code DEBUG DIGEST-STATE}; reply: map of names to statuses; O(size of the states). */
+  private void stateDigests(ExecutionContext cx, ReplyWriter reply) {
+    checkReadable();
+    List<ReplicatedState> states = cx.keyspaces().states().all();
+    reply.map(states.size());
+    for (ReplicatedState state : states) {
+      reply.bulk(state.name());
+      reply.simple(HexFormat.of().toHexDigits(state.digest()));
+    }
   }
 
   /** {@code DEBUG DIGEST-VALUE [key …]}; reply: array of statuses; O(size of the values). */

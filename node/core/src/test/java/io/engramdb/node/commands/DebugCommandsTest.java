@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Allocated;
+import io.engramdb.node.base.Bytes;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.ConfigSources;
 import io.engramdb.node.config.ConfigTable;
@@ -74,6 +75,17 @@ class DebugCommandsTest {
             + "0".repeat(40),
         harness.run("DEBUG", "DIGEST-VALUE", "z", "h", "l", "s", "t", "x", "e", "none"));
     assertEquals("+73301a7efbe43181bef0e08b17a2a0a3a370b265", harness.run("DEBUG", "DIGEST"));
+  }
+
+  @Test
+  void eachReplicatedStateHasItsDigest() {
+    String zero = " +" + "0".repeat(16);
+    String others = " $6 source" + zero + " $5 slots" + zero + " $7 catalog" + zero;
+    String empty = "*10 $4 user" + zero + " $6 script" + zero + others;
+    assertEquals(empty, harness.run("DEBUG", "DIGEST-STATE"));
+    harness.keyspaces.scripts().putLibrary(Bytes.utf8("library"), Bytes.utf8("code"));
+    String loaded = harness.run("DEBUG", "DIGEST-STATE");
+    assertTrue(!loaded.equals(empty) && loaded.endsWith(others), loaded);
   }
 
   @Test

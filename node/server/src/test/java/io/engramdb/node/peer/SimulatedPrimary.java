@@ -119,6 +119,10 @@ final class SimulatedPrimary implements CatalogTopology {
             1);
   }
 
+  Keyspaces keyspaces() {
+    return shard.keyspaces();
+  }
+
   void tick() {
     scheduler.advance(100);
     news.look(new Report(descriptor, logs, null), true);
