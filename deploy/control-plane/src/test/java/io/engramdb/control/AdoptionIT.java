@@ -5,14 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.engramdb.control.api.Json;
+import io.engramdb.it.harness.Builds;
 import io.engramdb.it.harness.FreePorts;
 import io.engramdb.it.harness.Settings;
 import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -133,21 +131,8 @@ class AdoptionIT {
 
   /** Copies the installation, with one more entry in its jar, and returns its launcher. */
   private Path otherBuild() throws IOException {
-    Path home = directory.resolve("other-build");
-    Path target = Files.createDirectories(home.resolve("node/target"));
-    for (String shared : List.of(".mvn", "deploy", "node/target/lib")) {
-      Files.createSymbolicLink(home.resolve(shared), Settings.root().resolve(shared));
-    }
-    try (var jars =
-        Files.newDirectoryStream(Settings.root().resolve("node/target"), "node-*.jar")) {
-      for (Path jar : jars) {
-        try (FileSystem copy =
-            FileSystems.newFileSystem(Files.copy(jar, target.resolve(jar.getFileName())))) {
-          Files.writeString(copy.getPath("marker"), "another build");
-        }
-      }
-    }
-    return Files.copy(
-        Settings.launcher(), home.resolve("engram"), StandardCopyOption.COPY_ATTRIBUTES);
+    return Builds.modified(
+        directory.resolve("other-build"),
+        jar -> Files.writeString(jar.resolve("marker"), "another build"));
   }
 }

@@ -126,6 +126,13 @@ public final class ManagedCluster implements AutoCloseable {
     server(directory.resolve(member.process)).ifPresent(ProcessHandle::destroyForcibly);
   }
 
+  /** Ends the member's process in order, so that a primary hands over first. */
+  public void stop(Member member) {
+    Path home = directory.resolve(member.process);
+    server(home).ifPresent(ProcessHandle::destroy);
+    Await.until(member.name + " has ended", Cluster.HEAL_LIMIT, () -> server(home).isEmpty());
+  }
+
   /** Takes the member's directory away in one step, whether or not it runs. */
   public void loseDisk(Member member) throws IOException {
     Files.move(directory.resolve(member.name), directory.resolve("lost-" + member.name));

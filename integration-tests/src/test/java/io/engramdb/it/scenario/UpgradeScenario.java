@@ -3,16 +3,12 @@ package io.engramdb.it.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.engramdb.it.harness.Cluster;
-import io.engramdb.it.harness.Command;
+import io.engramdb.it.harness.Builds;
 import io.engramdb.it.harness.ManagedCluster;
 import io.engramdb.it.harness.Settings;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
@@ -23,13 +19,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A running cluster of the previous release upgrades under checked load. */
+/** A running cluster of the first release upgrades under checked load. */
 @NullMarked
 @Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class UpgradeScenario {
 
-  private static final String RELEASE = "023cf1c";
+  @TempDir static Path releases;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path temp;
@@ -46,36 +42,9 @@ class UpgradeScenario {
     cluster.close();
   }
 
-  /** Builds the release from git history, unless ENGRAM_PREVIOUS names a built checkout. */
-  private Path previousLauncher() throws IOException {
-    String built = System.getenv("ENGRAM_PREVIOUS");
-    Path root = built == null ? Files.createDirectory(temp.resolve(RELEASE)) : Path.of(built);
-    if (built == null) {
-      String archive = temp.resolve("release.tar").toString();
-      Command.run(
-              Cluster.CLI_LIMIT,
-              "git",
-              "-C",
-              Settings.root().toString(),
-              "archive",
-              "-o",
-              archive,
-              RELEASE)
-          .orFail();
-      Command.run(Cluster.CLI_LIMIT, "tar", "-xf", archive, "-C", root.toString()).orFail();
-      Command.run(
-              Duration.ofMinutes(10),
-              root,
-              Map.of("ENGRAM_BUILD", "yes"),
-              List.of(root.resolve("engram").toString(), "--version"))
-          .orFail();
-    }
-    return root.resolve("engram");
-  }
-
   @Test
   void twoShardsUpgradeMemberByMember() throws Exception {
-    cluster.useLauncher(previousLauncher());
+    cluster.useLauncher(Builds.first(releases));
     cluster.up("--shards 2 --replicas 1 --heap 160m --tls");
     cluster.useLauncher(Settings.launcher());
     List<ProcessHandle> old = cluster.servers();
@@ -86,7 +55,7 @@ class UpgradeScenario {
       ScalingScenario.awaitLine(upgrade, "[3/");
       upgrade.destroyForcibly().waitFor();
       assertTrue(cluster.attempt("status").out().contains("Unfinished operation: upgrade"));
-      assertTrue(cluster.json("upgrade --wait-seconds 60").get("featureVersion").asInt() >= 1);
+      assertEquals(2, cluster.json("upgrade --wait-seconds 60").get("featureVersion").asInt());
       assertTrue(old.stream().noneMatch(ProcessHandle::isAlive));
       assertEquals(0, cluster.json("upgrade").get("steps").size());
       assertEquals(description, Files.readString(temp.resolve("cluster/cluster.json")));
@@ -97,7 +66,7 @@ class UpgradeScenario {
 
   @Test
   void commandsWorkOnMembersWithoutAnAdminApi() throws Exception {
-    cluster.useLauncher(previousLauncher());
+    cluster.useLauncher(Builds.first(releases));
     cluster.up("--replicas 1 --heap 160m");
     cluster.run("up --shards 2");
     cluster.useLauncher(Settings.launcher());
