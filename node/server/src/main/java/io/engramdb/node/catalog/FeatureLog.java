@@ -101,9 +101,10 @@ public final class FeatureLog implements FeatureNegotiator.Log {
     if (shard.state() != ShardState.LEADING) {
       return false;
     }
+    if (lone) {
+      return true;
+    }
     boolean gated = !spec.isAvailableUnder(gate.current());
-    return (lone || isInFlight())
-        ? gated || spec.isWrite() || spec.runsScript()
-        : gated && isStarting();
+    return isInFlight() ? gated || spec.isWrite() || spec.runsScript() : gated && isStarting();
   }
 }

@@ -2,6 +2,7 @@ package io.engramdb.node.server;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.txlog.api.Member;
@@ -168,6 +169,7 @@ final class CatalogCluster implements AutoCloseable {
     }
     for (Node node : nodes) {
       node.await("INFO catalog", "catalog_state:active");
+      node.await("INFO catalog", "feature_version:" + FeatureVersion.LATEST.number() + "\r");
       node.await("INFO catalog", "catalog_pending_shards:\r");
       node.await("INFO persistence", "\nloading:0");
     }
