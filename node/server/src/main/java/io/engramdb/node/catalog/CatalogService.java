@@ -10,6 +10,7 @@ import io.engramdb.node.command.CatalogChange;
 import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.CatalogState;
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.security.User;
@@ -34,8 +35,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class CatalogService implements CatalogPort {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogService.class);
-  private static final Set<String> DELAYED =
-      Set.of("acl|setuser", "acl|deluser", "acl|load", "config|set");
 
   /** Times in ticks of 100 ms, so that a paused process does not use them up. */
   private static final int REPEAT_TICKS = 10;
@@ -122,7 +121,7 @@ public final class CatalogService implements CatalogPort {
   public boolean delays(CommandSpec spec) {
     if (!isStarting()
         || shard.state() == ShardState.LOADING
-        || !DELAYED.contains(spec.fullName())) {
+        || !spec.has(CommandFlag.CHANGES_CATALOG)) {
       return false;
     }
     delayedClients = true;
