@@ -27,7 +27,6 @@ final class AccessTracker implements KeyspaceObserver {
   private final BlockedClients blocked;
   private final KeyChanges changes = new KeyChanges();
   private @Nullable CommitPipeline pipeline;
-  private EffectRecorder recorder = EffectRecorder.NONE;
 
   private long newestTouched;
   private boolean touchedAnything;
@@ -46,14 +45,12 @@ final class AccessTracker implements KeyspaceObserver {
   /** On a primary: changes are marked with the number of the open record. */
   void lead(CommitPipeline newPipeline) {
     pipeline = newPipeline;
-    recorder = newPipeline.recorder();
     dirty.clear();
   }
 
   /** On a replica: changes come from committed records, nothing is dirty. */
   void follow() {
     pipeline = null;
-    recorder = EffectRecorder.NONE;
   }
 
   /** Forgets what the last command looked at. */
@@ -177,18 +174,13 @@ final class AccessTracker implements KeyspaceObserver {
 
   @Override
   public void evicted(int database, byte[] key) {
-    recorder.begin(database, DEL, 1);
-    recorder.argument(key, 0, key.length);
+    logRemoval(database, DEL, key, List.of(), Provenance.EVICTION);
     changes.evicted(database, key);
   }
 
   @Override
   public void fieldsExpired(int database, byte[] key, List<byte[]> fields, boolean all) {
-    recorder.begin(database, all ? DEL : HDEL, 1 + fields.size());
-    recorder.argument(key, 0, key.length);
-    for (byte[] field : fields) {
-      recorder.argument(field, 0, field.length);
-    }
+    logRemoval(database, all ? DEL : HDEL, key, fields, Provenance.EXPIRY);
     changes.fieldsExpired(database, key, all);
   }
 
@@ -219,8 +211,21 @@ final class AccessTracker implements KeyspaceObserver {
 
   @Override
   public void expired(int database, byte[] key) {
-    recorder.begin(database, DEL, 1);
-    recorder.argument(key, 0, key.length);
+    logRemoval(database, DEL, key, List.of(), Provenance.EXPIRY);
     changes.expired(database, key);
+  }
+
+  private void logRemoval(
+      int database, byte[] command, byte[] key, List<byte[]> fields, Provenance provenance) {
+    if (pipeline == null) {
+      return;
+    }
+    EffectRecorder recorder = pipeline.recorder();
+    recorder.begin(database, command, 1 + fields.size());
+    recorder.argument(key);
+    for (int i = 0; i < fields.size(); i++) {
+      recorder.argument(fields.get(i));
+    }
+    pipeline.label(1, provenance);
   }
 }

@@ -1,6 +1,5 @@
 package io.engramdb.node.shard;
 
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,21 +52,12 @@ public final class CommandSearch {
   }
 
   private boolean holds(byte[] body, int from) {
-    int at = from;
-    boolean found = false;
-    while (at < body.length && !found) {
-      at += EffectCodec.varintLength(EffectCodec.readVarint(body, at));
-      int words = EffectCodec.readVarint(body, at);
-      at += EffectCodec.varintLength(words);
-      for (int i = 0; i < words; i++) {
-        int length = EffectCodec.readVarint(body, at);
-        at += EffectCodec.varintLength(length);
-        if (i == 0) {
-          found = new String(body, at, length, StandardCharsets.US_ASCII).equalsIgnoreCase(name);
-        }
-        at += length;
+    EffectScanner scanner = new EffectScanner(body, from);
+    while (scanner.nextCommand()) {
+      if (scanner.args().text(0).equalsIgnoreCase(name)) {
+        return true;
       }
     }
-    return found;
+    return false;
   }
 }

@@ -1,6 +1,7 @@
 package io.engramdb.node.shard;
 
 import io.engramdb.node.base.CommandMemory;
+import io.engramdb.node.base.FeatureGate;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.shard.EffectLog.Kind;
@@ -76,6 +77,7 @@ public final class CommitPipeline {
   private final ShardClock clock;
   private final Listener listener;
   private final KeyChanges keyChanges;
+  private final FeatureGate features;
   private final GroupCommit group = new GroupCommit();
   private final Runnable waitOver = this::waitOver;
   private final RecordBuffer open;
@@ -107,6 +109,7 @@ public final class CommitPipeline {
       ShardClock clock,
       CommandMemory memory,
       KeyChanges keyChanges,
+      FeatureGate features,
       Listener listener) {
     open = new RecordBuffer(memory);
     memory.budget().track(MemoryBudget.Use.EFFECTS, this::waitingBytes);
@@ -114,6 +117,7 @@ public final class CommitPipeline {
     this.scheduler = scheduler;
     this.clock = clock;
     this.keyChanges = keyChanges;
+    this.features = features;
     this.listener = listener;
   }
 
@@ -149,6 +153,13 @@ public final class CommitPipeline {
   /** The open record, where commands record their effects. */
   RecordBuffer recorder() {
     return open;
+  }
+
+  /** Logs the provenance of the newest effects, if every member can read it. */
+  void label(int effects, Provenance provenance) {
+    if (effects > 0 && features.current().supportsRecordOrigin()) {
+      open.label(effects, provenance);
+    }
   }
 
   /** Number of the record that is being filled. */
@@ -239,20 +250,24 @@ public final class CommitPipeline {
   private void sealOpen() {
 
     int effects = open.effectCount();
+    boolean labeled = open.isLabeled();
     lastStampMs = Math.max(lastStampMs, clock.readMs());
     int flags = EffectCodec.FIRST_PART;
     for (byte[] part : open.detachParts()) {
-      seal(part, flags, 0);
+      seal(part, flags, 0, labeled);
       flags = 0;
     }
-    seal(open.detach(), flags | EffectCodec.LAST_PART, effects);
+    seal(open.detach(), flags | EffectCodec.LAST_PART, effects, labeled);
     ready.getLast().changeNumber = keyChanges.recordEnded();
   }
 
   /** Seals a whole record, or a part of a larger run; replies wait for the last part. */
-  private void seal(byte[] bytes, int flags, int effects) {
+  private void seal(byte[] bytes, int flags, int effects, boolean labeled) {
     runningChecksum =
         EffectCodec.seal(bytes, bytes.length, flags, effects, lastStampMs, runningChecksum);
+    if (labeled) {
+      EffectCodec.markLabeled(bytes);
+    }
     enqueue(Kind.DATA, bytes, bytes.length, (flags & EffectCodec.LAST_PART) != 0).effects = effects;
   }
 

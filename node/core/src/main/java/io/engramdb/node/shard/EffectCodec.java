@@ -1,6 +1,5 @@
 package io.engramdb.node.shard;
 
-import io.engramdb.node.command.Args;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -11,7 +10,8 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  * offset size  meaning
- *      0    1  format version, {@value #FORMAT_VERSION}; 1 is the same without brackets
+ *      0    1  format version, {@value #FORMAT_VERSION}; 1 is the same without brackets,
+ *              and {@value #LABELED_VERSION} may contain labels
  *      1    1  parts: bit 0 first part of a run, bit 1 last part; 3 = the run is whole
  *      2    4  effects that end in this record
  *      6    8  shard time of the record, Unix milliseconds
@@ -23,6 +23,9 @@ import java.util.zip.CRC32C;
  *           the first word is the command's name
  * bracket:  varint n, varint 0: the n effects before it are one transaction, script or command.
  *           It counts as an effect and changes nothing; replicas of other makes are told so
+ * label:    varint 0, varint 0, varint n, varint cause, varint length and the origin in UTF-8:
+ *           the {@link Provenance} of the n effects before it. It precedes their bracket and
+ *           does not count as an effect. An effect without a label is a client's
  * varint:   seven bits a byte, lowest first, bit 7 set if more follow
  * </pre>
  *
@@ -32,6 +35,7 @@ import java.util.zip.CRC32C;
 public final class EffectCodec {
 
   static final int FORMAT_VERSION = 2;
+  static final int LABELED_VERSION = 3;
   private static final int OLDEST_VERSION = 1;
   static final int HEADER_BYTES = 18;
   static final int FIRST_PART = 1;
@@ -76,6 +80,11 @@ public final class EffectCodec {
     INTS.set(record, CHECKSUM_AT, checksum);
   }
 
+  /** Marks a sealed record, so that a build without labels rejects it instead of misreading it. */
+  static void markLabeled(byte[] record) {
+    record[0] = LABELED_VERSION;
+  }
+
   /** The running checksum after a record with this header and body. */
   public static int checksum(int previousChecksum, byte[] record, int length) {
     return checksum(previousChecksum, record, HEADER_BYTES, length - HEADER_BYTES);
@@ -96,7 +105,7 @@ public final class EffectCodec {
   public static boolean isReadable(byte[] record) {
     return record.length >= HEADER_BYTES
         && record[0] >= OLDEST_VERSION
-        && record[0] <= FORMAT_VERSION;
+        && record[0] <= LABELED_VERSION;
   }
 
   static int parts(byte[] record) {
@@ -117,11 +126,6 @@ public final class EffectCodec {
     return (int) INTS.get(record, CHECKSUM_AT);
   }
 
-  /** Bytes of a varint. */
-  static int varintLength(int value) {
-    return value == 0 ? 1 : (38 - Integer.numberOfLeadingZeros(value)) / 7;
-  }
-
   /** Writes a varint of a non-negative int; returns the offset behind it. */
   static int writeVarint(int value, byte[] buffer, int offset) {
     int at = offset;
@@ -131,35 +135,6 @@ public final class EffectCodec {
       rest >>>= 7;
     }
     buffer[at++] = (byte) rest;
-    return at;
-  }
-
-  /** Reads a varint; {@link #varintLength} of it is how far it reaches. */
-  static int readVarint(byte[] buffer, int offset) {
-    int value = 0;
-    int shift = 0;
-    int at = offset;
-    byte b;
-    do {
-      b = buffer[at++];
-      value |= (b & 0x7F) << shift;
-      shift += 7;
-    } while (b < 0);
-    return value;
-  }
-
-  /** Points the arguments at an effect, which begins with its database, and returns its end. */
-  static int readEffect(byte[] body, int offset, Args into) {
-    int at = offset + varintLength(readVarint(body, offset));
-    int words = readVarint(body, at);
-    at += varintLength(words);
-    into.reset(body);
-    for (int i = 0; i < words; i++) {
-      int length = readVarint(body, at);
-      at += varintLength(length);
-      into.add(at, length);
-      at += length;
-    }
     return at;
   }
 }

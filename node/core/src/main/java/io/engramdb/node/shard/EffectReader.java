@@ -1,5 +1,6 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.shard.EffectScanner.Item;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,8 +12,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EffectReader {
 
-  /** One effect: a command and its database. */
-  public record Effect(int database, byte[][] words) {}
+  /** One effect: a command, its database, and the provenance that the log states for it. */
+  public record Effect(int database, byte[][] words, Provenance provenance) {
+    /** An effect without a label. */
+    public Effect(int database, byte[][] words) {
+      this(database, words, Provenance.CLIENT);
+    }
+  }
 
   private @Nullable OpenRun openRun;
   private long openRunEpoch;
@@ -63,28 +69,28 @@ public final class EffectReader {
 
   private static List<List<Effect>> effects(byte[] body, int from) {
     List<List<Effect>> runs = new ArrayList<>();
-    int at = from;
-    while (at < body.length) {
-      int database = EffectCodec.readVarint(body, at);
-      at += EffectCodec.varintLength(database);
-      byte[][] words = new byte[EffectCodec.readVarint(body, at)][];
-      at += EffectCodec.varintLength(words.length);
-      if (words.length == 0) {
-        // A bracket, and what looks like a database is how many it holds.
-        List<List<Effect>> last = runs.subList(runs.size() - database, runs.size());
-        List<Effect> run = last.stream().flatMap(List::stream).toList();
-        last.clear();
-        runs.add(run);
+    EffectScanner scanner = new EffectScanner(body, from);
+    for (Item item = scanner.next(); item != Item.END; item = scanner.next()) {
+      if (item == Item.COMMAND) {
+        byte[][] words = new byte[scanner.args().count()][];
+        Arrays.setAll(words, scanner.args()::copy);
+        runs.add(List.of(new Effect(scanner.database(), words)));
         continue;
       }
-      for (int i = 0; i < words.length; i++) {
-        int length = EffectCodec.readVarint(body, at);
-        at += EffectCodec.varintLength(length);
-        words[i] = Arrays.copyOfRange(body, at, at + length);
-        at += length;
+      List<List<Effect>> covered = runs.subList(runs.size() - scanner.span(), runs.size());
+      if (item == Item.LABEL) {
+        Provenance provenance = scanner.provenance();
+        covered.replaceAll(single -> List.of(labeled(single.getFirst(), provenance)));
+      } else {
+        List<Effect> run = covered.stream().flatMap(List::stream).toList();
+        covered.clear();
+        runs.add(run);
       }
-      runs.add(List.of(new Effect(database, words)));
     }
     return runs;
+  }
+
+  private static Effect labeled(Effect effect, Provenance provenance) {
+    return new Effect(effect.database(), effect.words(), provenance);
   }
 }

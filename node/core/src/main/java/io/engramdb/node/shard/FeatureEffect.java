@@ -17,6 +17,7 @@ public final class FeatureEffect {
     shard.beginTurn();
     CommitPipeline pipeline = shard.pipeline();
     pipeline.recorder().record(0, FeatureMarker.encode(version));
+    pipeline.label(1, Provenance.METADATA);
     pipeline.whenCommitted(() -> shard.keyspaces().features().set(version));
     pipeline.endRun();
   }

@@ -5,6 +5,7 @@ import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.EffectRecorder;
 import io.engramdb.node.command.Numbers;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,6 +30,7 @@ final class RecordBuffer implements EffectRecorder {
   private int end = EffectCodec.HEADER_BYTES;
   private int effectCount;
   private int wordsMissing;
+  private boolean labeled;
 
   RecordBuffer(CommandMemory memory) {
     this.memory = memory;
@@ -46,6 +48,11 @@ final class RecordBuffer implements EffectRecorder {
 
   boolean isEmpty() {
     return effectCount == 0;
+  }
+
+  /** Whether a label was written since the last {@link #detach}. */
+  boolean isLabeled() {
+    return labeled;
   }
 
   byte[] array() {
@@ -66,6 +73,7 @@ final class RecordBuffer implements EffectRecorder {
     byte[] filled = Arrays.copyOf(array, end);
     end = EffectCodec.HEADER_BYTES;
     effectCount = 0;
+    labeled = false;
     return filled;
   }
 
@@ -82,6 +90,7 @@ final class RecordBuffer implements EffectRecorder {
     }
     end = sizeBytes - partsBodyBytes;
     effectCount = effects;
+    labeled &= effects > 0;
     wordsMissing = 0;
   }
 
@@ -129,6 +138,19 @@ final class RecordBuffer implements EffectRecorder {
     for (int word = 0; word < args.count(); word++) {
       argument(args.array(), args.offset(word), args.length(word));
     }
+  }
+
+  /** Labels the newest effects, before {@link #endRun} brackets them. */
+  void label(int effects, Provenance provenance) {
+    Invariant.check(wordsMissing == 0, "an effect lacks %d words", wordsMissing);
+    reserve(16);
+    end = EffectCodec.writeVarint(0, array, end);
+    end = EffectCodec.writeVarint(0, array, end);
+    end = EffectCodec.writeVarint(effects, array, end);
+    end = EffectCodec.writeVarint(provenance.cause().code(), array, end);
+    wordsMissing = 1;
+    argument(provenance.origin().getBytes(StandardCharsets.UTF_8));
+    labeled = true;
   }
 
   /**

@@ -29,7 +29,6 @@ public final class ReplayExecutor extends HandlerContext {
 
   private final RequestCosts costs;
   private final DiscardingReplyWriter reply = new DiscardingReplyWriter();
-  private Args args = new Args();
 
   private CommandTable table;
   private int runningChecksum;
@@ -126,7 +125,7 @@ public final class ReplayExecutor extends HandlerContext {
     appliedRecords++;
     if (parts == EffectCodec.WHOLE) {
       Invariant.check(openRun == null, "a whole record inside a split run, epoch %d", epoch);
-      applyBody(record, EffectCodec.HEADER_BYTES, record.length, EffectCodec.effectCount(record));
+      applyBody(record, EffectCodec.HEADER_BYTES, EffectCodec.effectCount(record));
       return;
     }
     if ((parts & EffectCodec.FIRST_PART) != 0) {
@@ -144,10 +143,7 @@ public final class ReplayExecutor extends HandlerContext {
       long mark = memory.reservedBytes();
       memory.reserve(HeapCost.ofArray(run.bodyBytes()));
       openRun = null;
-      byte[] body = run.join();
-      applyBody(body, 0, body.length, EffectCodec.effectCount(record));
-      // The arguments would keep the whole run in memory.
-      args = new Args();
+      applyBody(run.join(), 0, EffectCodec.effectCount(record));
       memory.releaseTo(mark);
     }
   }
@@ -166,28 +162,20 @@ public final class ReplayExecutor extends HandlerContext {
         expected);
   }
 
-  private void applyBody(byte[] body, int from, int to, int effectCount) {
+  private void applyBody(byte[] body, int from, int effectCount) {
     // A replica with a flash tier keeps the recently written values in memory.
     keyspaces.beginCommand(lastStampMs, ExpiryMode.REPLAY, keyspaces.tier() != null);
-    int at = from;
-    int effects = 0;
-    while (at < to) {
-      at = applyEffect(body, at);
-      effects++;
+    EffectScanner scanner = new EffectScanner(body, from);
+    while (scanner.nextCommand()) {
+      applyEffect(scanner.database(), scanner.args());
     }
-    Invariant.check(
-        at == to && effects == effectCount, "%d effects, expected %d", effects, effectCount);
+    int effects = scanner.effectCount();
+    Invariant.check(effects == effectCount, "%d effects, expected %d", effects, effectCount);
     keyspaces.endCommand();
     changes.committed(changes.recordEnded());
   }
 
-  private int applyEffect(byte[] body, int offset) {
-    int database = EffectCodec.readVarint(body, offset);
-    int at = EffectCodec.readEffect(body, offset, args);
-    if (args.count() == 0) {
-      // Says that effects belong together: here they do anyway.
-      return at;
-    }
+  private void applyEffect(int database, Args args) {
     if (!keyspaces.provides(database)) {
       throw new IllegalStateException("the log speaks of database " + database);
     }
@@ -197,10 +185,10 @@ public final class ReplayExecutor extends HandlerContext {
     if (spec == null && args.is(0, StateChange.EFFECT)) {
       keyspaces.states().replay(args.text(1), args.copy(2));
       keyspaces.writes().commandEnded(true);
-      return at;
+      return;
     }
     if (spec == null && FeatureEffect.replay(args, keyspaces.features())) {
-      return at;
+      return;
     }
     if (spec == null || spec.isContainer()) {
       throw new IllegalStateException("the log holds a command that is not known: " + args.text(0));
@@ -211,7 +199,6 @@ public final class ReplayExecutor extends HandlerContext {
       throw new IllegalStateException(
           "effect " + spec + " failed in replay: " + error.getMessage());
     }
-    return at;
   }
 
   @Override

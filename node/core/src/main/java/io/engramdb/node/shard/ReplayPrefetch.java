@@ -70,14 +70,11 @@ public final class ReplayPrefetch {
     if (!EffectCodec.isReadable(record) || EffectCodec.parts(record) != EffectCodec.WHOLE) {
       return;
     }
-    Args args = new Args();
-    int at = EffectCodec.HEADER_BYTES;
-    while (at < record.length) {
-      tier.needed.select(EffectCodec.readVarint(record, at));
-      at = EffectCodec.readEffect(record, at, args);
-      if (args.count() > 0) {
-        tier.needed.addRequest(tier.shard.commandTable().resolve(args), args);
-      }
+    EffectScanner scanner = new EffectScanner(record, EffectCodec.HEADER_BYTES);
+    while (scanner.nextCommand()) {
+      Args args = scanner.args();
+      tier.needed.select(scanner.database());
+      tier.needed.addRequest(tier.shard.commandTable().resolve(args), args);
     }
   }
 }

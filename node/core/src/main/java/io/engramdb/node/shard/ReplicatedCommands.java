@@ -57,15 +57,34 @@ public final class ReplicatedCommands extends HandlerContext {
   }
 
   /**
-   * Runs commands up to one that fails, within a turn. What they record is one run.
+   * Runs the source's commands up to one that fails, within a turn. What they record is one run.
    *
    * @param known what the source is known to be behind them, as {@link ReplicationSource#words};
    *     nothing: what it was before
    * @return why one of them can't be run, or null
    */
   public @Nullable CommandError run(List<Effect> commands, List<String> known, long turnMs) {
-    nowMs = turnMs;
     int effectsBefore = pipeline.recorder().effectCount();
+    CommandError failure = runAll(commands, turnMs);
+    ReplicationSource source = keyspaces.source();
+    if (failure == null && !known.isEmpty()) {
+      source.load(known);
+      pipeline.recorder().record(0, REPLICAOF, ReplicationSource.encoded(known));
+    }
+    endBatch(effectsBefore, Provenance.replication(source.host(), source.port()));
+    return failure;
+  }
+
+  /** As {@link #run}, for commands that do not come from the replication source. */
+  public @Nullable CommandError runFor(Provenance provenance, List<Effect> commands, long turnMs) {
+    int effectsBefore = pipeline.recorder().effectCount();
+    CommandError failure = runAll(commands, turnMs);
+    endBatch(effectsBefore, provenance);
+    return failure;
+  }
+
+  private @Nullable CommandError runAll(List<Effect> commands, long turnMs) {
+    nowMs = turnMs;
     batch.begin();
     CommandError failure = null;
     for (int i = 0; i < commands.size() && failure == null; i++) {
@@ -75,12 +94,6 @@ public final class ReplicatedCommands extends HandlerContext {
       failure = spec == null || spec.isContainer() ? UnknownCommand.command(args) : run(spec, args);
     }
     batch.end();
-    if (failure == null && !known.isEmpty()) {
-      keyspaces.source().load(known);
-      pipeline.recorder().record(0, REPLICAOF, ReplicationSource.encoded(known));
-    }
-    pipeline.recorder().endRun(effectsBefore, true);
-    pipeline.endRun();
     return failure;
   }
 
@@ -93,8 +106,7 @@ public final class ReplicatedCommands extends HandlerContext {
     int effectsBefore = pipeline.recorder().effectCount();
     keyspaces.slots().load(words);
     pipeline.recorder().record(0, ShardSlots.COMMAND, ShardSlots.encoded(words));
-    pipeline.recorder().endRun(effectsBefore, true);
-    pipeline.endRun();
+    endBatch(effectsBefore, Provenance.METADATA);
   }
 
   /** Logs changes of replicated states as one atomic batch, within a turn. */
@@ -109,6 +121,11 @@ public final class ReplicatedCommands extends HandlerContext {
       }
       StateCommands.record(change, pipeline.recorder());
     }
+    endBatch(effectsBefore, Provenance.METADATA);
+  }
+
+  private void endBatch(int effectsBefore, Provenance provenance) {
+    pipeline.label(pipeline.recorder().effectCount() - effectsBefore, provenance);
     pipeline.recorder().endRun(effectsBefore, true);
     pipeline.endRun();
   }

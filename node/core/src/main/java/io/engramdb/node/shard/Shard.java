@@ -119,7 +119,14 @@ public final class Shard {
     tracker = new AccessTracker(keyspaces, dirty, watched, blocked);
     keyspaces.observe(tracker);
     pipeline =
-        new CommitPipeline(parts.log(), scheduler, clock, memory, changes(), new PipelineEvents());
+        new CommitPipeline(
+            parts.log(),
+            scheduler,
+            clock,
+            memory,
+            changes(),
+            keyspaces.features(),
+            new PipelineEvents());
     leaseKeeper = new LeaseKeeper(lease, pipeline, clients, scheduler, this::state);
     replay = new ReplayExecutor(commands.table(), keyspaces, memory, changes());
     deferrals = new Deferrals(scheduler, new DeferralHost());

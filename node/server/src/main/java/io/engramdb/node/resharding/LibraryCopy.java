@@ -8,6 +8,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.LibraryHead;
 import io.engramdb.node.replication.ImportException;
 import io.engramdb.node.shard.EffectReader.Effect;
+import io.engramdb.node.shard.Provenance;
 import io.engramdb.node.shard.Shard;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -54,7 +55,8 @@ final class LibraryCopy {
    *
    * @throws ImportException if a shard without slots cannot load a library
    */
-  void install(Shard shard) throws ImportException {
+  void install(Shard shard, String sourceShard) throws ImportException {
+    Provenance provenance = Provenance.slotMove(sourceShard);
     boolean empty = SlotSet.NONE.equals(shard.keyspaces().slots().owned());
     Map<Bytes, Bytes> present = shard.keyspaces().scripts().libraries();
     // Outdated versions go first, because a function may have moved between two libraries.
@@ -63,7 +65,7 @@ final class LibraryCopy {
       boolean followsSource =
           library.getValue().equals(installed.get(name)) || (empty && source.containsKey(name));
       if (followsSource && !library.getValue().equals(source.get(name))) {
-        run(shard, "DELETE", name);
+        run(shard, provenance, "DELETE", name);
       }
     }
     for (Map.Entry<Bytes, Bytes> library : source.entrySet()) {
@@ -71,7 +73,7 @@ final class LibraryCopy {
       if (present.containsKey(name)) {
         continue;
       }
-      CommandError error = run(shard, "LOAD", library.getValue());
+      CommandError error = run(shard, provenance, "LOAD", library.getValue());
       if (error == null) {
         installed.put(name, library.getValue());
       } else if (empty) {
@@ -83,10 +85,11 @@ final class LibraryCopy {
     }
   }
 
-  private static @Nullable CommandError run(Shard shard, String subcommand, Bytes argument) {
+  private static @Nullable CommandError run(
+      Shard shard, Provenance provenance, String subcommand, Bytes argument) {
     Effect command = new Effect(0, new byte[][] {FUNCTION, ascii(subcommand), argument.array()});
     shard.beginTurn();
-    CommandError error = shard.replicated().run(List.of(command), List.of(), shard.nowMs());
+    CommandError error = shard.replicated().runFor(provenance, List.of(command), shard.nowMs());
     shard.runEnded();
     return error;
   }

@@ -13,6 +13,7 @@ import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.ShardSlots.Move;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.shard.EffectReader.Effect;
+import io.engramdb.node.shard.Provenance;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
@@ -326,7 +327,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     if (words.size() > 1) {
       shard.beginTurn();
       Effect del = new Effect(0, words.toArray(byte[][]::new));
-      shard.replicated().run(List.of(del), List.of(), shard.nowMs());
+      shard.replicated().runFor(Provenance.SLOT_CLEANUP, List.of(del), shard.nowMs());
       shard.runEnded();
     }
     remove();
@@ -408,7 +409,8 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
       return;
     }
     shard.beginTurn();
-    CommandError failure = shard.replicated().run(commands, List.of(), shard.nowMs());
+    Provenance provenance = Provenance.slotMove(task.move().shard());
+    CommandError failure = shard.replicated().runFor(provenance, commands, shard.nowMs());
     shard.runEnded();
     shard.serveBlocked();
     long limit = shard.limits().maxMemoryBytes;
@@ -427,7 +429,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     return ask(
         task,
         () -> {
-          libraries.install(shard);
+          libraries.install(shard, task.move().shard());
           return true;
         });
   }
@@ -447,7 +449,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
           if (shard.keyspaces().losses() != lossesBefore) {
             return false;
           }
-          libraries.install(shard);
+          libraries.install(shard, task.move().shard());
           decide(slots.visible().plus(task.move().slots()), task.move(), true);
           look();
           return true;

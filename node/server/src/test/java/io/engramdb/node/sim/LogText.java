@@ -50,9 +50,18 @@ final class LogText {
   private void body(byte[] body) {
     int[] at = {0};
     while (at[0] < body.length) {
-      varint(body, at);
+      int database = varint(body, at);
+      int words = varint(body, at);
+      if (database == 0 && words == 0) {
+        // A label: its span, its cause and its origin.
+        varint(body, at);
+        varint(body, at);
+        int originLength = varint(body, at);
+        at[0] += originLength;
+        continue;
+      }
       place++;
-      for (int words = varint(body, at); words > 0; words--) {
+      for (; words > 0; words--) {
         int length = varint(body, at);
         String word = new String(body, at[0], length, StandardCharsets.ISO_8859_1);
         int colon = word.indexOf(':');

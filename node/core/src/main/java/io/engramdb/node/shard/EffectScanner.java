@@ -1,0 +1,117 @@
+package io.engramdb.node.shard;
+
+import io.engramdb.node.command.Args;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.NullMarked;
+
+/** Parses the body of a whole or joined record, as {@link EffectCodec} defines it, in place. */
+@NullMarked
+final class EffectScanner {
+
+  /** What a body consists of. Brackets and labels refer to the commands before them. */
+  enum Item {
+    COMMAND,
+    BRACKET,
+    LABEL,
+    END
+  }
+
+  private final byte[] body;
+  private final Args args = new Args();
+  private int at;
+  private int effectCount;
+  private int database;
+  private int span;
+  private int cause;
+  private int originLength;
+
+  EffectScanner(byte[] body, int from) {
+    this.body = body;
+    at = from;
+  }
+
+  /** Advances to the next item. */
+  Item next() {
+    if (at == body.length) {
+      return Item.END;
+    }
+    int first = varint();
+    int words = varint();
+    if (words > 0) {
+      effectCount++;
+      database = first;
+      args.reset(body);
+      for (int i = 0; i < words; i++) {
+        int length = skipBytes();
+        args.add(at - length, length);
+      }
+      return Item.COMMAND;
+    }
+    if (first > 0) {
+      effectCount++;
+      span = first;
+      return Item.BRACKET;
+    }
+    span = varint();
+    cause = varint();
+    originLength = skipBytes();
+    return Item.LABEL;
+  }
+
+  /** Advances to the next command; false if there is none. */
+  boolean nextCommand() {
+    Item item = next();
+    while (item == Item.BRACKET || item == Item.LABEL) {
+      item = next();
+    }
+    return item == Item.COMMAND;
+  }
+
+  /** The current command's database. */
+  int database() {
+    return database;
+  }
+
+  /** The current command, valid until the scanner advances. */
+  Args args() {
+    return args;
+  }
+
+  /** How many of the preceding commands the current bracket or label covers. */
+  int span() {
+    return span;
+  }
+
+  /** The content of the current label. */
+  Provenance provenance() {
+    String origin = new String(body, at - originLength, originLength, StandardCharsets.UTF_8);
+    return new Provenance(Provenance.Cause.of(cause), origin);
+  }
+
+  /** The commands and brackets so far, as the record's header counts them. */
+  int effectCount() {
+    return effectCount;
+  }
+
+  /** Skips a length and that many bytes, and returns the length. */
+  private int skipBytes() {
+    int length = varint();
+    if (length < 0 || length > body.length - at) {
+      throw new IllegalStateException("an effect extends beyond the end of its record");
+    }
+    at += length;
+    return length;
+  }
+
+  private int varint() {
+    int value = 0;
+    int shift = 0;
+    byte next;
+    do {
+      next = body[at++];
+      value |= (next & 0x7F) << shift;
+      shift += 7;
+    } while (next < 0);
+    return value;
+  }
+}
