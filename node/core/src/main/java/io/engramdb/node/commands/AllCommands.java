@@ -6,6 +6,7 @@ import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.pubsub.MessageHub;
 import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.security.UserRegistry;
@@ -24,6 +25,11 @@ public final class AllCommands {
    * @param limits when collections leave their packed form; may change while the server runs
    */
   public static List<CommandFamily> dataFamilies(ValueLimits limits) {
+    return dataFamilies(limits, Features.installed());
+  }
+
+  /** The same with the commands of these features instead of the installed ones. */
+  public static List<CommandFamily> dataFamilies(ValueLimits limits, Features features) {
     List<CommandFamily> families = new ArrayList<>();
     families.add(new StringCommands(limits));
     families.add(new BitCommands(limits));
@@ -49,6 +55,7 @@ public final class AllCommands {
     families.add(new KeyCommands());
     families.add(new ExpiryCommands());
     families.add(new DumpCommands(limits));
+    families.addAll(features.commands(limits));
     return families;
   }
 

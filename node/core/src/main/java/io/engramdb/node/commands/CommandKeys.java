@@ -6,6 +6,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.feature.Features;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,10 +18,10 @@ public final class CommandKeys {
 
   private final CommandTable table;
 
-  /** Knows the commands on data. */
-  public CommandKeys() {
+  /** Knows the commands on data, including those of the features. */
+  public CommandKeys(Features features) {
     CommandTable.Builder builder = new CommandTable.Builder();
-    AllCommands.dataFamilies(new ValueLimits()).forEach(builder::include);
+    AllCommands.dataFamilies(new ValueLimits(), features).forEach(builder::include);
     table = builder.build();
   }
 

@@ -26,6 +26,9 @@ import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.value.ModuleType;
+import io.engramdb.node.engine.value.ModuleTypes;
+import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.rdb.ValueDump;
@@ -200,11 +203,15 @@ final class DumpCommands implements CommandFamily {
     long mark = memory.reservedBytes();
     long valueLimit = memory.budget().valueLimitBytes();
     ByteBuffer payload = ByteBuffer.wrap(args.array(), args.offset(3), args.length(3));
+    ModuleTypes types = cx.keyspaces().modules().types();
     try {
       Value value =
           cx.replaying()
-              ? ValueDump.decode(payload, replayLimits, Long.MAX_VALUE, memory::reserve)
-              : ValueDump.decode(payload, limits, valueLimit, memory::reserve);
+              ? ValueDump.decode(payload, replayLimits, types, Long.MAX_VALUE, memory::reserve)
+              : ValueDump.decode(payload, limits, types, valueLimit, memory::reserve);
+      if (value instanceof ModuleValue module && !cx.replaying()) {
+        requireVersion(cx, module.moduleType());
+      }
       memory.releaseTo(mark);
       memory.keep(value.sizeBytes());
       // The effect repeats the payload.
@@ -213,7 +220,19 @@ final class DumpCommands implements CommandFamily {
     } catch (ValueDump.WrongFooter e) {
       throw WRONG_FOOTER;
     } catch (ValueDump.WrongValue e) {
-      throw WRONG_VALUE;
+      String reason = e.unknownModule();
+      throw reason == null ? WRONG_VALUE : CommandError.err("Bad data format: " + reason);
+    }
+  }
+
+  /** Imports, slot moves and replication from a source also bring such values by RESTORE. */
+  private static void requireVersion(ExecutionContext cx, ModuleType type) {
+    FeatureVersion current = cx.keyspaces().features().current();
+    if (!current.isAtLeast(type.requiredVersion())) {
+      throw CommandError.err(
+          ("the type %s needs feature version %d, but the version in force is %d."
+                  + " It becomes available when all members have been upgraded")
+              .formatted(type.name(), type.requiredVersion().number(), current.number()));
     }
   }
 

@@ -253,7 +253,7 @@ final class KeyCommands implements CommandFamily {
   /** {@code TYPE key} / name of the type, {@code none} / no effects / O(1). */
   private static void type(ExecutionContext cx, Args args, ReplyWriter reply) {
     Entry entry = peek(cx, args, 1);
-    reply.simple(entry == null ? "none" : entry.type().wireName());
+    reply.simple(entry == null ? "none" : entry.typeName());
   }
 
   /** {@code DEL key ...} / how many existed / effects: verbatim if any / O(keys). */
@@ -459,7 +459,7 @@ final class KeyCommands implements CommandFamily {
   private static boolean wanted(ScanOptions scan, Entry entry) {
     String type = scan.type;
     ByteRange key = entry.keyRange();
-    return (type == null || entry.type().wireName().equals(type))
+    return (type == null || entry.typeName().equalsIgnoreCase(type))
         && scan.matches(key.array(), key.offset(), key.length());
   }
 

@@ -1,15 +1,24 @@
 package io.engramdb.node.engine;
 
+import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueCodec;
 import io.engramdb.node.engine.value.ValueType;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a value in the {@link ColdStore}.
  *
+ * @param moduleType null for a built-in type
  * @param heapBytes the size that the value had in memory
  */
-public record ColdRecord(ColdStore.Key key, ValueType type, int recordBytes, int heapBytes) {
+public record ColdRecord(
+    ColdStore.Key key,
+    ValueType type,
+    @Nullable ModuleType moduleType,
+    int recordBytes,
+    int heapBytes) {
 
   /** The memory that reading and decoding it takes. */
   public long loadBytes() {
@@ -26,8 +35,8 @@ public record ColdRecord(ColdStore.Key key, ValueType type, int recordBytes, int
       throw new ColdReadException(this + " has " + record.length + " bytes", null);
     }
     try {
-      return ValueCodec.decode(record);
-    } catch (RuntimeException malformed) {
+      return moduleType == null ? ValueCodec.decode(record) : ValueCodec.decode(record, moduleType);
+    } catch (IOException | RuntimeException malformed) {
       throw new ColdReadException(this + " is malformed", malformed);
     }
   }

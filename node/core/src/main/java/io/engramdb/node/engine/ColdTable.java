@@ -3,8 +3,10 @@ package io.engramdb.node.engine;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.engine.records.Records;
 import io.engramdb.node.engine.value.HashValue;
+import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueCodec;
+import io.engramdb.node.engine.value.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -118,9 +120,11 @@ final class ColdTable {
     long id =
         ((long) (high >>> Byte.SIZE) << Integer.SIZE)
             | Integer.toUnsignedLong(records.trailer(at, ID_LOW));
+    ModuleType module = tier.keyspaces.modules().types().ofTag(high & 0xFF);
     return new ColdRecord(
         new ColdStore.Key(partition.number, id),
-        ValueCodec.typeOf(high & 0xFF),
+        module == null ? ValueCodec.typeOf(high & 0xFF) : ValueType.MODULE,
+        module,
         records.trailer(at, RECORD_BYTES),
         records.trailer(at, HEAP_BYTES));
   }
@@ -129,10 +133,12 @@ final class ColdTable {
     long at = entry.address();
     long id = record.key().id();
     records.setTrailer(at, ID_LOW, (int) id);
-    records.setTrailer(
-        at,
-        ID_HIGH_AND_TYPE,
-        ((int) (id >>> Integer.SIZE) << Byte.SIZE) | ValueCodec.tagOf(record.type()));
+    ModuleType module = record.moduleType();
+    int tag =
+        module != null
+            ? tier.keyspaces.modules().types().tagOf(module)
+            : ValueCodec.tagOf(record.type());
+    records.setTrailer(at, ID_HIGH_AND_TYPE, ((int) (id >>> Integer.SIZE) << Byte.SIZE) | tag);
     records.setTrailer(at, RECORD_BYTES, record.recordBytes());
     records.setTrailer(at, HEAP_BYTES, record.heapBytes());
   }
@@ -193,7 +199,8 @@ final class ColdTable {
     }
     tier.writes++;
     storedBytes += encoded.length;
-    return new ColdRecord(key, entry.type(), encoded.length, (int) entry.valueBytes());
+    return new ColdRecord(
+        key, entry.type(), entry.moduleType(), encoded.length, (int) entry.valueBytes());
   }
 
   // --- from flash

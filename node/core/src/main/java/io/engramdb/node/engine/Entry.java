@@ -4,6 +4,8 @@ import io.engramdb.node.engine.records.Records;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.HeapSize;
+import io.engramdb.node.engine.value.ModuleType;
+import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueCodec;
@@ -298,6 +300,25 @@ public final class Entry {
       return ValueCodec.typeOf(records().stringArray(at)[records().stringOffset(at)]);
     }
     return isPlainString() ? ValueType.STRING : ((Value) records().object(at)).type();
+  }
+
+  /** What TYPE answers. Does not read a cold value. */
+  public String typeName() {
+    ModuleType module = moduleType();
+    return module != null ? module.name() : type().wireName();
+  }
+
+  /** Null for a built-in type. */
+  @Nullable ModuleType moduleType() {
+    if (isCold()) {
+      return table.cold().recordOf(this).moduleType();
+    }
+    return object() instanceof ModuleValue value ? value.moduleType() : null;
+  }
+
+  /** The resident module value that the key holds, or null. */
+  @Nullable ModuleValue moduleValue() {
+    return object() instanceof ModuleValue value ? value : null;
   }
 
   /** The hash that the key holds as an object, or null. No field of an inline hash expires. */

@@ -7,6 +7,7 @@ import io.engramdb.node.engine.dict.ByteHash;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.DecimalLong;
 import io.engramdb.node.engine.value.HashValue;
+import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.StreamValue;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
@@ -435,6 +436,8 @@ public final class Keyspace {
   private void meet(Value value) {
     if (value instanceof StreamValue stream && stream.isOfRedis88()) {
       owner.meetStreamOfRedis88();
+    } else if (value instanceof ModuleValue module) {
+      owner.modules().checkRegistered(module);
     }
   }
 
@@ -476,6 +479,7 @@ public final class Keyspace {
     Invariant.check(!entry.isCold(), "an edit of a value that was not loaded");
     Invariant.check(!entry.isPlainString(), "a string must be given to whoever edits it");
     changing(entry);
+    owner.modules().beforeEdit(entry);
     noteEdit(entry);
   }
 

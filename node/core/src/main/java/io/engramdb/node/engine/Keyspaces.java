@@ -28,6 +28,7 @@ public final class Keyspaces {
   private ExpiryMode expiryMode = ExpiryMode.REPLAY;
   private long nowMs;
   private boolean tracksAccess = true;
+  private final ModuleValues modules = new ModuleValues();
   private final KeyspaceStats stats = new KeyspaceStats();
   private final UserRules users = new UserRules();
   private final StoredScripts scripts = new StoredScripts(this);
@@ -372,6 +373,10 @@ public final class Keyspaces {
   /** Users that the log knows; they are replicated with the data, but are no part of it. */
   public UserRules users() {
     return users;
+  }
+
+  public ModuleValues modules() {
+    return modules;
   }
 
   public LargestValues largest() {

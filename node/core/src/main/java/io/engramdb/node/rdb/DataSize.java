@@ -1,6 +1,7 @@
 package io.engramdb.node.rdb;
 
 import io.engramdb.snapshot.rdb.KeyVisitor;
+import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.RdbKey;
 
 /**
@@ -56,6 +57,12 @@ public final class DataSize extends KeyVisitor {
   public void string(RdbKey key, byte[] value) {
     begin(key, Kind.STRING, 1);
     add(value.length);
+  }
+
+  @Override
+  public void module(RdbKey key, ModuleData data) {
+    begin(key, Kind.MODULE, 1);
+    add((int) Math.min(data.blobBytes(), Integer.MAX_VALUE));
   }
 
   @Override

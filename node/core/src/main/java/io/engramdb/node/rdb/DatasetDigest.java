@@ -3,7 +3,12 @@ package io.engramdb.node.rdb;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.DecimalLong;
+import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.ListValue;
+import io.engramdb.node.engine.value.ModuleOutput;
+import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.SetValue;
+import io.engramdb.node.engine.value.SortedSetValue;
 import io.engramdb.node.engine.value.StreamId;
 import io.engramdb.node.engine.value.StreamValue;
 import io.engramdb.node.engine.value.StreamVisitor;
@@ -98,7 +103,11 @@ public final class DatasetDigest extends KeyVisitor {
       case StringValue string -> mix(string.array(), 0, string.length());
       case ListValue list -> list.forEach(sequence);
       case StreamValue stream -> stream.visitRange(StreamId.MIN, StreamId.MAX, 0, sequence);
-      default -> unordered(value);
+      case SetValue _, SortedSetValue _, HashValue _ -> unordered(value);
+      case ModuleValue module -> {
+        mix(module.moduleType().name().getBytes(StandardCharsets.US_ASCII));
+        module.save(new ModuleItems());
+      }
     }
     if (expires) {
       add(EXPIRES);
@@ -114,14 +123,14 @@ public final class DatasetDigest extends KeyVisitor {
   }
 
   private static int typeNumber(Value value) {
-    return switch (value.type().wireName()) {
-      case "string" -> 0;
-      case "list" -> 1;
-      case "set" -> 2;
-      case "zset" -> 3;
-      case "hash" -> 4;
-      case "stream" -> 6;
-      default -> throw new IllegalStateException("no digest of a " + value.type());
+    return switch (value.type()) {
+      case STRING -> 0;
+      case LIST -> 1;
+      case SET -> 2;
+      case SORTED_SET -> 3;
+      case HASH -> 4;
+      case MODULE -> 5;
+      case STREAM -> 6;
     };
   }
 
@@ -207,6 +216,29 @@ public final class DatasetDigest extends KeyVisitor {
     byte[] pair = digest;
     digest = outer;
     add(pair);
+  }
+
+  /** Mixes in the items of a module value. Redis leaves this part to each module. */
+  private final class ModuleItems implements ModuleOutput {
+    @Override
+    public void writeLong(long value) {
+      mix(DecimalLong.bytes(value));
+    }
+
+    @Override
+    public void writeFloat(float value) {
+      writeDouble(value);
+    }
+
+    @Override
+    public void writeDouble(double value) {
+      writeLong(Double.doubleToLongBits(value));
+    }
+
+    @Override
+    public void writeString(byte[] array, int offset, int length) {
+      mix(array, offset, length);
+    }
   }
 
   /** Mixes in the elements of a list or the entries of a stream, in place. */

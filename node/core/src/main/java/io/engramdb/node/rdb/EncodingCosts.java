@@ -4,6 +4,7 @@ import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.IdempotentMessages;
 import io.engramdb.node.engine.value.ListValue;
+import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.SetValue;
 import io.engramdb.node.engine.value.SortedSetValue;
 import io.engramdb.node.engine.value.StreamGroup;
@@ -51,7 +52,10 @@ final class EncodingCosts {
       case SortedSetValue set -> set.forEach((_, _, length, _) -> largest.add(length));
       case HashValue hash ->
           hash.visitAll((field, text, _) -> largest.add(Math.max(field.length(), text.length())));
-      default -> throw new IllegalStateException("no encoding for a " + value.type());
+      case ModuleValue module -> {
+        // Its items are copies, and one of them may be all of the value.
+        return 2 * module.sizeBytes();
+      }
     }
     return largest.cost();
   }

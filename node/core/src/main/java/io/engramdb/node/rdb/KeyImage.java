@@ -1,8 +1,11 @@
 package io.engramdb.node.rdb;
 
 import io.engramdb.node.engine.value.HashValue;
+import io.engramdb.node.engine.value.ListValue;
+import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.SetValue;
 import io.engramdb.node.engine.value.SortedSetValue;
+import io.engramdb.node.engine.value.StreamValue;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.snapshot.rdb.RdbKey;
@@ -18,7 +21,7 @@ import java.util.function.BooleanSupplier;
  * tenth of the work of encoding them. A hash does change values in place; it does not while an
  * image is read. Lists and streams share their blocks with an image until one of them changes. Of a
  * string there is only the array: {@link io.engramdb.node.engine.Keyspaces#keepString} keeps it as
- * it is.
+ * it is. A module value has a {@link ModuleImage}.
  */
 @FunctionalInterface
 public interface KeyImage {
@@ -37,7 +40,8 @@ public interface KeyImage {
       case SetValue set -> ofSet(key, set);
       case SortedSetValue set -> ofSortedSet(key, set);
       case StringValue string -> ofString(key, string.array(), string.length());
-      default -> {
+      case ModuleValue module -> new ModuleImage(key, module);
+      case ListValue _, StreamValue _ -> {
         Value copy = value.copy();
         yield to -> ValueToRdb.say(key, copy, to);
       }

@@ -1,5 +1,6 @@
 package io.engramdb.node.rdb;
 
+import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.rdb.StreamId;
@@ -137,6 +138,12 @@ public final class RdbPipe implements RdbVisitor {
   public void string(RdbKey key, byte[] value) throws IOException {
     RdbKey own = copy(key);
     add((long) own.name().length + value.length, to -> to.string(own, value));
+  }
+
+  @Override
+  public void module(RdbKey key, ModuleData data) throws IOException {
+    RdbKey own = copy(key);
+    add(own.name().length + data.heapBytes(), to -> to.module(own, data));
   }
 
   @Override

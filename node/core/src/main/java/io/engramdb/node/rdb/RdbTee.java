@@ -1,5 +1,6 @@
 package io.engramdb.node.rdb;
 
+import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.rdb.StreamId;
@@ -49,6 +50,12 @@ public final class RdbTee implements RdbVisitor {
   public void string(RdbKey key, byte[] value) throws IOException {
     first.string(key, value);
     second.string(key, value);
+  }
+
+  @Override
+  public void module(RdbKey key, ModuleData data) throws IOException {
+    first.module(key, data);
+    second.module(key, data);
   }
 
   @Override

@@ -39,7 +39,7 @@ public final class RdbToKeyspace extends ValueLoader {
    * @param maxSizeBytes estimated bytes that may be loaded
    */
   public RdbToKeyspace(Keyspaces into, ValueLimits limits, long maxSizeBytes) {
-    super(limits);
+    super(limits, into.modules().types(), _ -> {});
     this.into = into;
     this.maxSizeBytes = maxSizeBytes;
     fillAll();

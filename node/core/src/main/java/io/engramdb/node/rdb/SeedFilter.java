@@ -2,6 +2,8 @@ package io.engramdb.node.rdb;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.engine.LibraryHead;
+import io.engramdb.node.engine.value.ModuleTypes;
+import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.RdbFault;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbRefusal;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes on the functions and keys of foreign files to the shards that begin with them: leaves out
@@ -34,6 +37,7 @@ public final class SeedFilter implements RdbVisitor {
   private Counter counter = keys -> {};
   private ToIntFunction<RdbKey> shardOf = key -> 0;
   private AuxHandler auxHandler = (name, value) -> {};
+  private @Nullable ModuleTypes moduleTypes;
   private RdbVisitor to;
   private long neededDatabases;
   private Predicate<RdbKey> isNew = key -> true;
@@ -88,6 +92,11 @@ public final class SeedFilter implements RdbVisitor {
   /** From now on somebody says of a key whether it was there before. */
   public void compare(Predicate<RdbKey> test) {
     isNew = test;
+  }
+
+  /** Validates module values from now on, and passes them on in their type's current encoding. */
+  public void convertModules(ModuleTypes types) {
+    moduleTypes = types;
   }
 
   /** Keys that were left out because only a module understands them, by its name. */
@@ -157,6 +166,15 @@ public final class SeedFilter implements RdbVisitor {
   public void string(RdbKey key, byte[] value) throws IOException {
     if (begins(key)) {
       to.string(key, value);
+    }
+    ends();
+  }
+
+  @Override
+  public void module(RdbKey key, ModuleData data) throws IOException {
+    if (begins(key)) {
+      ModuleTypes types = moduleTypes;
+      to.module(key, types == null ? data : ModuleRdb.save(ModuleRdb.load(data, types, _ -> {})));
     }
     ends();
   }

@@ -2,7 +2,13 @@ package io.engramdb.node.rdb;
 
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.engine.value.HashValue;
+import io.engramdb.node.engine.value.ListValue;
+import io.engramdb.node.engine.value.ModuleTypes;
+import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.SetValue;
+import io.engramdb.node.engine.value.SortedSetValue;
 import io.engramdb.node.engine.value.StreamValue;
+import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.snapshot.rdb.DumpPayload;
@@ -37,6 +43,13 @@ public final class ValueDump {
 
     WrongValue(Throwable cause) {
       super(cause);
+    }
+
+    /** The reason if the payload is of a module that is not registered, otherwise null. */
+    public @Nullable String unknownModule() {
+      return getCause() instanceof RdbException e && e.fault() == RdbFault.MODULE
+          ? e.reason()
+          : null;
     }
   }
 
@@ -80,30 +93,36 @@ public final class ValueDump {
 
   private static int version(Value value) {
     return switch (value) {
-      case HashValue hash when hash.hasExpiringFields() -> RdbVersion.REDIS_7_4;
-      case StreamValue stream when stream.isOfRedis88() -> RdbVersion.REDIS_8_8;
-      default -> RdbVersion.REDIS_7_0;
+      case HashValue hash -> hash.hasExpiringFields() ? RdbVersion.REDIS_7_4 : RdbVersion.REDIS_7_0;
+      case StreamValue stream -> stream.isOfRedis88() ? RdbVersion.REDIS_8_8 : RdbVersion.REDIS_7_0;
+      case StringValue _, ListValue _, SetValue _, SortedSetValue _, ModuleValue _ ->
+          RdbVersion.REDIS_7_0;
     };
   }
 
   /** The value of a payload. */
-  public static Value decode(byte[] payload, ValueLimits limits) throws WrongFooter, WrongValue {
-    return decode(ByteBuffer.wrap(payload), limits, Long.MAX_VALUE, bytes -> {});
+  public static Value decode(byte[] payload, ValueLimits limits, ModuleTypes types)
+      throws WrongFooter, WrongValue {
+    return decode(ByteBuffer.wrap(payload), limits, types, Long.MAX_VALUE, bytes -> {});
   }
 
   /**
-   * As {@link #decode(byte[], ValueLimits)}, for a payload that may expand to far more than its
-   * size.
+   * As {@link #decode(byte[], ValueLimits, ModuleTypes)}, for a payload that may expand to far more
+   * than its size.
    *
    * @param maxStringBytes the longest string that may be decompressed
    * @param reserve receives each increase of the memory that decoding needs, and may throw
    */
   public static Value decode(
-      ByteBuffer payload, ValueLimits limits, long maxStringBytes, LongConsumer reserve)
+      ByteBuffer payload,
+      ValueLimits limits,
+      ModuleTypes types,
+      long maxStringBytes,
+      LongConsumer reserve)
       throws WrongFooter, WrongValue {
     long allowedBytes = Math.min(limits.stringBytes, maxStringBytes);
     int stringBytes = (int) Math.min(allowedBytes, RdbLimits.DEFAULT.stringSizeBytes());
-    One one = new One(limits);
+    One one = new One(limits, types, reserve);
     DecodingCosts costs = new DecodingCosts(reserve, one::loadedBytes);
     try {
       DumpPayload.decode(
@@ -112,6 +131,7 @@ public final class ValueDump {
           // The loader finds duplicates without a second table.
           RdbLimits.DEFAULT.withStringSizeBytes(stringBytes).withTracked(0, 0),
           costs,
+          types::contains,
           new RdbKey(),
           new RdbTee(costs, one, (name, value) -> {}));
     } catch (RdbException e) {
@@ -134,8 +154,8 @@ public final class ValueDump {
   private static final class One extends ValueLoader {
     private @Nullable Value value;
 
-    One(ValueLimits limits) {
-      super(limits);
+    One(ValueLimits limits, ModuleTypes types, LongConsumer reserve) {
+      super(limits, types, reserve);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.IdempotentMessages;
 import io.engramdb.node.engine.value.ListValue;
+import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.SetValue;
 import io.engramdb.node.engine.value.SortedSetValue;
 import io.engramdb.node.engine.value.StreamConsumer;
@@ -15,6 +16,7 @@ import io.engramdb.node.engine.value.StreamValue;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.RdbFault;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbRefusal;
@@ -24,6 +26,7 @@ import io.engramdb.snapshot.rdb.StreamState;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +44,8 @@ public abstract class ValueLoader implements RdbVisitor {
   private static final long EXPECTED_FIELD_BYTES = 16;
 
   private final ValueLimits limits;
+  private final ModuleTypes moduleTypes;
+  private final LongConsumer reserve;
   private @Nullable Value value;
   private byte[] name = new byte[0];
   private long database;
@@ -49,8 +54,15 @@ public abstract class ValueLoader implements RdbVisitor {
   private @Nullable StreamGroup group;
   private @Nullable StreamConsumer consumer;
 
-  protected ValueLoader(ValueLimits limits) {
+  /**
+   * Creates a loader.
+   *
+   * @param reserve receives the memory requests of module types, and may throw
+   */
+  protected ValueLoader(ValueLimits limits, ModuleTypes moduleTypes, LongConsumer reserve) {
     this.limits = limits;
+    this.moduleTypes = moduleTypes;
+    this.reserve = reserve;
   }
 
   /**
@@ -92,6 +104,12 @@ public abstract class ValueLoader implements RdbVisitor {
       throw new RdbRefusal(RdbFault.LIMIT, "a string of " + bytes.length + " bytes is too long");
     }
     begin(key, StringValue.owning(bytes));
+    endKey();
+  }
+
+  @Override
+  public final void module(RdbKey key, ModuleData data) throws IOException {
+    begin(key, ModuleRdb.load(data, moduleTypes, reserve));
     endKey();
   }
 

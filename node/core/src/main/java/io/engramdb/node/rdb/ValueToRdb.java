@@ -6,6 +6,7 @@ import io.engramdb.node.engine.value.ElementVisitor;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.IdempotentMessages;
 import io.engramdb.node.engine.value.ListValue;
+import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.PendingEntry;
 import io.engramdb.node.engine.value.SetValue;
 import io.engramdb.node.engine.value.SortedSetValue;
@@ -48,7 +49,7 @@ public final class ValueToRdb {
         case HashValue hash -> sayHash(key, hash, to);
         case SortedSetValue set -> saySortedSet(key, set, to);
         case StreamValue stream -> sayStream(key, stream, to);
-        default -> throw new IllegalStateException("no form for a " + value.type());
+        case ModuleValue module -> to.module(key, ModuleRdb.save(module));
       }
     } catch (UncheckedIOException e) {
       throw e.getCause();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.engramdb.node.base.CommandMemory;
+import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLimits;
 import java.io.IOException;
@@ -85,7 +86,7 @@ class DumpExchangeTest {
     }
     Value value;
     try {
-      value = ValueDump.decode(theirs, limits);
+      value = ValueDump.decode(theirs, limits, ModuleTypes.NONE);
     } catch (ValueDump.WrongFooter | ValueDump.WrongValue e) {
       fail(which + ": " + redis.call("OBJECT", "ENCODING", KEY), e);
       return;

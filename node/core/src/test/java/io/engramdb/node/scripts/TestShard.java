@@ -18,6 +18,7 @@ import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.ReplicationSource;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.metrics.NodeMetrics;
 import io.engramdb.node.rdb.ValueDump;
 import io.engramdb.node.resp.Resp2ReplyWriter;
@@ -322,7 +323,8 @@ final class TestShard {
 
   private static Value writtenAndRead(Entry entry, ValueLimits limits) {
     try {
-      return ValueDump.decode(ValueDump.encode(entry.value()), limits);
+      return ValueDump.decode(
+          ValueDump.encode(entry.value()), limits, Features.installed().valueTypes());
     } catch (ValueDump.WrongFooter | ValueDump.WrongValue e) {
       throw new IllegalStateException(e);
     }

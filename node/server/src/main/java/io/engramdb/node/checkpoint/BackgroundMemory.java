@@ -17,11 +17,11 @@ public final class BackgroundMemory {
     budget = shard.memory().budget();
   }
 
-  /** What converting a snapshot of that size needs; the writer keeps each stream whole. */
+  /** What converting a snapshot of that size needs. */
   public long convertingBytes(long fileBytes) {
     long bound = Math.min(shard.keyspaces().largest().valueBytes(), budget.valueLimitBytes());
     long elementBytes = Math.clamp(budget.workingBytes(), 0, bound);
-    return Math.max(elementBytes, Math.min(fileBytes, shard.keyspaces().largest().streamBytes()));
+    return Math.max(elementBytes, Math.min(fileBytes, shard.keyspaces().largest().bufferedBytes()));
   }
 
   /** Holds that much in total, if it is available now. */

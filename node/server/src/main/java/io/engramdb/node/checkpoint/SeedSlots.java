@@ -68,6 +68,11 @@ final class SeedSlots {
     }
 
     @Override
+    public void skippedModuleKey(RdbKey key, String module, long sizeBytes) throws IOException {
+      throw new Enough();
+    }
+
+    @Override
     protected void begin(RdbKey key, Kind kind, long count) throws IOException {
       throw new Enough();
     }

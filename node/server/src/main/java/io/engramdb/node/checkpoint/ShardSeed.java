@@ -4,6 +4,8 @@ import io.engramdb.node.base.DataCapacity;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.ReplicatedStates;
+import io.engramdb.node.engine.value.ModuleTypes;
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.rdb.SavedStates;
 import io.engramdb.node.rdb.SeedFilter;
 import io.engramdb.snapshot.rdb.MemberSet;
@@ -69,7 +71,17 @@ public final class ShardSeed {
       DataCapacity capacity,
       ModulePolicy modules,
       ToIntFunction<RdbKey> slotOf,
-      ReadWatcher watcher) {
+      ReadWatcher watcher,
+      Features features) {
+
+    /** With the installed features. */
+    public Terms(
+        DataCapacity capacity,
+        ModulePolicy modules,
+        ToIntFunction<RdbKey> slotOf,
+        ReadWatcher watcher) {
+      this(capacity, modules, slotOf, watcher, Features.installed());
+    }
 
     /** None. */
     public static final Terms NONE =
@@ -150,9 +162,11 @@ public final class ShardSeed {
         Runtime.getRuntime().maxMemory() / DUPLICATE_CHECK_SHARE / RdbLimits.TRACKED_SIZE_BYTES;
     MemberSet seen = new MemberSet((int) Math.min(RdbLimits.MAX_TRACKED, tracked));
     filter.compare(key -> seen.add(key.name(), key.database()));
-    ReplicatedStates known = Keyspaces.growing().states();
+    ReplicatedStates known = terms.features().attach(Keyspaces.growing()).states();
     SavedStates states = new SavedStates();
     filter.onAux(states::add);
+    ModuleTypes moduleTypes = terms.features().valueTypes();
+    filter.convertModules(moduleTypes);
     long doneBytes = 0;
     SeedSlots slots = SeedSlots.of(files);
     for (int i = 0; i < files.size(); i++) {
@@ -172,7 +186,7 @@ public final class ShardSeed {
                 writer.requireRoom(terms.capacity());
               }
             });
-        reader.read(filter);
+        reader.acceptModules(moduleTypes::contains).read(filter);
         requireNoMoreData(file, reader);
       } catch (RdbException e) {
         throw files.size() == 1 ? e : new IOException(file + ": " + e.getMessage(), e);

@@ -3,8 +3,12 @@ package io.engramdb.node.checkpoint;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.MemoryBudget.Use;
 import io.engramdb.node.engine.value.HashValue;
+import io.engramdb.node.engine.value.ListValue;
+import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.SetValue;
 import io.engramdb.node.engine.value.SortedSetValue;
+import io.engramdb.node.engine.value.StreamValue;
+import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -40,7 +44,7 @@ final class SnapshotMemory {
       case HashValue hash -> (long) IMAGE_ELEMENT_BYTES * hash.fullSize();
       case SetValue set -> (long) Integer.BYTES * set.size();
       case SortedSetValue set -> (long) IMAGE_ELEMENT_BYTES * set.size();
-      default -> 0;
+      case StringValue _, ListValue _, StreamValue _, ModuleValue _ -> 0;
     };
   }
 
@@ -50,6 +54,11 @@ final class SnapshotMemory {
     indexBytes.addAndGet(index);
     long largestElement = Math.min(value.sizeBytes(), memory.budget().valueLimitBytes());
     scratchBytes = Math.max(scratchBytes, largestElement - index);
+  }
+
+  /** An image has copied its value, because a command changes it. */
+  void imageDetached(long valueBytes) {
+    indexBytes.addAndGet(valueBytes);
   }
 
   /** All images are written or dropped; any thread. */

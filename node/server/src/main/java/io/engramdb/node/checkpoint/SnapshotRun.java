@@ -10,9 +10,11 @@ import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.ReplicatedState;
 import io.engramdb.node.engine.SnapshotWalk;
+import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.rdb.KeyImage;
+import io.engramdb.node.rdb.ModuleImage;
 import io.engramdb.node.rdb.RdbTee;
 import io.engramdb.node.rdb.SavedStates;
 import io.engramdb.node.rdb.ValueToRdb;
@@ -278,12 +280,29 @@ final class SnapshotRun {
     if (value instanceof StringValue string) {
       keyspaces.keepString(string.array());
     }
-    return KeyImage.of(key, value, needsImages::get);
+    KeyImage image = KeyImage.of(key, value, needsImages::get);
+    if (value instanceof ModuleValue module && image instanceof ModuleImage shared) {
+      long valueBytes = module.sizeBytes();
+      keyspaces.modules().share(module, () -> detach(shared, valueBytes));
+    }
+    return image;
+  }
+
+  private void detach(ModuleImage image, long valueBytes) {
+    if (image.isShared()) {
+      // This may abandon the snapshot, or wait until it is written.
+      memory.force(valueBytes);
+    }
+    if (needsImages.get() && image.isShared()) {
+      held.imageDetached(valueBytes);
+      image.detach();
+    }
   }
 
   /** It has ended, well or not: commands may overwrite everything again. Shard thread. */
   void release() {
     keyspaces.releaseStrings();
+    keyspaces.modules().releaseShared();
   }
 
   /** Nothing more is written; the walk must be taken to its end all the same. */

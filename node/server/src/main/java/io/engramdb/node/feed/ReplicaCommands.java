@@ -2,6 +2,7 @@ package io.engramdb.node.feed;
 
 import io.engramdb.node.base.FeatureMarker;
 import io.engramdb.node.engine.StateChange;
+import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.rdb.ValueDump;
 import io.engramdb.node.shard.EffectReader.Effect;
@@ -54,6 +55,7 @@ final class ReplicaCommands {
 
   private final boolean fieldsExpire;
   private final boolean ofThisMake;
+  private final ModuleTypes moduleTypes;
   private int database = -1;
 
   /**
@@ -62,7 +64,8 @@ final class ReplicaCommands {
    * @param fieldsExpire it knows times to live of hash fields
    * @param ofThisMake it takes effects as they are, those about slots as well
    */
-  ReplicaCommands(boolean fieldsExpire, boolean ofThisMake) {
+  ReplicaCommands(boolean fieldsExpire, boolean ofThisMake, ModuleTypes moduleTypes) {
+    this.moduleTypes = moduleTypes;
     this.fieldsExpire = fieldsExpire;
     this.ofThisMake = ofThisMake;
     // What is in the log was taken by a shard.
@@ -241,7 +244,9 @@ final class ReplicaCommands {
     byte[][] older = words.clone();
     byte[] payload;
     try {
-      payload = ValueDump.encodeForOldServers(ValueDump.decode(words[PAYLOAD_PLACE], limits));
+      payload =
+          ValueDump.encodeForOldServers(
+              ValueDump.decode(words[PAYLOAD_PLACE], limits, moduleTypes));
     } catch (ValueDump.WrongFooter | ValueDump.WrongValue e) {
       throw new IllegalStateException("a payload in the log can't be read", e);
     }

@@ -3,6 +3,7 @@ package io.engramdb.node.feed;
 import io.engramdb.node.checkpoint.ShardSnapshotter;
 import io.engramdb.node.checkpoint.SlotExport;
 import io.engramdb.node.command.SnapshotStatus;
+import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.rdb.RdbTee;
 import io.engramdb.node.shard.EffectReader;
 import io.engramdb.node.shard.Workers;
@@ -58,6 +59,8 @@ public final class ReplicaFeed {
     @Nullable SnapshotManifest newest() throws IOException;
 
     Path file(SnapshotManifest snapshot);
+
+    ModuleTypes moduleTypes();
 
     /** How long nothing may happen before the replica is told so. */
     long pingMs();
@@ -138,7 +141,7 @@ public final class ReplicaFeed {
   private final Request request;
   private final String replicationId;
   private final EffectReader effects = new EffectReader();
-  private ReplicaCommands commands = new ReplicaCommands(false, false);
+  private ReplicaCommands commands = new ReplicaCommands(false, false, ModuleTypes.NONE);
   private final StreamMarks marks = new StreamMarks();
   private long aliveNs;
 
@@ -311,7 +314,7 @@ public final class ReplicaFeed {
       // read,
       // does not matter.
       boolean expires = !request.slots && fieldsExpire(snapshot, file);
-      commands = new ReplicaCommands(expires, request.slots);
+      commands = new ReplicaCommands(expires, request.slots, member.moduleTypes());
       announceFullSync(snapshot.index());
       if (request.endMark) {
         String mark = mark(snapshot);
@@ -330,7 +333,7 @@ public final class ReplicaFeed {
 
   private LogCursor sendExport(SlotExport export) throws IOException, InterruptedException {
     try (FileChannel file = awaitFile(export)) {
-      commands = new ReplicaCommands(true, true);
+      commands = new ReplicaCommands(true, true, member.moduleTypes());
       announceFullSync(export.pin().index());
       send("$" + file.size() + "\r\n");
       InputStream in = Channels.newInputStream(file);
@@ -391,7 +394,8 @@ public final class ReplicaFeed {
 
   private static RdbReader reader(FileChannel file) throws IOException {
     return RdbReader.of(
-        Channels.newInputStream(file.position(0)), RdbLimits.DEFAULT, ModulePolicy.FAIL);
+            Channels.newInputStream(file.position(0)), RdbLimits.DEFAULT, ModulePolicy.FAIL)
+        .acceptModules(_ -> true);
   }
 
   private static String mark(SnapshotManifest snapshot) {

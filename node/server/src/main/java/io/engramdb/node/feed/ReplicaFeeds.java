@@ -13,6 +13,8 @@ import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.commands.CommandKeys;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.durability.DurableShard;
+import io.engramdb.node.engine.value.ModuleTypes;
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.session.SessionRegistry;
 import io.engramdb.node.shard.ShardQuestion;
 import io.engramdb.node.shard.ShardScheduler;
@@ -59,6 +61,7 @@ public final class ReplicaFeeds implements AutoCloseable {
   private final DurableShard durable;
   private final SessionRegistry sessions;
   private final CommittedLog log;
+  private final Features features;
   private final ShardScheduler scheduler;
   private final ShardQuestion shard;
   private final SecureRandom random = new SecureRandom();
@@ -75,12 +78,14 @@ public final class ReplicaFeeds implements AutoCloseable {
       DurableShard durable,
       SessionRegistry sessions,
       TxLog log,
+      Features features,
       ShardScheduler scheduler) {
     this.configuration = configuration;
     this.snapshots = snapshots;
     this.durable = durable;
     this.sessions = sessions;
     this.log = CommittedLog.of(log);
+    this.features = features;
     this.scheduler = scheduler;
     shard = new ShardQuestion(scheduler);
   }
@@ -130,7 +135,7 @@ public final class ReplicaFeeds implements AutoCloseable {
         : new SlotFilter(
             durable.exportSlots(slots),
             key -> slots.contains(CommandKeys.slotOf(key)),
-            new CommandKeys()::of);
+            new CommandKeys(features)::of);
   }
 
   /** Ends the connections of all who replicate from here. Shard thread only. */
@@ -283,6 +288,11 @@ public final class ReplicaFeeds implements AutoCloseable {
     Node(Genesis genesis, BackgroundReservation memory) {
       this.genesis = genesis;
       this.memory = memory;
+    }
+
+    @Override
+    public ModuleTypes moduleTypes() {
+      return features.valueTypes();
     }
 
     @Override

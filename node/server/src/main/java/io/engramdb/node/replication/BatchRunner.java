@@ -91,6 +91,11 @@ final class BatchRunner implements ShardClient {
     return appliedLogIndex;
   }
 
+  /** Whether the shard can hold values of that module type; any thread may ask. */
+  boolean hasModuleType(String name) {
+    return shard.keyspaces().modules().types().contains(name);
+  }
+
   /** Whether the shard still follows that server, from here, and has not been rebuilt. */
   boolean isWanted() {
     ReplicationSource source = shard.keyspaces().source();

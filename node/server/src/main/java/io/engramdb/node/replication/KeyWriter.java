@@ -1,6 +1,7 @@
 package io.engramdb.node.replication;
 
 import io.engramdb.snapshot.rdb.DumpPayload;
+import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbVersion;
 import io.engramdb.snapshot.rdb.RdbVisitor;
@@ -294,6 +295,15 @@ public final class KeyWriter implements RdbVisitor {
       restore(to -> to.string(own, value));
     }
     keys++;
+  }
+
+  /** No command builds a module value in pieces, so it is one RESTORE whatever its size. */
+  @Override
+  public void module(RdbKey next, ModuleData data) throws IOException {
+    if (begin(next)) {
+      restore(to -> to.module(next, data));
+      keys++;
+    }
   }
 
   private void set(byte[] value) throws IOException {

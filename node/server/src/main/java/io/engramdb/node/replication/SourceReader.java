@@ -184,7 +184,7 @@ final class SourceReader implements Runnable {
       KeyWriter keys = new KeyWriter(target, ALL_DATABASES, clock, false, -1, ended);
       RdbReader reader = RdbReader.of(connected.snapshot(), RdbLimits.DEFAULT, ModulePolicy.FAIL);
       loading = reader;
-      reader.read(keys);
+      reader.acceptModules(runner::hasModuleType).read(keys);
       connected.endFullSync(reader.unconsumed());
       LOG.info("{} keys of {} are loaded", keys.keys(), source);
       return keys.streamDatabase();

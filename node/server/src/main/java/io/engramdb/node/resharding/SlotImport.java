@@ -283,7 +283,8 @@ final class SlotImport implements Runnable {
             }
           });
       RdbReader reader = RdbReader.of(source.snapshot(), RdbLimits.DEFAULT, ModulePolicy.FAIL);
-      reader.read(filter);
+      // RESTORE refuses the types that this shard cannot hold.
+      reader.acceptModules(_ -> true).read(filter);
       target.flush();
       source.endFullSync(reader.unconsumed());
       LOG.info("slots {}: {} keys are here", slots, keys.keys());

@@ -53,6 +53,8 @@ record CommandAssembly(ShardServices services, CommandSet commands) {
         ShardCommands.table(
             services,
             storage.valueLimits(),
+            context.features(),
+            FeatureAssembly.install(context, storage, peers),
             restoreSockets,
             users,
             clients.sessions(),

@@ -96,7 +96,12 @@ final class DataMember implements MemberRuntime {
     }
     ShardContext context =
         ShardContext.create(
-            configuration, settings, node.newBudget(configuration), node.health(), exit);
+            configuration,
+            settings,
+            node.newBudget(configuration),
+            node.features(),
+            node.health(),
+            exit);
     Runnable requestRestart = () -> restartRequested = true;
     FlashTier flash = null;
     ShardRuntime opened;

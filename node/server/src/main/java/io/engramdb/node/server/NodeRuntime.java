@@ -3,6 +3,7 @@ package io.engramdb.node.server;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.spreading.ProcessHealth;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What the members of one process share: its heap, file locks and health.
+ * What the members of one process share: its features, heap, file locks and health.
  *
  * <p>The heap is divided into equal, fixed shares. A replica cannot refuse what its primary has
  * accepted, so its memory must not depend on the load of the shards beside it. Thread-safe.
@@ -21,6 +22,7 @@ final class NodeRuntime {
   private static final long MIN_VOTER_SHARE_BYTES = 64L << 20;
 
   private final ProcessHealth health = new ProcessHealth();
+  private final Features features;
   private final int shares;
   private final long shareBytes;
   private final Map<Path, Path> memberFilesByDirectory = new ConcurrentHashMap<>();
@@ -31,8 +33,17 @@ final class NodeRuntime {
   }
 
   NodeRuntime(int shares, long heapBytes) {
+    this(shares, heapBytes, Features.installed());
+  }
+
+  NodeRuntime(int shares, long heapBytes, Features features) {
+    this.features = features;
     this.shares = shares;
     shareBytes = heapBytes / shares;
+  }
+
+  Features features() {
+    return features;
   }
 
   ProcessHealth health() {

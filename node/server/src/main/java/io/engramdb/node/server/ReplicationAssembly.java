@@ -18,6 +18,7 @@ record ReplicationAssembly(
             storage.durable(),
             clients.sessions(),
             storage.log(),
+            context.features(),
             context.scheduler());
     SourceSettings sources = new SourceSettings(context.configuration(), feeds);
     Follower follower =

@@ -9,6 +9,7 @@ import io.engramdb.node.commands.MigrateCommands;
 import io.engramdb.node.commands.ShardServices;
 import io.engramdb.node.commands.TransactionCommands;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.pubsub.MessageHub;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.sentinel.SentinelCommands;
@@ -27,13 +28,15 @@ public final class ShardCommands {
   public static CommandTable table(
       ShardServices services,
       ValueLimits limits,
+      Features features,
+      List<CommandFamily> hostedFamilies,
       KeyTransfers transfers,
       UserRegistry users,
       ClientDirectory clients,
       MessageHub hub,
       Supplier<SentinelView> sentinel) {
     boolean cluster = services.cluster() != null;
-    List<CommandFamily> families = new ArrayList<>(AllCommands.dataFamilies(limits));
+    List<CommandFamily> families = new ArrayList<>(AllCommands.dataFamilies(limits, features));
     families.add(new MigrateCommands(transfers, services.control(), cluster));
     families.add(new TransactionCommands());
     families.addAll(AllCommands.scriptFamilies(services.scripts()));
@@ -42,6 +45,7 @@ public final class ShardCommands {
             users, services.status(), cluster, () -> clients, () -> hub));
     families.addAll(AllCommands.serverFamilies(services));
     families.add(new SentinelCommands(sentinel));
+    families.addAll(hostedFamilies);
     CommandTable.Builder builder = new CommandTable.Builder();
     families.forEach(builder::include);
     return builder.build();

@@ -4,6 +4,7 @@ import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.config.ConfigScope;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.MemberSetting;
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.metrics.ShardMetrics;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.spreading.ProcessHealth;
@@ -23,6 +24,7 @@ record ShardContext(
     ShardThreads threads,
     PeriodicTasks tasks,
     ShardMetrics metrics,
+    Features features,
     ProcessHealth health,
     MemberExit exit) {
 
@@ -30,6 +32,7 @@ record ShardContext(
       Configuration configuration,
       LogSettings settings,
       MemoryBudget budget,
+      Features features,
       ProcessHealth health,
       MemberExit exit) {
     ShardThreads threads = ShardThreads.create();
@@ -40,6 +43,7 @@ record ShardContext(
         threads,
         new PeriodicTasks(threads.scheduler()),
         new ShardMetrics(),
+        features,
         health,
         exit);
   }

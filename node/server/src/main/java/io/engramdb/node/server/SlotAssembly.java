@@ -42,6 +42,7 @@ record SlotAssembly(SlotMover mover) {
                                     news.addresses()
                                         .forEach(to -> storage.log().cluster().send(to, message)))),
                 clients.hub(),
+                context.features(),
                 Path.of(context.configuration().text("dir"))));
     peers
         .clusterMessages()

@@ -5,6 +5,7 @@ import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.commands.CommandKeys;
 import io.engramdb.node.engine.ShardSlots.Move;
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.peer.ClusterNews;
 import io.engramdb.node.pubsub.MessageHub;
 import io.engramdb.node.replication.RespClient;
@@ -21,6 +22,7 @@ record SlotNode(
     ShardPicture picture,
     ImportDialer dialer,
     MessageHub hub,
+    Features features,
     Path spoolDirectory)
     implements SlotMover.Node {
 
@@ -61,7 +63,7 @@ record SlotNode(
 
   @Override
   public Function<byte[][], List<byte[]>> keyFinder() {
-    return new CommandKeys()::of;
+    return new CommandKeys(features)::of;
   }
 
   @Override

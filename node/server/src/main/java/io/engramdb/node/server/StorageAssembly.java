@@ -110,7 +110,7 @@ record StorageAssembly(
             ? new Keyspaces(CLUSTER_DATABASES, SlotHash::slotOf)
             : new Keyspaces((int) context.configuration().number("databases"), null);
     empty.fitInto(context.budget());
-    return empty;
+    return context.features().attach(empty);
   }
 
   private static SnapshotSettings snapshotSettings(

@@ -3,6 +3,7 @@ package io.engramdb.node.commands;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.engramdb.node.base.Allocated;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.MemoryBudget.Use;
@@ -18,6 +19,7 @@ import io.engramdb.node.config.Configuration;
 import io.engramdb.node.engine.EvictionPolicy;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.metrics.ShardMetrics;
 import io.engramdb.node.net.RespWriters;
 import io.engramdb.node.pubsub.MessageHub;
@@ -71,6 +73,7 @@ final class MeteredShard {
   MeteredShard(long heapBytes, boolean cluster, ScriptHost scripts) {
     budget = new MemoryBudget(heapBytes);
     keyspaces = cluster ? new Keyspaces(1, SlotHash::slotOf) : new Keyspaces(16, null);
+    Features.installed().attach(keyspaces).features().set(FeatureVersion.LATEST);
     ShardMetrics metrics = new ShardMetrics();
     EffectLog log =
         (epoch, _, kind, _, _, _) -> {
@@ -107,6 +110,8 @@ final class MeteredShard {
         ShardCommands.table(
             services,
             new ValueLimits(),
+            Features.installed(),
+            List.of(),
             _ -> new EmptyTransfer(),
             users,
             sessions,

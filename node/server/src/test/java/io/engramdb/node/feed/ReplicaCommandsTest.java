@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.engine.StateChange;
+import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.shard.EffectReader.Effect;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,7 +22,7 @@ class ReplicaCommandsTest {
         Stream.of(StateChange.EFFECT, "catalog", "row")
             .map(word -> Bytes.utf8(word).array())
             .toArray(byte[][]::new);
-    ReplicaCommands commands = new ReplicaCommands(true, isEngram);
+    ReplicaCommands commands = new ReplicaCommands(true, isEngram, ModuleTypes.NONE);
     commands.say(List.of(new Effect(0, words)));
     assertEquals(0, commands.sizeBytes());
   }

@@ -90,6 +90,7 @@ class ReplayGuardTest {
             configuration,
             settings,
             node.newBudget(configuration),
+            node.features(),
             node.health(),
             MemberExit.PROCESS);
     ShardRuntime shard =

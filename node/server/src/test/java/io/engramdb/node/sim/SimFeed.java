@@ -4,6 +4,7 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.commands.CommandKeys;
+import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.feed.CommittedLog;
 import io.engramdb.node.feed.ReplicaFeed;
 import io.engramdb.node.feed.SlotFilter;
@@ -65,6 +66,11 @@ record SimFeed(SimNode node, ClientState client) implements ReplicaFeed.Member, 
   @Override
   public long pingMs() {
     return 10_000;
+  }
+
+  @Override
+  public ModuleTypes moduleTypes() {
+    return node.shard().keyspaces().modules().types();
   }
 
   @Override

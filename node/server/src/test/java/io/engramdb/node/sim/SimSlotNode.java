@@ -11,6 +11,7 @@ import io.engramdb.node.commands.CommandKeys;
 import io.engramdb.node.commands.SlotMoveCommands;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.ShardSlots.Move;
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.resharding.InitialSlots;
 import io.engramdb.node.resharding.SlotMover;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
 /** Connects the real {@link SlotMover} of one process to the other shard of a {@link MoveRun}. */
 final class SimSlotNode implements SlotMover.Node {
   private static final long TICK_MS = 100;
-  private static final CommandKeys KEYS = new CommandKeys();
+  private static final CommandKeys KEYS = new CommandKeys(Features.installed());
 
   private final MoveRun run;
   private final int number;

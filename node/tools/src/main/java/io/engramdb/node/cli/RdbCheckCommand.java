@@ -24,7 +24,7 @@ final class RdbCheckCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CliException {
     try {
-      RdbReport report = RdbCheck.check(options.file, options.modules());
+      RdbReport report = RdbCheck.check(options.file, options.modules(), options::isRegistered);
       output.result(document(report), options.file + ": " + report.text());
       return report.isWhole() ? ExitCode.OK : ExitCode.FAILED;
     } catch (IOException e) {

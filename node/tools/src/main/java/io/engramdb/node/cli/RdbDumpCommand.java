@@ -42,7 +42,7 @@ final class RdbDumpCommand implements Callable<Integer> {
     // the process's, not this command's.
     FileOutputStream out = new FileOutputStream(FileDescriptor.out);
     try {
-      RdbDump.dump(options.file, chosen, options.modules(), out);
+      RdbDump.dump(options.file, chosen, options.modules(), options::isRegistered, out);
       return ExitCode.OK;
     } catch (RdbException e) {
       throw new CliException(options.file + ": damaged: " + e.getMessage(), e);

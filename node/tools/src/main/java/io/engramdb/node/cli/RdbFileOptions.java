@@ -1,5 +1,6 @@
 package io.engramdb.node.cli;
 
+import io.engramdb.node.feature.Features;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -20,6 +21,11 @@ final class RdbFileOptions {
 
   ModulePolicy modules() {
     return skipModules ? ModulePolicy.SKIP : ModulePolicy.FAIL;
+  }
+
+  /** Whether a node of this installation can hold values of that module type. */
+  boolean isRegistered(String module) {
+    return Features.installed().valueTypes().contains(module);
   }
 
   /** A failing disk or a missing file, in one line. */

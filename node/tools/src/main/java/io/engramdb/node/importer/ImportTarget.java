@@ -1,6 +1,7 @@
 package io.engramdb.node.importer;
 
 import io.engramdb.node.commands.CommandKeys;
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.replication.CommandTarget;
 import io.engramdb.node.replication.ImportException;
 import io.engramdb.node.replication.RespClient;
@@ -35,7 +36,7 @@ public final class ImportTarget implements CommandTarget, AutoCloseable {
   private final boolean cluster;
   private final List<TargetShard> shards;
   private final TargetShard[] bySlot;
-  private final CommandKeys keys = new CommandKeys();
+  private final CommandKeys keys = new CommandKeys(Features.installed());
 
   /** Everything of the source up to there was sent. */
   private volatile long sentOffset;

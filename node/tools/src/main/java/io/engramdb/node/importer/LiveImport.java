@@ -1,5 +1,6 @@
 package io.engramdb.node.importer;
 
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.replication.DatabaseMap;
 import io.engramdb.node.replication.ImportException;
 import io.engramdb.node.replication.KeyWriter;
@@ -226,7 +227,7 @@ public final class LiveImport implements AutoCloseable {
             RdbLimits.DEFAULT,
             order.skipModules ? ModulePolicy.SKIP : ModulePolicy.FAIL);
     reading = reader;
-    reader.read(keys);
+    reader.acceptModules(Features.installed().valueTypes()::contains).read(keys);
     target.drain();
     source.endFullSync(reader.unconsumed());
     player = new StreamPlayer(target, order.databases, source.offset(), keys.streamDatabase());

@@ -7,6 +7,7 @@ import io.engramdb.node.commands.AclCommands;
 import io.engramdb.node.commands.AllCommands;
 import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.shard.CommandSearch;
@@ -76,9 +77,21 @@ public final class PointInTime {
       Path to,
       ReadWatcher watcher)
       throws IOException {
+    return write(store, plan, keyPattern, to, watcher, Features.installed());
+  }
+
+  /** The same with these features instead of the installed ones. */
+  public static String write(
+      SnapshotStore store,
+      RestorePlan plan,
+      @Nullable String keyPattern,
+      Path to,
+      ReadWatcher watcher,
+      Features features)
+      throws IOException {
     ArchiveReplay replay;
     try (ReplayScratch scratch = new ReplayScratch(plan, to.toAbsolutePath().resolveSibling("."))) {
-      replay = replay(scratch);
+      replay = replay(scratch, features);
       replay.run(store, plan, watcher);
       replay.write(
           to,
@@ -103,7 +116,7 @@ public final class PointInTime {
       throws IOException {
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
     try (ReplayScratch scratch = new ReplayScratch(plan, temporary)) {
-      return rehearse(replay(scratch), store, plan, to);
+      return rehearse(replay(scratch, Features.installed()), store, plan, to);
     } catch (ColdReadException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -139,19 +152,19 @@ public final class PointInTime {
     }
   }
 
-  private static ArchiveReplay replay(ReplayScratch scratch) {
+  private static ArchiveReplay replay(ReplayScratch scratch, Features features) {
     ValueLimits limits = new ValueLimits();
     return new ArchiveReplay(
-        table(limits),
-        scratch.keyspaces(),
+        table(limits, features),
+        features.attach(scratch.keyspaces()),
         limits,
         Runtime.getRuntime().maxMemory() / PERCENT * HEAP_SHARE_PERCENT);
   }
 
   /** Every command that may stand in a log. */
-  private static CommandTable table(ValueLimits limits) {
+  private static CommandTable table(ValueLimits limits, Features features) {
     UserRegistry users = UserRegistry.open();
-    List<CommandFamily> families = new ArrayList<>(AllCommands.dataFamilies(limits));
+    List<CommandFamily> families = new ArrayList<>(AllCommands.dataFamilies(limits, features));
     families.addAll(AllCommands.scriptFamilies(new ScriptHost()));
     families.add(
         new AclCommands(

@@ -60,6 +60,9 @@ class LayeringTest {
           Map.entry("node.tier", List.of("node.engine")),
           Map.entry("node.config", List.of("snapshot.objects")),
           Map.entry("node.command", engine()),
+          Map.entry("node.feature", with(engine(), "node.command")),
+          Map.entry(
+              "node.extension", List.of("node.command", "node.feature", "node.peer", "node.shard")),
           Map.entry("node.metrics", List.of("node.command")),
           Map.entry("node.rdb", with(engine(), "snapshot.rdb")),
           Map.entry("node.security", List.of("node.command", "snapshot.objects")),
@@ -85,6 +88,7 @@ class LayeringTest {
               "node.commands",
               with(
                   engine(),
+                  "node.feature",
                   "node.command",
                   "node.rdb",
                   "node.pubsub",
@@ -101,6 +105,7 @@ class LayeringTest {
               "node.checkpoint",
               with(
                   engine(),
+                  "node.feature",
                   "node.peer",
                   "node.peer.v1",
                   "node.command",
@@ -113,6 +118,7 @@ class LayeringTest {
               "node.feed",
               with(
                   engine(),
+                  "node.feature",
                   "node.checkpoint",
                   "node.cluster",
                   "node.command",
@@ -142,7 +148,14 @@ class LayeringTest {
                   "txlog.api",
                   "txlog.ratis",
                   "txlog.voter")),
-          Map.entry("node.importer", List.of("node.commands", "node.replication", "snapshot.rdb")),
+          Map.entry(
+              "node.importer",
+              List.of(
+                  "node.feature",
+                  "node.engine.value",
+                  "node.commands",
+                  "node.replication",
+                  "snapshot.rdb")),
           Map.entry(
               "node.durability",
               with(
@@ -176,6 +189,7 @@ class LayeringTest {
               "node.restore",
               with(
                   engine(),
+                  "node.feature",
                   "node.checkpoint",
                   "node.cluster",
                   "node.command",
@@ -196,7 +210,13 @@ class LayeringTest {
                   "snapshot.store")),
           Map.entry(
               "node.replication",
-              List.of("node.metrics", "node.engine", "node.command", "node.shard", "snapshot.rdb")),
+              List.of(
+                  "node.engine.value",
+                  "node.metrics",
+                  "node.engine",
+                  "node.command",
+                  "node.shard",
+                  "snapshot.rdb")),
           Map.entry(
               "node.resharding",
               List.of(
@@ -304,6 +324,8 @@ class LayeringTest {
           Map.entry(
               "node.cli",
               List.of(
+                  "node.feature",
+                  "node.engine.value",
                   "node.config",
                   "node.replication",
                   "node.importer",
@@ -394,6 +416,8 @@ class LayeringTest {
         "node.backup",
         "node.catalog",
         "node.checkpoint",
+        "node.extension",
+        "node.feature",
         "node.feed",
         "node.monitoring",
         "node.commands",
@@ -466,6 +490,7 @@ class LayeringTest {
             "ReplicationAssembly",
             "SlotAssembly",
             "CatalogAssembly",
+            "FeatureAssembly",
             "CommandAssembly",
             "AdminAssembly",
             "EndpointAssembly",

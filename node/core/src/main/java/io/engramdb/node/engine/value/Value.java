@@ -4,7 +4,8 @@ package io.engramdb.node.engine.value;
  * What a key holds. A value is changed in place by its own methods; whoever does so must first call
  * {@code Keyspace.edit(entry)}.
  */
-public abstract class Value {
+public abstract sealed class Value
+    permits StringValue, ListValue, SetValue, SortedSetValue, HashValue, StreamValue, ModuleValue {
   static final int NOT_PACKED = Integer.MAX_VALUE;
 
   public abstract ValueType type();

@@ -1,5 +1,6 @@
 package io.engramdb.node.engine.value;
 
+import java.io.IOException;
 import java.util.List;
 
 /**
@@ -43,7 +44,14 @@ public final class ValueCodec {
       case SORTED_SET -> SortedSetValue.readFrom(in);
       case HASH -> HashValue.readFrom(in);
       case STREAM -> StreamValue.readFrom(in);
+      case MODULE -> throw new IllegalArgumentException("a module value needs its type");
     };
+  }
+
+  /** As {@link #decode(byte[])}, for a value of that module type. */
+  public static Value decode(byte[] record, ModuleType type) throws IOException {
+    return type.loader()
+        .load(new ModuleCodec.Input(new ValueInput(record, 1)), type.encodingVersion());
   }
 
   /** A number for the type. It is the first byte of a record. */

@@ -7,7 +7,9 @@ public enum ValueType {
   SET("set"),
   SORTED_SET("zset"),
   HASH("hash"),
-  STREAM("stream");
+  STREAM("stream"),
+  /** Any {@link ModuleType}; clients know each by its own name. */
+  MODULE("module");
 
   private final String wireName;
 
@@ -15,7 +17,7 @@ public enum ValueType {
     this.wireName = wireName;
   }
 
-  /** What TYPE answers. */
+  /** What TYPE answers for a built-in type. */
   public String wireName() {
     return wireName;
   }

@@ -1,0 +1,48 @@
+package io.engramdb.node.engine.value;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The registered module types. Immutable. */
+public final class ModuleTypes {
+  public static final ModuleTypes NONE = new ModuleTypes(List.of());
+
+  /** A cold key has one byte for its type. The module types follow the built-in ones. */
+  private static final int FIRST_TAG = ValueCodec.tagOf(ValueType.MODULE);
+
+  private static final int MAX_TAG = 0xFF;
+
+  private final List<ModuleType> types;
+  private final List<String> names;
+
+  /** Throws {@link IllegalArgumentException} if two types have the same name. */
+  public ModuleTypes(List<ModuleType> types) {
+    this.types = List.copyOf(types);
+    names = types.stream().map(ModuleType::name).toList();
+    if (names.stream().distinct().count() < names.size()) {
+      throw new IllegalArgumentException("a module type is registered twice: " + names);
+    }
+    if (FIRST_TAG + types.size() - 1 > MAX_TAG) {
+      throw new IllegalArgumentException("too many module types: " + types.size());
+    }
+  }
+
+  public boolean contains(String name) {
+    return names.contains(name);
+  }
+
+  public @Nullable ModuleType find(String name) {
+    int index = names.indexOf(name);
+    return index < 0 ? null : types.get(index);
+  }
+
+  /** Extends {@link ValueCodec#tagOf} to a registered type. Valid only in this process. */
+  public int tagOf(ModuleType type) {
+    return FIRST_TAG + names.indexOf(type.name());
+  }
+
+  /** Returns null for the tag of a built-in type. */
+  public @Nullable ModuleType ofTag(int tag) {
+    return tag < FIRST_TAG ? null : types.get(tag - FIRST_TAG);
+  }
+}

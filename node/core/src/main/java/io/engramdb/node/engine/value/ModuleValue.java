@@ -1,0 +1,53 @@
+package io.engramdb.node.engine.value;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A value of a type that a feature registers; Redis calls it a module value. Snapshots, DUMP, the
+ * flash tier and all digests use what {@link #save} writes.
+ *
+ * <p>Call {@code Keyspace.edit} before every change, and change nothing in a read: a snapshot may
+ * call {@link #save} on another thread until the next edit. The value moves between shards as one
+ * RESTORE, so its commands must keep it below {@code MemoryBudget.valueLimitBytes}.
+ */
+public abstract non-sealed class ModuleValue extends Value {
+
+  public abstract ModuleType moduleType();
+
+  /**
+   * Writes the content in the type's current encoding. Equal values must write equal items on every
+   * node, and the items should take no more memory than {@link #sizeBytes}.
+   */
+  public abstract void save(ModuleOutput out);
+
+  @Override
+  public final ValueType type() {
+    return ValueType.MODULE;
+  }
+
+  @Override
+  public String encoding() {
+    return "raw";
+  }
+
+  @Override
+  final void writeTo(ValueOutput out) {
+    save(new ModuleCodec.Output(out));
+  }
+
+  @Override
+  public final boolean changesWithoutEdit() {
+    return false;
+  }
+
+  /** Compares identities, by which snapshots track the values that they share. */
+  @Override
+  public final boolean equals(@Nullable Object other) {
+    return this == other;
+  }
+
+  @Override
+  public final int hashCode() {
+    return System.identityHashCode(this);
+  }
+}

@@ -1,0 +1,34 @@
+package io.engramdb.node.feature;
+
+import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.engine.CatalogKind;
+import io.engramdb.node.engine.LoggedState;
+import io.engramdb.node.engine.value.ModuleType;
+import io.engramdb.node.engine.value.ValueLimits;
+import java.util.List;
+
+/**
+ * What a feature adds wherever data is held or the log is replayed: on nodes and in tools. List the
+ * class in {@code META-INF/services/io.engramdb.node.feature.Feature}. One instance serves all
+ * shards of a process, so it has no mutable state.
+ */
+public interface Feature {
+
+  /** The commands that need only their execution context. All logged commands belong here. */
+  default List<CommandFamily> commands(ValueLimits limits) {
+    return List.of();
+  }
+
+  default List<ModuleType> valueTypes() {
+    return List.of();
+  }
+
+  /** Creates the feature's replicated states, once for each set of databases. */
+  default List<LoggedState> newStates() {
+    return List.of();
+  }
+
+  default List<CatalogKind> catalogKinds() {
+    return List.of();
+  }
+}

@@ -1,0 +1,59 @@
+package io.engramdb.node.feature;
+
+import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.value.ModuleTypes;
+import io.engramdb.node.engine.value.ValueLimits;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.stream.Stream;
+
+/** The list of features, from which every command table and every keyspace is built. Immutable. */
+public final class Features {
+  /** Loaded once, because an upgrade replaces the jars while a process runs. */
+  private static final Features INSTALLED =
+      new Features(
+          ServiceLoader.load(Feature.class, Feature.class.getClassLoader()).stream()
+              .map(ServiceLoader.Provider::get)
+              .toList());
+
+  private final List<Feature> all;
+  private final ModuleTypes valueTypes;
+
+  private Features(List<Feature> all) {
+    this.all = all;
+    valueTypes = new ModuleTypes(all.stream().flatMap(each -> each.valueTypes().stream()).toList());
+  }
+
+  /** The features on the class path. */
+  public static Features installed() {
+    return INSTALLED;
+  }
+
+  /** These features and one that is not installed, for its tests. */
+  public Features with(Feature feature) {
+    return new Features(Stream.concat(all.stream(), Stream.of(feature)).toList());
+  }
+
+  public List<Feature> all() {
+    return all;
+  }
+
+  public List<CommandFamily> commands(ValueLimits limits) {
+    return all.stream().flatMap(each -> each.commands(limits).stream()).toList();
+  }
+
+  public ModuleTypes valueTypes() {
+    return valueTypes;
+  }
+
+  /** Prepares new databases to hold the features' data, and returns them. */
+  public Keyspaces attach(Keyspaces empty) {
+    empty.modules().register(valueTypes);
+    for (Feature feature : all) {
+      feature.newStates().forEach(empty.states()::register);
+      feature.catalogKinds().forEach(empty.catalog()::register);
+    }
+    return empty;
+  }
+}
