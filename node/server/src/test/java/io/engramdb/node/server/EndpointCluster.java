@@ -3,6 +3,7 @@ package io.engramdb.node.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class EndpointCluster implements AutoCloseable {
   final MemberArguments arguments;
+  Features features = Features.installed();
   private final int size;
   private final long heapBytes;
   private final Map<Integer, DataMember> members = new TreeMap<>();
@@ -49,7 +51,7 @@ final class EndpointCluster implements AutoCloseable {
     DataMember member =
         new DataMember(
             ServerArguments.load(arguments.of(node, shard, lines.toArray(String[]::new)), Map.of()),
-            new NodeRuntime(1, heapBytes),
+            new NodeRuntime(1, heapBytes, features),
             MemberExit.PROCESS);
     members.put(node, member);
     member.start();

@@ -2,6 +2,7 @@ package io.engramdb.node.server;
 
 import io.engramdb.node.backup.FinalSnapshot;
 import io.engramdb.node.backup.StoreArchive;
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.net.RespSocket;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,6 +34,10 @@ final class LoneNode implements AutoCloseable {
 
   /** Starts and waits until it leads. */
   LoneNode(Path directory, String... more) throws Exception {
+    this(Features.installed(), directory, more);
+  }
+
+  LoneNode(Features features, Path directory, String... more) throws Exception {
     port = freePort();
     metricsPort = port + METRICS_PORT_DISTANCE;
     List<String> words = new ArrayList<>(List.of("--bind", "127.0.0.1", "--port", "" + port));
@@ -43,7 +48,11 @@ final class LoneNode implements AutoCloseable {
       words.addAll(List.of("--snapshot-window", ""));
     }
     words.replaceAll(word -> word.equals("METRICS_PORT") ? "" + metricsPort : word);
-    server = new DataMember(ServerArguments.load(words, Map.of()));
+    server =
+        new DataMember(
+            ServerArguments.load(words, Map.of()),
+            new NodeRuntime(1, Runtime.getRuntime().maxMemory(), features),
+            MemberExit.PROCESS);
     server.start();
     client = new RespSocket(port);
     await("raft", facts -> facts.get("raft_state").equals("leading"));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.engine.KeyspaceValidator;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.MemoryColdStore;
@@ -55,6 +56,10 @@ final class TieredShard {
   private int committed;
 
   TieredShard(Mode mode) {
+    this(mode, table -> {});
+  }
+
+  TieredShard(Mode mode, CommandFamily more) {
     if (mode != Mode.OFF) {
       keyspaces.enableTier(store, budget, mode == Mode.SPILL_ALL);
     }
@@ -75,7 +80,7 @@ final class TieredShard {
                 new NodeMetrics(),
                 250,
                 budget));
-    shard.start(CommandSet.of(SimNode.table()));
+    shard.start(CommandSet.of(SimNode.table(more)));
     shard.enter(ShardState.CATCHING_UP);
     shard.enter(ShardState.WAITING_OUT);
     shard.lead(EPOCH, null);
