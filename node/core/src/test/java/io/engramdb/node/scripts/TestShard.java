@@ -270,6 +270,11 @@ final class TestShard {
     scheduler.runTimers();
   }
 
+  /** The DATA records that have been appended. */
+  List<byte[]> records() {
+    return log.records;
+  }
+
   /** The keyspaces that a replica has after all committed records. */
   Keyspaces replayed() {
     Keyspaces replica = new Keyspaces(DATABASES, null);
