@@ -298,7 +298,7 @@ public final class AclCommands implements CommandFamily {
       context.effects().record(0, ACL, DELUSER, nameBytes);
       context.whenCommitted(
           () -> {
-            logged.settled(name, rules);
+            logged.settled(name);
             logged.remove(name);
           });
       return;
@@ -311,7 +311,7 @@ public final class AclCommands implements CommandFamily {
     }
     context.whenCommitted(
         () -> {
-          logged.settled(name, rules);
+          logged.settled(name);
           logged.put(name, rules);
         });
   }

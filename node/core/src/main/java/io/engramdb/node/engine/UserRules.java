@@ -44,6 +44,8 @@ public final class UserRules implements ReplicatedState {
   /** On a primary: what is recorded and not committed, the newest for each name. */
   private final Map<String, String> proposed = new HashMap<>();
 
+  private final Map<String, Integer> pendingCounts = new HashMap<>();
+
   private Listener listener = (name, rules) -> {};
   private long heapBytes;
 
@@ -123,6 +125,7 @@ public final class UserRules implements ReplicatedState {
   /** A primary has recorded these rules; empty for none. They hold when they are committed. */
   public void propose(String name, String rules) {
     heapBytes += heapBytes(name, rules) - heapBytes(name, proposed.put(name, rules));
+    pendingCounts.merge(name, 1, Integer::sum);
   }
 
   /** What was proposed last for that name and is not committed; null if nothing is. */
@@ -136,9 +139,9 @@ public final class UserRules implements ReplicatedState {
   }
 
   /** The record of a proposal is committed; the change itself follows. */
-  public void settled(String name, String rules) {
-    if (proposed.remove(name, rules)) {
-      heapBytes -= heapBytes(name, rules);
+  public void settled(String name) {
+    if (pendingCounts.computeIfPresent(name, (_, count) -> count == 1 ? null : count - 1) == null) {
+      heapBytes -= heapBytes(name, proposed.remove(name));
     }
   }
 
@@ -179,7 +182,8 @@ public final class UserRules implements ReplicatedState {
   public void takeOver(ReplicatedState state) {
     UserRules other = (UserRules) state;
     // Proposals went with the memory that was thrown away.
-    Map.copyOf(proposed).forEach(this::settled);
+    pendingCounts.clear();
+    proposedNames().forEach(this::settled);
     for (String name : List.copyOf(byName.keySet())) {
       if (!other.byName.containsKey(name)) {
         remove(name);
