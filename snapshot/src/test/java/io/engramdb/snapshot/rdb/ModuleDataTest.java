@@ -112,6 +112,12 @@ class ModuleDataTest {
     }
   }
 
+  /** Manifests store the digest, so it must never change. */
+  @Test
+  void theDigestIsStable() {
+    assertEquals("903db9f4381a15502f0043f8700b7b80", digest(EVERY_ITEM));
+  }
+
   @Test
   void otherModulesAndValuesAboveTheLimitAreRefused() throws IOException {
     byte[] other = file(new ModuleData("othermod1", 0, List.of()));

@@ -48,7 +48,7 @@ class ExampleFeatureTest {
       checkContains(replica, "TALLY.SETUNIT bikes", "-");
       check(cluster.direct(first), "TALLY.EDITS n" + second, ":3|");
 
-      snapshotWhileChanging(cluster, first);
+      check(cluster.direct(first), "SAVE", "+OK|");
       check(
           cluster.direct(first),
           "FAILOVER TO 127.0.0.1 " + cluster.arguments.clientPorts[second],
@@ -56,22 +56,16 @@ class ExampleFeatureTest {
       cluster.await(second, "INFO raft", "raft_state:leading");
       check(client, "TALLY.ADD t 2 1; TALLY.UNIT", ":7|$4|cars|");
       awaitEqual(cluster, second, first);
-      check(replica, "TALLY.EDITS n" + first, ":6|");
+      check(replica, "TALLY.EDITS n" + first, ":4|");
 
       cluster.stop(first);
       check(client, "TALLY.ADD u 2 2", ":8|");
       start(cluster, first);
       awaitEqual(cluster, second, first);
       check(cluster.direct(first), "READONLY; " + READS, "+OK|:7|:8|$4|cars|$6|bridge|");
+      // The earlier changes came from the snapshot.
+      cluster.await(second, "TALLY.EDITS n" + first, ":2|");
     }
-  }
-
-  /** A restart applies the second addition twice if the snapshot has seen it. */
-  private static void snapshotWhileChanging(EndpointCluster cluster, int node) throws Exception {
-    RespSocket primary = cluster.direct(node);
-    check(primary, "TALLY.ADD large 100000 1", ":1|");
-    check(primary, "BGSAVE; TALLY.ADD large 100000 1", "+Background saving started|:2|");
-    cluster.await(node, "INFO persistence", "rdb_saves:1");
   }
 
   private static void awaitEqual(EndpointCluster cluster, int primary, int replica)

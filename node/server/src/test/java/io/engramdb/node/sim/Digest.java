@@ -10,6 +10,7 @@ import io.engramdb.node.engine.value.SortedSetValue;
 import io.engramdb.node.engine.value.StreamValue;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.rdb.DatasetDigest;
 import io.engramdb.node.scripts.ElementText;
 import io.engramdb.node.scripts.StreamText;
 import java.util.Arrays;
@@ -89,7 +90,7 @@ final class Digest {
     if (value instanceof StreamValue stream) {
       return StreamText.of(stream).hashCode();
     }
-    throw new IllegalArgumentException("no digest for " + value.type());
+    return DatasetDigest.of(value, false).hashCode();
   }
 
   private static long mix(long a, long b) {

@@ -1,10 +1,14 @@
 package io.engramdb.node.sim;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.commands.AllCommands;
 import io.engramdb.node.durability.DurabilitySettings;
 import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.feature.Feature;
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.shard.CommandSet;
 import io.engramdb.node.shard.CommitPipeline;
 import io.engramdb.node.shard.Shard;
@@ -60,7 +64,7 @@ final class SimWorld {
   }
 
   private final SimLogCluster log;
-  private final CommandTable table = SimNode.table(AllCommands.shardInLog());
+  private CommandTable table = SimNode.table(AllCommands.shardInLog());
   private final Map<String, SimNode> nodes = new LinkedHashMap<>();
   private final History history = new History();
   private final Ledger ledger;
@@ -143,6 +147,16 @@ final class SimWorld {
   /** Sets what is done with all keyspaces that are created from now on. */
   void prepareKeyspaces(Consumer<Keyspaces> action) {
     preparation = action;
+  }
+
+  /** Gives the nodes a feature and the newest feature version, before they start. */
+  void install(Feature feature) {
+    Features features = Features.installed().with(feature);
+    table =
+        SimNode.table(
+            AllCommands.shardInLog(),
+            builder -> feature.commands(new ValueLimits()).forEach(builder::include));
+    prepareKeyspaces(empty -> features.attach(empty).features().set(FeatureVersion.LATEST));
   }
 
   Keyspaces prepared(Keyspaces empty) {
