@@ -46,6 +46,8 @@ public enum CommandFlag {
   CHANGES_CATALOG,
   /** A replication source may send it although it is no write, as Redis did before 7.0. */
   FROM_SOURCE,
+  /** Its effects are sent to a shard that imports slots, but not to an external replica. */
+  ENGRAM_ONLY,
   /** Has an effect that no other flag shows, so the endpoint never sends it twice. */
   NOT_REPEATABLE,
   /** Its first argument is a channel, for which the user needs permission. */

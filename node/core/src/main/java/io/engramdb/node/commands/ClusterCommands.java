@@ -1,6 +1,7 @@
 package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.ADMIN;
+import static io.engramdb.node.command.CommandFlag.ENGRAM_ONLY;
 import static io.engramdb.node.command.CommandFlag.LISTS_KEYS;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
@@ -133,7 +134,7 @@ public final class ClusterCommands implements CommandFamily {
         .add(ON_ANCHOR);
     table.other("slaves", "3.0.0", 3, inCluster(this::replicas)).flags(ADMIN, STALE).add(ON_ANCHOR);
     table.other("shards", "7.0.0", 2, inCluster(this::shards)).flags(STALE).add(ON_ANCHOR);
-    table.other("slots", "3.0.0", 2, this::slots).flags(STALE).add(ON_ANCHOR);
+    table.other("slots", "3.0.0", 2, this::slots).flags(STALE, ENGRAM_ONLY).add(ON_ANCHOR);
     table
         .other("slot-stats", "8.2.0", -4, inCluster(SlotStats::reply))
         .flags(LOADING, STALE)

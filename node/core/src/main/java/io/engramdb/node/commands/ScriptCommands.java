@@ -1,6 +1,7 @@
 package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.ALLOW_BUSY;
+import static io.engramdb.node.command.CommandFlag.ENGRAM_ONLY;
 import static io.engramdb.node.command.CommandFlag.FROM_SOURCE;
 import static io.engramdb.node.command.CommandFlag.MAY_REPLICATE;
 import static io.engramdb.node.command.CommandFlag.MOVABLE_KEYS;
@@ -94,7 +95,7 @@ public final class ScriptCommands implements CommandFamily {
     table.within(script);
     table
         .other("load", "2.6.0", 3, this::load)
-        .flags(NOSCRIPT, STALE, FROM_SOURCE)
+        .flags(NOSCRIPT, STALE, FROM_SOURCE, ENGRAM_ONLY)
         .add(KEYLESS, Routing.allShards(FIRST), MemoryCost.STORED);
     table
         .other("exists", "2.6.0", -3, this::exists)
@@ -106,7 +107,7 @@ public final class ScriptCommands implements CommandFamily {
         .add(KEYLESS, Routing.allShards(ANY_SUCCESS));
     table
         .other("flush", "2.6.0", -2, this::flush)
-        .flags(NOSCRIPT, FROM_SOURCE, NOT_REPEATABLE)
+        .flags(NOSCRIPT, FROM_SOURCE, ENGRAM_ONLY, NOT_REPEATABLE)
         .add(KEYLESS, Routing.allShards(FIRST));
     table
         .other("kill", "2.6.0", 2, this::kill)

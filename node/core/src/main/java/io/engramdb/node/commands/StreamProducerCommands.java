@@ -1,6 +1,7 @@
 package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
+import static io.engramdb.node.command.CommandFlag.ENGRAM_ONLY;
 import static io.engramdb.node.command.CommandFlag.FAST;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
@@ -64,11 +65,11 @@ final class StreamProducerCommands implements CommandFamily {
     List<KeySpec> update = List.of(KeySpec.key(1).with(RW, UPDATE));
     table
         .write("xcfgset", "8.6.0", -2, update, EFFECTS, this::xCfgSet)
-        .flags(FAST)
+        .flags(FAST, ENGRAM_ONLY)
         .add(CHANGES, KeyEvents.NONE);
     table
         .write("xidmprecord", "8.6.2", 5, update, VERBATIM, StreamProducerCommands::xIdmpRecord)
-        .flags(DENYOOM, FAST)
+        .flags(DENYOOM, FAST, ENGRAM_ONLY)
         .add(STORES, KeyEvents.NONE);
   }
 

@@ -1,7 +1,9 @@
 package io.engramdb.node.feed;
 
-import io.engramdb.node.base.FeatureMarker;
-import io.engramdb.node.engine.StateChange;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandFlag;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.rdb.ValueDump;
@@ -13,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /**
  * Says effects as Redis replicates them: requests of RESP, with SELECT where the database changes,
@@ -31,9 +32,6 @@ final class ReplicaCommands {
       super(message);
     }
   }
-
-  /** Each shard has its own users, source and feature states. */
-  private static final Set<String> OWN = Set.of("ACL", "REPLICAOF", StateChange.EFFECT);
 
   private static final String RESTORE = "RESTORE";
   private static final int FOOTER_BYTES = 10;
@@ -53,6 +51,7 @@ final class ReplicaCommands {
 
   private long piecesBytes;
 
+  private final CommandTable table;
   private final boolean fieldsExpire;
   private final boolean ofThisMake;
   private final ModuleTypes moduleTypes;
@@ -64,7 +63,9 @@ final class ReplicaCommands {
    * @param fieldsExpire it knows times to live of hash fields
    * @param ofThisMake it takes effects as they are, those about slots as well
    */
-  ReplicaCommands(boolean fieldsExpire, boolean ofThisMake, ModuleTypes moduleTypes) {
+  ReplicaCommands(
+      CommandTable table, boolean fieldsExpire, boolean ofThisMake, ModuleTypes moduleTypes) {
+    this.table = table;
     this.moduleTypes = moduleTypes;
     this.fieldsExpire = fieldsExpire;
     this.ofThisMake = ofThisMake;
@@ -139,18 +140,16 @@ final class ReplicaCommands {
 
   /** In commands of Redis 7.0, or if fields may expire, of 7.4. */
   private void translate(Effect effect, List<Effect> to) {
-    String name = name(effect);
     byte[][] words = effect.words();
-    if (FeatureMarker.matches(words[0])) {
+    if (!isSent(words)) {
       return;
     }
-    if (ofThisMake && !OWN.contains(name)) {
+    if (ofThisMake) {
       to.add(effect);
       return;
     }
+    String name = name(effect);
     switch (name) {
-      // Servers of other makes have their own, and their own slots.
-      case "ACL", "SCRIPT", "REPLICAOF", "CLUSTER", StateChange.EFFECT -> {}
       case RESTORE -> to.add(new Effect(effect.database(), restore(words)));
       case "HPEXPIREAT", "HPERSIST" -> {
         requireFieldTimes(name);
@@ -159,11 +158,19 @@ final class ReplicaCommands {
       // Both end in FIELDS, a count, and what it counts.
       case "HGETDEL" -> to.add(with(effect, "HDEL", 4));
       case "HSETEX" -> setFields(effect, to);
-      case "XCFGSET", "XIDMPRECORD" -> {}
       case "XADD" -> to.add(is(words[2], "IDMP") ? with(effect, "XADD", 5) : effect);
       case "XNACK" -> to.add(new Effect(effect.database(), release(words)));
       default -> to.add(effect);
     }
+  }
+
+  /** Each shard has its own users, source, feature version and states. The last two have no row. */
+  private boolean isSent(byte[][] words) {
+    CommandSpec spec = table.find(words[0], 0, words[0].length);
+    if (spec != null && spec.isContainer()) {
+      spec = table.resolve(Args.of(words[0], words[1]));
+    }
+    return spec != null && !spec.isLogged() && (ofThisMake || !spec.has(CommandFlag.ENGRAM_ONLY));
   }
 
   private static boolean is(byte[] word, String upperCase) {

@@ -2,6 +2,7 @@ package io.engramdb.node.feed;
 
 import io.engramdb.node.checkpoint.ShardSnapshotter;
 import io.engramdb.node.checkpoint.SlotExport;
+import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.rdb.RdbTee;
@@ -45,6 +46,9 @@ public final class ReplicaFeed {
 
   /** What it needs of its node; any thread. */
   public interface Member {
+    /** The table with which the shard replays its log. */
+    CommandTable commands();
+
     /** Newest index whose effect memory holds, acknowledged or not. */
     long appliedIndex();
 
@@ -141,7 +145,7 @@ public final class ReplicaFeed {
   private final Request request;
   private final String replicationId;
   private final EffectReader effects = new EffectReader();
-  private ReplicaCommands commands = new ReplicaCommands(false, false, ModuleTypes.NONE);
+  private ReplicaCommands commands;
   private final StreamMarks marks = new StreamMarks();
   private long aliveNs;
 
@@ -168,6 +172,7 @@ public final class ReplicaFeed {
     this.workers = workers;
     aliveNs = workers.nanoTime();
     this.member = member;
+    commands = new ReplicaCommands(member.commands(), false, false, ModuleTypes.NONE);
     this.peer = peer;
     this.request = request;
     this.replicationId = replicationId;
@@ -314,7 +319,8 @@ public final class ReplicaFeed {
       // read,
       // does not matter.
       boolean expires = !request.slots && fieldsExpire(snapshot, file);
-      commands = new ReplicaCommands(expires, request.slots, member.moduleTypes());
+      commands =
+          new ReplicaCommands(member.commands(), expires, request.slots, member.moduleTypes());
       announceFullSync(snapshot.index());
       if (request.endMark) {
         String mark = mark(snapshot);
@@ -333,7 +339,7 @@ public final class ReplicaFeed {
 
   private LogCursor sendExport(SlotExport export) throws IOException, InterruptedException {
     try (FileChannel file = awaitFile(export)) {
-      commands = new ReplicaCommands(true, true, member.moduleTypes());
+      commands = new ReplicaCommands(member.commands(), true, true, member.moduleTypes());
       announceFullSync(export.pin().index());
       send("$" + file.size() + "\r\n");
       InputStream in = Channels.newInputStream(file);

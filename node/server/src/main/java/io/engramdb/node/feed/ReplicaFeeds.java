@@ -5,6 +5,7 @@ import io.engramdb.node.checkpoint.BackgroundReservation;
 import io.engramdb.node.checkpoint.Genesis;
 import io.engramdb.node.checkpoint.SnapshotSettings;
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.PushMessage;
 import io.engramdb.node.command.ReplicaState;
@@ -284,6 +285,7 @@ public final class ReplicaFeeds implements AutoCloseable {
   private final class Node implements ReplicaFeed.Member {
     private final Genesis genesis;
     private final BackgroundReservation memory;
+    private final CommandTable commands = durable.shard().commandTable();
 
     Node(Genesis genesis, BackgroundReservation memory) {
       this.genesis = genesis;
@@ -293,6 +295,11 @@ public final class ReplicaFeeds implements AutoCloseable {
     @Override
     public ModuleTypes moduleTypes() {
       return features.valueTypes();
+    }
+
+    @Override
+    public CommandTable commands() {
+      return commands;
     }
 
     @Override

@@ -27,7 +27,6 @@ import io.engramdb.node.command.Replication;
 import io.engramdb.node.command.ReplyMerge;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Traits;
-import io.engramdb.node.script.ScriptHost;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -39,7 +38,7 @@ import org.junit.jupiter.api.function.Executable;
 @NullMarked
 class CommandTraitsTest {
   private static final CommandHandler NOTHING = (_, _, _) -> {};
-  private static final CommandTable FULL = fullTable();
+  private static final CommandTable FULL = FullTable.build();
 
   private final CommandTable.Builder table =
       new CommandTable.Builder().group(CommandGroup.MODULE, FeatureVersion.EXTENSIONS);
@@ -117,15 +116,6 @@ class CommandTraitsTest {
     assertEquals(List.of(5), secrets("CONFIG SET maxmemory 1 masterauth password"));
     assertEquals(List.of(7, 8), secrets("MIGRATE host 1 auth 0 9 AUTH2 user password COPY"));
     assertEquals(List.of(), secrets("SET auth password"));
-  }
-
-  private static CommandTable fullTable() {
-    ScriptHost scripts = new ScriptHost();
-    try {
-      return new MeteredShard(1 << 30, false, scripts).table;
-    } finally {
-      scripts.close();
-    }
   }
 
   private static int coldReads(String request) {

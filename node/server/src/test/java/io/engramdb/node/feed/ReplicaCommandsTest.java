@@ -1,8 +1,12 @@
 package io.engramdb.node.feed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.commands.FullTable;
 import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.shard.EffectReader.Effect;
@@ -14,16 +18,34 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @NullMarked
 class ReplicaCommandsTest {
+  private static final CommandTable TABLE = FullTable.build();
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void noExternalReplicaReceivesTheCatalog(boolean isEngram) {
-    byte[][] words =
-        Stream.of(StateChange.EFFECT, "catalog", "row")
-            .map(word -> Bytes.utf8(word).array())
-            .toArray(byte[][]::new);
-    ReplicaCommands commands = new ReplicaCommands(true, isEngram, ModuleTypes.NONE);
+    assertFalse(isSent(isEngram, StateChange.EFFECT, "catalog", "row"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theRowOfAnEffectDecidesWhoReceivesIt(boolean isEngram) {
+    assertTrue(isSent(isEngram, "SET", "k", "v"));
+    assertTrue(isSent(isEngram, "PFCOUNT", "k"));
+    assertTrue(isSent(isEngram, "FUNCTION", "FLUSH"));
+    assertFalse(isSent(isEngram, "acl", "SETUSER", "u"));
+    assertFalse(isSent(isEngram, "acl", "DELUSER", "u"));
+    assertFalse(isSent(isEngram, "REPLICAOF", "NO", "ONE"));
+    assertEquals(isEngram, isSent(isEngram, "script", "load", "return 1"));
+    assertEquals(isEngram, isSent(isEngram, "script", "flush"));
+    assertEquals(isEngram, isSent(isEngram, "CLUSTER", "SLOTS", "0-1"));
+    assertEquals(isEngram, isSent(isEngram, "XCFGSET", "k"));
+    assertEquals(isEngram, isSent(isEngram, "XIDMPRECORD", "k", "p", "i", "1-1"));
+  }
+
+  private static boolean isSent(boolean isEngram, String... effect) {
+    byte[][] words = Stream.of(effect).map(word -> Bytes.utf8(word).array()).toArray(byte[][]::new);
+    ReplicaCommands commands = new ReplicaCommands(TABLE, true, isEngram, ModuleTypes.NONE);
     commands.say(List.of(new Effect(0, words)));
-    assertEquals(0, commands.sizeBytes());
+    return commands.sizeBytes() > 0;
   }
 }

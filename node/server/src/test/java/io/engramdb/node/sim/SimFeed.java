@@ -2,6 +2,7 @@ package io.engramdb.node.sim;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.commands.CommandKeys;
 import io.engramdb.node.engine.value.ModuleTypes;
@@ -17,6 +18,11 @@ import java.util.function.Function;
 
 /** Connects a real {@link ReplicaFeed} to a simulated source and an importer's connection. */
 record SimFeed(SimNode node, ClientState client) implements ReplicaFeed.Member, ReplicaFeed.Peer {
+
+  @Override
+  public CommandTable commands() {
+    return node.durable().shard().commandTable();
+  }
 
   void start(Function<byte[][], List<byte[]>> keysOf) {
     SlotSet slots = client.replica.slotFilter;
