@@ -24,7 +24,8 @@ public enum AclCategory {
   DANGEROUS,
   CONNECTION,
   TRANSACTION,
-  SCRIPTING;
+  SCRIPTING,
+  JSON;
 
   private final String wireName = name().toLowerCase(Locale.ROOT);
 

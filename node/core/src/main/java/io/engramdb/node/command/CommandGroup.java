@@ -22,6 +22,7 @@ public enum CommandGroup {
   GEO(AclCategory.GEO),
   STREAM(AclCategory.STREAM),
   BITMAP(AclCategory.BITMAP),
+  JSON(AclCategory.JSON),
   /** For features without a group of their own. */
   MODULE(null);
 

@@ -13,7 +13,9 @@ public enum EventClass {
   STREAM('t'),
   MODULE('d'),
   MISSED('m'),
-  NEW('n');
+  NEW('n'),
+  /** For events that Redis' module sends in one of these classes and Valkey's in the other. */
+  MODULE_OR_GENERIC('d');
 
   private final char letter;
 
@@ -35,6 +37,6 @@ public enum EventClass {
         bits |= each.bit();
       }
     }
-    return bits;
+    return (bits & GENERIC.bit()) == 0 ? bits : bits | MODULE_OR_GENERIC.bit();
   }
 }

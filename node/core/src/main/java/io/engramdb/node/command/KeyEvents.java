@@ -38,6 +38,8 @@ public record KeyEvents(Shape shape, EventClass group, Function<Args, String> na
     EXPIRY,
     /** The event for each changed key, then {@code del} if the key is gone. */
     EACH_KEY,
+    /** The event for each changed key, and nothing more if the key is gone. */
+    EVENT_ONLY,
     /** Only the events that the handler announces, then {@code del} if the key is gone. */
     ANNOUNCED,
     /** As {@link #EACH_KEY}, but only {@code del} for a key that is gone. */

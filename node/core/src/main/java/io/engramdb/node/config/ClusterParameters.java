@@ -24,6 +24,8 @@ public final class ClusterParameters {
           "iam-access-keys",
           "iam-cluster-name",
           "iam-users",
+          "json.max-document-size",
+          "json.max-path-limit",
           "lfu-decay-time",
           "lfu-log-factor",
           "linearizable-read-timeout-ms",

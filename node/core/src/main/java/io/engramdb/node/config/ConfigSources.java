@@ -105,6 +105,8 @@ public final class ConfigSources {
                         .substring(VARIABLE_PREFIX.length())
                         .toLowerCase(Locale.ROOT)
                         .replace('_', '-');
+                // A variable cannot hold the dot of a name such as json.max-path-limit.
+                name = table.find(name) != null ? name : name.replaceFirst("-", ".");
                 if (table.find(name) != null) {
                   settings.add(new Setting("environment variable " + variable, name, value));
                 }

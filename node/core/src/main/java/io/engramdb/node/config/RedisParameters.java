@@ -247,6 +247,8 @@ final class RedisParameters {
     t.integer("stream-idmp-maxsize", 100, 1, 10_000);
     t.memory("stream-node-max-bytes", 4096, 0, LONG);
     t.integer("stream-node-max-entries", 100, 0, LONG);
+    t.memory("json.max-document-size", 64L << 20, 0, LONG);
+    t.integer("json.max-path-limit", 128, 1, 512);
   }
 
   private static void limits(ConfigTable.Builder t) {

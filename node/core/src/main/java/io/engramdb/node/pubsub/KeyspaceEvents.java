@@ -229,6 +229,10 @@ final class KeyspaceEvents implements KeyChangeListener {
         }
         tellGone(place, changes);
       }
+      case EVENT_ONLY -> {
+        tellNew(place, changes);
+        tell(rule.group(), rule.event(args), place);
+      }
       case STORE -> {
         if (!changes.gone) {
           // What is there is written over, even if the keyspace sees it go and come.

@@ -35,6 +35,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record MemorySample(String template, String error, long garbageBytes) {
   private static final String STREAM = "[ XADD key #-1 f e# ; ] XGROUP CREATE key g 0";
+  private static final String JSON_ELEMENT = "{\"n\":#,\"b\":true,\"s\":\"$v\",\"a\":[1,2,3]}";
 
   static final Map<String, String> FIXTURES =
       Map.of(
@@ -45,6 +46,7 @@ record MemorySample(String template, String error, long garbageBytes) {
           "places", "GEOADD key [ 1.# 1.# e# ]",
           "hash", "HSET key [ e# e# ]",
           "expiring", "HSETEX key EX 9999 FIELDS $n [ e# e# ]",
+          "json", "JSON.SET key $ [] ; JSON.ARRAPPEND key $ [ " + JSON_ELEMENT + " ]",
           "stream", STREAM,
           "busy", STREAM + " ; XREADGROUP GROUP g first STREAMS key >");
 

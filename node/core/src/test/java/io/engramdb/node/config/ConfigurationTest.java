@@ -53,6 +53,12 @@ class ConfigurationTest {
   }
 
   @Test
+  void aVariableSetsADirectiveWithADot() throws Exception {
+    Configuration configuration = load("", Map.of("ENGRAM_JSON_MAX_PATH_LIMIT", "7"));
+    assertEquals(7, configuration.number("json.max-path-limit"));
+  }
+
+  @Test
   void flagsWinOverEnvironmentAndEnvironmentOverFile() throws Exception {
     Configuration configuration =
         load(

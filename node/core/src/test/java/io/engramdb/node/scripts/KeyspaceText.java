@@ -4,11 +4,13 @@ import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.ListValue;
+import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.SetValue;
 import io.engramdb.node.engine.value.SortedSetValue;
 import io.engramdb.node.engine.value.StreamValue;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.rdb.ValueDump;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -45,6 +47,10 @@ final class KeyspaceText {
   private static String content(Value value) {
     if (value instanceof StringValue string) {
       return Reply.quote(latin1(string.array(), string.length()));
+    }
+    if (value instanceof ModuleValue) {
+      byte[] payload = ValueDump.encode(value);
+      return "module " + Reply.quote(latin1(payload, payload.length));
     }
     if (value instanceof HashValue hash) {
       TreeMap<String, String> fields = new TreeMap<>();

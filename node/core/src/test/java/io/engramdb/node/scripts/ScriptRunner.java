@@ -3,6 +3,7 @@ package io.engramdb.node.scripts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.KeyspaceValidator;
 import io.engramdb.node.engine.value.ValueLimits;
@@ -51,6 +52,7 @@ final class ScriptRunner {
     for (Block block : file.blocks) {
       long start = startOf(block);
       shard = new TestShard(mode.protocol, start, SEED);
+      shard.keyspaces().features().set(FeatureVersion.LATEST);
       for (Step step : block.steps()) {
         switch (step) {
           case Directive directive -> {

@@ -59,7 +59,7 @@ final class TestShard {
 
   private final ValueLimits limits = new ValueLimits();
   private final CommandTable table;
-  private final Keyspaces keyspaces = new Keyspaces(DATABASES, null);
+  private final Keyspaces keyspaces = Features.installed().attach(new Keyspaces(DATABASES, null));
   private final ManualScheduler scheduler;
   private final Log log = new Log();
   private final NodeMetrics metrics = new NodeMetrics();
@@ -277,7 +277,7 @@ final class TestShard {
 
   /** The keyspaces that a replica has after all committed records. */
   Keyspaces replayed() {
-    Keyspaces replica = new Keyspaces(DATABASES, null);
+    Keyspaces replica = Features.installed().attach(new Keyspaces(DATABASES, null));
     ReplayExecutor replay = new ReplayExecutor(table, replica);
     for (byte[] record : log.records) {
       replay.apply(EPOCH, record);
@@ -291,7 +291,7 @@ final class TestShard {
    */
   Keyspaces replayed(ValueLimits itsLimits, Random random) {
     CommandTable itsTable = table(itsLimits);
-    Keyspaces replica = new Keyspaces(DATABASES, null);
+    Keyspaces replica = Features.installed().attach(new Keyspaces(DATABASES, null));
     ReplayExecutor replay = new ReplayExecutor(itsTable, replica);
     for (byte[] record : log.records) {
       replay.apply(EPOCH, record);
@@ -308,7 +308,7 @@ final class TestShard {
 
   /** What a snapshot keeps: each value as it is written, and made anew from that. */
   private static Keyspaces restored(Keyspaces from, ValueLimits limits) {
-    Keyspaces fresh = new Keyspaces(DATABASES, null);
+    Keyspaces fresh = Features.installed().attach(new Keyspaces(DATABASES, null));
     fresh.beginCommand(0, ExpiryMode.REPLAY, false);
     for (int i = 0; i < from.count(); i++) {
       Keyspace old = from.database(i);

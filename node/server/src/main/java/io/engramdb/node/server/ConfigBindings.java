@@ -48,6 +48,8 @@ final class ConfigBindings {
     scope.followNumber("stream-node-max-bytes", size -> limits.streamBlockBytes = size);
     scope.followNumber("stream-node-max-entries", n -> limits.streamBlockEntries = n);
     scope.followNumber("hll-sparse-max-bytes", size -> limits.hyperLogLogSparseBytes = size);
+    followLimit("json.max-path-limit", n -> limits.jsonDepth = n);
+    scope.followNumber("json.max-document-size", bytes -> limits.jsonDocumentBytes = bytes);
     scope.followNumber("proto-max-bulk-len", bytes -> limits.stringBytes = bytes);
   }
 

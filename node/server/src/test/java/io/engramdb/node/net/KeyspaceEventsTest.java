@@ -116,6 +116,28 @@ class KeyspaceEventsTest {
     }
   }
 
+  @Test
+  void jsonChangesSendTheirEventsInEitherClass() throws Exception {
+    try (RespSocket client = new RespSocket(local.port);
+        RespSocket listener = new RespSocket(local.port)) {
+      listener.ask("hello 3");
+      listener.ask("psubscribe __key*");
+      for (String letters : List.of("KEd", "KEg", "KEA")) {
+        configure(letters);
+        assertTold(
+            client,
+            listener,
+            new Row("json.mset a $ [1] b $ 2", List.of("json.mset a", "json.mset b")),
+            new Row("json.set a $ 1 nx", List.of()),
+            new Row("json.arrpop a", List.of("json.arrpop a")),
+            new Row("json.arrpop a", List.of()),
+            new Row("json.forget a", List.of("json.del a")));
+      }
+      configure("KE$");
+      assertTold(client, listener, new Row("json.set a $ 1", List.of()));
+    }
+  }
+
   private static void assertTold(RespSocket client, RespSocket listener, Row... wanted)
       throws Exception {
     List<Row> told = new ArrayList<>();

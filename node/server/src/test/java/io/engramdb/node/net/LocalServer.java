@@ -1,5 +1,6 @@
 package io.engramdb.node.net;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandTable;
@@ -9,6 +10,7 @@ import io.engramdb.node.commands.AllCommands;
 import io.engramdb.node.commands.TransactionCommands;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.metrics.NodeMetrics;
 import io.engramdb.node.pubsub.MessageHub;
 import io.engramdb.node.pubsub.MessageRelay;
@@ -111,10 +113,10 @@ final class LocalServer implements AutoCloseable {
     CommandTable built = table.build();
     users.speakOf(built);
     ShardScheduler scheduler = new LoopScheduler();
+    Keyspaces keyspaces = Features.installed().attach(new Keyspaces(16, null));
+    keyspaces.features().set(FeatureVersion.LATEST);
     shard =
-        new Shard(
-            new Shard.Parts(
-                new Keyspaces(16, null), log, scheduler, new Random(1), metrics, 250, budget));
+        new Shard(new Shard.Parts(keyspaces, log, scheduler, new Random(1), metrics, 250, budget));
     log.serve(shard);
     shard.start(
         new CommandSet(

@@ -63,6 +63,7 @@ class LayeringTest {
           Map.entry("node.feature", with(engine(), "node.command")),
           Map.entry(
               "node.extension", List.of("node.command", "node.feature", "node.peer", "node.shard")),
+          Map.entry("node.json", with(engine(), "node.command", "node.commands", "node.feature")),
           Map.entry("node.metrics", List.of("node.command")),
           Map.entry("node.rdb", with(engine(), "snapshot.rdb")),
           Map.entry("node.security", List.of("node.command", "snapshot.objects")),

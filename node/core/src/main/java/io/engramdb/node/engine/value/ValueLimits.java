@@ -49,6 +49,12 @@ public final class ValueLimits {
   /** Bytes of a sparse HyperLogLog at most (hll-sparse-max-bytes). */
   public volatile long hyperLogLogSparseBytes = 3000;
 
+  /** The deepest nesting that a write may give a JSON document (json.max-path-limit). */
+  public volatile int jsonDepth = 128;
+
+  /** The text that a JSON document may grow to, in bytes (json.max-document-size); 0: any. */
+  public volatile long jsonDocumentBytes = 64L << 20;
+
   /**
    * Bytes that a string may grow to (proto-max-bulk-len); never more than {@link
    * StringValue#MAX_BYTES}.

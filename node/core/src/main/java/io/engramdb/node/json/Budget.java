@@ -1,0 +1,139 @@
+package io.engramdb.node.json;
+
+import io.engramdb.node.base.HeapCost;
+import java.util.Arrays;
+import java.util.function.LongConsumer;
+
+/**
+ * Bounds the work and the memory of one command. A step is about the work of visiting one value.
+ * The allowance grows with the request and the documents, so that any few passes over them fit.
+ */
+final class Budget {
+  /** The longest text of any document or reply. */
+  static final int MAX_TEXT_BYTES = 1 << 30;
+
+  static final long BASE_STEPS = 8_000_000;
+  private static final int STEPS_PER_INPUT_BYTE = 4;
+  private static final int SCANNED_BYTES_PER_STEP = 32;
+  private static final int ALLOCATED_BYTES_PER_STEP = 16;
+
+  /** Repeated selectors can match more nodes than a document has, but only this many more. */
+  private static final long BASE_MATCHES = 250_000;
+
+  private static final int TRANSITIONS_PER_STEP = 4;
+
+  /** Stops an expensive regular expression long before it has spent a large document's steps. */
+  private static final int TRANSITIONS_PER_CHARACTER = 256;
+
+  private static final long UNLIMITED = Long.MAX_VALUE / 2;
+
+  final Layout layout;
+  private final LongConsumer memory;
+  private long steps;
+  private long maxMatches;
+  private long spareTransitions;
+  private long uncountedTransitions;
+  private long heldBytes;
+  private long grantedBytes;
+
+  /**
+   * Creates a budget.
+   *
+   * @param memory receives each rise of the peak of held bytes, and may throw
+   * @param boundsWork false for replay, which must succeed wherever the primary did
+   */
+  Budget(Layout layout, LongConsumer memory, boolean boundsWork) {
+    this.layout = layout;
+    this.memory = memory;
+    steps = boundsWork ? BASE_STEPS : UNLIMITED;
+    spareTransitions = steps;
+    maxMatches = boundsWork ? BASE_MATCHES : UNLIMITED;
+  }
+
+  static Budget unlimited() {
+    return new Budget(Layout.DEFAULT, _ -> {}, false);
+  }
+
+  /** Allows the work for a document or request of that length. */
+  void allowInput(long bytes) {
+    steps += STEPS_PER_INPUT_BYTE * bytes;
+    maxMatches += bytes;
+  }
+
+  /** Allows work that is proportional to work already counted. */
+  void allowSteps(long count) {
+    steps += count;
+  }
+
+  boolean hasSteps(long count) {
+    return count <= steps;
+  }
+
+  void step(long count) {
+    steps -= count;
+    if (steps < 0) {
+      throw JsonErrors.TOO_MUCH_WORK;
+    }
+  }
+
+  /** Counts one step, and the reading of that much text. */
+  void scanned(long bytes) {
+    step(1 + bytes / SCANNED_BYTES_PER_STEP);
+  }
+
+  /** Counts the transitions that an automaton has made for one character. */
+  void matchedCharacter(long transitions) {
+    spareTransitions += TRANSITIONS_PER_CHARACTER - transitions;
+    if (spareTransitions < 0) {
+      throw JsonErrors.REGEX_TOO_SLOW;
+    }
+    uncountedTransitions += transitions;
+    step(uncountedTransitions / TRANSITIONS_PER_STEP);
+    uncountedTransitions %= TRANSITIONS_PER_STEP;
+  }
+
+  void checkMatches(int count) {
+    if (count > maxMatches) {
+      throw JsonErrors.TOO_MANY_MATCHES;
+    }
+  }
+
+  /** Requests memory, which stays held until it is released or the command ends. */
+  void reserve(long bytes) {
+    heldBytes += bytes;
+    if (heldBytes > grantedBytes) {
+      memory.accept(heldBytes - grantedBytes);
+      grantedBytes = heldBytes;
+    }
+  }
+
+  void release(long bytes) {
+    heldBytes -= bytes;
+  }
+
+  long heldBytes() {
+    return heldBytes;
+  }
+
+  /** Releases what was reserved since {@link #heldBytes} returned the mark. */
+  void releaseTo(long mark) {
+    heldBytes = mark;
+  }
+
+  /** Returns a new array, after counting the work of filling it and reserving its memory. */
+  byte[] allocate(long length) {
+    if (length > MAX_TEXT_BYTES) {
+      throw JsonErrors.RESULT_TOO_LARGE;
+    }
+    step(length / ALLOCATED_BYTES_PER_STEP);
+    reserve(HeapCost.ofArray(length));
+    return new byte[(int) length];
+  }
+
+  /** As {@link #allocate}, filled from a range. */
+  byte[] copy(byte[] source, int from, int to) {
+    step((to - from) / ALLOCATED_BYTES_PER_STEP);
+    reserve(HeapCost.ofArray(to - from));
+    return Arrays.copyOfRange(source, from, to);
+  }
+}

@@ -1,0 +1,107 @@
+package io.engramdb.node.json;
+
+import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.base.Invariant;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.engine.value.ModuleInput;
+import io.engramdb.node.engine.value.ModuleOutput;
+import io.engramdb.node.engine.value.ModuleType;
+import io.engramdb.node.engine.value.ModuleValue;
+import java.io.IOException;
+import java.util.function.LongConsumer;
+
+/**
+ * The value of a JSON key. It is immutable: a command replaces the key's document, so a snapshot or
+ * an index may keep reading the old one.
+ */
+public final class JsonDocument extends ModuleValue {
+  /** RDB encoding 3 is the text as one string. RedisJSON and valkey-json both load it. */
+  private static final int TEXT_ENCODING = 3;
+
+  static final ModuleType TYPE =
+      new ModuleType("ReJSON-RL", TEXT_ENCODING, FeatureVersion.EXTENSIONS, JsonDocument::load);
+
+  private static final int OBJECT_BYTES = 16;
+
+  /** The bare array of a small document, which saves an object and a cache miss; else a Json. */
+  private final Object root;
+
+  JsonDocument(Json value) {
+    if (value instanceof JsonText text) {
+      root = text.length() == text.bytes.length ? text.bytes : text.text();
+    } else {
+      root = value;
+    }
+  }
+
+  /**
+   * Parses JSON text. The configured limits do not apply, because stored data must always load.
+   *
+   * @param reserve receives requests for memory, and may throw
+   * @throws IOException if the text is not valid JSON, or is nested more deeply than any setting
+   *     allows
+   */
+  public static JsonDocument parse(byte[] text, int offset, int length, LongConsumer reserve)
+      throws IOException {
+    Budget budget = new Budget(Layout.DEFAULT, reserve, false);
+    try {
+      if (length > Budget.MAX_TEXT_BYTES) {
+        throw JsonErrors.tooLarge(Budget.MAX_TEXT_BYTES);
+      }
+      JsonText canonical =
+          new JsonParser(text, offset, length, JsonParser.MAX_DEPTH, budget).parse();
+      return new JsonDocument(Packer.pack(canonical, budget));
+    } catch (CommandError invalid) {
+      throw new IOException(invalid.getMessage(), invalid);
+    }
+  }
+
+  private static JsonDocument load(ModuleInput in, int encodingVersion) throws IOException {
+    if (encodingVersion != TEXT_ENCODING) {
+      throw new IOException("the encoding is not supported");
+    }
+    byte[] text = in.readString();
+    return parse(text, 0, text.length, in::reserve);
+  }
+
+  /** The document's value; {@link Json#text} serializes it. */
+  public Json root() {
+    return root instanceof byte[] text ? new JsonText(text) : (Json) root;
+  }
+
+  @Override
+  public ModuleType moduleType() {
+    return TYPE;
+  }
+
+  @Override
+  public void save(ModuleOutput out) {
+    JsonText text = root().flat(Budget.unlimited());
+    out.writeString(text.bytes, text.from, text.length());
+  }
+
+  @Override
+  public long sizeBytes() {
+    return OBJECT_BYTES + root().heapBytes();
+  }
+
+  @Override
+  public JsonDocument copy() {
+    return new JsonDocument(root());
+  }
+
+  @Override
+  public int preload() {
+    return root instanceof byte[] text ? text[0] : 0;
+  }
+
+  @Override
+  public void validate() {
+    Json value = root();
+    byte[] text = new byte[(int) value.textBytes()];
+    Invariant.check(value.writeTo(text, 0) == text.length, "the length of a document is wrong");
+    JsonText parsed =
+        new JsonParser(text, 0, text.length, JsonParser.MAX_DEPTH, Budget.unlimited()).parse();
+    Invariant.check(parsed.hasText(text, 0, text.length), "a document is not canonical");
+  }
+}

@@ -1,0 +1,20 @@
+package io.engramdb.node.json;
+
+import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.engine.value.ModuleType;
+import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.feature.Feature;
+import java.util.List;
+
+/** Registers the JSON commands and the value type {@code ReJSON-RL}. */
+public final class JsonFeature implements Feature {
+  @Override
+  public List<CommandFamily> commands(ValueLimits limits) {
+    return List.of(new JsonCommands(limits, Layout.DEFAULT));
+  }
+
+  @Override
+  public List<ModuleType> valueTypes() {
+    return List.of(JsonDocument.TYPE);
+  }
+}
