@@ -47,6 +47,9 @@ public final class CommandSpec {
   /** Filled by the builder for containers. */
   final List<CommandSpec> subcommands = new ArrayList<>();
 
+  /** Set by the builder. */
+  @Nullable ModuleInfo module;
+
   CommandSpec(
       int number,
       String name,
@@ -275,6 +278,11 @@ public final class CommandSpec {
 
   public List<KeySpec> keys() {
     return keys;
+  }
+
+  /** The module that clients know this command from, or null. */
+  public @Nullable ModuleInfo module() {
+    return module;
   }
 
   public CommandGroup group() {

@@ -127,6 +127,18 @@ public final class CommandTable {
     return gated;
   }
 
+  /** The modules with a command that is available under this version. */
+  public List<ModuleInfo> modules(FeatureVersion current) {
+    List<ModuleInfo> modules = new ArrayList<>();
+    for (CommandSpec spec : topLevel) {
+      ModuleInfo module = spec.module;
+      if (module != null && spec.isAvailableUnder(current) && !modules.contains(module)) {
+        modules.add(module);
+      }
+    }
+    return modules;
+  }
+
   /** Commands without subcommands. */
   public List<CommandSpec> topLevel() {
     return topLevel;
@@ -227,6 +239,14 @@ public final class CommandTable {
       version = null;
       container = null;
       family.register(this);
+      return this;
+    }
+
+    /** As {@link #include(CommandFamily)}, and marks the rows as commands of that module. */
+    public Builder include(CommandFamily family, @Nullable ModuleInfo module) {
+      int first = rows.size();
+      include(family);
+      rows.subList(first, rows.size()).forEach(spec -> spec.module = module);
       return this;
     }
 

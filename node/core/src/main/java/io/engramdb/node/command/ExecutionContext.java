@@ -67,6 +67,11 @@ public interface ExecutionContext {
   /** Whether committed effects are executed again, with nobody to answer. */
   boolean replaying();
 
+  /** Whether the command has already run on a replication source or the source of a slot move. */
+  default boolean fromSource() {
+    return false;
+  }
+
   /** Whether what has expired stays until a command removes it: somebody else says when. */
   default boolean keepsExpired() {
     return replaying();

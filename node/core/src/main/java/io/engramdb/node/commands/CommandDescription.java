@@ -1,5 +1,6 @@
 package io.engramdb.node.commands;
 
+import io.engramdb.node.command.ModuleInfo;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.engramdb.node.command.AclCategory;
 import io.engramdb.node.command.CommandFlag;
@@ -30,9 +31,12 @@ final class CommandDescription {
     reply.bulk(spec.fullName());
     reply.integer(spec.arity());
     List<CommandFlag> flags = spec.flags().stream().filter(CommandFlag::isShown).toList();
-    reply.set(flags.size());
+    reply.set(flags.size() + (spec.module() == null ? 0 : 1));
     for (CommandFlag flag : flags) {
       reply.simple(flag.wireName());
+    }
+    if (spec.module() != null) {
+      reply.simple("module");
     }
     reply.integer(range.first);
     reply.integer(range.last);
@@ -140,6 +144,9 @@ final class CommandDescription {
     text(reply, "since", spec.since());
     pairs += optionalText(reply, "group", field(document, "group", spec.group().wireName()));
     pairs += optionalText(reply, "complexity", field(document, "complexity", ""));
+    if (spec.module() instanceof ModuleInfo module) {
+      pairs += optionalText(reply, "module", module.name());
+    }
     pairs += statuses(reply, "doc_flags", elements(document, "doc_flags"));
     pairs += optionalText(reply, "deprecated_since", field(document, "deprecated_since", ""));
     pairs += optionalText(reply, "replaced_by", field(document, "replaced_by", ""));

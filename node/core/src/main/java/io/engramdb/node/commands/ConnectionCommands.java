@@ -11,6 +11,7 @@ import static io.engramdb.node.command.CommandFlag.WHILE_SUBSCRIBED;
 import static io.engramdb.node.command.Traits.KEYLESS;
 import static io.engramdb.node.command.Traits.ON_ANCHOR;
 
+import java.util.List;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.AclCategory;
@@ -245,10 +246,11 @@ public final class ConnectionCommands implements CommandFamily {
     if (protocol > 0) {
       client.protocol = (int) protocol;
     }
-    introduce(client, reply.inProtocol(client.protocol));
+    introduce(context, reply.inProtocol(client.protocol));
   }
 
-  private void introduce(ClientState client, ReplyWriter reply) {
+  private void introduce(ExecutionContext context, ReplyWriter reply) {
+    ClientState client = context.client();
     String zone = status.self().zone();
     reply.map(client.onSentinelPort ? 6 : zone.isEmpty() ? 7 : 8);
     reply.bulk("server");
@@ -268,7 +270,9 @@ public final class ConnectionCommands implements CommandFamily {
       reply.bulk(status.isPrimary() ? "master" : "replica");
     }
     reply.bulk("modules");
-    reply.array(0);
+    ModuleListing.write(
+        client.onSentinelPort ? List.of() : ModuleListing.available(users.rules().table(), context),
+        reply);
     if (!zone.isEmpty() && !client.onSentinelPort) {
       reply.bulk("availability_zone");
       reply.bulk(zone);

@@ -4,6 +4,7 @@ import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.STALE;
 import static io.engramdb.node.command.Traits.ON_ANCHOR;
 
+import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.AclCategory;
 import io.engramdb.node.command.Args;
@@ -138,13 +139,13 @@ public final class IntrospectionCommands implements CommandFamily {
 
   /** {@code COMMAND LIST [FILTERBY …]}; reply: array of names, subcommands included. */
   private void list(ExecutionContext context, Args args, ReplyWriter reply) {
-    Predicate<CommandSpec> filter = filter(args);
+    Predicate<CommandSpec> filter = filter(context, args);
     List<CommandSpec> shown = table().all().stream().filter(filter).toList();
     reply.array(shown.size());
     shown.forEach(spec -> reply.bulk(spec.fullName()));
   }
 
-  private static Predicate<CommandSpec> filter(Args args) {
+  private Predicate<CommandSpec> filter(ExecutionContext context, Args args) {
     if (args.count() == 2) {
       return spec -> true;
     }
@@ -152,7 +153,12 @@ public final class IntrospectionCommands implements CommandFamily {
       throw CommandError.SYNTAX;
     }
     if (args.is(3, "MODULE")) {
-      return spec -> false;
+      String name = args.text(4);
+      List<ModuleInfo> listed = ModuleListing.available(table(), context);
+      return spec ->
+          spec.module() instanceof ModuleInfo module
+              && module.name().equals(name)
+              && listed.contains(module);
     }
     if (args.is(3, "ACLCAT")) {
       String wanted = args.text(4);

@@ -59,7 +59,7 @@ public final class ServerCommands implements CommandFamily {
       CommandError.err("MODULE command not allowed. This server can't load modules.");
 
   private static final List<String> MODULE_HELP =
-      List.of("LIST", "    The loaded modules; always empty.");
+      List.of("LIST", "    The built-in modules.");
 
   private final ShardServices services;
 
@@ -102,7 +102,7 @@ public final class ServerCommands implements CommandFamily {
         .add(ON_ANCHOR);
     table.within(table.container("module", "4.0.0", -2).add(ON_ANCHOR));
     table
-        .other("list", "4.0.0", 2, (context, args, reply) -> reply.array(0))
+        .other("list", "4.0.0", 2, this::moduleList)
         .flags(ADMIN, NOSCRIPT)
         .add(ON_ANCHOR);
     for (String change : List.of("load", "loadex", "unload")) {
@@ -383,5 +383,10 @@ public final class ServerCommands implements CommandFamily {
       reply.error(SHUTDOWN_FAILED);
       return true;
     }
+  }
+
+  /** {@code MODULE LIST}; reply: array of maps. */
+  private void moduleList(ExecutionContext context, Args args, ReplyWriter reply) {
+    ModuleListing.write(ModuleListing.available(services.table().get(), context), reply);
   }
 }

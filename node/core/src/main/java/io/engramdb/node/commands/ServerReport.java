@@ -1,5 +1,6 @@
 package io.engramdb.node.commands;
 
+import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.base.BuildInfo;
 import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.base.FeatureVersion;
@@ -105,7 +106,7 @@ final class ServerReport {
     section(wanted, "stats", "Stats", this::stats);
     section(wanted, "replication", "Replication", this::replication);
     section(wanted, "cpu", "CPU", this::cpu);
-    section(wanted, "modules", "Modules", () -> {});
+    section(wanted, "modules", "Modules", this::modules);
     section(wanted, "commandstats", "Commandstats", this::commandStats);
     section(wanted, "errorstats", "Errorstats", this::errorStats);
     section(wanted, "latencystats", "Latencystats", this::latencyStats);
@@ -135,12 +136,18 @@ final class ServerReport {
     line("feature_version_supported", FeatureVersion.LATEST.number());
   }
 
+  private void modules() {
+    for (ModuleInfo module : services.table().get().modules(keyspaces.features().current())) {
+      line("module", ModuleListing.infoValue(module));
+    }
+  }
+
   private void section(Set<String> wanted, String name, String title, Runnable content) {
     boolean standard = DEFAULT_SECTIONS.contains(name);
     boolean shown =
         wanted.contains(name)
             || wanted.contains("everything")
-            || (wanted.contains("all") && !name.equals("modules"))
+            || wanted.contains("all")
             || ((wanted.isEmpty() || wanted.contains("default")) && standard);
     if (shown) {
       if (!text.isEmpty()) {

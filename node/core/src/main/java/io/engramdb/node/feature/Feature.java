@@ -1,5 +1,7 @@
 package io.engramdb.node.feature;
 
+import io.engramdb.node.command.ModuleInfo;
+import org.jspecify.annotations.Nullable;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.engine.CatalogKind;
 import io.engramdb.node.engine.LoggedState;
@@ -13,6 +15,11 @@ import java.util.List;
  * shards of a process, so it has no mutable state.
  */
 public interface Feature {
+
+  /** The module to list to clients once the feature's commands are available, if any. */
+  default @Nullable ModuleInfo module() {
+    return null;
+  }
 
   /** The commands that need only their execution context. All logged commands belong here. */
   default List<CommandFamily> commands(ValueLimits limits) {

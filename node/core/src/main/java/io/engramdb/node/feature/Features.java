@@ -1,5 +1,6 @@
 package io.engramdb.node.feature;
 
+import java.util.ArrayList;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ModuleTypes;
@@ -40,7 +41,13 @@ public final class Features {
   }
 
   public List<CommandFamily> commands(ValueLimits limits) {
-    return all.stream().flatMap(each -> each.commands(limits).stream()).toList();
+    List<CommandFamily> families = new ArrayList<>();
+    for (Feature feature : all) {
+      for (CommandFamily family : feature.commands(limits)) {
+        families.add(table -> table.include(family, feature.module()));
+      }
+    }
+    return families;
   }
 
   public ModuleTypes valueTypes() {

@@ -194,6 +194,11 @@ public final class ReplicatedCommands extends HandlerContext {
   }
 
   @Override
+  public boolean fromSource() {
+    return true;
+  }
+
+  @Override
   public boolean keepsExpired() {
     return true;
   }

@@ -78,7 +78,7 @@ class ServerCommandsTest {
     assertEquals(5, two.size());
     assertFalse(harness.run("INFO").contains("# Commandstats"));
     assertTrue(harness.run("INFO", "default", "commandstats").contains("# Commandstats"));
-    assertFalse(harness.run("INFO", "all").contains("# Modules"));
+    assertTrue(harness.run("INFO", "all").contains("# Modules"));
     assertTrue(harness.run("INFO", "everything").contains("# Modules"));
   }
 
