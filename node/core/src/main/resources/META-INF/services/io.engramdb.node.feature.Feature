@@ -1,1 +1,2 @@
 io.engramdb.node.json.JsonFeature
+io.engramdb.node.bloom.BloomFeature

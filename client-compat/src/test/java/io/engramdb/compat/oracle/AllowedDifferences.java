@@ -234,6 +234,15 @@ final class AllowedDifferences {
               command -> is(command, "ACL") && word(command, 1).equals("GENPASS"),
               AllowedDifferences::sameShape),
           new Rule(
+              "the built-in modules add categories",
+              command ->
+                  is(command, "ACL") && word(command, 1).equals("CAT") && command.size() == 2,
+              (redis, ours) -> sameWithout(redis, ours, "json|bloom")),
+          new Rule(
+              "the built-in modules add commands to categories",
+              command -> is(command, "ACL") && word(command, 1).equals("CAT"),
+              (redis, ours) -> sameWithout(redis, ours, "(json|bf)\\..*")),
+          new Rule(
               "Redis promises no order of categories and libraries",
               command ->
                   (is(command, "ACL") && word(command, 1).equals("CAT"))
@@ -432,6 +441,15 @@ final class AllowedDifferences {
 
   private static boolean sameElements(Reply redis, Reply ours) {
     return bothLists(redis, ours) && sorted(redis.items()).equals(sorted(ours.items()));
+  }
+
+  /** Whether the lists have the same names, besides those of ours that match the pattern. */
+  private static boolean sameWithout(Reply redis, Reply ours, String pattern) {
+    return bothLists(redis, ours)
+        && sorted(redis.items())
+            .equals(
+                sorted(
+                    ours.items().stream().filter(each -> !each.text().matches(pattern)).toList()));
   }
 
   private static boolean readsUnordered(String script) {

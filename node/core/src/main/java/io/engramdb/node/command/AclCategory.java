@@ -25,7 +25,8 @@ public enum AclCategory {
   CONNECTION,
   TRANSACTION,
   SCRIPTING,
-  JSON;
+  JSON,
+  BLOOM;
 
   private final String wireName = name().toLowerCase(Locale.ROOT);
 

@@ -23,6 +23,7 @@ public enum CommandGroup {
   STREAM(AclCategory.STREAM),
   BITMAP(AclCategory.BITMAP),
   JSON(AclCategory.JSON),
+  BLOOM(AclCategory.BLOOM),
   /** For features without a group of their own. */
   MODULE(null);
 

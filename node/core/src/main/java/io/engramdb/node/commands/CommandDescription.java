@@ -1,12 +1,12 @@
 package io.engramdb.node.commands;
 
-import io.engramdb.node.command.ModuleInfo;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.engramdb.node.command.AclCategory;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.command.ReplyWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,7 +144,8 @@ final class CommandDescription {
     text(reply, "since", spec.since());
     pairs += optionalText(reply, "group", field(document, "group", spec.group().wireName()));
     pairs += optionalText(reply, "complexity", field(document, "complexity", ""));
-    if (spec.module() instanceof ModuleInfo module) {
+    ModuleInfo module = spec.module();
+    if (module != null) {
       pairs += optionalText(reply, "module", module.name());
     }
     pairs += statuses(reply, "doc_flags", elements(document, "doc_flags"));

@@ -11,7 +11,6 @@ import static io.engramdb.node.command.CommandFlag.WHILE_SUBSCRIBED;
 import static io.engramdb.node.command.Traits.KEYLESS;
 import static io.engramdb.node.command.Traits.ON_ANCHOR;
 
-import java.util.List;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.AclCategory;
@@ -35,6 +34,7 @@ import io.engramdb.node.security.TokenLogin;
 import io.engramdb.node.security.User;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.security.Verdict;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 

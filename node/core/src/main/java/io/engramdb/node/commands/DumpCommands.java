@@ -221,7 +221,9 @@ final class DumpCommands implements CommandFamily {
       throw WRONG_FOOTER;
     } catch (ValueDump.WrongValue e) {
       String reason = e.unknownModule();
-      throw reason == null ? WRONG_VALUE : CommandError.err("Bad data format: " + reason);
+      throw reason == null
+          ? WRONG_VALUE
+          : CommandError.err("Bad data format: " + reason + " (key '" + args.briefToZero(1) + "')");
     }
   }
 

@@ -4,7 +4,6 @@ import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.STALE;
 import static io.engramdb.node.command.Traits.ON_ANCHOR;
 
-import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.AclCategory;
 import io.engramdb.node.command.Args;
@@ -18,6 +17,7 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.GlobPattern;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.command.ReplyWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -58,8 +58,7 @@ public final class ServerCommands implements CommandFamily {
   private static final CommandError NO_MODULES =
       CommandError.err("MODULE command not allowed. This server can't load modules.");
 
-  private static final List<String> MODULE_HELP =
-      List.of("LIST", "    The built-in modules.");
+  private static final List<String> MODULE_HELP = List.of("LIST", "    The built-in modules.");
 
   private final ShardServices services;
 
@@ -101,10 +100,7 @@ public final class ServerCommands implements CommandFamily {
         .flags(ADMIN, NOSCRIPT, LOADING, STALE, NO_MULTI, ALLOW_BUSY)
         .add(ON_ANCHOR);
     table.within(table.container("module", "4.0.0", -2).add(ON_ANCHOR));
-    table
-        .other("list", "4.0.0", 2, this::moduleList)
-        .flags(ADMIN, NOSCRIPT)
-        .add(ON_ANCHOR);
+    table.other("list", "4.0.0", 2, this::moduleList).flags(ADMIN, NOSCRIPT).add(ON_ANCHOR);
     for (String change : List.of("load", "loadex", "unload")) {
       table
           .other(

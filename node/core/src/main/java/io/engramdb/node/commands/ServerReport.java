@@ -1,6 +1,5 @@
 package io.engramdb.node.commands;
 
-import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.base.BuildInfo;
 import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.base.FeatureVersion;
@@ -14,6 +13,7 @@ import io.engramdb.node.command.CompatibleVersion;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.LoadStatus;
+import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.command.PeerPosition;
 import io.engramdb.node.command.ProcessStatus;
 import io.engramdb.node.command.ShardMember;

@@ -16,6 +16,7 @@ public final class ClusterParameters {
       Set.of(
           PASSWORD,
           "acl-pubsub-default",
+          "bf.bloom-memory-usage-limit",
           "busy-reply-threshold",
           "client-allow-list",
           "hash-max-listpack-entries",

@@ -242,6 +242,7 @@ final class RedisParameters {
     t.integer("set-max-listpack-value", 64, 0, LONG);
     t.integer("zset-max-listpack-entries", 128, 0, LONG).alias("zset-max-ziplist-entries");
     t.integer("zset-max-listpack-value", 64, 0, LONG).alias("zset-max-ziplist-value");
+    t.memory("bf.bloom-memory-usage-limit", 128L << 20, 0, 500L << 20);
     t.memory("hll-sparse-max-bytes", 3000, 0, LONG);
     t.integer("stream-idmp-duration", 100, 1, 86_400);
     t.integer("stream-idmp-maxsize", 100, 1, 10_000);

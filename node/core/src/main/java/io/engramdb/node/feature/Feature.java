@@ -1,13 +1,14 @@
 package io.engramdb.node.feature;
 
-import io.engramdb.node.command.ModuleInfo;
-import org.jspecify.annotations.Nullable;
+import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.engine.CatalogKind;
 import io.engramdb.node.engine.LoggedState;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ValueLimits;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a feature adds wherever data is held or the log is replayed: on nodes and in tools. List the
@@ -27,6 +28,11 @@ public interface Feature {
   }
 
   default List<ModuleType> valueTypes() {
+    return List.of();
+  }
+
+  /** Errors of commands that the real module replicates all the same. An import ignores them. */
+  default List<CommandError> replicatedErrors() {
     return List.of();
   }
 

@@ -1,10 +1,10 @@
 package io.engramdb.node.feature;
 
-import java.util.ArrayList;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ValueLimits;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;

@@ -1,5 +1,6 @@
 package io.engramdb.node.json;
 
+import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ValueLimits;
@@ -8,6 +9,11 @@ import java.util.List;
 
 /** Registers the JSON commands and the value type {@code ReJSON-RL}. */
 public final class JsonFeature implements Feature {
+  @Override
+  public ModuleInfo module() {
+    return new ModuleInfo("ReJSON", 80800);
+  }
+
   @Override
   public List<CommandFamily> commands(ValueLimits limits) {
     return List.of(new JsonCommands(limits, Layout.DEFAULT));

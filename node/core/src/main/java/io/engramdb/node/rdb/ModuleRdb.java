@@ -12,8 +12,8 @@ import io.engramdb.snapshot.rdb.RdbRefusal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
+import java.util.ListIterator;
 import java.util.function.LongConsumer;
 
 /** Converts between module values and their RDB items. Stateless. */
@@ -39,7 +39,7 @@ final class ModuleRdb {
     if (type == null) {
       throw new RdbRefusal(RdbFault.MODULE, cannotRead(data));
     }
-    Iterator<Item> items = data.items().iterator();
+    ListIterator<Item> items = data.items().listIterator();
     try {
       ModuleValue value = type.loader().load(new Input(items, reserve), data.encodingVersion());
       if (items.hasNext()) {
@@ -81,7 +81,7 @@ final class ModuleRdb {
     }
   }
 
-  private record Input(Iterator<Item> items, LongConsumer memory) implements ModuleInput {
+  private record Input(ListIterator<Item> items, LongConsumer memory) implements ModuleInput {
     @Override
     public long readLong() throws IOException {
       return next(ModuleData.Int64.class, "an integer").value();
@@ -100,6 +100,15 @@ final class ModuleRdb {
     @Override
     public byte[] readString() throws IOException {
       return next(ModuleData.Blob.class, "a string").bytes();
+    }
+
+    @Override
+    public boolean hasString() {
+      if (!items.hasNext()) {
+        return false;
+      }
+      items.next();
+      return items.previous() instanceof ModuleData.Blob;
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.PeerPosition;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.command.SnapshotStatus;
@@ -125,8 +126,23 @@ class ServerCommandsTest {
   }
 
   @Test
-  void thereAreNoModules() {
+  void modulesAreListedOnceTheirVersionIsInForce() {
     assertEquals("*0", harness.run("MODULE", "LIST"));
+    assertFalse(harness.run("INFO", "modules").contains("module:"));
+    assertEquals("*0", harness.run("COMMAND", "LIST", "FILTERBY", "MODULE", "bf"));
+    // Cluster clients read the keys' positions once, when they connect.
+    assertTrue(harness.run("COMMAND", "INFO", "bf.add").contains("+fast +module :1 :1 :1"));
+    harness.keyspaces.features().set(FeatureVersion.LATEST);
+    String entry = "%4 $4 name $2 bf $3 ver :80800 $4 path $0  $4 args *0";
+    assertTrue(harness.run3("MODULE", "LIST").contains(entry));
+    assertTrue(harness.run("MODULE", "LIST").startsWith("*2 *8 $4 name $6 ReJSON $3 ver :80800"));
+    String line = "module:name=bf,ver=80800,api=1,filters=0,usedby=[],using=[],options=[]";
+    assertTrue(harness.run("INFO", "modules").contains(line));
+    assertTrue(harness.run("COMMAND", "DOCS", "bf.add").contains("$6 module $2 bf"));
+    String names = harness.run("COMMAND", "LIST", "FILTERBY", "MODULE", "bf");
+    assertTrue(names.startsWith("*10 $10 bf.reserve"), names);
+    assertEquals(names, harness.run("COMMAND", "LIST", "FILTERBY", "ACLCAT", "bloom"));
+    assertEquals(names, harness.run("ACL", "CAT", "bloom"));
     assertTrue(harness.run("MODULE", "LOAD", "x.so").startsWith("-ERR MODULE command not allowed"));
   }
 
@@ -296,7 +312,7 @@ class ServerCommandsTest {
     assertEquals("$7 default", harness.run("ACL", "WHOAMI"));
     harness.client.user = "ann";
     assertEquals("$3 ann", harness.run("ACL", "WHOAMI"));
-    assertTrue(harness.run("ACL", "CAT").startsWith("*22 $8 keyspace $4 read"));
+    assertTrue(harness.run("ACL", "CAT").startsWith("*23 $8 keyspace $4 read"));
     assertTrue(harness.run("ACL", "CAT", "Admin").contains(" $10 config|get "));
     assertEquals("-ERR Unknown category 'nosuch'", harness.run("ACL", "CAT", "nosuch"));
     assertEquals("-ERR Unknown category 'no'", harness.run("ACL", "CAT", "no\0such"));

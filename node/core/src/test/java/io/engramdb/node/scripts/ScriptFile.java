@@ -113,7 +113,8 @@ final class ScriptFile {
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i).strip();
       String verb = line.contains(" ") ? line.substring(0, line.indexOf(' ')) : line;
-      boolean ends = line.isEmpty() || line.startsWith("#") || isDirective(verb);
+      boolean comment = line.startsWith("#") && !line.equals("#t") && !line.equals("#f");
+      boolean ends = line.isEmpty() || comment || isDirective(verb);
       if (ends || line.startsWith("> ")) {
         inEffects = false;
       }

@@ -47,6 +47,7 @@ final class ConfigBindings {
     scope.followNumber("stream-idmp-maxsize", n -> limits.idempotenceMessages = (int) n);
     scope.followNumber("stream-node-max-bytes", size -> limits.streamBlockBytes = size);
     scope.followNumber("stream-node-max-entries", n -> limits.streamBlockEntries = n);
+    scope.followNumber("bf.bloom-memory-usage-limit", bytes -> limits.bloomBytes = bytes);
     scope.followNumber("hll-sparse-max-bytes", size -> limits.hyperLogLogSparseBytes = size);
     followLimit("json.max-path-limit", n -> limits.jsonDepth = n);
     scope.followNumber("json.max-document-size", bytes -> limits.jsonDocumentBytes = bytes);

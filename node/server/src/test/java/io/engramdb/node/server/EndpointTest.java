@@ -89,6 +89,10 @@ class EndpointTest {
   void looksLikeAPrimary() throws Exception {
     checkContains(client, "ROLE", "master");
     checkContains(client, "HELLO 3", "standalone|$4|role|$6|master");
+    cluster.await(cluster.primary(), "MODULE LIST", "|bf|");
+    checkContains(client, "HELLO 3", "%4|$4|name|$2|bf|$3|ver|:80800|");
+    checkContains(client, "MODULE LIST", "%4|$4|name|$2|bf|$3|ver|:80800|");
+    checkContains(client, "INFO modules", "module:name=bf,ver=80800,");
     check(client, "SELECT 2; SET k v; GET none; RESET; GET k", "+OK|+OK|_|+RESET|$-1|");
     checkContains(client, "SENTINEL MASTERS", "-ERR unknown command");
     client.send(

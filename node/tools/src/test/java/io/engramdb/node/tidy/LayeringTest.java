@@ -60,6 +60,7 @@ class LayeringTest {
           Map.entry("node.tier", List.of("node.engine")),
           Map.entry("node.config", List.of("snapshot.objects")),
           Map.entry("node.command", engine()),
+          Map.entry("node.bloom", with(engine(), "node.command", "node.feature")),
           Map.entry("node.feature", with(engine(), "node.command")),
           Map.entry(
               "node.extension", List.of("node.command", "node.feature", "node.peer", "node.shard")),
@@ -152,6 +153,7 @@ class LayeringTest {
           Map.entry(
               "node.importer",
               List.of(
+                  "node.command",
                   "node.feature",
                   "node.engine.value",
                   "node.commands",
@@ -415,6 +417,7 @@ class LayeringTest {
         engine(),
         "node.command",
         "node.backup",
+        "node.bloom",
         "node.catalog",
         "node.checkpoint",
         "node.extension",

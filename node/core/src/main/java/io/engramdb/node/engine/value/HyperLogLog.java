@@ -1,5 +1,6 @@
 package io.engramdb.node.engine.value;
 
+import io.engramdb.node.base.MurmurHash;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -44,8 +45,6 @@ public final class HyperLogLog {
   private static final int MERGES_TRIED = 5;
 
   private static final long HASH_SEED = 0xadc83b19L;
-  private static final long HASH_MULTIPLIER = 0xc6a4a7935bd1e995L;
-  private static final int HASH_SHIFT = 47;
 
   /** Bias of infinitely many registers: 1 / (2 ln 2). */
   private static final double ALPHA = 0.721347520444481703680;
@@ -88,27 +87,7 @@ public final class HyperLogLog {
 
   /** Hash of an element. */
   public static long hash(byte[] array, int offset, int length) {
-    long hash = HASH_SEED ^ length * HASH_MULTIPLIER;
-    int at = offset;
-    int end = offset + (length & ~7);
-    for (; at < end; at += 8) {
-      long word = littleEndian(array, at, 8) * HASH_MULTIPLIER;
-      word = (word ^ word >>> HASH_SHIFT) * HASH_MULTIPLIER;
-      hash = (hash ^ word) * HASH_MULTIPLIER;
-    }
-    if ((length & 7) != 0) {
-      hash = (hash ^ littleEndian(array, at, length & 7)) * HASH_MULTIPLIER;
-    }
-    hash = (hash ^ hash >>> HASH_SHIFT) * HASH_MULTIPLIER;
-    return hash ^ hash >>> HASH_SHIFT;
-  }
-
-  private static long littleEndian(byte[] array, int at, int count) {
-    long word = 0;
-    for (int i = 0; i < count; i++) {
-      word |= (array[at + i] & 0xFFL) << 8 * i;
-    }
-    return word;
+    return MurmurHash.hash64(array, offset, length, HASH_SEED);
   }
 
   /** The register that a hash belongs to. */
@@ -387,7 +366,7 @@ public final class HyperLogLog {
   /** The cached cardinality; negative if it is stale. */
   public static long cached(StringValue string) {
     byte[] bytes = string.array();
-    return bytes[STALE_AT] < 0 ? -1 : littleEndian(bytes, CACHE_AT, 8);
+    return bytes[STALE_AT] < 0 ? -1 : MurmurHash.littleEndian(bytes, CACHE_AT, 8);
   }
 
   /** Remembers the cardinality. */

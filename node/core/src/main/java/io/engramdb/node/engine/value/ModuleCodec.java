@@ -47,6 +47,12 @@ final class ModuleCodec {
       return in.bytes();
     }
 
+    /** A record does not store the kinds of its items. */
+    @Override
+    public boolean hasString() {
+      return false;
+    }
+
     /** The flash tier has already requested the size that the value had in memory. */
     @Override
     public void reserve(long bytes) {}

@@ -17,6 +17,12 @@ public interface ModuleInput {
   byte[] readString() throws IOException;
 
   /**
+   * Whether a string is next, for a layout that varies between a module's releases. May be false
+   * for what {@link ModuleValue#save} wrote, which must therefore be the layout without the string.
+   */
+  boolean hasString();
+
+  /**
    * Requests memory before the loader allocates it. The arrays of {@link #readString} need no
    * request. A refusal is an unchecked exception that the loader must not catch.
    */

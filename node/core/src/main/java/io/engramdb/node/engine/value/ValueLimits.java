@@ -55,6 +55,9 @@ public final class ValueLimits {
   /** The text that a JSON document may grow to, in bytes (json.max-document-size); 0: any. */
   public volatile long jsonDocumentBytes = 64L << 20;
 
+  /** The size that a Bloom filter's bitmaps may grow to (bf.bloom-memory-usage-limit). */
+  public volatile long bloomBytes = 128L << 20;
+
   /**
    * Bytes that a string may grow to (proto-max-bulk-len); never more than {@link
    * StringValue#MAX_BYTES}.

@@ -1,0 +1,35 @@
+package io.engramdb.node.bloom;
+
+import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.command.ModuleInfo;
+import io.engramdb.node.engine.value.ModuleType;
+import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.feature.Feature;
+import java.util.List;
+
+/** Registers Bloom filters. */
+public final class BloomFeature implements Feature {
+  static final FeatureVersion REQUIRED_VERSION = FeatureVersion.EXTENSIONS;
+
+  @Override
+  public ModuleInfo module() {
+    return new ModuleInfo("bf", 80800);
+  }
+
+  @Override
+  public List<CommandFamily> commands(ValueLimits limits) {
+    return List.of(new BloomCommands(limits));
+  }
+
+  @Override
+  public List<ModuleType> valueTypes() {
+    return List.of(RedisScheme.TYPE, ValkeyScheme.TYPE);
+  }
+
+  @Override
+  public List<CommandError> replicatedErrors() {
+    return List.of(BloomCommands.FULL);
+  }
+}

@@ -1,0 +1,114 @@
+package io.engramdb.node.bloom;
+
+import io.engramdb.node.engine.value.ModuleOutput;
+import io.engramdb.node.engine.value.ModuleType;
+import io.engramdb.node.engine.value.ModuleValue;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A scalable Bloom filter: a chain of filters, of which only the last takes new items. */
+final class BloomValue extends ModuleValue {
+  /** Halving the error rate ends a chain at about 1,070 filters. */
+  static final int MAX_FILTERS = 2048;
+
+  /** The bitmaps of a key, whatever is configured. RDB readers refuse values above 512 MB. */
+  static final long MAX_BYTES = 500L << 20;
+
+  /** This object, its scheme and its list. */
+  static final int OVERHEAD_BYTES = 144;
+
+  final Scheme scheme;
+  private final List<Filter> filters = new ArrayList<>(1);
+  private long bitmapBytes;
+  private long heapBytes = OVERHEAD_BYTES;
+
+  /** The caller must append at least one filter. */
+  BloomValue(Scheme scheme) {
+    this.scheme = scheme;
+  }
+
+  void append(Filter filter) {
+    filters.add(filter);
+    bitmapBytes += filter.bitmap.length;
+    heapBytes += Filter.heapBytes(filter.shape);
+  }
+
+  void appendEmpty(Shape shape) {
+    append(new Filter(shape, scheme.newBitmap(shape), 0));
+  }
+
+  List<Filter> filters() {
+    return filters;
+  }
+
+  long bitmapBytes() {
+    return bitmapBytes;
+  }
+
+  long capacity() {
+    return filters.stream().mapToLong(filter -> filter.shape.capacity()).sum();
+  }
+
+  long items() {
+    return filters.stream().mapToLong(filter -> filter.items).sum();
+  }
+
+  /** How many new items fit without another filter. */
+  long room() {
+    Filter last = filters.getLast();
+    return Math.max(0, last.shape.capacity() - last.items);
+  }
+
+  boolean contains(byte[] array, int offset, int length) {
+    long first = scheme.firstHash(array, offset, length);
+    return contains(first, scheme.secondHash(array, offset, length, first));
+  }
+
+  boolean contains(long first, long second) {
+    // The newest filter is the largest, and so the most likely to hold the item.
+    for (int i = filters.size() - 1; i >= 0; i--) {
+      if (filters.get(i).contains(scheme, first, second)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Adds an item that the chain does not contain. It must have {@link #room}. */
+  void add(long first, long second) {
+    filters.getLast().add(scheme, first, second);
+  }
+
+  /** The filter that follows {@code count} others, or null if the chain cannot grow. */
+  static @Nullable Shape successor(Scheme scheme, Shape last, int count) {
+    if (!scheme.scales() || scheme.expansion() == 0 || count >= MAX_FILTERS) {
+      return null;
+    }
+    return last.capacity() > Shape.MAX_CAPACITY / scheme.expansion()
+        ? null
+        : scheme.nextShape(last, last.capacity() * scheme.expansion(), count);
+  }
+
+  @Override
+  public ModuleType moduleType() {
+    return scheme.type();
+  }
+
+  @Override
+  public long sizeBytes() {
+    return heapBytes;
+  }
+
+  @Override
+  public BloomValue copy() {
+    BloomValue copy = new BloomValue(scheme);
+    filters.forEach(filter -> copy.append(filter.copy()));
+    return copy;
+  }
+
+  @Override
+  public void save(ModuleOutput out) {
+    scheme.save(this, out);
+  }
+}

@@ -1,0 +1,39 @@
+package io.engramdb.node.bloom;
+
+import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.engine.value.ValueLimits;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the size limits of a key, and requests the memory of filters before they exist. */
+record FilterMemory(ValueLimits limits) {
+  /** Covers what a DUMP payload needs for each filter besides its bitmap. */
+  private static final long PAYLOAD_BYTES = 512;
+
+  /** Requests filters that will be appended to the value, or to a new one if it is null. */
+  void request(ExecutionContext context, @Nullable BloomValue value, List<Shape> shapes) {
+    // The primary or the source has applied its own limit.
+    boolean decided = context.replaying() || context.fromSource();
+    long limit = decided ? BloomValue.MAX_BYTES : limits.bloomBytes;
+    long bitmapBytes = value == null ? 0 : value.bitmapBytes();
+    long heapBytes = value == null ? BloomValue.OVERHEAD_BYTES : 0;
+    for (Shape shape : shapes) {
+      bitmapBytes += shape.bytes();
+      if (bitmapBytes > limit) {
+        throw CommandError.err(
+            "the filter would take %d bytes, above the limit of %d (bf.bloom-memory-usage-limit)"
+                .formatted(bitmapBytes, limit));
+      }
+      heapBytes += Filter.heapBytes(shape);
+    }
+    // A slot move sends the whole value as one RESTORE.
+    int filters = shapes.size() + (value == null ? 0 : value.filters().size());
+    long payloadBytes = bitmapBytes + filters * PAYLOAD_BYTES;
+    if (!context.replaying() && payloadBytes > context.memory().budget().valueLimitBytes()) {
+      throw MemoryBudget.Exceeded.permanently();
+    }
+    context.memory().grow(heapBytes);
+  }
+}

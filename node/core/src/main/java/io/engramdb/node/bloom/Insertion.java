@@ -1,0 +1,177 @@
+package io.engramdb.node.bloom;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.EffectRecorder;
+import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.engine.Entry;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request that adds items, and creates its key if necessary. It requests the memory of every
+ * filter that it may need before its first change, so a refusal leaves the key as it was.
+ */
+@SuppressWarnings("StaticAssignmentOfThrowable") // A CommandError has no stack trace.
+final class Insertion {
+  private static final byte[] MADD = "BF.MADD".getBytes(US_ASCII);
+  private static final CommandError AT_MAXIMUM =
+      CommandError.err("the filter has reached its maximum number of sub-filters");
+
+  private final ExecutionContext context;
+  private final Args args;
+  private final int firstItem;
+  private final BloomValue value;
+
+  /** The items that were new, by their index among the items. */
+  private final BitSet added = new BitSet();
+
+  /** The position of the first item that was not processed. */
+  private int end;
+
+  private Insertion(ExecutionContext context, Args args, int firstItem, BloomValue value) {
+    this.context = context;
+    this.args = args;
+    this.firstItem = firstItem;
+    this.value = value;
+  }
+
+  /** Adds items until the chain can take no more, and logs the changes. */
+  static Insertion run(ExecutionContext context, Args args, Creation options, FilterMemory memory) {
+    Entry entry = context.db().find(args.array(), args.offset(1), args.length(1));
+    BloomValue value =
+        entry == null
+            ? create(context, args, options, memory)
+            : BloomCommands.asFilter(entry.value());
+    Insertion insertion = new Insertion(context, args, options.firstItem(), value);
+    if (entry != null) {
+      insertion.requestGrowth(memory);
+    }
+    insertion.addItems(entry);
+    if (entry == null) {
+      context.db().add(args.array(), args.offset(1), args.length(1), value);
+      options.record(context, args.copy(1));
+    }
+    insertion.record();
+    return insertion;
+  }
+
+  private static BloomValue create(
+      ExecutionContext context, Args args, Creation options, FilterMemory memory) {
+    if (options.isForbidden()) {
+      throw BloomCommands.NOT_FOUND;
+    }
+    BloomValue value = new BloomValue(options.scheme());
+    Shape first = options.firstShape();
+    long excess = args.count() - options.firstItem() - first.capacity();
+    List<Shape> shapes = successors(value.scheme, first, 1, excess);
+    shapes.addFirst(first);
+    memory.request(context, null, shapes);
+    value.appendEmpty(first);
+    return value;
+  }
+
+  private void requestGrowth(FilterMemory memory) {
+    if (args.count() - firstItem <= value.room() || !value.scheme.scales()) {
+      return;
+    }
+    long excess = -value.room();
+    for (int at = firstItem; at < args.count(); at++) {
+      excess += value.contains(args.array(), args.offset(at), args.length(at)) ? 0 : 1;
+    }
+    List<Filter> filters = value.filters();
+    List<Shape> shapes = successors(value.scheme, filters.getLast().shape, filters.size(), excess);
+    if (!shapes.isEmpty()) {
+      memory.request(context, value, shapes);
+    }
+  }
+
+  /** The filters that hold that many further items, as far as the chain can grow. */
+  private static List<Shape> successors(Scheme scheme, Shape last, int count, long items) {
+    List<Shape> shapes = new ArrayList<>();
+    Shape shape = last;
+    for (long left = items; left > 0; left -= shape.capacity()) {
+      Shape next = BloomValue.successor(scheme, shape, count + shapes.size());
+      if (next == null) {
+        break;
+      }
+      shape = next;
+      shapes.add(shape);
+    }
+    return shapes;
+  }
+
+  private void addItems(@Nullable Entry entry) {
+    Scheme scheme = value.scheme;
+    for (end = firstItem; end < args.count(); end++) {
+      long first = scheme.firstHash(args.array(), args.offset(end), args.length(end));
+      long second = scheme.secondHash(args.array(), args.offset(end), args.length(end), first);
+      if (value.contains(first, second)) {
+        continue;
+      }
+      Shape next = null;
+      if (value.room() == 0) {
+        next =
+            BloomValue.successor(scheme, value.filters().getLast().shape, value.filters().size());
+        if (next == null) {
+          return;
+        }
+      }
+      if (entry != null && added.isEmpty()) {
+        context.db().edit(entry);
+      }
+      if (next != null) {
+        value.appendEmpty(next);
+      }
+      value.add(first, second);
+      added.set(end - firstItem);
+    }
+  }
+
+  /** The other items changed nothing, so replay needs only the new ones. */
+  private void record() {
+    if (added.isEmpty()) {
+      return;
+    }
+    EffectRecorder effects = context.effects();
+    effects.begin(context.client().database, MADD, 1 + added.cardinality());
+    effects.argument(args, 1);
+    for (int item = added.nextSetBit(0); item >= 0; item = added.nextSetBit(item + 1)) {
+      effects.argument(args, firstItem + item);
+    }
+  }
+
+  /** Why an item was not added. A source replicates such requests, and has ignored it too. */
+  private @Nullable CommandError failure() {
+    if (end == args.count() || context.fromSource()) {
+      return null;
+    }
+    return value.scheme.scales() ? AT_MAXIMUM : BloomCommands.FULL;
+  }
+
+  /** Replies whether the only item was new. */
+  void replyOne(ReplyWriter reply) {
+    CommandError failure = failure();
+    if (failure != null) {
+      throw failure;
+    }
+    reply.bool(added.get(0));
+  }
+
+  /** Replies whether each item was new. An error is the last element. */
+  void replyEach(ReplyWriter reply) {
+    CommandError failure = failure();
+    reply.array(end - firstItem + (failure == null ? 0 : 1));
+    for (int item = 0; item < end - firstItem; item++) {
+      reply.bool(added.get(item));
+    }
+    if (failure != null) {
+      reply.error(failure);
+    }
+  }
+}
