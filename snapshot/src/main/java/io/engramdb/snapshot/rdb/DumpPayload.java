@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What DUMP returns and RESTORE takes: one value as in a file, without its key, then version and
@@ -82,6 +83,20 @@ public final class DumpPayload {
       end(output, version);
     } catch (IOException e) {
       throw new IllegalStateException("functions can't be written to memory", e);
+    }
+  }
+
+  /** The name of the module type whose value a payload starts with, or null. */
+  public static @Nullable String moduleOf(byte[] payload) {
+    if (payload.length == 0 || payload[0] != RdbValueType.MODULE) {
+      return null;
+    }
+    try {
+      RdbInput input = new RdbInput(new ByteArrayInputStream(payload), payload.length, 0);
+      input.readByte();
+      return ModuleReader.name(input.readLength());
+    } catch (IOException malformed) {
+      return null;
     }
   }
 

@@ -29,6 +29,10 @@ final class ModuleReader {
   private final RdbInput input;
   private final ModulePolicy policy;
   private Predicate<String> accepted = _ -> false;
+  private long skippedKeys;
+
+  /** The offset of metadata that will be refused once its key is known, or -1. */
+  private long refusedMetadata = -1;
 
   ModuleReader(RdbInput input, ModulePolicy policy) {
     this.input = input;
@@ -52,14 +56,24 @@ final class ModuleReader {
     }
     refuseIfAsked(start, "a value of", id);
     skipItems();
+    skippedKeys++;
     visitor.skippedModuleKey(key, module, input.offset() - start);
   }
 
-  /** A module's data outside of keys: its id, when it is to be loaded, then items. */
+  long skippedKeys() {
+    return skippedKeys;
+  }
+
+  /**
+   * A module's data outside of keys: its id, when it is to be loaded, then items. The values of an
+   * accepted module are complete without it.
+   */
   void aux(RdbVisitor visitor) throws IOException {
     long start = input.offset();
     long id = input.readLength();
-    refuseIfAsked(start, "data of", id);
+    if (!accepted.test(name(id))) {
+      refuseIfAsked(start, "auxiliary data of", id);
+    }
     long kind = input.readLength();
     if (kind != UNSIGNED) {
       throw input.fault(RdbFault.MALFORMED, start, "data of a module lacks its time of loading");
@@ -73,13 +87,20 @@ final class ModuleReader {
   void keyMetadata() throws IOException {
     long start = input.offset();
     if (policy == ModulePolicy.FAIL) {
-      throw input.fault(
-          RdbFault.MODULE, start, "what a module has attached to a key can't be read");
+      refusedMetadata = start;
     }
     long count = input.readCount(MODULES_MARK_BYTES + 1);
     for (long i = 0; i < count; i++) {
       input.skip(MODULES_MARK_BYTES);
       skipItems();
+    }
+  }
+
+  /** Call once the name of a key has been read, so that the refusal can name it. */
+  void checkMetadata() throws RdbException {
+    if (refusedMetadata >= 0) {
+      throw input.fault(
+          RdbFault.MODULE, refusedMetadata, "what a module has attached to a key can't be read");
     }
   }
 
@@ -149,7 +170,7 @@ final class ModuleReader {
     return (int) id & (1 << VERSION_BITS) - 1;
   }
 
-  private static String name(long id) {
+  static String name(long id) {
     StringBuilder name = new StringBuilder(NAME_CHARS);
     for (int i = NAME_CHARS - 1; i >= 0; i--) {
       int bits = (int) (id >>> VERSION_BITS + BITS_PER_CHAR * i) & (1 << BITS_PER_CHAR) - 1;

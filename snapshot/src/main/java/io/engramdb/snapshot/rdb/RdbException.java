@@ -32,6 +32,11 @@ public final class RdbException extends IOException {
     initCause(cause);
   }
 
+  /** "unsupported" if the file may be intact but needs a module, otherwise "damaged". */
+  public String verdict() {
+    return fault == RdbFault.MODULE ? "unsupported" : "damaged";
+  }
+
   /** Adds the key in which it was seen, unless one is known. */
   RdbException in(long keyDatabase, byte[] keyName) {
     if (key == null) {

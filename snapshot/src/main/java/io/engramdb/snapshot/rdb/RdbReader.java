@@ -85,6 +85,11 @@ public final class RdbReader implements Closeable {
     return this;
   }
 
+  /** How many keys {@link ModulePolicy#SKIP} has left out so far. */
+  public long skippedModuleKeys() {
+    return modules.skippedKeys();
+  }
+
   /** Reports the offset that reading has reached, each time the buffer is refilled. */
   public void onProgress(LongConsumer listener) {
     input.onProgress(listener);
@@ -310,6 +315,7 @@ public final class RdbReader implements Closeable {
     key.name = input.readString();
     key.storedType = type;
     inKey = true;
+    modules.checkMetadata();
     if (watchesKeys && !keys.add(key.name, key.database)) {
       throw input.fault(RdbFault.DUPLICATE, start, "the key is there twice");
     }

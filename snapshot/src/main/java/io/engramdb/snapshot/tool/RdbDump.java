@@ -57,26 +57,29 @@ public final class RdbDump {
     dump(file, order, modules, _ -> false, target);
   }
 
-  /** The same, with a line for each value of the accepted modules. */
-  public static void dump(
+  /**
+   * The same, with a line for each value of the accepted modules.
+   *
+   * @return how many keys of other modules were left out
+   */
+  public static long dump(
       Path file, Order order, ModulePolicy modules, Predicate<String> accepted, OutputStream target)
       throws IOException {
     if (order == Order.FILE || !GzipInput.isGzip(file)) {
-      write(file, order, modules, accepted, target);
-      return;
+      return write(file, order, modules, accepted, target);
     }
     // Sorting seeks in the file.
     Path plain = Files.createTempFile("engram-dump", ".rdb");
     try (InputStream in = new GzipInput(Files.newInputStream(file));
         OutputStream out = Files.newOutputStream(plain)) {
       in.transferTo(out);
-      write(plain, order, modules, accepted, target);
+      return write(plain, order, modules, accepted, target);
     } finally {
       Files.delete(plain);
     }
   }
 
-  private static void write(
+  private static long write(
       Path file, Order order, ModulePolicy modules, Predicate<String> accepted, OutputStream target)
       throws IOException {
     long memorySizeBytes = Runtime.getRuntime().maxMemory();
@@ -94,7 +97,7 @@ public final class RdbDump {
         } finally {
           out.flush();
         }
-        return;
+        return reader.skippedModuleKeys();
       }
       KeyIndex index = new KeyIndex(maxHeldBytes);
       reader.read(index);
@@ -105,6 +108,7 @@ public final class RdbDump {
         reader.readRecord(place.database(), place.offset(), keys);
       }
       out.flush();
+      return reader.skippedModuleKeys();
     }
   }
 }

@@ -60,7 +60,12 @@ public record RdbReport(
   /** The verdict in one line, then one line per remark. */
   public String text() {
     if (fault != null) {
-      return "damaged: " + fault.getMessage() + "; " + keys.total() + " keys before it were read";
+      return fault.verdict()
+          + ": "
+          + fault.getMessage()
+          + "; "
+          + keys.total()
+          + " keys before it were read";
     }
     StringJoiner lines = new StringJoiner(System.lineSeparator());
     lines.add(

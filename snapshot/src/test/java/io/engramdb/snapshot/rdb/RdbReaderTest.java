@@ -332,6 +332,16 @@ class RdbReaderTest {
     byte[] bytes = file.raw(0).string("k").string("v").end();
     assertEquals("string 0:k v end", read(bytes, LIMITS, ModulePolicy.SKIP));
     assertEquals(RdbFault.MODULE, fault(bytes, LIMITS).fault());
+    assertArrayEquals(new byte[] {'k'}, fault(bytes, LIMITS).key());
+  }
+
+  @Test
+  void auxiliaryDataOfAnAcceptedModuleIsSteppedOver() throws IOException {
+    byte[] file = v(9).raw(247).length(3).raw(2, 1, 2, 6, 0).key(0).string("v").end();
+    RdbReader.of(file, LIMITS, ModulePolicy.FAIL)
+        .acceptModules("AAAAAAAAA"::equals)
+        .read(new EventLog());
+    assertEquals("unsupported", fault(file, LIMITS).verdict());
   }
 
   @Test

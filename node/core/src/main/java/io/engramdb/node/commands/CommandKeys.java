@@ -38,6 +38,11 @@ public final class CommandKeys {
     return keys;
   }
 
+  /** The names of the known commands, in lower case. */
+  public List<String> names() {
+    return table.topLevel().stream().map(CommandSpec::name).toList();
+  }
+
   /** The slot of a key in a cluster. */
   public static int slotOf(byte[] key) {
     return SlotHash.slotOf(key, 0, key.length);

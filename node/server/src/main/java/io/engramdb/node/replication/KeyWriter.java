@@ -186,7 +186,9 @@ public final class KeyWriter implements RdbVisitor {
 
   @Override
   public void skippedModuleKey(RdbKey moduleKey, String module, long sizeBytes) {
-    modules++;
+    if (databases.isWanted(moduleKey.database())) {
+      modules++;
+    }
   }
 
   @Override

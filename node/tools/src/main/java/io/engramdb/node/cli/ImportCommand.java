@@ -198,6 +198,7 @@ final class ImportCommand implements Callable<Integer> {
     add(text, result.expired(), "that had expired left out");
     add(text, result.functions(), "function libraries");
     add(text, result.modules(), "keys of modules left out");
+    add(text, result.moduleCommands(), "commands of modules left out");
     add(text, result.pendingLeftOut(), "pending entries of deleted stream entries left out");
     add(text, result.commands(), "later commands");
     add(text, result.missedTimes(), "times to live changed of keys that had expired here already");

@@ -16,7 +16,10 @@ import picocli.CommandLine.Mixin;
     description = "Read an RDB file to its end; say whether it is whole, or where it is not.",
     mixinStandardHelpOptions = true,
     exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {"0:the file is whole", "1:the file is damaged or can't be read"})
+    exitCodeList = {
+      "0:the file is whole",
+      "1:the file is damaged, needs an unsupported module or can't be read"
+    })
 final class RdbCheckCommand implements Callable<Integer> {
   @Mixin RdbFileOptions options;
   @Mixin OutputOptions output;
@@ -25,7 +28,9 @@ final class RdbCheckCommand implements Callable<Integer> {
   public Integer call() throws CliException {
     try {
       RdbReport report = RdbCheck.check(options.file, options.modules(), options::isRegistered);
-      output.result(document(report), options.file + ": " + report.text());
+      output.result(
+          document(report),
+          options.file + ": " + report.text() + RdbFileOptions.hint(report.fault()));
       return report.isWhole() ? ExitCode.OK : ExitCode.FAILED;
     } catch (IOException e) {
       throw options.unreadable(e);
@@ -34,14 +39,14 @@ final class RdbCheckCommand implements Callable<Integer> {
 
   private static Map<String, Object> document(RdbReport report) {
     Map<String, Object> document = new LinkedHashMap<>();
-    document.put("verdict", report.isWhole() ? "ok" : "damaged");
+    RdbException fault = report.fault();
+    document.put("verdict", fault == null ? "ok" : fault.verdict());
     document.put("version", report.version());
     document.put("sizeBytes", report.sizeBytes());
     document.put("databases", report.databases());
     document.put("keys", report.keys());
     document.put("functions", report.functions());
     document.put("remarks", report.remarks());
-    RdbException fault = report.fault();
     if (fault != null) {
       document.put("fault", fault.fault());
       document.put("offset", fault.offset());

@@ -5,11 +5,14 @@ import io.engramdb.snapshot.tool.RdbDump;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code engram rdb dump}: what a file holds. */
 @Command(
@@ -17,9 +20,13 @@ import picocli.CommandLine.Option;
     description = "Write one line of JSON per key of an RDB file, names and values in base64.",
     mixinStandardHelpOptions = true,
     exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {"0:everything was written", "1:the file is damaged or can't be read"})
+    exitCodeList = {
+      "0:everything was written",
+      "1:the file is damaged, needs an unsupported module or can't be read"
+    })
 final class RdbDumpCommand implements Callable<Integer> {
   @Mixin RdbFileOptions options;
+  @Spec CommandSpec spec;
 
   @Option(
       names = "--order",
@@ -42,10 +49,17 @@ final class RdbDumpCommand implements Callable<Integer> {
     // the process's, not this command's.
     FileOutputStream out = new FileOutputStream(FileDescriptor.out);
     try {
-      RdbDump.dump(options.file, chosen, options.modules(), options::isRegistered, out);
+      long skipped =
+          RdbDump.dump(options.file, chosen, options.modules(), options::isRegistered, out);
+      if (skipped > 0) {
+        PrintWriter err = spec.commandLine().getErr();
+        err.println("engram: " + skipped + " keys of modules left out");
+        err.flush();
+      }
       return ExitCode.OK;
     } catch (RdbException e) {
-      throw new CliException(options.file + ": damaged: " + e.getMessage(), e);
+      throw new CliException(
+          options.file + ": " + e.verdict() + ": " + e.getMessage() + RdbFileOptions.hint(e), e);
     } catch (IOException e) {
       throw options.unreadable(e);
     }

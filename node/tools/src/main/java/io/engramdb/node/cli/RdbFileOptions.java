@@ -2,10 +2,13 @@ package io.engramdb.node.cli;
 
 import io.engramdb.node.feature.Features;
 import io.engramdb.snapshot.rdb.ModulePolicy;
+import io.engramdb.snapshot.rdb.RdbException;
+import io.engramdb.snapshot.rdb.RdbFault;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -16,7 +19,7 @@ final class RdbFileOptions {
 
   @Option(
       names = "--skip-modules",
-      description = "step over data of modules instead of refusing the file")
+      description = "step over data of unsupported modules instead of refusing the file")
   boolean skipModules;
 
   ModulePolicy modules() {
@@ -26,6 +29,13 @@ final class RdbFileOptions {
   /** Whether a node of this installation can hold values of that module type. */
   boolean isRegistered(String module) {
     return Features.installed().valueTypes().contains(module);
+  }
+
+  /** Names the option that avoids this fault, if there is one. */
+  static String hint(@Nullable RdbException fault) {
+    return fault != null && fault.fault() == RdbFault.MODULE
+        ? "; --skip-modules leaves out what only modules understand"
+        : "";
   }
 
   /** A failing disk or a missing file, in one line. */

@@ -1,5 +1,6 @@
 package io.engramdb.node.importer;
 
+import io.engramdb.node.command.CommandError;
 import io.engramdb.node.commands.CommandKeys;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.replication.CommandTarget;
@@ -147,7 +148,13 @@ public final class ImportTarget implements CommandTarget, AutoCloseable {
 
   /** From here on commands go ahead of their replies. */
   void begin() {
+    Features.installed().all().forEach(each -> each.replicatedErrors().forEach(this::ignore));
     shards.forEach(TargetShard::begin);
+  }
+
+  /** From now on, this error does not end the import. */
+  void ignore(CommandError error) {
+    shards.forEach(shard -> shard.ignore(error));
   }
 
   private TargetShard shardOf(byte[] key) {

@@ -11,6 +11,7 @@ import io.engramdb.node.replication.SourceLink;
 import io.engramdb.node.replication.StreamPlayer;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbException;
+import io.engramdb.snapshot.rdb.RdbFault;
 import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbReader;
 import java.io.IOException;
@@ -58,6 +59,7 @@ public final class LiveImport implements AutoCloseable {
       long expired,
       long functions,
       long modules,
+      long moduleCommands,
       long pendingLeftOut,
       long commands,
       long missedTimes,
@@ -97,6 +99,7 @@ public final class LiveImport implements AutoCloseable {
   private final SourceQuestions questions;
   private @Nullable KeyWriter writer;
   private @Nullable StreamPlayer player;
+  private @Nullable ModuleFilter moduleFilter;
 
   /** Writes of the source may be paused by us. */
   private final AtomicBoolean pauses = new AtomicBoolean();
@@ -145,7 +148,13 @@ public final class LiveImport implements AutoCloseable {
     } catch (SourceLink.RefusedException | ImportException e) {
       throw failed(String.valueOf(e.getMessage()), e);
     } catch (RdbException e) {
-      throw failed("the snapshot of the source can't be read: " + e.getMessage(), e);
+      throw failed(
+          e.fault() == RdbFault.MODULE
+              ? "the source has data of an unsupported module: "
+                  + e.getMessage()
+                  + ModuleFilter.HINT
+              : "the snapshot of the source can't be read: " + e.getMessage(),
+          e);
     } catch (IOException e) {
       throw failed("the source " + order.source + ": " + e.getMessage(), e);
     } finally {
@@ -195,6 +204,7 @@ public final class LiveImport implements AutoCloseable {
         keys.expired(),
         keys.functions(),
         keys.modules(),
+        Objects.requireNonNull(moduleFilter).skippedCommands(),
         target.leftOut(),
         played == null ? 0 : played.commands(),
         target.missedTimes(),
@@ -230,7 +240,9 @@ public final class LiveImport implements AutoCloseable {
     reader.acceptModules(Features.installed().valueTypes()::contains).read(keys);
     target.drain();
     source.endFullSync(reader.unconsumed());
-    player = new StreamPlayer(target, order.databases, source.offset(), keys.streamDatabase());
+    moduleFilter = new ModuleFilter(target, questions, order.skipModules, keys.modules());
+    player =
+        new StreamPlayer(moduleFilter, order.databases, source.offset(), keys.streamDatabase());
     phase = Phase.FOLLOWING;
     acknowledge();
     progress.snapshotEnds(keys);

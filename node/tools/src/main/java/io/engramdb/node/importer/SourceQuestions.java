@@ -5,6 +5,7 @@ import io.engramdb.node.replication.ImportException;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.ServerAddress;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SourceQuestions implements AutoCloseable {
   private static final int TIMEOUT_MS = 10_000;
+  private static final int FLAGS_COLUMN = 2;
 
   private final ServerAddress source;
   private volatile @Nullable RespClient client;
@@ -43,6 +45,26 @@ final class SourceQuestions implements AutoCloseable {
     }
     synchronized (present) {
       return present.call(words);
+    }
+  }
+
+  /** Whether COMMAND INFO flags the command as a module's; false if the source does not say. */
+  boolean isModuleCommand(String name) throws IOException {
+    RespClient present = client;
+    if (present == null) {
+      return false;
+    }
+    synchronized (present) {
+      try {
+        return present.ask("COMMAND", "INFO", name) instanceof List<?> rows
+            && !rows.isEmpty()
+            && rows.getFirst() instanceof List<?> row
+            && row.size() > FLAGS_COLUMN
+            && row.get(FLAGS_COLUMN) instanceof List<?> flags
+            && flags.contains("module");
+      } catch (RespClient.ErrorReply e) {
+        return false;
+      }
     }
   }
 

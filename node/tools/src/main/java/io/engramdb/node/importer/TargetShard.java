@@ -1,5 +1,6 @@
 package io.engramdb.node.importer;
 
+import io.engramdb.node.command.CommandError;
 import io.engramdb.node.replication.ImportException;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.ServerAddress;
@@ -8,10 +9,12 @@ import io.engramdb.node.replication.StreamPlayer;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,6 +50,7 @@ final class TargetShard implements AutoCloseable {
   private final AtomicLong leftOut = new AtomicLong();
   private final AtomicLong missedTimes = new AtomicLong();
   private volatile @Nullable ImportException failure;
+  private final Set<String> ignoredErrors = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
   private int database;
 
@@ -69,6 +73,11 @@ final class TargetShard implements AutoCloseable {
   /** Answers one question; before {@link #begin}. */
   String ask(String... words) throws IOException {
     return String.valueOf(client.call(words));
+  }
+
+  /** From now on, this error does not end the import. */
+  void ignore(CommandError error) {
+    ignoredErrors.add(new String(error.line(), StandardCharsets.ISO_8859_1));
   }
 
   /** Begins to take replies. */
@@ -243,7 +252,7 @@ final class TargetShard implements AutoCloseable {
   }
 
   private void check(Pending command, @Nullable Object reply) throws ImportException {
-    if (reply instanceof RespClient.ErrorReply error) {
+    if (reply instanceof RespClient.ErrorReply error && isFatal(error)) {
       throw refused(command, error);
     }
     if (Long.valueOf(0).equals(reply) && changesTime(command.words)) {
@@ -253,7 +262,7 @@ final class TargetShard implements AutoCloseable {
       BitSet timesAt = command.timesAt;
       for (int i = 0; i < list.size(); i++) {
         Object each = list.get(i);
-        if (each instanceof RespClient.ErrorReply error) {
+        if (each instanceof RespClient.ErrorReply error && isFatal(error)) {
           throw refused(command, error);
         }
         if (timesAt != null && timesAt.get(i) && Long.valueOf(0).equals(each)) {
@@ -264,6 +273,10 @@ final class TargetShard implements AutoCloseable {
         leftOut.incrementAndGet();
       }
     }
+  }
+
+  private boolean isFatal(RespClient.ErrorReply error) {
+    return !ignoredErrors.contains(String.valueOf(error.getMessage()));
   }
 
   private ImportException refused(Pending command, RespClient.ErrorReply error) {

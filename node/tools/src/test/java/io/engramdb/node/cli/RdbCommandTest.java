@@ -3,6 +3,7 @@ package io.engramdb.node.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbWriter;
 import java.io.IOException;
@@ -59,6 +60,30 @@ class RdbCommandTest {
     assertTrue(json.out().contains("\"fault\":\"CHECKSUM\""), json::toString);
     CommandRun twice = CommandRun.of("rdb", "check", file("same", "same").toString());
     assertTrue(twice.out().contains("there twice (byte 23, key \"same\""), twice::toString);
+  }
+
+  @Test
+  void anUnsupportedModuleIsNamedAndIsNoDamage() throws Exception {
+    Path file = temp.resolve("modules.rdb");
+    try (OutputStream out = Files.newOutputStream(file)) {
+      RdbWriter writer = new RdbWriter(out, 11, true);
+      writer.header(writer.version());
+      writer.module(
+          new RdbKey(0, new byte[] {'c'}, RdbKey.NO_EXPIRY),
+          new ModuleData("MBbloomCF", 4, List.of()));
+      writer.end();
+    }
+    String refusal = "unsupported: a value of module \"MBbloomCF\"";
+    CommandRun run = CommandRun.of("rdb", "check", file.toString());
+    assertEquals(ExitCode.FAILED, run.code(), run::toString);
+    assertTrue(run.out().contains(refusal) && run.out().contains("key \"c\""), run::toString);
+    CommandRun json = CommandRun.of("rdb", "check", "-o", "json", file.toString());
+    assertTrue(json.out().startsWith("{\"verdict\":\"unsupported\""), json::toString);
+    CommandRun dump = CommandRun.of("rdb", "dump", file.toString());
+    assertTrue(dump.err().contains(refusal) && dump.err().contains("--skip-"), dump::toString);
+    CommandRun skipped = CommandRun.of("rdb", "dump", "--skip-modules", file.toString());
+    assertEquals(ExitCode.OK, skipped.code(), skipped::toString);
+    assertTrue(skipped.err().contains("1 keys of modules left out"), skipped::toString);
   }
 
   @Test

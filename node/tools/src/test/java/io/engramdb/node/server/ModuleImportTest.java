@@ -1,0 +1,199 @@
+package io.engramdb.node.server;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.snapshot.rdb.DumpPayload;
+import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.RdbKey;
+import io.engramdb.snapshot.rdb.RdbWriter;
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Imports from a source with modules. The source is scripted, as the tests have no such server. */
+@NullMarked
+@Tag("long")
+@Timeout(180)
+class ModuleImportTest {
+  private static final ModuleData CUCKOO =
+      new ModuleData("MBbloomCF", 4, List.of(new ModuleData.Int64(1)));
+
+  @TempDir Path directory;
+
+  private LoneNode node() throws Exception {
+    LoneNode node = new LoneNode(directory.resolve("node"), "--cluster-enabled", "no");
+    node.awaitReply("MODULE LIST", reply -> reply.contains("|bf|"));
+    return node;
+  }
+
+  private ImportProcess begin(Source from, LoneNode to, String... more) throws IOException {
+    Stream<String> words =
+        Stream.of(
+            "redis://127.0.0.1:" + from.port(), "--to", "127.0.0.1:" + to.port, "--into-existing");
+    return ImportProcess.start(
+        directory, Stream.concat(words, Stream.of(more)).toArray(String[]::new));
+  }
+
+  private String failure(Source from, LoneNode to, String... more) throws Exception {
+    try (from;
+        ImportProcess work = begin(from, to, more)) {
+      String line = work.failed();
+      assertFalse(line.contains("damaged"), line);
+      return line;
+    }
+  }
+
+  private static void assertHas(String text, String... parts) {
+    for (String part : parts) {
+      assertTrue(text.contains(part), text);
+    }
+  }
+
+  @Test
+  void refusalsNameTheModuleAndTheKey() throws Exception {
+    try (LoneNode node = node()) {
+      assertHas(failure(new Source(true), node), "MBbloomCF", "\"cuckoo\"", "--skip-modules");
+      assertHas(failure(new Source(false, "CF.ADD c x"), node), "CF.ADD c", "--skip-modules");
+      // Skipping this would lose a key of a supported module.
+      assertHas(failure(new Source(false, "BF.LOAD b x"), node, "--skip-modules"), "BF.LOAD b");
+      try (Source source = new Source(true)) {
+        assertEquals("+OK|", node.client.ask("REPLICAOF 127.0.0.1 " + source.port()));
+        node.awaitReply(
+            "INFO replication", text -> text.contains("MBbloomCF") && text.contains("\"cuckoo\""));
+      }
+    }
+  }
+
+  @Test
+  void onlyUnsupportedModulesAreLeftOut() throws Exception {
+    String[] stream = {
+      "CF.ADD cuckoo x",
+      "VADD vectors x",
+      "MULTI",
+      "TOPK.ADD top x",
+      "BF.RESERVE b 0.000001 1 NONSCALING",
+      "EXEC",
+      "BF.MADD b x y",
+      "BF.ADD b z",
+      "SET renamed 1",
+      "RENAME cuckoo renamed",
+      "SET restored 1",
+      "RESTORE restored 0 PAYLOAD REPLACE",
+      "SET copied 1",
+      "COPY restored copied REPLACE",
+      "RENAME plain moved",
+      "RENAME moved moved",
+      "SET end 1"
+    };
+    try (LoneNode node = node();
+        Source source = new Source(true, stream);
+        ImportProcess work = begin(source, node, "--skip-modules")) {
+      work.awaitLine("following the source");
+      node.awaitReply("EXISTS end", ":1|"::equals);
+      work.tellToEnd();
+      assertHas(work.done(), "1 keys of modules left out", "4 commands of modules left out");
+      assertEquals("*2|:1|:0|", node.client.ask("BF.MEXISTS b x y"));
+      assertEquals("$1|v|", node.client.ask("GET moved"));
+      assertEquals(":3|", node.client.ask("DBSIZE"));
+    }
+  }
+
+  /** Answers a full sync with a fixed snapshot and stream. */
+  private static final class Source implements AutoCloseable {
+    private final ServerSocket server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+    private final StringBuilder sync = new StringBuilder();
+
+    Source(boolean withCuckoo, String... stream) throws IOException {
+      ByteArrayOutputStream file = new ByteArrayOutputStream();
+      RdbWriter writer = new RdbWriter(file, 11, true);
+      writer.header(writer.version());
+      writer.string(key("plain"), new byte[] {'v'});
+      if (withCuckoo) {
+        writer.module(key("cuckoo"), CUCKOO);
+      }
+      writer.end();
+      sync.append("+FULLRESYNC ").append("a".repeat(40)).append(" 0\r\n$").append(file.size());
+      sync.append("\r\n").append(file.toString(ISO_8859_1));
+      byte[] payload = DumpPayload.encode(11, false, to -> to.module(key(""), CUCKOO));
+      for (String command : stream) {
+        String[] words = command.split(" ", -1);
+        sync.append('*').append(words.length).append("\r\n");
+        for (String word : words) {
+          String text = word.equals("PAYLOAD") ? new String(payload, ISO_8859_1) : word;
+          sync.append('$').append(text.length()).append("\r\n").append(text).append("\r\n");
+        }
+      }
+      Thread.ofVirtual().start(this::accept);
+    }
+
+    private static RdbKey key(String name) {
+      return new RdbKey(0, name.getBytes(ISO_8859_1), RdbKey.NO_EXPIRY);
+    }
+
+    int port() {
+      return server.getLocalPort();
+    }
+
+    private void accept() {
+      try {
+        while (true) {
+          Socket socket = server.accept();
+          Thread.ofVirtual().start(() -> serve(socket));
+        }
+      } catch (IOException closed) {
+        // The test has ended.
+      }
+    }
+
+    private void serve(Socket socket) {
+      try (socket) {
+        BufferedReader in =
+            new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
+        for (String line = in.readLine(); line != null; line = in.readLine()) {
+          if (line.startsWith("*")) {
+            List<String> words = new ArrayList<>();
+            for (int left = Integer.parseInt(line.substring(1)); left > 0; left--) {
+              in.readLine();
+              words.add(String.valueOf(in.readLine()).toUpperCase(Locale.ROOT));
+            }
+            socket.getOutputStream().write(answer(words).getBytes(ISO_8859_1));
+          }
+        }
+      } catch (IOException closed) {
+        // The importer has ended.
+      }
+    }
+
+    private String answer(List<String> words) {
+      return switch (words.getFirst()) {
+        case "PING" -> "+PONG\r\n";
+        case "PSYNC" -> sync.toString();
+        case "REPLCONF" -> words.get(1).equals("ACK") ? "" : "+OK\r\n";
+        case "COMMAND" -> "*1\r\n*3\r\n$4\r\nvadd\r\n:-5\r\n*2\r\n+write\r\n+module\r\n";
+        default -> "-ERR unknown command\r\n";
+      };
+    }
+
+    @Override
+    public void close() throws IOException {
+      server.close();
+    }
+  }
+}
