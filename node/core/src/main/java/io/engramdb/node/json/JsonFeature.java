@@ -1,7 +1,7 @@
 package io.engramdb.node.json;
 
-import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.feature.Feature;
