@@ -64,9 +64,7 @@ class FeatureVersionScenario {
   @Test
   void anUpgradeCanBeUndoneUntilTheVersionRises() throws Exception {
     cluster.useLauncher(previous);
-    cluster.up(
-        "--shards 2 --replicas 1 --heap 160m --snapshotter --endpoint-port %d --snapshot-store %s"
-            .formatted(endpointPort, "file:" + temp.resolve("store")));
+    cluster.up("--shards 2 --replicas 1 --heap 160m --endpoint-port " + endpointPort);
     try (CheckedLoad load = new CheckedLoad(cluster)) {
       restartFirstShard(current);
       assertHeldBackBySecondShard();
@@ -84,7 +82,7 @@ class FeatureVersionScenario {
       }
       takeSnapshots(2);
       assertPreviousReleaseIsRefused();
-      for (Member member : replayers(2)) {
+      for (Member member : dataNodes(2)) {
         assertTrue(info(member, "catalog").contains("feature_version:2\r"), member.name());
       }
       cluster.run("failover --shard " + primary(2).name());
@@ -93,7 +91,7 @@ class FeatureVersionScenario {
     }
   }
 
-  private List<Member> replayers(int shard) throws IOException {
+  private List<Member> dataNodes(int shard) throws IOException {
     return cluster.members().stream()
         .filter(member -> member.shard() == shard && member.port() != 0)
         .toList();
@@ -105,7 +103,7 @@ class FeatureVersionScenario {
 
   private void restartFirstShard(Path launcher) throws IOException {
     cluster.useLauncher(launcher);
-    for (Member member : replayers(1)) {
+    for (Member member : dataNodes(1)) {
       cluster.stop(member);
       cluster.run("up");
     }
@@ -122,7 +120,7 @@ class FeatureVersionScenario {
   }
 
   private void takeSnapshots(int shard) throws IOException {
-    for (Member member : replayers(shard)) {
+    for (Member member : dataNodes(shard)) {
       call(member.port(), "BGSAVE");
       Await.until(
           "a snapshot on " + member.name(),
@@ -135,7 +133,7 @@ class FeatureVersionScenario {
     JsonNode status = cluster.json("status");
     assertEquals(1, status.get("featureVersion").asInt());
     assertEquals(
-        replayers(2).stream().map(Member::name).toList(),
+        dataNodes(2).stream().map(Member::name).toList(),
         status.get("featureVersionHeldBy").valueStream().map(JsonNode::asText).toList());
     Await.until(
         "INFO names the other shard's primary",
@@ -164,7 +162,7 @@ class FeatureVersionScenario {
     assertContains(TOO_OLD, joinWithPreviousRelease().toString());
 
     Member leader = primary(2);
-    cluster.stop(replayers(2).stream().filter(each -> !each.equals(leader)).findFirst().get());
+    cluster.stop(dataNodes(2).stream().filter(each -> !each.equals(leader)).findFirst().get());
     Command.Result up = cluster.attempt("up");
     assertEquals(1, up.exitCode());
     assertContains(TOO_OLD, up.err());

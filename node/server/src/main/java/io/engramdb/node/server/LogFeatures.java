@@ -24,8 +24,10 @@ final class LogFeatures {
     log.supportFeatureVersion(FeatureVersion.LATEST.number());
     gate.listen(
         () -> {
-          LOG.info("Feature version {} is in force", gate.current().number());
-          require(gate, log, scheduler);
+          if (gate.current().isStored()) {
+            LOG.info("Feature version {} is in force", gate.current().number());
+            require(gate, log, scheduler);
+          }
         });
   }
 
