@@ -1,6 +1,8 @@
 package io.engramdb.node.scripts;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -9,7 +11,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.MurmurHash;
+import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.engine.value.ValueCodec;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.rdb.ValueDump;
 import io.engramdb.snapshot.rdb.DumpPayload;
 import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.ModuleData.Blob;
@@ -176,6 +183,20 @@ class BloomFilterTest {
   }
 
   @Test
+  void bothTypesSurviveTheFlashTier() throws IOException {
+    run("BF.INSERT", "r");
+    run("BF.INSERT", "v", "SEED", "s".repeat(32));
+    for (String key : List.of("r", "v")) {
+      withItems("BF.MADD", key, 0, 200);
+      Entry entry = shard.keyspaces().database(0).find(key.getBytes(ISO_8859_1), 0, 1);
+      ModuleValue value = (ModuleValue) requireNonNull(entry).value();
+      Value loaded = ValueCodec.decode(ValueCodec.encode(value), value.moduleType());
+      assertArrayEquals(ValueDump.encode(value), ValueDump.encode(loaded));
+      assertEquals(value.sizeBytes(), loaded.sizeBytes());
+    }
+  }
+
+  @Test
   void noNumberOfAPayloadMayBeAbsurd() throws IOException {
     List<Item> valid = items(0, 1, 5, 2, 10, 0.01, 7, BITS_PER_ITEM, 128, 0, new byte[16], 0);
     for (int i = 0; i < valid.size(); i++) {
@@ -295,12 +316,15 @@ class BloomFilterTest {
   void withoutMemoryForTheNextFilterNothingChanges() {
     run("BF.RESERVE", "k", "0.01", "100", "EXPANSION", "32768");
     withItems("BF.MADD", "k", 0, 90);
+    run("BF.RESERVE", "large", "0.01", "3000000");
+    String header = run("BF.SCANDUMP", "large", "0").elements().get(1).text();
     shard.commit();
     MemoryBudget budget = shard.budget();
     long[] taken = {budget.availableBytes() - (1 << 20)};
     budget.track(MemoryBudget.Use.TEMPORARY, () -> taken[0]);
     assertTrue(withItems("BF.MADD", "k", 90, 110).text().startsWith("OOM"));
     assertTrue(run("BF.RESERVE", "n", "0.01", "10000000").text().startsWith("OOM"));
+    assertTrue(run("BF.LOADCHUNK", "n", "1", header).text().startsWith("OOM"));
     assertEquals(List.of(), shard.commit());
     // Items that are present need no room.
     assertEquals(95, withItems("BF.MADD", "k", 0, 95).elements().size());
