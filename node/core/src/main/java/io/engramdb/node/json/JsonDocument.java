@@ -22,6 +22,7 @@ public final class JsonDocument extends ModuleValue {
       new ModuleType("ReJSON-RL", TEXT_ENCODING, FeatureVersion.EXTENSIONS, JsonDocument::load);
 
   private static final int OBJECT_BYTES = 16;
+  private static final int CACHE_LINE_BYTES = 64;
 
   /** The bare array of a small document, which saves an object and a cache miss; else a Json. */
   private final Object root;
@@ -92,7 +93,15 @@ public final class JsonDocument extends ModuleValue {
 
   @Override
   public int preload() {
-    return root instanceof byte[] text ? text[0] : 0;
+    int sum = 0;
+    if (root instanceof byte[] text) {
+      // A path is found by scanning, so any part of a small document may be read.
+      int length = Math.min(text.length, Layout.DEFAULT.smallBytes());
+      for (int at = 0; at < length; at += CACHE_LINE_BYTES) {
+        sum += text[at];
+      }
+    }
+    return sum;
   }
 
   @Override
