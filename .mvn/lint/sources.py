@@ -56,6 +56,8 @@ def select() -> tuple[list[Path], list[Path]]:
     stale = []
     for missing in sorted(listed - files):
         moved = {path for path in checked if path.name == missing.name}
+        if len(moved) > 1:
+            moved = {path for path in moved if path.parent.name == missing.parent.name}
         if len(moved) == 1:
             checked -= moved
         else:
