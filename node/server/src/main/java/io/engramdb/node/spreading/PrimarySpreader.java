@@ -69,7 +69,7 @@ public final class PrimarySpreader {
     exchange = new PlacementExchange(member);
   }
 
-  /** Handles a message that {@link SpreadingMessages#accepts}. */
+  /** Handles one of the {@link SpreadingMessages}. */
   public void received(String from, byte[] message) {
     try {
       SpreadingMessages.decode(

@@ -27,6 +27,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StoreArchiveTest {
   private static final String INTERVAL_MS = "200";
 
+  /** A new shard first logs its feature version. */
+  private static final long VERSION_RECORDS = 1;
+
   @TempDir Path directory;
 
   @Test
@@ -59,7 +62,7 @@ class StoreArchiveTest {
       LogArchive.History history = open.archive().histories().getFirst();
       SegmentHead newest = open.archive().newest(history.shard(), history.incarnation(), 0);
       assertTrue(newest.lastIndex() >= written, newest::toString);
-      assertEquals(50, newest.recordsAfter());
+      assertEquals(VERSION_RECORDS + 50, newest.recordsAfter());
     }
   }
 
@@ -180,7 +183,7 @@ class StoreArchiveTest {
         node.client.ask("INCR n");
         node.client.ask("INCR n");
         node.archive().flushBeforeStop();
-        assertEquals(3L * round, end(store).recordsAfter());
+        assertEquals(VERSION_RECORDS + 3L * round, end(store).recordsAfter());
       }
     }
   }

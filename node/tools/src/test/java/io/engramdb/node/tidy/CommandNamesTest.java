@@ -36,6 +36,7 @@ class CommandNamesTest {
           "StreamPlayer", "rewrites the database numbers in a source's commands",
           "SlotTarget", "merges a source's scripts, functions and slots with the shard's own",
           "ImportTarget", "distributes a source's scripts, functions and messages",
+          "ModuleFilter", "drops a source's commands on keys that an import has left out",
           "TargetShard", "recognizes the replies of expiry commands on another server");
 
   private static final String NAME =
