@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -130,6 +131,7 @@ class LinearizabilityScenario {
 
   /** INCR, HSETNX-like adds and APPEND: what a doubled or lost effect would show in. */
   @Test
+  @Tag("long")
   void additionsAreNeitherLostNorDoubled(Cluster cluster) throws IOException {
     HistoryRecorder history = new HistoryRecorder();
     AtomicInteger tokens = new AtomicInteger();

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
  * that he has written, and in the end each key is in one place.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("long")
 class ReshardingScenario {
   private static final int WRITERS = 4;
   private static final int KEYS_PER_WRITER = 100;
@@ -114,7 +115,6 @@ class ReshardingScenario {
   }
 
   @Test
-  @Tag("long")
   void nothingIsLostWhoeverDiesWhileSlotsMove() throws IOException, InterruptedException {
     run(ClusterOptions.plain().withTls(), Settings.size("rounds", 6), true);
   }

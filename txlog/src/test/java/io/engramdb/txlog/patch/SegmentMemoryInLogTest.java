@@ -30,6 +30,7 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.SizeInBytes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +66,7 @@ class SegmentMemoryInLogTest {
   private volatile boolean ended;
 
   @Test
+  @Tag("long")
   void theLogHasWhatWasWritten() throws Exception {
     open(RaftStorage.StartupOption.FORMAT);
     CompletableFuture<Void> reader = CompletableFuture.runAsync(this::readAlong);

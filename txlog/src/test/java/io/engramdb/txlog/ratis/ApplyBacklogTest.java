@@ -17,6 +17,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -136,6 +137,7 @@ class ApplyBacklogTest {
   }
 
   @Test
+  @Tag("long")
   void newConnectionsDoNotLiftTheBound() throws Exception {
     // The leader reconnects after ten of these timeouts, and sends one more append each time.
     start("abc", 50);

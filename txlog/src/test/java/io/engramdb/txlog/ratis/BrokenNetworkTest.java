@@ -27,6 +27,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.ProtoUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -155,6 +156,7 @@ class BrokenNetworkTest {
   }
 
   @Test
+  @Tag("long")
   void aMemberThatReadsNothingIsNotBufferedFor() throws Exception {
     try (Relayed shard = new Relayed()) {
       TcpRelay deaf = shard.towardsFollowers().getFirst();

@@ -54,6 +54,7 @@ class ListenerTest {
   }
 
   @Test
+  @Tag("long")
   void whileItIsAwayWritesGoOnAndItHearsOfThemLater() throws Exception {
     try (RatisLogCluster cluster = cluster("abc")) {
       String leader = cluster.awaitLeader();
@@ -70,6 +71,7 @@ class ListenerTest {
 
   /** The leader remembers what the lost log had; a voter would never be sent that again. */
   @Test
+  @Tag("long")
   void withAnEmptyDiskItHearsEverythingAgainFromTheSameLeader() throws Exception {
     try (RatisLogCluster cluster = cluster("abc")) {
       String leader = cluster.awaitLeader();

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +67,7 @@ class MemberCertificateTest {
   }
 
   @Test
+  @Tag("long")
   void aMemberThatMissedAChangeOfMembersFollowsTheNewOne() throws Exception {
     for (String name : List.of("a", "b", "c")) {
       start(cluster.config(name, true));

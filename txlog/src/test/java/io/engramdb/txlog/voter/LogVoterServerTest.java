@@ -118,6 +118,7 @@ class LogVoterServerTest {
 
   /** Nobody has its next entry any more: it asks where the log begins, and goes on from there. */
   @Test
+  @Tag("long")
   void aVoterThatWasAwayForTooLongGoesOnBehindTheFloor() throws Exception {
     try (RatisLogCluster cluster = new RatisLogCluster(root, "ab")) {
       cluster.members.add(RatisLogCluster.newMember("v", Member.Role.LOG_VOTER));

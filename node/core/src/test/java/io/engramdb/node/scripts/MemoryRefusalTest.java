@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What follows a refusal for memory. {@code CommandMemoryTest} covers the single commands. */
@@ -65,6 +66,7 @@ class MemoryRefusalTest {
   }
 
   @Test
+  @Tag("long")
   void dumpAndRestoreOfEveryType() {
     String digest = DatasetDigest.of(shard.keyspaces());
     for (String key : List.of("string", "list", "set", "places", "hash", "stream")) {
@@ -77,6 +79,7 @@ class MemoryRefusalTest {
   }
 
   @Test
+  @Tag("long")
   void dumpAndRestoreOfFunctions() {
     String code = "#!lua name=l\nredis.register_function('f', function() return 7 end) --";
     shard.run(Args.of("FUNCTION", "LOAD", code + "x".repeat(1 << 20)));

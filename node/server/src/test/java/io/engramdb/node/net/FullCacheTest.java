@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +92,7 @@ class FullCacheTest {
 
   @ParameterizedTest
   @EnumSource(names = {"ALLKEYS_LRU", "VOLATILE_TTL"})
+  @Tag("long")
   void largeValuesReplaceSmallOnes(EvictionPolicy policy) throws Exception {
     usePolicy(policy);
     fill();

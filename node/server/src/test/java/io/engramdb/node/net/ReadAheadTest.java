@@ -22,6 +22,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -169,6 +170,7 @@ class ReadAheadTest {
   }
 
   @Test
+  @Tag("long")
   void aPipelineBeyondTheBoundEndsWithAnError() throws Exception {
     try (LocalServer local = serve(USUAL, ONE_MEGABYTE);
         RespSocket client = local.connect()) {

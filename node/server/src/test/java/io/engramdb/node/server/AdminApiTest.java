@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -121,6 +122,7 @@ class AdminApiTest {
   }
 
   @Test
+  @Tag("long")
   void streamsSnapshotsAndKeepsThePortThroughAShardRestart() throws Exception {
     try (LoneNode node =
             new LoneNode(temp, "--enable-debug-command", "yes", "--cluster-enabled", "yes");

@@ -112,6 +112,7 @@ class FlashNodeTest {
   }
 
   @Test
+  @Tag("long")
   void theFilesOfAnIdleNodeShrinkAfterDeletionsExpiryAndOverwrites() throws Exception {
     String[] removals = {"DEL key%d", "PEXPIRE key%d 50", "SET key%d short"};
     try (LoneNode node = new LoneNode(directory, TIERED)) {

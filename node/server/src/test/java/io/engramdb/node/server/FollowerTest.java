@@ -246,6 +246,7 @@ class FollowerTest {
   }
 
   @Test
+  @Tag("long")
   void aPasswordMayBeSetWhenItIsMissed() throws Exception {
     try (StockRedis redis = redis("--repl-diskless-sync-delay", "0");
         LoneNode node = node("node")) {
@@ -260,6 +261,7 @@ class FollowerTest {
   }
 
   @Test
+  @Tag("long")
   void whomToFollowIsInSnapshots() throws Exception {
     try (LoneNode node = node("node")) {
       assertEquals("+OK|", node.client.ask("REPLICAOF \"no such host\" 1"));
@@ -273,6 +275,7 @@ class FollowerTest {
   }
 
   @Test
+  @Tag("long")
   void aCommandCountsMoreThanTheConfiguration() throws Exception {
     try (LoneNode node = node("node")) {
       assertEquals("+OK|", node.client.ask("REPLICAOF NO ONE"));

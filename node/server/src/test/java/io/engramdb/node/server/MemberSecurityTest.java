@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ class MemberSecurityTest {
   }
 
   @Test
+  @Tag("long")
   void aRenewedCertificateIsServedAndItsExpiryIsAMetric() throws Exception {
     TestAuthority authority = new TestAuthority(root.resolve("authority"));
     TxLogConfig.Tls files = authority.issue("node", "/CN=node", 1, LOCAL);

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -234,6 +235,7 @@ class MigrateTest {
   }
 
   @Test
+  @Tag("long")
   void aTargetThatDoesNotAnswerIsGivenUpAndTheKeyStays() throws Exception {
     try (Slow slow = new Slow();
         RespSocket writer = new RespSocket(node.port)) {

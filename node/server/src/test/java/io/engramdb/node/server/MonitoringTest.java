@@ -17,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -137,6 +138,7 @@ class MonitoringTest {
   }
 
   @Test
+  @Tag("long")
   void aShardThatDoesNotAnswerIsNotAlive() throws Exception {
     CountDownLatch done = new CountDownLatch(1);
     node.onShard(done);

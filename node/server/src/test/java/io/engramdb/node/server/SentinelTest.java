@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -187,6 +188,7 @@ class SentinelTest {
 
   @Test
   @Order(Integer.MAX_VALUE)
+  @Tag("long")
   void isolatedPrimaryStopsNamingItselfAndRefusesLinearizableReads() throws IOException {
     assertEquals(
         "+OK|+OK|+OK|",

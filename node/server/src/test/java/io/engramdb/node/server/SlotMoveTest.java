@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -343,6 +344,7 @@ class SlotMoveTest {
   }
 
   @Test
+  @Tag("long")
   void aVeryLongPendingListIsKept() throws Exception {
     fillStream("go", 8200, 1);
     // Together these exceed what one RESTORE carries, before the group with the special cases.

@@ -92,6 +92,7 @@ class SnapshotTest {
   }
 
   @Test
+  @Tag("long")
   void whatStreamsKnowOfProducersAndReleasesIsInSnapshotsAndInTheLog() throws Exception {
     String sent;
     try (LoneNode node = start()) {
@@ -342,6 +343,7 @@ class SnapshotTest {
   }
 
   @Test
+  @Tag("long")
   void aShardBeginsWithAForeignFileAndNeverWithoutItAgain() throws Exception {
     UUID shard = UUID.nameUUIDFromBytes("lone shard-id".getBytes(StandardCharsets.UTF_8));
     UUID history = new UUID(1, 2);

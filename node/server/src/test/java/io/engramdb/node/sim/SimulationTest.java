@@ -88,6 +88,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("long")
   void theSameSeedGivesTheSameRun() {
     for (long seed = 101; seed <= 103; seed++) {
       SimWorld first = run(seed);

@@ -25,6 +25,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -163,6 +164,7 @@ class RocksColdStoreTest {
 
   @ParameterizedTest
   @CsvSource({"200, 10", "4096, 2", "600000, 10"})
+  @Tag("long")
   void anIdleStoreFreesTheSpaceOfDeletedRecords(int length, int keepEvery) throws Exception {
     int count = (20 << 20) / length;
     for (int id = 0; id < count; id++) {

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ class ManyDatabasesTest {
   }
 
   @Test
+  @Tag("long")
   void aMomentOfAServerWithManyDatabasesCanBeRestored() throws Exception {
     String url = "file:" + directory.resolve("store");
     try (LoneNode node =

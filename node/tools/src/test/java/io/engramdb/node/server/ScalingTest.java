@@ -156,6 +156,7 @@ class ScalingTest {
   }
 
   @Test
+  @Tag("long")
   void aShardMovesToAnotherNode() throws Exception {
     Node first = cluster.addShard(ALL, 1).getFirst();
     cluster.start();

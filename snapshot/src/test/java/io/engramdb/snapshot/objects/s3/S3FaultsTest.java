@@ -25,6 +25,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -117,6 +118,7 @@ class S3FaultsTest {
   }
 
   @Test
+  @Tag("long")
   void aServiceThatAsksForPatienceIsSlowAndComesBack() throws IOException {
     proxy.setMode(FaultyProxy.Mode.BUSY);
     StoreFault fault = faultOf(() -> store.put("x", Content.of(random(10)), false));
