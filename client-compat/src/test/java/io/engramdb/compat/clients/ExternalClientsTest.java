@@ -80,6 +80,7 @@ class ExternalClientsTest {
   }
 
   @Test
+  @Tag("long")
   void redisPyCluster(@Wants(Kind.SECURED) Cluster cluster) throws Exception {
     requirePython("redis.cluster", "python3-redis");
     check(cluster, PYTHON_CHECKS, PYTHON, "-B", clients().resolve("python/checklist.py") + "");

@@ -19,6 +19,7 @@ import redis.clients.jedis.SslOptions;
 import redis.clients.jedis.SslVerifyMode;
 
 /** Jedis as a cluster client: TLS, user and password, RESP3. */
+@Tag("long")
 class JedisClusterTest extends ClusterChecklist {
   @Override
   ChecklistClient open(Cluster target) {

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -96,11 +97,12 @@ class RedisCliTest {
 
   /**
    * HELLO names the server's version and the connection, and ours also the zone, which newer
-   * servers say too and older clients ignore; --pipe makes a random mark.
+   * servers say too and older clients ignore, and the built-in modules; --pipe makes a random mark.
    */
   private static String canonical(String output) {
     return output
         .replaceAll("(?s)(\"version\" => |\"id\" => \\(integer\\) ).*?(?=\\n)", "$1…")
+        .replaceAll("(\"modules\" => )(\\n {3}.*)+", "$1(empty array)")
         .replaceAll("\\n8# \"availability_zone\" => \"[abc]\"", "")
         .strip();
   }
@@ -126,6 +128,7 @@ class RedisCliTest {
   }
 
   @Test
+  @Tag("long")
   void latencyIsMeasured(@Wants(Kind.SINGLE) Cluster cluster) throws Exception {
     int primary = cluster.awaitWritable();
     String report = cli(primary, new Call("", "--raw", "--latency", "-i", "0.2"));
@@ -134,6 +137,7 @@ class RedisCliTest {
   }
 
   @Test
+  @Tag("long")
   void figuresAreShownAgainAndAgain(@Wants(Kind.SINGLE) Cluster cluster) throws Exception {
     int primary = cluster.awaitWritable();
     cli(primary, new Call("", "set", "k", "v"));

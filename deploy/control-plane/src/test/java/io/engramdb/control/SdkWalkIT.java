@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
@@ -29,6 +30,7 @@ import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 import software.amazon.awssdk.services.memorydb.MemoryDbClient;
 
 /** The life of one small cluster, driven by the Java SDK. */
+@Tag("long")
 class SdkWalkIT {
   private static final String TOPIC = "arn:aws:sns:us-east-1:000000000000:events";
 
