@@ -29,6 +29,7 @@ class JsonKeys extends JsonStreams implements RdbVisitor {
   private static final int MAX_PACKED_MEMBER_BYTES = 64;
 
   private final JsonOutput out;
+  private final KnownModules known;
   private final long maxHeldBytes;
   private final List<Entry> entries = new ArrayList<>();
   private long heldBytes;
@@ -56,7 +57,12 @@ class JsonKeys extends JsonStreams implements RdbVisitor {
   private static final byte[] NO_VALUE = new byte[0];
 
   JsonKeys(JsonOutput out, long maxHeldBytes) {
+    this(out, maxHeldBytes, KnownModules.NONE);
+  }
+
+  JsonKeys(JsonOutput out, long maxHeldBytes, KnownModules known) {
     super(maxHeldBytes);
+    this.known = known;
     this.out = out;
     this.maxHeldBytes = maxHeldBytes;
   }
@@ -123,7 +129,13 @@ class JsonKeys extends JsonStreams implements RdbVisitor {
 
   @Override
   public void module(RdbKey key, ModuleData data) throws IOException {
+    byte[] described = known.describe(data);
     begin(key, data.module());
+    if (described != null) {
+      out.put(described);
+      out.raw("}\n");
+      return;
+    }
     out.raw("{\"encoding\":").number(data.encodingVersion()).raw(",\"items\":[");
     first = true;
     for (ModuleData.Item item : data.items()) {

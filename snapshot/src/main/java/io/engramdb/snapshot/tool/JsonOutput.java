@@ -104,7 +104,8 @@ final class JsonOutput {
     return this;
   }
 
-  private void put(byte[] bytes) throws IOException {
+  /** Bytes as they are. */
+  void put(byte[] bytes) throws IOException {
     put(bytes, bytes.length);
   }
 

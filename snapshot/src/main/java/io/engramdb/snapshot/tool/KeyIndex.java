@@ -1,9 +1,11 @@
 package io.engramdb.snapshot.tool;
 
 import io.engramdb.snapshot.rdb.KeyVisitor;
+import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.RdbFault;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbRefusal;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,6 +16,7 @@ final class KeyIndex extends KeyVisitor {
   private static final int PLACE_OVERHEAD_BYTES = 72;
 
   private final long maxHeldBytes;
+  private final KnownModules known;
   private final List<Place> places = new ArrayList<>();
   private long heldBytes;
   private boolean anyIdle;
@@ -28,7 +31,8 @@ final class KeyIndex extends KeyVisitor {
     }
   }
 
-  KeyIndex(long maxHeldBytes) {
+  KeyIndex(long maxHeldBytes, KnownModules known) {
+    this.known = known;
     this.maxHeldBytes = maxHeldBytes;
   }
 
@@ -44,6 +48,12 @@ final class KeyIndex extends KeyVisitor {
 
   boolean anyFrequency() {
     return anyFrequency;
+  }
+
+  @Override
+  public void module(RdbKey key, ModuleData data) throws IOException {
+    known.check(data);
+    super.module(key, data);
   }
 
   @Override

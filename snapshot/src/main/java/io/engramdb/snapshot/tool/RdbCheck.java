@@ -6,6 +6,7 @@ import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbException;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbReader;
+import io.engramdb.snapshot.rdb.RdbRefusal;
 import io.engramdb.snapshot.rdb.RdbVersion;
 import io.engramdb.snapshot.rdb.ReadWatcher;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads an RDB file to its end and says whether it is whole. One thread; good for one file. */
@@ -39,6 +39,7 @@ public final class RdbCheck extends KeyVisitor {
   private final Consumer<RdbKey> keyWatcher;
   private long keysSeen;
   private @Nullable RdbReader source;
+  private KnownModules known = KnownModules.NONE;
 
   private RdbCheck(ReadWatcher watcher, Consumer<RdbKey> keyWatcher) {
     this.watcher = watcher;
@@ -63,21 +64,21 @@ public final class RdbCheck extends KeyVisitor {
   public static RdbReport check(
       Path file, ModulePolicy modules, ReadWatcher watcher, Consumer<RdbKey> keys)
       throws IOException {
-    return check(file, modules, _ -> false, new RdbCheck(watcher, keys));
+    return check(file, modules, KnownModules.NONE, new RdbCheck(watcher, keys));
   }
 
-  /** As {@link #check(Path, ModulePolicy)}; the values of the accepted modules count as keys. */
-  public static RdbReport check(Path file, ModulePolicy modules, Predicate<String> accepted)
+  /** As {@link #check(Path, ModulePolicy)}; the values of the known modules are checked too. */
+  public static RdbReport check(Path file, ModulePolicy modules, KnownModules known)
       throws IOException {
-    return check(file, modules, accepted, new RdbCheck(ReadWatcher.NONE, key -> {}));
+    return check(file, modules, known, new RdbCheck(ReadWatcher.NONE, key -> {}));
   }
 
   private static RdbReport check(
-      Path file, ModulePolicy modules, Predicate<String> accepted, RdbCheck check)
-      throws IOException {
+      Path file, ModulePolicy modules, KnownModules known, RdbCheck check) throws IOException {
     long sizeBytes = Files.size(file);
     try (RdbReader reader = RdbReader.open(file, ToolLimits.ofThisProcess(), modules)) {
-      check.source = reader.acceptModules(accepted);
+      check.known = known;
+      check.source = reader.acceptModules(known::contains);
       try {
         reader.read(check);
       } catch (RdbException fault) {
@@ -187,7 +188,8 @@ public final class RdbCheck extends KeyVisitor {
   }
 
   @Override
-  public void module(RdbKey key, ModuleData data) {
+  public void module(RdbKey key, ModuleData data) throws RdbRefusal {
+    known.check(data);
     begin(key, Kind.MODULE, 1);
     endKey();
   }

@@ -10,7 +10,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Predicate;
 
 /**
  * Shows what an RDB file holds: a line of JSON per key, every name and value in base64.
@@ -24,7 +23,8 @@ import java.util.function.Predicate;
  *           "lastDeliveredId","entriesRead","pel":[{"id","consumer","deliveryTimeMs",
  *           "deliveryCount"}…],"consumers":[{"name","seenTimeMs","pel":[id…],"activeTimeMs"}…]}…],
  *           "entriesAdded","maxDeletedId","firstId"}
- *   a module's type  {"encoding":n,"items":[["integer|float|double|string",text]…]}
+ *   a module's type  as {@link KnownModules#describe} gives it, or else
+ *           {"encoding":n,"items":[["integer|float|double|string",text]…]}
  * </pre>
  *
  * Before the value stands {@code lfuFreq} or {@code lruIdleSecondsApprox} if some key of the file
@@ -54,40 +54,40 @@ public final class RdbDump {
    */
   public static void dump(Path file, Order order, ModulePolicy modules, OutputStream target)
       throws IOException {
-    dump(file, order, modules, _ -> false, target);
+    dump(file, order, modules, KnownModules.NONE, target);
   }
 
   /**
-   * The same, with a line for each value of the accepted modules.
+   * The same, with a line for each value of the known modules.
    *
    * @return how many keys of other modules were left out
    */
   public static long dump(
-      Path file, Order order, ModulePolicy modules, Predicate<String> accepted, OutputStream target)
+      Path file, Order order, ModulePolicy modules, KnownModules known, OutputStream target)
       throws IOException {
     if (order == Order.FILE || !GzipInput.isGzip(file)) {
-      return write(file, order, modules, accepted, target);
+      return write(file, order, modules, known, target);
     }
     // Sorting seeks in the file.
     Path plain = Files.createTempFile("engram-dump", ".rdb");
     try (InputStream in = new GzipInput(Files.newInputStream(file));
         OutputStream out = Files.newOutputStream(plain)) {
       in.transferTo(out);
-      return write(plain, order, modules, accepted, target);
+      return write(plain, order, modules, known, target);
     } finally {
       Files.delete(plain);
     }
   }
 
   private static long write(
-      Path file, Order order, ModulePolicy modules, Predicate<String> accepted, OutputStream target)
+      Path file, Order order, ModulePolicy modules, KnownModules known, OutputStream target)
       throws IOException {
     long memorySizeBytes = Runtime.getRuntime().maxMemory();
     long maxHeldBytes = memorySizeBytes / HELD_SHARE;
     RdbLimits limits = ToolLimits.of(memorySizeBytes);
     JsonOutput out = JsonOutput.to(target);
-    JsonKeys keys = new JsonKeys(out, maxHeldBytes);
-    try (RdbReader reader = RdbReader.open(file, limits, modules).acceptModules(accepted)) {
+    JsonKeys keys = new JsonKeys(out, maxHeldBytes, known);
+    try (RdbReader reader = RdbReader.open(file, limits, modules).acceptModules(known::contains)) {
       if (order == Order.FILE) {
         try {
           reader.read(keys);
@@ -99,7 +99,7 @@ public final class RdbDump {
         }
         return reader.skippedModuleKeys();
       }
-      KeyIndex index = new KeyIndex(maxHeldBytes);
+      KeyIndex index = new KeyIndex(maxHeldBytes, known);
       reader.read(index);
       keys.header(reader.version());
       keys.showIdle(index.anyIdle());

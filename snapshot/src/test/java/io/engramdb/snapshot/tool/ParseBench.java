@@ -23,7 +23,7 @@ final class ParseBench {
       show("check, every key watched for duplicates", round, startNs, report.keys().total());
       startNs = System.nanoTime();
       try (RdbReader reader = RdbReader.open(file, RdbLimits.DEFAULT, ModulePolicy.FAIL)) {
-        reader.read(new KeyIndex(Long.MAX_VALUE));
+        reader.read(new KeyIndex(Long.MAX_VALUE, KnownModules.NONE));
       }
       show("read, keys kept", round, startNs, report.keys().total());
       startNs = System.nanoTime();

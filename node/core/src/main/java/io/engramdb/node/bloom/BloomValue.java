@@ -3,8 +3,11 @@ package io.engramdb.node.bloom;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /** A scalable Bloom filter: a chain of filters, of which only the last takes new items. */
@@ -93,6 +96,30 @@ final class BloomValue extends ModuleValue {
   @Override
   public ModuleType moduleType() {
     return scheme.type();
+  }
+
+  /** Shows each bitmap by its length and checksum. */
+  @Override
+  public byte[] describe() {
+    String expansion = scheme.scales() ? Long.toString(scheme.expansion()) : "null";
+    StringJoiner json =
+        new StringJoiner(",", "{\"expansion\":" + expansion + ",\"filters\":[", "]}");
+    for (Filter filter : filters) {
+      CRC32 checksum = new CRC32();
+      checksum.update(filter.bitmap);
+      Shape shape = filter.shape;
+      json.add(
+          ("{\"capacity\":%s,\"items\":%s,\"error\":%s,\"hashes\":%s,"
+                  + "\"bytes\":%s,\"crc32\":\"%08x\"}")
+              .formatted(
+                  shape.capacity(),
+                  filter.items,
+                  shape.error(),
+                  shape.hashes(),
+                  filter.bitmap.length,
+                  checksum.getValue()));
+    }
+    return json.toString().getBytes(StandardCharsets.US_ASCII);
   }
 
   @Override

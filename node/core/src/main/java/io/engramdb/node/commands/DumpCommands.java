@@ -220,7 +220,7 @@ final class DumpCommands implements CommandFamily {
     } catch (ValueDump.WrongFooter e) {
       throw WRONG_FOOTER;
     } catch (ValueDump.WrongValue e) {
-      String reason = e.unknownModule();
+      String reason = e.moduleReason();
       throw reason == null
           ? WRONG_VALUE
           : CommandError.err("Bad data format: " + reason + " (key '" + args.briefToZero(1) + "')");

@@ -7,6 +7,7 @@ import io.engramdb.node.engine.CatalogKind;
 import io.engramdb.node.engine.LoggedState;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ValueLimits;
+import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,12 @@ import org.jspecify.annotations.Nullable;
  * shards of a process, so it has no mutable state.
  */
 public interface Feature {
+
+  /** The modules that a replication source has loaded. */
+  @FunctionalInterface
+  interface SourceModules {
+    boolean contains(String name) throws IOException;
+  }
 
   /** The module to list to clients once the feature's commands are available, if any. */
   default @Nullable ModuleInfo module() {
@@ -33,6 +40,17 @@ public interface Feature {
 
   /** Errors of commands that the real module replicates all the same. An import ignores them. */
   default List<CommandError> replicatedErrors() {
+    return List.of();
+  }
+
+  /**
+   * Rewrites a command that an import or REPLICAOF has received, if it would have another effect
+   * here than on the source.
+   *
+   * @return the commands to run instead, as a transaction; none to keep the command
+   */
+  default List<byte[][]> translateReplicated(byte[][] words, SourceModules modules)
+      throws IOException {
     return List.of();
   }
 

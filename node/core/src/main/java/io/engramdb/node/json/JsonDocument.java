@@ -3,7 +3,6 @@ package io.engramdb.node.json;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.CommandError;
-import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
@@ -15,11 +14,11 @@ import java.util.function.LongConsumer;
  * an index may keep reading the old one.
  */
 public final class JsonDocument extends ModuleValue {
-  /** RDB encoding 3 is the text as one string. RedisJSON and valkey-json both load it. */
-  private static final int TEXT_ENCODING = 3;
+  /** RDB readers and RESTORE take 512 MB, which includes a little framing. */
+  static final int MAX_TEXT_BYTES = (512 << 20) - 1024;
 
   static final ModuleType TYPE =
-      new ModuleType("ReJSON-RL", TEXT_ENCODING, FeatureVersion.EXTENSIONS, JsonDocument::load);
+      new ModuleType("ReJSON-RL", JsonRdb.TEXT, FeatureVersion.EXTENSIONS, JsonRdb::load);
 
   private static final int OBJECT_BYTES = 16;
   private static final int CACHE_LINE_BYTES = 64;
@@ -46,8 +45,8 @@ public final class JsonDocument extends ModuleValue {
       throws IOException {
     Budget budget = new Budget(Layout.DEFAULT, reserve, false);
     try {
-      if (length > Budget.MAX_TEXT_BYTES) {
-        throw JsonErrors.tooLarge(Budget.MAX_TEXT_BYTES);
+      if (length > MAX_TEXT_BYTES) {
+        throw JsonErrors.tooLarge(MAX_TEXT_BYTES);
       }
       JsonText canonical =
           new JsonParser(text, offset, length, JsonParser.MAX_DEPTH, budget).parse();
@@ -55,14 +54,6 @@ public final class JsonDocument extends ModuleValue {
     } catch (CommandError invalid) {
       throw new IOException(invalid.getMessage(), invalid);
     }
-  }
-
-  private static JsonDocument load(ModuleInput in, int encodingVersion) throws IOException {
-    if (encodingVersion != TEXT_ENCODING) {
-      throw new IOException("the encoding is not supported");
-    }
-    byte[] text = in.readString();
-    return parse(text, 0, text.length, in::reserve);
   }
 
   /** The document's value; {@link Json#text} serializes it. */
@@ -79,6 +70,11 @@ public final class JsonDocument extends ModuleValue {
   public void save(ModuleOutput out) {
     JsonText text = root().flat(Budget.unlimited());
     out.writeString(text.bytes, text.from, text.length());
+  }
+
+  @Override
+  public byte[] describe() {
+    return root().text();
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.feature.Feature;
+import java.io.IOException;
 import java.util.List;
 
 /** Registers the JSON commands and the value type {@code ReJSON-RL}. */
@@ -22,5 +23,11 @@ public final class JsonFeature implements Feature {
   @Override
   public List<ModuleType> valueTypes() {
     return List.of(JsonDocument.TYPE);
+  }
+
+  @Override
+  public List<byte[][]> translateReplicated(byte[][] words, SourceModules modules)
+      throws IOException {
+    return SourceWrites.translate(words, modules);
   }
 }

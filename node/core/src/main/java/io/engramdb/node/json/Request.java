@@ -133,7 +133,7 @@ final class Request {
     if (newBytes <= oldBytes || context.replaying()) {
       return;
     }
-    long limit = Math.min(Budget.MAX_TEXT_BYTES, context.memory().budget().valueLimitBytes());
+    long limit = Math.min(JsonDocument.MAX_TEXT_BYTES, context.memory().budget().valueLimitBytes());
     long configured = limits.jsonDocumentBytes;
     if (configured > 0 && !isReplicated(context)) {
       limit = Math.min(limit, configured);

@@ -18,6 +18,9 @@ import java.util.function.LongConsumer;
 
 /** Converts between module values and their RDB items. Stateless. */
 final class ModuleRdb {
+  /** The start of the reason why a value is refused. */
+  static final String REFUSAL = "a value of module ";
+
   private ModuleRdb() {}
 
   /** Returns items that share no memory with the value. */
@@ -55,8 +58,8 @@ final class ModuleRdb {
   }
 
   private static String cannotRead(ModuleData data) {
-    return "a value of module \"%s\" (its encoding %d) can't be read"
-        .formatted(data.module(), data.encodingVersion());
+    return REFUSAL
+        + "\"%s\" (its encoding %d) can't be read".formatted(data.module(), data.encodingVersion());
   }
 
   private record Output(List<Item> items) implements ModuleOutput {

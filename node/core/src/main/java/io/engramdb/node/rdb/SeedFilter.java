@@ -37,7 +37,7 @@ public final class SeedFilter implements RdbVisitor {
   private Counter counter = keys -> {};
   private ToIntFunction<RdbKey> shardOf = key -> 0;
   private AuxHandler auxHandler = (name, value) -> {};
-  private @Nullable ModuleTypes moduleTypes;
+  private @Nullable ModuleDecoder decoder;
   private RdbVisitor to;
   private long neededDatabases;
   private Predicate<RdbKey> isNew = key -> true;
@@ -96,7 +96,7 @@ public final class SeedFilter implements RdbVisitor {
 
   /** Validates module values from now on, and passes them on in their type's current encoding. */
   public void convertModules(ModuleTypes types) {
-    moduleTypes = types;
+    decoder = new ModuleDecoder(types);
   }
 
   /** Keys that were left out because only a module understands them, by its name. */
@@ -173,8 +173,7 @@ public final class SeedFilter implements RdbVisitor {
   @Override
   public void module(RdbKey key, ModuleData data) throws IOException {
     if (begins(key)) {
-      ModuleTypes types = moduleTypes;
-      to.module(key, types == null ? data : ModuleRdb.save(ModuleRdb.load(data, types, _ -> {})));
+      to.module(key, decoder == null ? data : decoder.convert(data));
     }
     ends();
   }

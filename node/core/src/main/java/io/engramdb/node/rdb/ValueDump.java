@@ -45,9 +45,10 @@ public final class ValueDump {
       super(cause);
     }
 
-    /** The reason if the payload is of a module that is not registered, otherwise null. */
-    public @Nullable String unknownModule() {
-      return getCause() instanceof RdbException e && e.fault() == RdbFault.MODULE
+    /** The reason if the payload's module is unknown or refuses it, otherwise null. */
+    public @Nullable String moduleReason() {
+      return getCause() instanceof RdbException e
+              && (e.fault() == RdbFault.MODULE || e.reason().startsWith(ModuleRdb.REFUSAL))
           ? e.reason()
           : null;
     }

@@ -169,7 +169,8 @@ final class SourceReader implements Runnable {
       upSinceMs = clock.millis();
       downSinceMs = 0;
       lastError = "";
-      play(connected, new StreamPlayer(target, ALL_DATABASES, connected.offset(), selected));
+      StreamPlayer player = new StreamPlayer(target, ALL_DATABASES, connected.offset(), selected);
+      play(connected, player.translating(new SourceDialect(login)));
     } finally {
       link = null;
     }

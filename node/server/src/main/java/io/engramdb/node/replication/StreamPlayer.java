@@ -25,6 +25,7 @@ public final class StreamPlayer {
 
   private final CommandTarget target;
   private final DatabaseMap databases;
+  private Translation translation = _ -> List.of();
 
   /** The source's database for what comes next. */
   private long selected;
@@ -38,6 +39,12 @@ public final class StreamPlayer {
 
   private long selectedAtPosition;
   private volatile long commands;
+
+  /** Gives the commands that replace one of the source, or none if it stays as it is. */
+  @FunctionalInterface
+  public interface Translation {
+    List<byte[][]> apply(byte[][] words) throws IOException;
+  }
 
   /** A command and its database in the target. */
   public record Command(int database, byte[][] words) {
@@ -86,6 +93,12 @@ public final class StreamPlayer {
     this.selected = selected;
     this.selectedAtPosition = selected;
     target.sent(position, selected);
+  }
+
+  /** Applies the translation to all further commands. */
+  public StreamPlayer translating(Translation chosen) {
+    translation = chosen;
+    return this;
   }
 
   /** Where the source would have to go on, if its connection were lost now. */
@@ -151,17 +164,25 @@ public final class StreamPlayer {
     if (command == null) {
       return;
     }
-    if (!inTransaction) {
+    List<byte[][]> translated = translation.apply(command.words);
+    if (translated.isEmpty() && !inTransaction) {
       target.send(command.database, position, command.words);
       commands++;
       return;
     }
-    transactionBytes += Command.sizeBytes(words);
+    transactionBytes += inTransaction ? Command.sizeBytes(words) : 0;
     if (transactionBytes > MAX_TRANSACTION_BYTES) {
       throw new ImportException(
           "the source ran a transaction of more than " + MAX_TRANSACTION_BYTES + " bytes");
     }
-    transaction.add(command);
+    if (translated.isEmpty()) {
+      transaction.add(command);
+    }
+    translated.forEach(each -> transaction.add(new Command(command.database, each)));
+    if (!inTransaction) {
+      sendTransaction();
+      endTransaction();
+    }
   }
 
   /** The command as the target is to run it; null if it concerns only what stays behind. */

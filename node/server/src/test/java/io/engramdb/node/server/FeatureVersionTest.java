@@ -52,8 +52,12 @@ class FeatureVersionTest {
 
   /** A lone server's directory: SET before 1, a snapshot, SET after 2. */
   private void unpackFixture(boolean withSnapshot) throws IOException {
+    unpackFixture("feature-version-2.zip", root, withSnapshot);
+  }
+
+  static void unpackFixture(String name, Path root, boolean withSnapshot) throws IOException {
     try (ZipInputStream zip =
-        new ZipInputStream(getClass().getResourceAsStream("/stored/feature-version-2.zip"))) {
+        new ZipInputStream(FeatureVersionTest.class.getResourceAsStream("/stored/" + name))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         if (withSnapshot || !entry.getName().startsWith("snapshots/")) {
           Path file = root.resolve(entry.getName());

@@ -101,7 +101,8 @@ class ModuleValuesTest {
         List.of(
             payload("Tally-eng", 1, one, new ModuleData.Blob(new byte[7])),
             payload("Tally-eng", 2, one, new ModuleData.Blob(new byte[8])))) {
-      assertEquals("-ERR Bad data format|", Tallies.restore(client, "bad", payload));
+      String reply = Tallies.restore(client, "bad", payload);
+      assertTrue(reply.matches("-ERR Bad data format: .*Tally-eng.* can't be read: .+"), reply);
     }
     check(client, "EXISTS bad", ":0|");
   }

@@ -27,7 +27,7 @@ final class RdbCheckCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CliException {
     try {
-      RdbReport report = RdbCheck.check(options.file, options.modules(), options::isRegistered);
+      RdbReport report = RdbCheck.check(options.file, options.modules(), options.knownModules());
       output.result(
           document(report),
           options.file + ": " + report.text() + RdbFileOptions.hint(report.fault()));

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 /** {@code engram rdb dump}: what a file holds. */
 @Command(
     name = "dump",
-    description = "Write one line of JSON per key of an RDB file, names and values in base64.",
+    description = "Write one line of JSON per key of an RDB file, strings in base64.",
     mixinStandardHelpOptions = true,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
@@ -50,7 +50,7 @@ final class RdbDumpCommand implements Callable<Integer> {
     FileOutputStream out = new FileOutputStream(FileDescriptor.out);
     try {
       long skipped =
-          RdbDump.dump(options.file, chosen, options.modules(), options::isRegistered, out);
+          RdbDump.dump(options.file, chosen, options.modules(), options.knownModules(), out);
       if (skipped > 0) {
         PrintWriter err = spec.commandLine().getErr();
         err.println("engram: " + skipped + " keys of modules left out");

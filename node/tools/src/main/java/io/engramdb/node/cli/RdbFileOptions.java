@@ -1,9 +1,11 @@
 package io.engramdb.node.cli;
 
 import io.engramdb.node.feature.Features;
+import io.engramdb.node.rdb.ModuleDecoder;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbException;
 import io.engramdb.snapshot.rdb.RdbFault;
+import io.engramdb.snapshot.tool.KnownModules;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -26,9 +28,9 @@ final class RdbFileOptions {
     return skipModules ? ModulePolicy.SKIP : ModulePolicy.FAIL;
   }
 
-  /** Whether a node of this installation can hold values of that module type. */
-  boolean isRegistered(String module) {
-    return Features.installed().valueTypes().contains(module);
+  /** The module types that a node of this installation can hold. */
+  KnownModules knownModules() {
+    return new ModuleDecoder(Features.installed().valueTypes());
   }
 
   /** Names the option that avoids this fault, if there is one. */

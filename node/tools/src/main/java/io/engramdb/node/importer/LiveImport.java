@@ -7,6 +7,7 @@ import io.engramdb.node.replication.KeyWriter;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.RespInput;
 import io.engramdb.node.replication.ServerAddress;
+import io.engramdb.node.replication.SourceDialect;
 import io.engramdb.node.replication.SourceLink;
 import io.engramdb.node.replication.StreamPlayer;
 import io.engramdb.snapshot.rdb.ModulePolicy;
@@ -242,7 +243,8 @@ public final class LiveImport implements AutoCloseable {
     source.endFullSync(reader.unconsumed());
     moduleFilter = new ModuleFilter(target, questions, order.skipModules, keys.modules());
     player =
-        new StreamPlayer(moduleFilter, order.databases, source.offset(), keys.streamDatabase());
+        new StreamPlayer(moduleFilter, order.databases, source.offset(), keys.streamDatabase())
+            .translating(new SourceDialect(() -> order.source));
     phase = Phase.FOLLOWING;
     acknowledge();
     progress.snapshotEnds(keys);

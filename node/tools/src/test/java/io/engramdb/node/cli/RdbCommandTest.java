@@ -1,15 +1,21 @@
 package io.engramdb.node.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbWriter;
+import io.engramdb.snapshot.tool.KnownModules;
+import io.engramdb.snapshot.tool.RdbDump;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -37,6 +43,53 @@ class RdbCommandTest {
     byte[] bytes = Files.readAllBytes(file);
     bytes[bytes.length - 12] ^= 1;
     return Files.write(file, bytes);
+  }
+
+  private Path fileOfModules(ModuleData... values) throws IOException {
+    Path file = temp.resolve("modules.rdb");
+    try (OutputStream out = Files.newOutputStream(file)) {
+      RdbWriter writer = new RdbWriter(out, 11, true);
+      writer.header(writer.version());
+      for (int i = 0; i < values.length; i++) {
+        writer.module(new RdbKey(0, new byte[] {(byte) ('a' + i)}, RdbKey.NO_EXPIRY), values[i]);
+      }
+      writer.end();
+    }
+    return file;
+  }
+
+  private static ModuleData document(String text) {
+    return new ModuleData("ReJSON-RL", 3, List.of(new ModuleData.Blob(text.getBytes(UTF_8))));
+  }
+
+  @Test
+  void documentsAndFiltersAreShownAndChecked() throws IOException {
+    List<ModuleData.Item> items = new ArrayList<>();
+    for (Number each : List.<Number>of(1, 1, 5, 2, 4, 0.25, 2, 2.8853900817779268, 64, 0)) {
+      items.add(
+          each instanceof Double real
+              ? new ModuleData.Float64(real)
+              : new ModuleData.Int64(each.longValue()));
+    }
+    items.addAll(List.of(new ModuleData.Blob(new byte[8]), new ModuleData.Int64(1)));
+    Path file = fileOfModules(document("{ \"é\": 1.50 }"), new ModuleData("MBbloom--", 4, items));
+    KnownModules known = new RdbFileOptions().knownModules();
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    RdbDump.dump(file, RdbDump.Order.KEY, ModulePolicy.FAIL, known, out);
+    assertEquals(
+        """
+        {"db":0,"key":"YQ==","type":"ReJSON-RL","expireAtMs":null,"value":{"é":1.50}}
+        {"db":0,"key":"Yg==","type":"MBbloom--","expireAtMs":null,"value":{"expansion":2,"filters":\
+        [{"capacity":4,"items":1,"error":0.25,"hashes":2,"bytes":8,"crc32":"6522df69"}]}}
+        """,
+        out.toString(UTF_8));
+
+    Path malformed = fileOfModules(document("1"), document("{"));
+    for (String command : List.of("check", "dump")) {
+      CommandRun run = CommandRun.of("rdb", command, malformed.toString());
+      assertEquals(ExitCode.FAILED, run.code(), run::toString);
+      assertTrue(run.toString().matches("(?s).*damaged: .*invalid JSON.*\"b\".*"), run::toString);
+    }
   }
 
   @Test

@@ -115,10 +115,54 @@ class ModuleImportTest {
     }
   }
 
+  @Test
+  void jsonWritesHaveTheEffectThatTheyHadOnTheSource() throws Exception {
+    String[] stream = {
+      "JSON.SET a $ 1 FPHA FP16",
+      "PEXPIREAT a 4000000000000",
+      "JSON.SET a . 2 XX",
+      "JSON.SET b $ [1]",
+      "JSON.DEL b $[0]",
+      "JSON.SET b $ [3] NX",
+      "MULTI",
+      "JSON.MSET c $ {} c $.no.parent 0 b $[0] 4",
+      "EXEC",
+      "SET end 1"
+    };
+    for (String module : List.of("ReJSON", "json")) {
+      try (LoneNode node = node();
+          Source source = new Source(false, stream)) {
+        source.module = module;
+        node.client.ask("FLUSHALL");
+        try (ImportProcess work = begin(source, node)) {
+          work.awaitLine("following the source");
+          checkDocuments(node, module);
+        }
+        node.client.ask("FLUSHALL");
+        assertEquals("+OK|", node.client.ask("REPLICAOF 127.0.0.1 " + source.port()));
+        checkDocuments(node, module);
+        assertEquals("+OK|", node.client.ask("REPLICAOF NO ONE"));
+      }
+    }
+    try (LoneNode node = node()) {
+      for (String write : List.of("JSON.NUMPOWBY a $ 2", "JSON.SET a $ 1 FORMAT STRING")) {
+        String name = write.substring(0, write.indexOf(" $"));
+        assertHas(failure(new Source(false, write), node, "--skip-modules"), name, "incomplete");
+      }
+    }
+  }
+
+  private static void checkDocuments(LoneNode node, String module) throws IOException {
+    node.awaitReply("EXISTS end", ":1|"::equals);
+    assertEquals("*3|" + Documents.bulks("2", "[4]", "{}"), node.client.ask("JSON.MGET a b c ."));
+    assertEquals(module.equals("json") ? ":-1|" : ":4000000000|", node.client.ask("EXPIRETIME a"));
+  }
+
   /** Answers a full sync with a fixed snapshot and stream. */
   private static final class Source implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
     private final StringBuilder sync = new StringBuilder();
+    volatile String module = "bf";
 
     Source(boolean withCuckoo, String... stream) throws IOException {
       ByteArrayOutputStream file = new ByteArrayOutputStream();
@@ -184,6 +228,7 @@ class ModuleImportTest {
     private String answer(List<String> words) {
       return switch (words.getFirst()) {
         case "PING" -> "+PONG\r\n";
+        case "HELLO" -> "*2\r\n+modules\r\n*1\r\n*2\r\n+name\r\n+" + module + "\r\n";
         case "PSYNC" -> sync.toString();
         case "REPLCONF" -> words.get(1).equals("ACK") ? "" : "+OK\r\n";
         case "COMMAND" -> "*1\r\n*3\r\n$4\r\nvadd\r\n:-5\r\n*2\r\n+write\r\n+module\r\n";

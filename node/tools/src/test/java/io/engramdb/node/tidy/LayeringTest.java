@@ -66,7 +66,7 @@ class LayeringTest {
               "node.extension", List.of("node.command", "node.feature", "node.peer", "node.shard")),
           Map.entry("node.json", with(engine(), "node.command", "node.commands", "node.feature")),
           Map.entry("node.metrics", List.of("node.command")),
-          Map.entry("node.rdb", with(engine(), "snapshot.rdb")),
+          Map.entry("node.rdb", with(engine(), "snapshot.rdb", "snapshot.tool")),
           Map.entry("node.security", List.of("node.command", "snapshot.objects")),
           Map.entry("node.cluster", List.of("node.command", "node.engine")),
           Map.entry(
@@ -214,6 +214,7 @@ class LayeringTest {
           Map.entry(
               "node.replication",
               List.of(
+                  "node.feature",
                   "node.engine.value",
                   "node.metrics",
                   "node.engine",
@@ -327,6 +328,7 @@ class LayeringTest {
           Map.entry(
               "node.cli",
               List.of(
+                  "node.rdb",
                   "node.feature",
                   "node.engine.value",
                   "node.config",

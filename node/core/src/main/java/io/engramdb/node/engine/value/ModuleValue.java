@@ -20,6 +20,11 @@ public abstract non-sealed class ModuleValue extends Value {
    */
   public abstract void save(ModuleOutput out);
 
+  /** The value for {@code engram rdb dump}: one line of JSON, or null to show the saved items. */
+  public byte @Nullable [] describe() {
+    return null;
+  }
+
   @Override
   public final ValueType type() {
     return ValueType.MODULE;

@@ -1,0 +1,87 @@
+package io.engramdb.node.replication;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.engramdb.node.feature.Feature;
+import io.engramdb.node.feature.Features;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the features translate what a source's modules replicate. It asks the source for its modules
+ * only when a translation depends on them. One thread.
+ */
+@NullMarked
+public final class SourceDialect implements StreamPlayer.Translation {
+  private static final int TIMEOUT_MS = 10_000;
+
+  private final List<Feature> features = Features.installed().all();
+  private final Feature.SourceModules question = this::hasModule;
+  private final Supplier<ServerAddress> source;
+  private @Nullable Set<String> modules;
+
+  public SourceDialect(Supplier<ServerAddress> source) {
+    this.source = source;
+  }
+
+  @Override
+  public List<byte[][]> apply(byte[][] words) throws IOException {
+    for (Feature feature : features) {
+      List<byte[][]> translated = feature.translateReplicated(words, question);
+      if (!translated.isEmpty()) {
+        return translated;
+      }
+    }
+    return List.of();
+  }
+
+  private boolean hasModule(String name) throws IOException {
+    if (modules == null) {
+      modules = askModules();
+    }
+    return modules.contains(name);
+  }
+
+  /** Unlike MODULE LIST, HELLO needs no permission. */
+  private Set<String> askModules() throws IOException {
+    Set<String> names = new HashSet<>();
+    try (RespClient client = RespClient.connect(source.get(), TIMEOUT_MS)) {
+      if (field(hello(client), "modules") instanceof List<?> list) {
+        list.forEach(module -> names.add(text(field(module, "name"))));
+      }
+    }
+    return names;
+  }
+
+  private static @Nullable Object hello(RespClient client) throws IOException {
+    try {
+      return client.ask("HELLO", "2");
+    } catch (RespClient.ErrorReply e) {
+      // Redis 5 has no HELLO.
+      if (String.valueOf(e.getMessage()).contains("unknown command")) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  private static @Nullable Object field(@Nullable Object pairs, String name) {
+    if (pairs instanceof List<?> list) {
+      for (int i = 0; i + 1 < list.size(); i += 2) {
+        if (text(list.get(i)).equals(name)) {
+          return list.get(i + 1);
+        }
+      }
+    }
+    return null;
+  }
+
+  private static String text(@Nullable Object reply) {
+    return reply instanceof byte[] bytes ? new String(bytes, ISO_8859_1) : String.valueOf(reply);
+  }
+}

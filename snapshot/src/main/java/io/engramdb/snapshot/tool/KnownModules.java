@@ -1,0 +1,23 @@
+package io.engramdb.snapshot.tool;
+
+import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.RdbRefusal;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The module types whose values the tools read. By default they show a value's raw items. */
+@NullMarked
+@FunctionalInterface
+public interface KnownModules {
+  KnownModules NONE = _ -> false;
+
+  boolean contains(String name);
+
+  /** Refuses a value that a server would not load. */
+  default void check(ModuleData data) throws RdbRefusal {}
+
+  /** As {@link #check}, and returns the value as one line of JSON in UTF-8, or null for none. */
+  default byte @Nullable [] describe(ModuleData data) throws RdbRefusal {
+    return null;
+  }
+}
