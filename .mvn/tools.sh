@@ -191,6 +191,17 @@ provide_linters() {
   done
 }
 
+# Debian 12's redis-py is too old for RESP3.
+provide_redis_py() {
+  [ -n "${REDIS_PY_PYTHON:-}" ] && return
+  if conda_install redis-py-7.4.0 redis-py=7.4.0; then
+    export REDIS_PY_PYTHON=$tools/redis-py-7.4.0/bin/python
+  else
+    echo "engram: warning: no redis-py 7.4.0, so the test of its JSON API is skipped;" \
+      "set REDIS_PY_PYTHON, or $conda_hint" >&2
+  fi
+}
+
 provide_test_tools() {
   provide_java
   provide_maven
@@ -199,4 +210,5 @@ provide_test_tools() {
   provide_linters
   provide_server ENGRAM_ORACLE redis-server 7.2.5 "replies are compared with the Redis on PATH"
   provide_server VALKEY_SERVER valkey-server 9.1.0 "the tests against Valkey are skipped"
+  provide_redis_py
 }

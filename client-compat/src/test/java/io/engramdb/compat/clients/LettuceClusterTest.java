@@ -71,7 +71,7 @@ class LettuceClusterTest extends ClusterChecklist {
    * Lettuce may wait for ever for a refresh of its picture of the cluster that its own shutdown cut
    * off; its threads are daemons.
    */
-  private static void shutDown(RedisClusterClient client) {
+  static void shutDown(RedisClusterClient client) {
     client
         .shutdownAsync()
         .completeOnTimeout(null, SHUTDOWN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
