@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from ..context import Context
 from ..lines import Line
 from . import absence, complexity, growth, latency, lifecycle, memory, replicated, single, snapshot
+from .documents import documents
 from .endpoint import endpoint
 from .flash import flash
 from .hashes import hashes
@@ -31,6 +32,7 @@ ROWS = [
     Row("distance", "the same with a round trip of 1 ms between zones", distant_zones, VALKEY),
     Row("single", "one data node, log on tmpfs, vs Redis without persistence", single.volatile),
     Row("types", "the same, other commands at pipeline 16", single.types),
+    Row("json", "JSON commands vs our own GET and SET: CPU time; memory", documents),
     Row("durable", "one data node with fsync vs Redis appendfsync always", single.durable),
     Row("zones", "three zones vs Redis without persistence", replicated.volatile),
     Row("etcd", "three zones vs three nodes of etcd", replicated.etcd, ("etcd", "etcdctl")),
