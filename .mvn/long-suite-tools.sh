@@ -18,6 +18,7 @@ require_packages() {
 }
 
 provide_cluster_tools() {
+  provide_redis_py
   has chromium || require_packages chromium fonts-liberation
   has sidekiq || require_packages ruby-sidekiq
   /usr/bin/python3 -c 'import celery' 2>/dev/null || require_packages python3-celery

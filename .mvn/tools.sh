@@ -210,5 +210,4 @@ provide_test_tools() {
   provide_linters
   provide_server ENGRAM_ORACLE redis-server 7.2.5 "replies are compared with the Redis on PATH"
   provide_server VALKEY_SERVER valkey-server 9.1.0 "the tests against Valkey are skipped"
-  provide_redis_py
 }
