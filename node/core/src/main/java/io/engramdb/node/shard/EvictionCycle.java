@@ -70,7 +70,14 @@ final class EvictionCycle {
     keyspaces.endCommand();
     turn.end();
     limits.makesRoom = any && keyspaces.exceeds(limitBytes());
-    if (limits.makesRoom && !scheduled) {
+    if (limits.makesRoom) {
+      schedule();
+    }
+  }
+
+  /** Runs {@link #makeRoom} after the work that is queued. */
+  void schedule() {
+    if (!scheduled) {
       // Once, however many commands come meanwhile: each of them looks for room itself.
       scheduled = true;
       scheduler.execute(this::makeMoreRoom);

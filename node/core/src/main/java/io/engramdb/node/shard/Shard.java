@@ -187,11 +187,14 @@ public final class Shard {
     return tracker.changes();
   }
 
-  /** Data may take so much from now on, 0 for no limit; what is too much goes at once. */
+  /**
+   * Sets the limit of the data, 0 for none. Eviction starts after the running command, because that
+   * may still change the policy or be refused.
+   */
   public void limitMemory(long maxBytes) {
     limits.maxMemoryBytes = Math.min(maxBytes, memory.budget().dataLimitBytes());
     keyspaces.limitMemory(limits.maxMemoryBytes);
-    eviction.makeRoom();
+    eviction.schedule();
   }
 
   // --- what it is made of
