@@ -80,6 +80,9 @@
     <sqlite.version>3.53.4.0</sqlite.version>
     <!-- The flash tier. -->
     <rocksdb.version>11.8.1</rocksdb.version>
+    <!-- Search: stemmers and sets of documents. -->
+    <lucene.version>10.6.0</lucene.version>
+    <roaring.version>1.6.30</roaring.version>
     <!-- The Kubernetes operator and its client. -->
     <operator-sdk.version>5.3.2</operator-sdk.version>
     <fabric8.version>7.9.0</fabric8.version>

@@ -100,6 +100,16 @@
       <version>${rocksdb.version}</version>
     </dependency>
     <dependency>
+      <groupId>org.apache.lucene</groupId>
+      <artifactId>lucene-analysis-common</artifactId>
+      <version>${lucene.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.roaringbitmap</groupId>
+      <artifactId>RoaringBitmap</artifactId>
+      <version>${roaring.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.engramdb</groupId>
       <artifactId>node-core</artifactId>
       <version>${project.version}</version>

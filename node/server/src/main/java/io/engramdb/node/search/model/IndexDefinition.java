@@ -1,0 +1,55 @@
+package io.engramdb.node.search.model;
+
+import io.engramdb.node.base.Bytes;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What FT.CREATE and FT.ALTER have declared.
+ *
+ * @param id chosen at random by FT.CREATE, to tell an index from an earlier one of the same name
+ * @param prefixes never empty; the empty prefix matches every key
+ * @param filter an expression that a document must satisfy
+ * @param stopWords in lower case; null for the default list
+ */
+public record IndexDefinition(
+    String name,
+    long id,
+    KeyType keyType,
+    List<Bytes> prefixes,
+    @Nullable String filter,
+    Language language,
+    @Nullable String languageField,
+    double score,
+    @Nullable String scoreField,
+    @Nullable List<String> stopWords,
+    Set<Option> options,
+    List<Field> fields) {
+
+  /** The type of the keys that are documents. */
+  public enum KeyType {
+    HASH,
+    JSON
+  }
+
+  /** Only SKIPINITIALSCAN has an effect. The others are reported by FT.INFO. */
+  public enum Option {
+    SKIPINITIALSCAN,
+    NOOFFSETS,
+    NOHL,
+    NOFIELDS,
+    NOFREQS,
+    MAXTEXTFIELDS
+  }
+
+  /** Returns the field that queries know by this name. */
+  public @Nullable Field field(String fieldName) {
+    for (Field field : fields) {
+      if (field.name().equals(fieldName)) {
+        return field;
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,35 @@
+package io.engramdb.node.search.model;
+
+import io.engramdb.node.base.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which documents a shard returns, and in which order. Hits are ordered by {@code sortBy}, or else
+ * by ascending KNN distance, or else by descending score if there is a scorer.
+ *
+ * @param language stems the words of the query
+ * @param scorer null if nothing needs scores, which are then 0
+ * @param limit how many of the first hits are wanted; 0 only counts
+ */
+public record Selection(
+    Query filter,
+    @Nullable Knn knn,
+    Language language,
+    @Nullable Scorer scorer,
+    @Nullable SortBy sortBy,
+    int limit) {
+
+  /**
+   * Keeps the k matches that are nearest to a vector.
+   *
+   * @param vector has the field's length
+   */
+  public record Knn(Field field, Bytes vector, int k, int efRuntime, String distanceName) {}
+
+  /**
+   * Missing values come last in both directions.
+   *
+   * @param name of a field, or of a distance
+   */
+  public record SortBy(String name, boolean ascending) {}
+}
