@@ -2,6 +2,7 @@ package io.engramdb.node.json;
 
 import io.engramdb.node.base.Invariant;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 
 /**
  * An immutable JSON value. An edit returns a new value that shares most of its memory with the old
@@ -47,6 +48,14 @@ public abstract sealed class Json permits JsonText, LargeString, LargeContainer 
   public final double doubleValue() {
     Invariant.check(isNumber(), "not a number");
     return JsonNumbers.toDouble((JsonText) this);
+  }
+
+  /** Passes the elements of an array in order. */
+  public final void forEachElement(Consumer<Json> action) {
+    Invariant.check(isArray(), "not an array");
+    for (Children children = new Children(this, Budget.unlimited()); children.next(); ) {
+      action.accept(children.value());
+    }
   }
 
   public final boolean isTrue() {

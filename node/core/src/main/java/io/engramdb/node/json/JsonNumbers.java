@@ -1,8 +1,8 @@
 package io.engramdb.node.json;
 
+import io.engramdb.node.command.DecimalText;
 import io.engramdb.node.command.Numbers;
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** Reads, compares and writes the text of numbers. */
@@ -10,9 +10,6 @@ final class JsonNumbers {
   private static final JsonText MIN_INTEGER = JsonText.of(Long.toString(Long.MIN_VALUE));
   private static final JsonText MAX_LONG = JsonText.of(Long.toString(Long.MAX_VALUE));
   private static final JsonText MAX_INTEGER = JsonText.of(Long.toUnsignedString(-1));
-
-  /** This many digits and their power of ten are exact doubles, so their quotient rounds well. */
-  private static final int EXACT_DIGITS = 15;
 
   /** Doubles from 1e-5 to below 1e16 are written without an exponent. */
   private static final int MIN_PLAIN_EXPONENT = -5;
@@ -61,30 +58,7 @@ final class JsonNumbers {
   }
 
   static double toDouble(JsonText number) {
-    if (number.length() > EXACT_DIGITS) {
-      return parseDouble(number);
-    }
-    boolean negative = number.head() == '-';
-    long digits = 0;
-    long divisor = 0;
-    for (int at = number.from + (negative ? 1 : 0); at < number.to; at++) {
-      byte next = number.bytes[at];
-      if (next > '9') {
-        return parseDouble(number);
-      } else if (next == '.') {
-        divisor = 1;
-      } else {
-        digits = digits * 10 + (next - '0');
-        divisor *= 10;
-      }
-    }
-    double magnitude = digits / (double) Math.max(divisor, 1);
-    return negative ? -magnitude : magnitude;
-  }
-
-  private static double parseDouble(JsonText number) {
-    return Double.parseDouble(
-        new String(number.bytes, number.from, number.length(), StandardCharsets.ISO_8859_1));
+    return DecimalText.parse(number.bytes, number.from, number.to);
   }
 
   /** Compares whole numbers exactly, and others as doubles. */
