@@ -65,6 +65,7 @@ public final class Keyspaces {
   private LargestValues largest = new LargestValues();
 
   private long maxBytes;
+  private long derivedBytes;
   private @Nullable ColdTier tier;
   private @Nullable DenseHeap denseHeap;
 
@@ -310,18 +311,26 @@ public final class Keyspaces {
     return usedBytes() > effectiveBytes && (tier == null || tier.isFull());
   }
 
-  /** Estimated bytes of keys, values and tables. */
+  /** Estimated bytes of keys, values, tables and {@linkplain #chargeDerived derived data}. */
   public long usedBytes() {
     long tables = 0;
     for (Keyspace database : databases) {
       tables += database.tableSizeBytes();
     }
-    return dataSizeBytes() + tables;
+    return dataSizeBytes() + tables + derivedBytes;
   }
 
-  /** As {@link #usedBytes}, as if the values on flash were in memory. */
+  /**
+   * Counts what a feature derives from the keys, such as an index, against {@code maxmemory}. A
+   * negative number releases it; dropping the keys does not.
+   */
+  public void chargeDerived(long bytes) {
+    derivedBytes += bytes;
+  }
+
+  /** As {@link #usedBytes} without derived data, as if the values on flash were in memory. */
   public long totalBytes() {
-    return usedBytes() + (tier == null ? 0 : tier.coldHeapBytes());
+    return usedBytes() - derivedBytes + (tier == null ? 0 : tier.coldHeapBytes());
   }
 
   /**

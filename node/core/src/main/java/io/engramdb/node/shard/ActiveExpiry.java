@@ -1,9 +1,12 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.Bytes;
 import io.engramdb.node.engine.ColdReadException;
+import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
+import java.util.List;
 
 /** Deletes expired keys on the primary, in slices and as logged effects. Shard thread only. */
 final class ActiveExpiry {
@@ -54,6 +57,26 @@ final class ActiveExpiry {
     boolean more = true;
     for (int i = 0; i < SLICES_PER_READ && more; i++) {
       more = runSlice();
+    }
+  }
+
+  /** See {@link Shard#expireKeys}. */
+  void expireKeys(int database, List<Bytes> keys) {
+    shard.beginTurn();
+    Keyspaces keyspaces = shard.keyspaces();
+    try {
+      for (Bytes key : keys) {
+        keyspaces.beginCommand(shard.nowMs(), ExpiryMode.PRIMARY, false);
+        Entry entry = keyspaces.database(database).find(key.array());
+        if (entry != null) {
+          entry.expireColdFields();
+        }
+        keyspaces.endCommand();
+      }
+    } finally {
+      shard.runEnded();
+      shard.pipeline().endRun();
+      shard.serveBlocked();
     }
   }
 

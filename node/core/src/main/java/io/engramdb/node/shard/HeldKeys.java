@@ -9,6 +9,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.TransactionState.Queued;
 import io.engramdb.node.engine.Keyspaces;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,11 +25,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeldKeys {
 
+  /** Selects the writes that wait because a subscriber to key changes lags. */
+  @FunctionalInterface
+  public interface Throttle {
+    /** Whether the command must wait before it changes the key that is this word of its request. */
+    boolean delays(CommandSpec spec, int database, Args args, int word);
+  }
+
   private record Place(int database, Bytes key) {}
 
   private final Keyspaces keyspaces;
   private final Map<Place, Integer> held = new HashMap<>();
   private SlotSet heldSlots = SlotSet.NONE;
+  private final List<Throttle> throttles = new ArrayList<>();
 
   /** In the order in which they came; not more than there are clients. */
   private final LinkedHashSet<ShardClient> waiting = new LinkedHashSet<>();
@@ -69,6 +78,20 @@ public final class HeldKeys {
                 new Place(ofDatabase, key), (place, times) -> times == 1 ? null : times - 1));
   }
 
+  /** Applies backpressure to clients. Copies from other servers pause altogether. */
+  public void addThrottle(Throttle throttle) {
+    throttles.add(throttle);
+  }
+
+  /** The caller then resumes the clients with {@link Shard#resumeHeldSoon}. */
+  public void removeThrottle(Throttle throttle) {
+    throttles.remove(throttle);
+  }
+
+  boolean isThrottled() {
+    return !throttles.isEmpty();
+  }
+
   /** A client waits whom {@link #holdBack} holds back. */
   public void await(ShardClient client) {
     waiting.add(client);
@@ -92,7 +115,7 @@ public final class HeldKeys {
 
   /** Whether this request may change a key, or asks for a slot, that is held: its client waits. */
   public boolean holdBack(@Nullable CommandSpec spec, Args args, ClientState client) {
-    if ((held.isEmpty() && heldSlots.isEmpty()) || spec == null) {
+    if ((held.isEmpty() && heldSlots.isEmpty() && throttles.isEmpty()) || spec == null) {
       return false;
     }
     database = client.database;
@@ -146,8 +169,12 @@ public final class HeldKeys {
     anyHeld = false;
     for (KeySpec keys : spec.keys()) {
       keys.visit(args, visitor);
+      for (Throttle throttle : throttles) {
+        keys.visit(args, word -> anyHeld |= throttle.delays(spec, database, args, word));
+      }
     }
-    return anyHeld || spec.has(CommandFlag.CHANGES_ALL_KEYS);
+    boolean holdsAny = !held.isEmpty() || !heldSlots.isEmpty();
+    return anyHeld || (holdsAny && spec.has(CommandFlag.CHANGES_ALL_KEYS));
   }
 
   private void visitKey(int place) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
@@ -16,6 +17,7 @@ import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.metrics.NodeMetrics;
 import io.engramdb.node.shard.EffectLog.Kind;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -194,6 +196,11 @@ public final class Shard {
   public void limitMemory(long maxBytes) {
     limits.maxMemoryBytes = Math.min(maxBytes, memory.budget().dataLimitBytes());
     keyspaces.limitMemory(limits.maxMemoryBytes);
+    evictSoon();
+  }
+
+  /** Evicts what exceeds the limit, after the running task. For data that grow without a write. */
+  public void evictSoon() {
     eviction.schedule();
   }
 
@@ -339,11 +346,15 @@ public final class Shard {
     eviction.makeRoom();
     boolean mayWrite =
         spec.isWrite() || spec.isLogged() || spec.runsScript() || client.transaction.open;
-    return !mayWrite || state != ShardState.LEADING || hasRoomForWrites();
+    return !mayWrite || state != ShardState.LEADING || storageKeepsUp();
   }
 
-  /** Whether both the log and the flash tier keep up with writes. */
+  /** Whether the log, the flash tier and the subscribers to key changes keep up with writes. */
   public boolean hasRoomForWrites() {
+    return storageKeepsUp() && !heldKeys.isThrottled();
+  }
+
+  private boolean storageKeepsUp() {
     return hasBudget() && (tier == null || !tier.delaysWrites());
   }
 
@@ -463,6 +474,14 @@ public final class Shard {
     long timeMs = nowMs;
     expiry.runForRead();
     return timeMs;
+  }
+
+  /**
+   * Deletes what has expired of these keys, as a read of them would. Unlike active expiry, this
+   * works during a pause and a slot import. Only while LEADING, and outside a command.
+   */
+  public void expireKeys(int database, List<Bytes> keys) {
+    expiry.expireKeys(database, keys);
   }
 
   private long turnTimeMs() {

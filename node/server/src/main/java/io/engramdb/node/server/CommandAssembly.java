@@ -54,7 +54,7 @@ record CommandAssembly(ShardServices services, CommandSet commands) {
             services,
             storage.valueLimits(),
             context.features(),
-            FeatureAssembly.install(context, storage, peers),
+            FeatureAssembly.install(context, storage, peers, clients, status),
             restoreSockets,
             users,
             clients.sessions(),

@@ -14,9 +14,26 @@ final class FeatureAssembly {
 
   /** Returns the commands that they add. */
   static List<CommandFamily> install(
-      ShardContext context, StorageAssembly storage, PeerAssembly peers) {
+      ShardContext context,
+      StorageAssembly storage,
+      PeerAssembly peers,
+      ClientAssembly clients,
+      ShardPicture status) {
     ServerFeature.Host host =
-        new ServerFeature.Host(storage.shard(), peers.memberMessages(), peers.clusterMessages());
+        new ServerFeature.Host(
+            storage.shard(),
+            context.scheduler(),
+            context.scope(),
+            clients.users(),
+            status,
+            context.clusterEnabled() ? status::view : null,
+            peers.news(),
+            peers.memberMessages(),
+            peers.clusterMessages(),
+            context.settings().log().directory().resolveSibling("."),
+            storage.diskWatch(),
+            context.isSnapshotter(),
+            context.stopTasks()::add);
     List<CommandFamily> commands = new ArrayList<>();
     for (Feature feature : context.features().all()) {
       if (feature instanceof ServerFeature server) {

@@ -8,12 +8,15 @@ import io.engramdb.node.feature.Features;
 import io.engramdb.node.metrics.ShardMetrics;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.spreading.ProcessHealth;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * What all assemblies of one {@link ShardRuntime} share.
  *
  * @param scope where to subscribe to configuration changes, so that a restart unsubscribes
  * @param tasks where to register periodic work
+ * @param stopTasks run when the shard stops, after its log is closed
  * @param health shared by all members of a process
  * @param exit ends this member
  */
@@ -23,6 +26,7 @@ record ShardContext(
     MemoryBudget budget,
     ShardThreads threads,
     PeriodicTasks tasks,
+    List<Runnable> stopTasks,
     ShardMetrics metrics,
     Features features,
     ProcessHealth health,
@@ -42,6 +46,7 @@ record ShardContext(
         budget,
         threads,
         new PeriodicTasks(threads.scheduler()),
+        new CopyOnWriteArrayList<>(),
         new ShardMetrics(),
         features,
         health,

@@ -168,6 +168,7 @@ final class ShardRuntime {
     storage.diskWatch().close();
     peers.sampler().close();
     storage.durable().close();
+    context.stopTasks().forEach(Runnable::run);
     flash.close();
   }
 

@@ -27,6 +27,9 @@ final class FieldTable {
   /** Whether somebody still reads the values that there were; null once nobody does. */
   @Nullable BooleanSupplier isRead;
 
+  /** Whether the arrays of the values must never change; see {@link HashValue#shareValues}. */
+  boolean sharesValues;
+
   /** Whether it would be packed if no field had ever expired. */
   boolean small;
 
@@ -66,7 +69,7 @@ final class FieldTable {
     if (reader != null && !reader.getAsBoolean()) {
       isRead = null;
     }
-    return isRead == null;
+    return isRead == null && !sharesValues;
   }
 
   void remove(HashField field) {

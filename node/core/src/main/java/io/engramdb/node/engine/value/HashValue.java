@@ -205,6 +205,19 @@ public final class HashValue extends Value {
     }
   }
 
+  /**
+   * Stops overwriting values in place for good, so that any thread may keep their arrays.
+   *
+   * @return false if the hash is packed, so that its values have no arrays of their own
+   */
+  public boolean shareValues() {
+    if (fields instanceof FieldTable table) {
+      table.sharesValues = true;
+      return true;
+    }
+    return false;
+  }
+
   // --- expiry of fields
 
   private @Nullable FieldExpiries expiries() {
