@@ -26,7 +26,8 @@ public enum AclCategory {
   TRANSACTION,
   SCRIPTING,
   JSON,
-  BLOOM;
+  BLOOM,
+  SEARCH;
 
   private final String wireName = name().toLowerCase(Locale.ROOT);
 

@@ -24,6 +24,7 @@ public enum CommandGroup {
   BITMAP(AclCategory.BITMAP),
   JSON(AclCategory.JSON),
   BLOOM(AclCategory.BLOOM),
+  SEARCH(AclCategory.SEARCH),
   /** For features without a group of their own. */
   MODULE(null);
 

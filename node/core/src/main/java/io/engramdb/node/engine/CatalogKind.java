@@ -8,9 +8,15 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param name stored with each entry: lower-case letters, digits and hyphens
  * @param survivesRestore whether a restored cluster starts with the entries
+ * @param survivesFlush whether the entries stay when database 0 of the only shard is flushed. With
+ *     several shards they always do
  */
 @NullMarked
-public record CatalogKind(String name, boolean survivesRestore) {
+public record CatalogKind(String name, boolean survivesRestore, boolean survivesFlush) {
+  public CatalogKind(String name, boolean survivesRestore) {
+    this(name, survivesRestore, true);
+  }
+
   public CatalogKind {
     if (!ReplicatedStates.NAME.matcher(name).matches()) {
       throw new IllegalArgumentException("the catalog kind '" + name + "' has an invalid name");

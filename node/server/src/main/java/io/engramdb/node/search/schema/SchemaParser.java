@@ -104,8 +104,7 @@ public final class SchemaParser {
             stopWords,
             Collections.unmodifiableSet(options),
             List.of());
-    checkPath(empty, languageField, "LANGUAGE_FIELD");
-    checkPath(empty, scoreField, "SCORE_FIELD");
+    checkPathsAndFilter(empty);
     return withFields(empty, in);
   }
 
@@ -192,6 +191,12 @@ public final class SchemaParser {
         index.stopWords(),
         index.options(),
         List.copyOf(fields));
+  }
+
+  static void checkPathsAndFilter(IndexDefinition index) {
+    checkPath(index, index.languageField(), "LANGUAGE_FIELD");
+    checkPath(index, index.scoreField(), "SCORE_FIELD");
+    index.fields().forEach(field -> checkPath(index, field.identifier(), field.name()));
   }
 
   private static void checkPath(IndexDefinition index, @Nullable String path, String attribute) {
