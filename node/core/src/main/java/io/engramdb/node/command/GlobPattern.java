@@ -35,6 +35,15 @@ public final class GlobPattern {
     return matchesAll;
   }
 
+  /** Whether every text that begins with the prefix matches. */
+  public boolean matchesAllWithPrefix(byte[] prefix) {
+    boolean openEnded = false;
+    for (int place = 0; place < pattern.length; place = behind(place)) {
+      openEnded = pattern[place] == '*' || (openEnded && pattern[place] == '?');
+    }
+    return openEnded && matches(prefix);
+  }
+
   public boolean matches(byte[] text) {
     return matches(text, 0, text.length);
   }

@@ -22,6 +22,10 @@ public final class UserAccount implements Account {
     unlimited = newUser.unlimited();
   }
 
+  UserRegistry registry() {
+    return registry;
+  }
+
   public User user() {
     return user;
   }

@@ -32,6 +32,25 @@ class GlobPatternTest {
   }
 
   @Test
+  void aPatternCoversAPrefixOnlyIfEveryLongerTextMatches() {
+    for (String pattern : new String[] {"*", "d*", "doc:*", "d?c:**", "[a-d]*:*", "*?", "*c:*"}) {
+      assertTrue(covers(pattern, "doc:"), pattern);
+    }
+    for (String pattern :
+        new String[] {"doc:", "doc:1*", "doc:?*", "doc:*?", "*:", "doc:\\*", "doc[:*", "e*"}) {
+      assertFalse(covers(pattern, "doc:"), pattern);
+    }
+    assertTrue(covers("a\\**", "a*"));
+    assertFalse(covers("a\\*", "a*"));
+    assertFalse(covers("doc:*", ""));
+  }
+
+  private static boolean covers(String pattern, String prefix) {
+    return GlobPattern.of(pattern.getBytes(StandardCharsets.ISO_8859_1))
+        .matchesAllWithPrefix(prefix.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  @Test
   void classes() {
     assertTrue(matches("[abc]", "b"));
     assertFalse(matches("[^abc]", "b"));
