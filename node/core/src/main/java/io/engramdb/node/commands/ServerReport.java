@@ -31,6 +31,7 @@ import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.StoredScripts;
 import io.engramdb.node.metrics.CommandStats;
 import io.engramdb.node.metrics.LatencyHistogram;
+import io.engramdb.node.metrics.MetricSource;
 import io.engramdb.node.metrics.NodeMetrics;
 import io.engramdb.node.metrics.Safepoints;
 import io.engramdb.node.metrics.SharedLatencyHistogram;
@@ -121,6 +122,10 @@ final class ServerReport {
           "flash",
           "Flash",
           () -> FlashInfo.write(tier.stats(), metrics.flashReadLatency.snapshot(), this::line));
+    }
+    for (MetricSource source : services.metrics().sources()) {
+      SourceInfo info = new SourceInfo(source, this::line);
+      section(wanted, source.section(), info.title(), info::write);
     }
     section(wanted, "raft", "Raft", this::raft);
     if (catalog != null) {

@@ -1,11 +1,18 @@
 package io.engramdb.node.metrics;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /** Everything that is counted for one shard. Shard thread only. */
 public record ShardMetrics(
-    CommandStats commands, ErrorStats errors, NodeMetrics node, SlowLog slowLog) {
+    CommandStats commands,
+    ErrorStats errors,
+    NodeMetrics node,
+    SlowLog slowLog,
+    List<MetricSource> sources) {
 
   public ShardMetrics() {
-    this(new CommandStats(), new ErrorStats(), new NodeMetrics(), new SlowLog());
+    this(new CommandStats(), new ErrorStats(), new NodeMetrics(), new SlowLog(), new ArrayList<>());
   }
 
   /** CONFIG RESETSTAT. */
@@ -13,5 +20,6 @@ public record ShardMetrics(
     commands.reset();
     errors.reset();
     node.reset();
+    sources.forEach(MetricSource::reset);
   }
 }

@@ -175,6 +175,7 @@ public final class MonitoringPages {
     commands(services.metrics().commands(), text);
     loop(services.metrics().node(), text);
     log(status, services.metrics().node(), text);
+    services.metrics().sources().forEach(source -> SourceMetrics.addTo(text, source));
   }
 
   private void clients(ShardStatus status, MetricsText text) {

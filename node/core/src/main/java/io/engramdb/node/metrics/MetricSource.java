@@ -1,0 +1,30 @@
+package io.engramdb.node.metrics;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The metrics of a feature, registered in {@link ShardMetrics#sources}. A metric is called {@code
+ * SECTION_NAME} in INFO and {@code engram_SECTION_NAME} in Prometheus. Shard thread only.
+ */
+@NullMarked
+public interface MetricSource {
+
+  /** The name of the INFO section, in lower case. */
+  String section();
+
+  void report(Sink sink);
+
+  /** Clears the counters, for CONFIG RESETSTAT. */
+  void reset();
+
+  /** Receives the current values. */
+  interface Sink {
+    void gauge(String name, String help, double value);
+
+    /** Prometheus appends {@code _total} to the name. */
+    void counter(String name, String help, long value);
+
+    /** Prometheus appends {@code _seconds} to the name, and INFO {@code _usec}. */
+    void durations(String name, String help, LatencyHistogram histogram);
+  }
+}
