@@ -9,12 +9,14 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param needsPeer whether it is abandoned when the client closes its side
  * @param needsPrimary whether a demotion ends it by closing the connection
+ * @param blocks whether the client counts as blocked, rather than as served slowly
  */
 @NullMarked
-record PendingCommand(boolean needsPeer, boolean needsPrimary) {
-  static final PendingCommand BLOCKED_ON_KEYS = new PendingCommand(true, true);
+record PendingCommand(boolean needsPeer, boolean needsPrimary, boolean blocks) {
+  static final PendingCommand BLOCKED_ON_KEYS = new PendingCommand(true, true, true);
+  static final PendingCommand ASYNC = new PendingCommand(false, false, false);
 
   static PendingCommand of(DeferredReply reply) {
-    return new PendingCommand(!reply.outlivesInput(), reply.disconnectsAtDemotion());
+    return new PendingCommand(!reply.outlivesInput(), reply.disconnectsAtDemotion(), true);
   }
 }

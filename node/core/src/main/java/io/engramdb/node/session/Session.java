@@ -1,6 +1,7 @@
 package io.engramdb.node.session;
 
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.AsyncReply;
 import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -137,6 +138,11 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
 
   @Override
   public boolean blocked() {
+    return pending != null && pending.blocks();
+  }
+
+  /** Whether a command has begun and not replied yet. */
+  public boolean hasPendingCommand() {
     return pending != null;
   }
 
@@ -602,8 +608,29 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
   }
 
   private void defer(DeferredReply deferred) {
-    pending = PendingCommand.of(deferred);
-    shard.deferrals().add(this, client, deferred, expired -> attempt(deferred, expired));
+    if (deferred instanceof AsyncReply async) {
+      pending = PendingCommand.ASYNC;
+      shard.deferrals().addAsync(this, async, () -> finish(async));
+    } else {
+      pending = PendingCommand.of(deferred);
+      shard.deferrals().add(this, client, deferred, expired -> attempt(deferred, expired));
+    }
+  }
+
+  private void finish(AsyncReply result) {
+    if (hasEnded()) {
+      return;
+    }
+    beginActivity();
+    long start = replies.endPosition();
+    ReplyWriter writer = writers.writer(client.protocol, replies.buffer());
+    int mark = writer.mark();
+    beginExecution(registry.limits().replyBytes(client.lastCommand, kind()));
+    executor.finish(result, client, writer);
+    endExecution();
+    pending = null;
+    close(start, writer, mark);
+    shard.resumeSoon(this);
   }
 
   private boolean attempt(DeferredReply deferred, boolean expired) {

@@ -6,6 +6,7 @@ import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.AsyncReply;
 import io.engramdb.node.command.CatalogChange;
 import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.ClientState;
@@ -22,7 +23,10 @@ import io.engramdb.node.command.TransactionPort;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspaces;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +77,11 @@ public final class CommandExecutor implements TransactionPort {
   private boolean resuming;
 
   private boolean executing;
+
+  /** Copies of commands whose handler writes {@link #finishing}. */
+  private final Map<CommandSpec, CommandSpec> finishers = new HashMap<>();
+
+  private @Nullable AsyncReply finishing;
 
   /**
    * Whether the running request may start again, if it does not fit, after the data have shrunk.
@@ -249,6 +258,23 @@ public final class CommandExecutor implements TransactionPort {
       runTopLevel(spec, args, client, reply);
       resuming = false;
     }
+  }
+
+  /** Runs the second half of the client's last command, and counts the time of both. */
+  public void finish(AsyncReply result, ClientState client, ReplyWriter reply) {
+    CommandSpec finisher =
+        finishers.computeIfAbsent(
+            Objects.requireNonNull(client.lastCommand),
+            spec -> spec.withHandler((_, _, out) -> Objects.requireNonNull(finishing).write(out)));
+    outcome.clear();
+    tracker.beginCommand();
+    clockNanos = result.startNanos();
+    clockedRequests = 1;
+    finishing = result;
+    resuming = true;
+    runTopLevel(finisher, result.request(), client, reply);
+    resuming = false;
+    finishing = null;
   }
 
   /** Accounts for a request that was refused before it was decoded. */

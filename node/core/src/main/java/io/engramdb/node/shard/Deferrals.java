@@ -1,11 +1,13 @@
 package io.engramdb.node.shard;
 
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.AsyncReply;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.DeferredReply;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,7 @@ public final class Deferrals {
   private final ShardScheduler scheduler;
   private final Host host;
   private final Map<ShardClient, Deferral> waiting = new LinkedHashMap<>();
+  private final Map<ShardClient, AsyncReply> computing = new HashMap<>();
   private boolean scheduled;
 
   Deferrals(ShardScheduler scheduler, Host host) {
@@ -72,6 +75,20 @@ public final class Deferrals {
     keepPolling();
   }
 
+  /** Runs the task when the reply can be written, unless the client is forgotten before. */
+  public void addAsync(ShardClient client, AsyncReply reply, Runnable write) {
+    computing.put(client, reply);
+    Runnable wake =
+        () -> {
+          if (computing.remove(client, reply)) {
+            write.run();
+            reply.ended();
+          }
+        };
+    // In a task of its own, because the work may complete in the middle of another command.
+    var _ = reply.completion().whenComplete((_, _) -> scheduler.execute(wake));
+  }
+
   private boolean executeAgain(
       ShardClient client, ClientState state, DeferredReply reply, Args request, boolean expired) {
     CommandSpec spec = state.lastCommand;
@@ -88,6 +105,10 @@ public final class Deferrals {
     Deferral deferral = waiting.remove(client);
     if (deferral != null) {
       deferral.reply().ended();
+    }
+    AsyncReply canceled = computing.remove(client);
+    if (canceled != null) {
+      canceled.ended();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.command.AsyncReply;
 import io.engramdb.node.command.CatalogChange;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.DeferredReply;
@@ -31,7 +32,8 @@ public final class Outcome {
   boolean isUnfinished() {
     return blocked != null
         || missingBytes > 0
-        || (deferred != null && deferred.executedAgain() != null);
+        || (deferred != null
+            && (deferred instanceof AsyncReply || deferred.executedAgain() != null));
   }
 
   /** The handler waits for keys; nothing was written. */

@@ -1,6 +1,7 @@
 package io.engramdb.node.peer;
 
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.engine.ShardSlots.Move;
 import io.engramdb.txlog.api.ClusterMessages;
@@ -68,7 +69,7 @@ public final class ClusterNews {
   /**
    * What is told of a shard.
    *
-   * @param logs addresses of its data nodes' logs, where they hear messages
+   * @param logs addresses of its data nodes' logs, where they hear messages, in the nodes' order
    * @param leaving slots that it has given up for another shard, which has not taken them yet
    * @param importing whether slots are moving to it
    */
@@ -151,6 +152,21 @@ public final class ClusterNews {
       }
     }
     return offered;
+  }
+
+  /** The log address of another shard's data node, by the ids of both; null if it is unknown. */
+  public @Nullable String logAddress(String shard, String node) {
+    Heard last = heard.get(shard);
+    if (last == null) {
+      return null;
+    }
+    List<ClusterNode> nodes = last.report.shard.nodes();
+    for (int i = 0; i < Math.min(nodes.size(), last.report.logs.size()); i++) {
+      if (nodes.get(i).id().equals(node)) {
+        return last.report.logs.get(i);
+      }
+    }
+    return null;
   }
 
   /** Addresses of the logs of the other shards' data nodes. */

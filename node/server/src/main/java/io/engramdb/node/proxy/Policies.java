@@ -25,8 +25,11 @@ final class Policies {
 
   /** Whether a command may be sent again although it may have run. */
   static boolean isRepeatable(@Nullable CommandSpec spec) {
-    if (spec == null || spec.has(CommandFlag.READONLY)) {
+    if (spec == null) {
       return true;
+    }
+    if (spec.has(CommandFlag.READONLY)) {
+      return !spec.has(CommandFlag.NOT_REPEATABLE);
     }
     return !(spec.isWrite()
         || spec.isLogged()

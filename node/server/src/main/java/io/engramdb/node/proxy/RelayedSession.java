@@ -72,7 +72,7 @@ final class RelayedSession implements Relay {
 
   /** Whether the last request was neither refused nor left waiting. */
   boolean hasExecuted() {
-    return !fenced && !ended && !session.blocked();
+    return !fenced && !ended && !session.hasPendingCommand();
   }
 
   @Override
