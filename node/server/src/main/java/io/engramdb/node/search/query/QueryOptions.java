@@ -1,0 +1,176 @@
+package io.engramdb.node.search.query;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.Language;
+import io.engramdb.node.search.model.Scorer;
+import io.engramdb.node.search.model.SearchErrors;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The arguments that FT.SEARCH and FT.AGGREGATE share. Only {@link #read} changes them. */
+public final class QueryOptions {
+  private static final int MAX_DIALECT = 4;
+  private static final List<String> UNSUPPORTED =
+      List.of("EXPANDER", "PAYLOAD", "WITHPAYLOADS", "EXPLAINSCORE", "SOMESHARDS");
+
+  /** They ask for what every search does, or permit shortcuts that no search takes. */
+  private static final List<String> IGNORED =
+      List.of("ALLSHARDS", "CONSISTENT", "INCONSISTENT", "WITHCOUNT", "WITHOUTCOUNT");
+
+  private final Map<Bytes, Bytes> parameters = new HashMap<>();
+  private int dialect;
+  private Scorer scorer;
+  private Language language;
+  private long timeoutMs = -1;
+  private boolean verbatim;
+  private int slop = -1;
+  private boolean inOrder;
+  private List<Bytes> inFields = List.of();
+  private List<Bytes> inKeys = List.of();
+
+  public QueryOptions(IndexDefinition definition, QueryDefaults defaults) {
+    dialect = defaults.dialect();
+    scorer = defaults.scorer();
+    language = definition.language();
+  }
+
+  /** Consumes the next option if it is one of this class, and returns whether it was. */
+  public boolean read(ArgumentReader arguments) {
+    if (arguments.accept("PARAMS")) {
+      readParameters(arguments);
+    } else if (arguments.accept("DIALECT")) {
+      dialect = readDialect(arguments);
+    } else if (arguments.accept("TIMEOUT")) {
+      timeoutMs = arguments.integer("TIMEOUT", 0, Long.MAX_VALUE);
+    } else if (arguments.accept("VERBATIM")) {
+      verbatim = true;
+    } else if (arguments.accept("SCORER")) {
+      scorer = scorerNamed(QueryErrors.excerpt(arguments.bytes("SCORER")));
+    } else if (arguments.accept("LANGUAGE")) {
+      language = languageNamed(QueryErrors.excerpt(arguments.bytes("LANGUAGE")));
+    } else if (arguments.accept("SLOP")) {
+      slop = (int) arguments.integer("SLOP", -1, Integer.MAX_VALUE);
+    } else if (arguments.accept("INORDER")) {
+      inOrder = true;
+    } else if (arguments.accept("INFIELDS")) {
+      inFields = arguments.list("INFIELDS");
+    } else if (arguments.accept("INKEYS")) {
+      inKeys = arguments.list("INKEYS");
+    } else {
+      return readWithoutEffect(arguments);
+    }
+    return true;
+  }
+
+  private static boolean readWithoutEffect(ArgumentReader arguments) {
+    for (String option : UNSUPPORTED) {
+      if (arguments.nextIs(option)) {
+        throw SearchErrors.unsupported(option);
+      }
+    }
+    for (String option : IGNORED) {
+      if (arguments.accept(option)) {
+        return true;
+      }
+    }
+    // Stop words are not indexed, so keeping them in a query could only empty its result.
+    return arguments.accept("NOSTOPWORDS");
+  }
+
+  private void readParameters(ArgumentReader arguments) {
+    int count = arguments.count("PARAMS");
+    if (count % 2 != 0) {
+      throw SearchErrors.of("Parameters must be specified in PARAM VALUE pairs");
+    }
+    for (int i = 0; i < count; i += 2) {
+      Bytes name = arguments.bytes("PARAMS");
+      if (parameters.put(name, arguments.bytes("PARAMS")) != null) {
+        throw SearchErrors.of("Duplicate parameter `" + QueryErrors.excerpt(name) + "`");
+      }
+    }
+  }
+
+  private static int readDialect(ArgumentReader arguments) {
+    long dialect = arguments.integer("DIALECT", Long.MIN_VALUE, Long.MAX_VALUE);
+    if (dialect < 1 || dialect > MAX_DIALECT) {
+      throw SearchErrors.of("DIALECT requires a non negative integer >=1 and <= " + MAX_DIALECT);
+    }
+    return (int) dialect;
+  }
+
+  private static Scorer scorerNamed(String name) {
+    String upperCase = name.toUpperCase(Locale.ROOT);
+    return switch (upperCase) {
+      case "BM25STD" -> Scorer.BM25STD;
+      case "BM25" -> Scorer.BM25;
+      case "TFIDF" -> Scorer.TFIDF;
+      case "TFIDF.DOCNORM" -> Scorer.TFIDF_DOCNORM;
+      case "DISMAX" -> Scorer.DISMAX;
+      case "DOCSCORE" -> Scorer.DOCSCORE;
+      case "HAMMING", "BM25STD.NORM", "BM25STD.TANH" ->
+          throw SearchErrors.unsupported("SCORER " + upperCase);
+      default -> throw SearchErrors.of("No such scorer " + name);
+    };
+  }
+
+  private static Language languageNamed(String name) {
+    Language language = Language.named(name);
+    if (language == null) {
+      throw name.equalsIgnoreCase("chinese")
+          ? SearchErrors.unsupported("LANGUAGE chinese")
+          : SearchErrors.of("No such language " + name);
+    }
+    return language;
+  }
+
+  /** Returns a value of PARAMS by its name without {@code $}. */
+  public @Nullable Bytes parameter(Bytes name) {
+    return parameters.get(name);
+  }
+
+  public int dialect() {
+    return dialect;
+  }
+
+  /** Whether a JSON path yields an array of all its matches instead of the first one. */
+  public boolean returnsAllMatches() {
+    return dialect >= 3;
+  }
+
+  public Scorer scorer() {
+    return scorer;
+  }
+
+  public Language language() {
+    return language;
+  }
+
+  /** 0 means no limit, and -1 that the request has no TIMEOUT. */
+  public long timeoutMs() {
+    return timeoutMs;
+  }
+
+  boolean verbatim() {
+    return verbatim;
+  }
+
+  int slop() {
+    return slop;
+  }
+
+  boolean inOrder() {
+    return inOrder;
+  }
+
+  List<Bytes> inFields() {
+    return inFields;
+  }
+
+  List<Bytes> inKeys() {
+    return inKeys;
+  }
+}

@@ -1,0 +1,117 @@
+package io.engramdb.node.search.query;
+
+import static io.engramdb.node.search.query.QueryScanner.END;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.search.model.Field;
+import io.engramdb.node.search.model.FieldType;
+import io.engramdb.node.search.model.Query;
+import io.engramdb.node.search.model.Query.Pattern;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Parses one word, phrase, pattern or fuzzy word. */
+final class TextParser {
+  private static final int MAX_FUZZY_DISTANCE = 3;
+
+  private final QueryContext context;
+  private final QueryScanner scanner;
+
+  TextParser(QueryContext context) {
+    this.context = context;
+    scanner = context.scanner;
+  }
+
+  /** Whether the star at the position begins a suffix or infix. */
+  boolean isAtSuffix() {
+    int next = scanner.position() + 1;
+    return scanner.isWordAt(next) || scanner.isParameterAt(next) || scanner.at(next) == '"';
+  }
+
+  Query text(TextScope scope) {
+    Query query = scanner.peek() == '%' ? fuzzy(scope) : wordOrPattern(scope);
+    return scope.isEmpty() ? new Query.None() : query;
+  }
+
+  private Query fuzzy(TextScope scope) {
+    int distance = 0;
+    while (distance < MAX_FUZZY_DISTANCE && scanner.accept('%')) {
+      distance++;
+    }
+    Bytes word = word();
+    for (int i = 0; i < distance; i++) {
+      scanner.expect('%');
+    }
+    return word.length() == 0 ? new Query.None() : new Query.Fuzzy(scope.fields(), word, distance);
+  }
+
+  private Query wordOrPattern(TextScope scope) {
+    int offset = scanner.position();
+    int wildcardEnd = Patterns.wildcardEnd(context, offset);
+    if (wildcardEnd != END) {
+      return new Query.Words(scope.fields(), Patterns.wildcard(context, wildcardEnd));
+    }
+    boolean leadingStar = scanner.accept('*');
+    int start = scanner.position();
+    Bytes text;
+    if (QueryScanner.isQuote(scanner.at(start))) {
+      int closingQuote = scanner.closingQuote(start);
+      if (closingQuote == END) {
+        throw scanner.syntaxError();
+      }
+      if (!leadingStar && scanner.at(closingQuote + 1) != '*' && closingQuote > start + 1) {
+        return phrase(scope, closingQuote);
+      }
+      text = scanner.unescaped(start + 1, closingQuote);
+      scanner.moveTo(closingQuote + 1);
+    } else {
+      text = word();
+    }
+    boolean trailingStar = scanner.at(scanner.position()) == '*' && scanner.accept('*');
+    if (leadingStar || trailingStar) {
+      Pattern pattern = Patterns.of(leadingStar, text, trailingStar);
+      return Patterns.isTooShort(pattern)
+          ? new Query.None()
+          : new Query.Words(scope.fields(), pattern);
+    }
+    if (text.length() == 0 && !indexesEmptyText(scope)) {
+      throw context.emptyValueNotIndexed(offset);
+    }
+    return new Query.Word(scope.fields(), text, context.options.verbatim());
+  }
+
+  private Query phrase(TextScope scope, int closingQuote) {
+    List<Bytes> words = new ArrayList<>();
+    while (scanner.position() < closingQuote) {
+      if (scanner.isWordAt(scanner.position())) {
+        context.countTerm();
+        words.add(scanner.word());
+      } else {
+        scanner.moveTo(scanner.position() + 1);
+      }
+    }
+    scanner.moveTo(closingQuote + 1);
+    return switch (words.size()) {
+      case 0 -> new Query.None();
+      case 1 -> new Query.Word(scope.fields(), words.getFirst(), true);
+      default -> new Query.Phrase(scope.fields(), words);
+    };
+  }
+
+  /** A parameter is one word, whatever it contains. */
+  private Bytes word() {
+    return scanner.peek() == '$'
+        ? QueryScanner.unescapeLiteral(context.parameter())
+        : scanner.word();
+  }
+
+  private boolean indexesEmptyText(TextScope scope) {
+    for (Field field : Objects.requireNonNullElse(scope.fields(), context.definition.fields())) {
+      if (field.type() instanceof FieldType.Text && field.has(Field.Flag.INDEXEMPTY)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}
