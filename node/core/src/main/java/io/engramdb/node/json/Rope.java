@@ -106,6 +106,19 @@ abstract sealed class Rope {
       return new Branch(children, slots, textBytes, heapBytes);
     }
 
+    /** Exchanges one child without reading the others. */
+    Branch with(int place, Rope child, Budget budget) {
+      budget.reserve(BRANCH_BYTES + HeapSize.ofReferences(children.length));
+      Rope old = children[place];
+      Rope[] copy = children.clone();
+      copy[place] = child;
+      return new Branch(
+          copy,
+          slots + child.slots - old.slots,
+          textBytes + child.textBytes - old.textBytes,
+          heapBytes + child.heapBytes - old.heapBytes);
+    }
+
     @Override
     int writeTo(byte[] target, int offset, boolean mayHaveHoles) {
       // A loop in place of recursion keeps the stack small for deeply nested documents.
@@ -170,6 +183,15 @@ abstract sealed class Rope {
       parents.add(Branch.of(children, budget));
       from = to;
     }
+  }
+
+  /** Whether this node may merge with a neighbour that the node it replaces could not. */
+  final boolean isSmallerThan(Rope old) {
+    return switch (this) {
+      case Run run -> !(old instanceof Run) || run.textBytes < old.textBytes;
+      case Branch branch -> branch.children.length < ((Branch) old).children.length;
+      case Single _ -> false;
+    };
   }
 
   /** Returns null unless the result is well below the size at which it would split again. */

@@ -47,12 +47,38 @@ final class RopeEdit {
   }
 
   private void rewriteBranch(Rope.Branch branch, int first, List<Rope> result) {
+    Splice splice = splices.get(next);
+    if (next == splices.size() - 1
+        && splice.slot() >= first
+        && splice.endSlot() == splice.slot() + 1) {
+      rewriteOneChild(branch, first, splice.slot(), result);
+      return;
+    }
     List<Rope> children = new ArrayList<>(branch.children.length + 1);
     int slot = first;
     for (Rope child : branch.children) {
       rewrite(child, slot, children);
       slot += child.slots;
     }
+    Rope.group(children, result, budget);
+  }
+
+  /** The usual edit, of a single item, leaves the other children as they are. */
+  private void rewriteOneChild(Rope.Branch branch, int first, int slot, List<Rope> result) {
+    int place = 0;
+    int start = first;
+    while (slot >= start + branch.children[place].slots) {
+      start += branch.children[place++].slots;
+    }
+    List<Rope> nodes = new ArrayList<>(1);
+    rewrite(branch.children[place], start, nodes);
+    if (nodes.size() == 1 && !nodes.getFirst().isSmallerThan(branch.children[place])) {
+      result.add(branch.with(place, nodes.getFirst(), budget));
+      return;
+    }
+    List<Rope> children = new ArrayList<>(List.of(branch.children));
+    children.remove(place);
+    children.addAll(place, nodes);
     Rope.group(children, result, budget);
   }
 
