@@ -14,9 +14,7 @@ record FilterMemory(ValueLimits limits) {
 
   /** Requests filters that will be appended to the value, or to a new one if it is null. */
   void request(ExecutionContext context, @Nullable BloomValue value, List<Shape> shapes) {
-    // The primary or the source has applied its own limit.
-    boolean decided = context.replaying() || context.fromSource();
-    long limit = decided ? BloomValue.MAX_BYTES : limits.bloomBytes;
+    long limit = context.isReplicated() ? BloomValue.MAX_BYTES : limits.bloomBytes;
     long bitmapBytes = value == null ? 0 : value.bitmapBytes();
     long heapBytes = value == null ? BloomValue.OVERHEAD_BYTES : 0;
     for (Shape shape : shapes) {

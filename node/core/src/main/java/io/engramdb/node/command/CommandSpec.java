@@ -340,10 +340,7 @@ public final class CommandSpec {
     if (isAvailableUnder(current)) {
       return null;
     }
-    return CommandError.err(
-        ("'%s' needs feature version %d, but the version in force is %d."
-                + " It becomes available when all members have been upgraded")
-            .formatted(fullName(), requiredVersion().number(), current.number()));
+    return VersionRefusal.of("'" + fullName() + "'", requiredVersion(), current);
   }
 
   /** A copy with another handler, which shares this command's statistics. */

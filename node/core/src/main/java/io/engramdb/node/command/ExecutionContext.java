@@ -72,6 +72,11 @@ public interface ExecutionContext {
     return false;
   }
 
+  /** Whether a primary has accepted the command already, so that configured limits do not apply. */
+  default boolean isReplicated() {
+    return replaying() || fromSource();
+  }
+
   /** Whether what has expired stays until a command removes it: somebody else says when. */
   default boolean keepsExpired() {
     return replaying();

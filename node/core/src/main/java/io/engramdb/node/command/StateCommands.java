@@ -1,6 +1,7 @@
 package io.engramdb.node.command;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.engine.CatalogKind;
 import io.engramdb.node.engine.CatalogRow;
 import io.engramdb.node.engine.CatalogTable;
@@ -101,9 +102,9 @@ public final class StateCommands {
   }
 
   private static void requireFeatureVersion(ExecutionContext context) {
-    if (!context.keyspaces().features().current().supportsReplicatedState()) {
-      throw CommandError.err(
-          "This command needs a newer feature version, which starts once all members are upgraded");
+    FeatureVersion current = context.keyspaces().features().current();
+    if (!current.supportsReplicatedState()) {
+      throw VersionRefusal.of("this command", FeatureVersion.EXTENSIONS, current);
     }
   }
 }

@@ -25,6 +25,7 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.VersionRefusal;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleTypes;
@@ -231,10 +232,7 @@ final class DumpCommands implements CommandFamily {
   private static void requireVersion(ExecutionContext cx, ModuleType type) {
     FeatureVersion current = cx.keyspaces().features().current();
     if (!current.isAtLeast(type.requiredVersion())) {
-      throw CommandError.err(
-          ("the type %s needs feature version %d, but the version in force is %d."
-                  + " It becomes available when all members have been upgraded")
-              .formatted(type.name(), type.requiredVersion().number(), current.number()));
+      throw VersionRefusal.of("the type " + type.name(), type.requiredVersion(), current);
     }
   }
 

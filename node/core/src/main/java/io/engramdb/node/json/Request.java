@@ -40,13 +40,8 @@ final class Request {
     this.args = args;
     this.reply = reply;
     this.limits = limits;
-    budget = new Budget(layout, context.memory()::reserve, !isReplicated(context));
+    budget = new Budget(layout, context.memory()::reserve, !context.isReplicated());
     budget.allowInput(args.sizeBytes());
-  }
-
-  /** Whether a primary has accepted the command already, here or on a replication source. */
-  private static boolean isReplicated(ExecutionContext context) {
-    return context.keepsExpired();
   }
 
   /** The path at that word; the legacy root if the request ends before it. */
@@ -125,7 +120,7 @@ final class Request {
   }
 
   private int maxDepth() {
-    return isReplicated(context) ? JsonParser.MAX_DEPTH : limits.jsonDepth;
+    return context.isReplicated() ? JsonParser.MAX_DEPTH : limits.jsonDepth;
   }
 
   /** A document above the limit, which may have been lowered, can still be edited and shrink. */
@@ -135,7 +130,7 @@ final class Request {
     }
     long limit = Math.min(JsonDocument.MAX_TEXT_BYTES, context.memory().budget().valueLimitBytes());
     long configured = limits.jsonDocumentBytes;
-    if (configured > 0 && !isReplicated(context)) {
+    if (configured > 0 && !context.isReplicated()) {
       limit = Math.min(limit, configured);
     }
     if (newBytes > limit) {
