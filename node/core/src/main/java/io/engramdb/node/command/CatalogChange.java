@@ -4,6 +4,7 @@ import io.engramdb.node.engine.CatalogKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
@@ -16,8 +17,8 @@ public sealed interface CatalogChange {
       case SetUser _ -> "acl|setuser";
       case DeleteUsers _ -> "acl|deluser";
       case LoadUsers _ -> "acl|load";
-      case SetParameters _ -> "config|set";
-      case EditEntry edit -> edit.command();
+      case SetParameters set -> set.command();
+      case EditEntries edit -> edit.command();
     };
   }
 
@@ -31,22 +32,14 @@ public sealed interface CatalogChange {
   record LoadUsers(Map<String, String> rulesByName) implements CatalogChange {}
 
   /** Distributes canonical values that this node has accepted. */
-  record SetParameters(Map<String, String> values) implements CatalogChange {}
+  record SetParameters(String command, Map<String, String> values) implements CatalogChange {}
 
-  /** Changes an entry of a feature's kind; see {@link StateCommands#changeEntry}. */
-  record EditEntry(String command, CatalogKind kind, String name, UnaryOperator<String> edit)
-      implements CatalogChange {
+  /** Changes entries of features; see {@link StateCommands#changeEntries}. */
+  record EditEntries(String command, Consumer<CatalogDraft> edit) implements CatalogChange {
 
-    /** Every data node of the cluster holds every entry. */
-    private static final int MAX_LENGTH = 1 << 20;
-
-    /** Returns the new value, or throws a {@link CommandError}. */
-    public String applyTo(String current) {
-      String value = edit.apply(current);
-      if ((long) name.length() + value.length() > MAX_LENGTH) {
-        throw CommandError.err("A catalog entry may not exceed 1 MiB");
-      }
-      return value;
+    /** An edit of one entry, from its current value to the new one. */
+    public EditEntries(String command, CatalogKind kind, String name, UnaryOperator<String> edit) {
+      this(command, draft -> draft.put(kind, name, edit.apply(draft.get(kind, name))));
     }
   }
 }

@@ -39,6 +39,9 @@ public interface CatalogPort {
 
   CatalogState state();
 
+  /** Whether this shard is the whole cluster, so that it may log entries of features itself. */
+  boolean isOnlyShard();
+
   /** Names the shards that a change misses if the catalog does not handle it. */
   List<String> otherShards();
 

@@ -7,6 +7,7 @@ import io.engramdb.node.engine.CatalogRow;
 import io.engramdb.node.engine.CatalogTable;
 import io.engramdb.node.engine.LoggedState;
 import io.engramdb.node.engine.StateChange;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
@@ -61,34 +62,76 @@ public final class StateCommands {
       String name,
       UnaryOperator<String> edit,
       ReplyWriter reply) {
-    CatalogTable table = context.keyspaces().catalog();
-    if (!table.isRegistered(kind)) {
+    if (!context.keyspaces().catalog().isRegistered(kind)) {
       throw new IllegalArgumentException(kind + " is not registered");
     }
+    changeEntries(context, new CatalogChange.EditEntries(command, kind, name, edit), reply);
+  }
+
+  /**
+   * As {@link #changeEntry}, for an edit of several entries. They change atomically, and the edit
+   * runs again if one of those that it writes has changed meanwhile.
+   */
+  public static void changeEntries(
+      ExecutionContext context, CatalogChange.EditEntries change, ReplyWriter reply) {
     if (context.inScript()) {
       throw CommandError.err("This Redis command is not allowed from script");
     }
     requireFeatureVersion(context);
-    CatalogChange.EditEntry change = new CatalogChange.EditEntry(command, kind, name, edit);
+    CatalogTable table = context.keyspaces().catalog();
     if (context.catalog() != null) {
       grow(context, expectedGrowth(table, change));
       context.changeCatalog(change, reply);
       return;
     }
-    CatalogRow row = editedRow(table, change);
-    change(context, table, row.encode());
-    table.propose(row);
+    List<CatalogRow> rows = new CatalogDraft(table).apply(change.edit()).rows();
+    grow(context, growthBytes(table, rows));
+    logRows(context, rows);
     reply.ok();
   }
 
-  private static CatalogRow editedRow(CatalogTable table, CatalogChange.EditEntry change) {
-    String value = change.applyTo(table.newest(change.kind(), change.name()));
-    return CatalogRow.unordered(change.kind().name(), change.name(), value);
+  /**
+   * Removes the entries that do not {@link CatalogKind#survivesFlush survive a flush}, atomically
+   * with the running command, unless there are other shards.
+   */
+  public static void flushEntries(ExecutionContext context) {
+    if (context.replaying()) {
+      return;
+    }
+    List<CatalogRow> removals = context.keyspaces().catalog().removalsAtFlush();
+    if (!removals.isEmpty() && isOnlyShard(context)) {
+      logRows(context, removals);
+    }
   }
 
-  private static long expectedGrowth(CatalogTable table, CatalogChange.EditEntry change) {
+  private static boolean isOnlyShard(ExecutionContext context) {
+    CatalogPort catalog = context.catalog();
+    if (catalog != null) {
+      return catalog.isOnlyShard();
+    }
+    // In cluster mode, commands from another server come from a slot move.
+    return !context.fromSource() || !context.keyspaces().hasSlots();
+  }
+
+  /** Logs unordered rows. If this shard is the home of a catalog, that orders them afterwards. */
+  private static void logRows(ExecutionContext context, List<CatalogRow> rows) {
+    CatalogTable table = context.keyspaces().catalog();
+    for (CatalogRow row : rows) {
+      StateChange logged = StateChange.of(table, row.encode());
+      context.whenCommitted(logged.apply());
+      context.keyspaces().states().changing(table);
+      record(logged, context.effects());
+      table.propose(row);
+    }
+  }
+
+  private static long growthBytes(CatalogTable table, List<CatalogRow> rows) {
+    return rows.stream().mapToLong(row -> table.growthBytes(row.encode())).sum();
+  }
+
+  private static long expectedGrowth(CatalogTable table, CatalogChange.EditEntries change) {
     try {
-      return table.growthBytes(editedRow(table, change).encode());
+      return growthBytes(table, new CatalogDraft(table).apply(change.edit()).rows());
     } catch (CommandError refusedForNow) {
       // The catalog decides, after the earlier changes of the same transaction.
       return 0;

@@ -172,7 +172,7 @@ public final class ConfigCommands implements CommandFamily {
     }
     Map<String, String> shared = ClusterParameters.valuesOf(assignments, services.configuration());
     if (!shared.isEmpty() && context.usesCatalog()) {
-      context.changeCatalog(new CatalogChange.SetParameters(shared), reply);
+      context.changeCatalog(new CatalogChange.SetParameters("config|set", shared), reply);
     } else {
       reply.ok();
     }

@@ -48,6 +48,7 @@ import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Routing.Policy;
+import io.engramdb.node.command.StateCommands;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.value.ByteRange;
@@ -491,6 +492,9 @@ final class KeyCommands implements CommandFamily {
     checkFlushMode(args);
     cx.effects().request(cx.db().index(), args);
     clear(cx, cx.db(), args);
+    if (cx.db().index() == 0) {
+      StateCommands.flushEntries(cx);
+    }
     reply.ok();
   }
 
@@ -501,6 +505,7 @@ final class KeyCommands implements CommandFamily {
     for (int i = 0; i < cx.keyspaces().count(); i++) {
       clear(cx, cx.keyspaces().database(i), args);
     }
+    StateCommands.flushEntries(cx);
     reply.ok();
   }
 

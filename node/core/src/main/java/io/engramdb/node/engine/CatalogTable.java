@@ -1,15 +1,19 @@
 package io.engramdb.node.engine;
 
 import io.engramdb.node.base.Bytes;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A shard's committed catalog rows. The package {@code catalog} orders their changes across shards
@@ -25,13 +29,12 @@ public final class CatalogTable implements LoggedState {
     }
   }
 
-  /** The newest uncommitted value of an entry, and the number of its uncommitted changes. */
-  private record Proposal(String value, int count) {}
-
   private final Keyspaces owner;
   private final Map<String, CatalogKind> kinds = new HashMap<>();
   private final Map<Key, CatalogRow> rows = new LinkedHashMap<>();
-  private final Map<Key, Proposal> proposals = new HashMap<>();
+
+  /** The uncommitted rows that this primary has logged itself, oldest first. */
+  private final Map<Key, ArrayDeque<CatalogRow>> proposals = new HashMap<>();
 
   /** Each receives the previous and the new row. An absent row is passed as a removal. */
   private final List<BiConsumer<CatalogRow, CatalogRow>> listeners = new ArrayList<>();
@@ -86,16 +89,38 @@ public final class CatalogTable implements LoggedState {
   /** As {@link #get}, but includes what {@link #propose} has recorded. */
   public String newest(CatalogKind kind, String name) {
     String committed = get(kind, name);
-    Proposal proposal = proposals.get(new Key(kind.name(), name));
-    return proposal == null ? committed : proposal.value();
+    ArrayDeque<CatalogRow> proposed = proposals.get(new Key(kind.name(), name));
+    return proposed == null ? committed : proposed.getLast().value();
+  }
+
+  /** Returns the names for which {@link #newest} has a value, as a read of the running command. */
+  public Set<String> newestNames(CatalogKind kind) {
+    owner.states().touched(this);
+    return Stream.concat(rows.keySet().stream(), proposals.keySet().stream())
+        .filter(key -> key.kind().equals(kind.name()) && !newest(kind, key.name()).isEmpty())
+        .map(Key::name)
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  /** Returns the rows that remove the entries of all kinds that do not survive a flush. */
+  public List<CatalogRow> removalsAtFlush() {
+    List<CatalogRow> removals = new ArrayList<>();
+    for (CatalogKind kind : kinds.values()) {
+      if (!kind.survivesFlush()) {
+        newestNames(kind).forEach(name -> removals.add(removal(new Key(kind.name(), name))));
+      }
+    }
+    return removals;
+  }
+
+  /** Whether a row that was passed to {@link #propose} has yet to commit. */
+  public boolean hasProposals() {
+    return !proposals.isEmpty();
   }
 
   /** Records that this primary has logged a row itself, until {@link #apply} receives it. */
   public void propose(CatalogRow row) {
-    proposals.merge(
-        Key.of(row),
-        new Proposal(row.value(), 1),
-        (earlier, _) -> new Proposal(row.value(), earlier.count() + 1));
+    proposals.computeIfAbsent(Key.of(row), _ -> new ArrayDeque<>(1)).add(row);
   }
 
   private CatalogRow rowAt(Key key) {
@@ -129,12 +154,15 @@ public final class CatalogTable implements LoggedState {
   @Override
   public void apply(byte[] change) {
     CatalogRow row = CatalogRow.decode(change);
-    proposals.computeIfPresent(Key.of(row), (_, proposal) -> afterCommit(proposal));
+    ArrayDeque<CatalogRow> proposed = proposals.get(Key.of(row));
+    // A row of the cluster's catalog may commit ahead of the proposed ones.
+    if (proposed != null && proposed.getFirst().equals(row)) {
+      proposed.removeFirst();
+      if (proposed.isEmpty()) {
+        proposals.remove(Key.of(row));
+      }
+    }
     put(row);
-  }
-
-  private static @Nullable Proposal afterCommit(Proposal proposal) {
-    return proposal.count() == 1 ? null : new Proposal(proposal.value(), proposal.count() - 1);
   }
 
   @Override

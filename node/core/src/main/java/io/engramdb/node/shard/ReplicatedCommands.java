@@ -189,6 +189,11 @@ public final class ReplicatedCommands extends HandlerContext {
   }
 
   @Override
+  public void whenCommitted(Runnable change) {
+    pipeline.whenCommitted(change);
+  }
+
+  @Override
   public TransactionPort transactions() {
     return transactions;
   }

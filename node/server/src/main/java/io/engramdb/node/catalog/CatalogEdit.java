@@ -1,10 +1,12 @@
 package io.engramdb.node.catalog;
 
 import io.engramdb.node.command.CatalogChange;
+import io.engramdb.node.command.CatalogDraft;
 import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.config.ClusterParameters;
+import io.engramdb.node.engine.CatalogRow;
 import io.engramdb.node.security.AclRules;
 import io.engramdb.node.security.PasswordHash;
 import io.engramdb.node.security.RuleException;
@@ -33,6 +35,7 @@ final class CatalogEdit {
   private final CatalogStore store;
   private final UserRegistry users;
   private final Set<String> conflicts;
+  private final CatalogDraft entries;
   private final Map<CatalogKey, CatalogWrite> writes = new LinkedHashMap<>();
 
   /** Starts an edit, given the users that are known to differ on any shard. */
@@ -40,10 +43,15 @@ final class CatalogEdit {
     this.store = store;
     this.users = users;
     this.conflicts = conflicts;
+    entries = store.newDraft();
   }
 
   List<CatalogWrite> writes() {
-    return List.copyOf(writes.values());
+    List<CatalogWrite> all = new ArrayList<>(writes.values());
+    for (CatalogRow row : entries.rows()) {
+      all.add(CatalogWrite.ofFeature(new CatalogKey(row.kind(), row.name()), row.value()));
+    }
+    return all;
   }
 
   Result apply(CatalogChange change) {
@@ -53,7 +61,7 @@ final class CatalogEdit {
         case CatalogChange.DeleteUsers delete -> deleteUsers(delete.names());
         case CatalogChange.LoadUsers load -> loadUsers(load.rulesByName());
         case CatalogChange.SetParameters set -> setParameters(set.values());
-        case CatalogChange.EditEntry edit -> editEntry(edit);
+        case CatalogChange.EditEntries edit -> editEntries(edit);
       };
     } catch (RuleException e) {
       return new Result(reply -> reply.error(e.asSetUserError()), false, Set.of());
@@ -119,12 +127,9 @@ final class CatalogEdit {
     return setUser(User.DEFAULT_NAME, List.of("resetpass", modifier));
   }
 
-  private Result editEntry(CatalogChange.EditEntry edit) {
-    CatalogKey key = new CatalogKey(edit.kind().name(), edit.name());
-    CatalogWrite earlier = writes.get(key);
-    String current = earlier == null ? store.valueOf(edit.kind(), edit.name()) : earlier.value();
+  private Result editEntries(CatalogChange.EditEntries change) {
     try {
-      writes.put(key, CatalogWrite.ofFeature(key, edit.applyTo(current)));
+      entries.apply(change.edit());
       return new Result(ReplyWriter::ok, true, Set.of());
     } catch (CommandError refused) {
       return new Result(reply -> reply.error(refused), false, Set.of());

@@ -104,7 +104,7 @@ final class CatalogRequests {
       fail(request, failure);
       return true;
     }
-    if (!serving || !store.isActive()) {
+    if (!serving || !store.isActive() || store.hasUncommittedEntries()) {
       return false;
     }
     Proposal proposal = request.proposal;

@@ -1,6 +1,7 @@
 package io.engramdb.node.catalog;
 
 import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.catalog.CatalogMessage.Announcement;
 import io.engramdb.node.catalog.CatalogMessage.MemberStatus;
 import io.engramdb.node.catalog.CatalogMessage.Proposal;
@@ -160,6 +161,14 @@ public final class CatalogService implements CatalogPort {
   @Override
   public CatalogState state() {
     return CatalogStatus.state(store, shard.keyspaces().features().current(), announcement);
+  }
+
+  @Override
+  public boolean isOnlyShard() {
+    return topology.slots().equals(SlotSet.ALL)
+        && (store.isActive()
+            ? store.summary().shards().stream().allMatch(topology.shardId()::equals)
+            : topology.otherShards().isEmpty());
   }
 
   @Override

@@ -1,10 +1,10 @@
 package io.engramdb.node.catalog;
 
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.command.CatalogDraft;
 import io.engramdb.node.config.ClusterParameters;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
-import io.engramdb.node.engine.CatalogKind;
 import io.engramdb.node.engine.CatalogRow;
 import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.engine.UserRules;
@@ -139,9 +139,14 @@ final class CatalogStore {
     return !key.isOfFeature() || writesTable();
   }
 
-  /** Returns the value of a feature's entry, also if it is {@link #unordered}; empty for none. */
-  String valueOf(CatalogKind kind, String name) {
-    return shard.keyspaces().catalog().get(kind, name);
+  /** Starts an edit of the features' entries, including those that are {@link #unordered}. */
+  CatalogDraft newDraft() {
+    return new CatalogDraft(shard.keyspaces().catalog());
+  }
+
+  /** Whether a flush or a replication source has changed entries, which has yet to commit. */
+  boolean hasUncommittedEntries() {
+    return shard.keyspaces().catalog().hasProposals();
   }
 
   /** Returns the entries that the home shard has yet to order, once it may store them. */
@@ -245,7 +250,10 @@ final class CatalogStore {
 
   /** Each version is computed from committed state, so only one is in flight. */
   boolean canWrite() {
-    return shard.state() == ShardState.LEADING && !isWriting() && logged.proposedNames().isEmpty();
+    return shard.state() == ShardState.LEADING
+        && !isWriting()
+        && logged.proposedNames().isEmpty()
+        && !hasUncommittedEntries();
   }
 
   /**

@@ -31,20 +31,22 @@ final class TableRows extends CatalogRows {
       return null;
     }
     CatalogKey key = new CatalogKey(row.kind(), row.name());
-    unordered.remove(key);
+    boolean wasUnordered = unordered.remove(key) != null;
     if (row.isOrdered()) {
       CatalogEntry entry = CatalogEntry.read(new Fields.Reader(row.encode()));
       entries.put(key, entry);
       return entry;
     }
-    entries.remove(key);
-    if (!row.value().isEmpty()) {
+    CatalogEntry replaced = entries.remove(key);
+    // A removal is ordered too, as a tombstone, so that a proposal based on the old value fails.
+    boolean existed = wasUnordered || (replaced != null && !replaced.value().isEmpty());
+    if (!row.value().isEmpty() || (existed && key.isOfFeature())) {
       unordered.put(key, CatalogWrite.ofFeature(key, row.value()));
     }
     return null;
   }
 
-  /** Returns the rows from a restore, or from the time before the node joined a cluster. */
+  /** Returns the rows from a restore, a flush, a replication source, or a lone server's past. */
   List<CatalogWrite> unordered() {
     return List.copyOf(unordered.values());
   }

@@ -107,7 +107,7 @@ class CatalogEntriesTest {
     CompletableFuture<String> reply = new CompletableFuture<>();
     shard.catalog.submit(
         new ClientState(1, "", "", 0),
-        List.of(new CatalogChange.EditEntry("acl|setuser", KIND, name, edit)),
+        List.of(new CatalogChange.EditEntries("acl|setuser", KIND, name, edit)),
         replies -> {
           ReplyBuffer out = new ReplyBuffer();
           Resp2ReplyWriter writer = new Resp2ReplyWriter();

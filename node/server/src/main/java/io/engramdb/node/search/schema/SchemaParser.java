@@ -4,6 +4,7 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.json.JsonPath;
+import io.engramdb.node.search.expression.Expression;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.IndexDefinition.KeyType;
@@ -60,6 +61,15 @@ public final class SchemaParser {
    * new fields of existing documents are searchable.
    */
   public static IndexDefinition alter(IndexDefinition index, Args request) {
+    return withFields(index, addedFields(request), false);
+  }
+
+  /** As {@link #alter}, but skips the fields that the index has already. */
+  public static IndexDefinition alterIfAbsent(IndexDefinition index, Args request) {
+    return withFields(index, addedFields(request), true);
+  }
+
+  private static SchemaArguments addedFields(Args request) {
     SchemaArguments in = new SchemaArguments(request, 2);
     in.accept("SKIPINITIALSCAN");
     if (!in.accept("SCHEMA")) {
@@ -71,7 +81,7 @@ public final class SchemaParser {
     if (in.remaining() == 0) {
       throw SearchErrors.of("No fields provided");
     }
-    return withFields(index, in);
+    return in;
   }
 
   /** Returns the name of an index or alias that a request is about to create. */
@@ -105,7 +115,7 @@ public final class SchemaParser {
             Collections.unmodifiableSet(options),
             List.of());
     checkPathsAndFilter(empty);
-    return withFields(empty, in);
+    return withFields(empty, in, false);
   }
 
   private void readOption() {
@@ -163,7 +173,8 @@ public final class SchemaParser {
     return List.copyOf(words);
   }
 
-  private static IndexDefinition withFields(IndexDefinition index, SchemaArguments in) {
+  private static IndexDefinition withFields(
+      IndexDefinition index, SchemaArguments in, boolean skipsDuplicates) {
     List<Field> fields = new ArrayList<>(index.fields());
     Set<String> names = new HashSet<>();
     fields.forEach(field -> names.add(field.name()));
@@ -173,6 +184,9 @@ public final class SchemaParser {
       }
       Field field = FieldParser.parse(in, index.keyType(), fields.size());
       if (!names.add(field.name())) {
+        if (skipsDuplicates) {
+          continue;
+        }
         throw SearchErrors.of("Duplicate field in schema - " + field.name());
       }
       checkPath(index, field.identifier(), field.name());
@@ -194,6 +208,10 @@ public final class SchemaParser {
   }
 
   static void checkPathsAndFilter(IndexDefinition index) {
+    String filter = index.filter();
+    if (filter != null) {
+      Expression.parse(filter);
+    }
     checkPath(index, index.languageField(), "LANGUAGE_FIELD");
     checkPath(index, index.scoreField(), "SCORE_FIELD");
     index.fields().forEach(field -> checkPath(index, field.identifier(), field.name()));
