@@ -1,0 +1,140 @@
+package io.engramdb.node.search.text;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.search.model.Language;
+import io.engramdb.node.search.model.Query;
+import io.engramdb.node.search.text.Leaf.ScopedTerm;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the terms of the text queries of one search, once for each of them. */
+final class LeafResolver {
+  private static final int LEAF_BYTES = 128;
+  private static final int TERM_BYTES = 24;
+
+  private final TextIndex index;
+  private final Language language;
+  private final WorkMeter meter;
+  private final IdentityHashMap<Query.TextQuery, Leaf> resolved = new IdentityHashMap<>(4);
+
+  LeafResolver(TextIndex index, Language language, WorkMeter meter) {
+    this.index = index;
+    this.language = language;
+    this.meter = meter;
+  }
+
+  boolean drops(Query.TextQuery query) {
+    return switch (query) {
+      case Query.Word word -> index.stopWords.contains(CaseFolding.fold(word.word()));
+      case Query.Phrase phrase -> QueryWords.ofPhrase(phrase, index.stopWords).isEmpty();
+      case Query.Words _, Query.Fuzzy _ -> false;
+    };
+  }
+
+  Leaf resolve(Query.TextQuery query) {
+    Leaf leaf = resolved.get(query);
+    if (leaf == null) {
+      meter.allocate(LEAF_BYTES);
+      BitSet fields = index.fields.select(query.fields());
+      leaf =
+          switch (query) {
+            case Query.Word word -> new Leaf(Leaf.Kind.FORMS, forms(word, fields));
+            case Query.Phrase phrase -> new Leaf(Leaf.Kind.PHRASE, phrase(phrase, fields));
+            case Query.Words words -> new Leaf(Leaf.Kind.EXPANSION, matching(words, fields));
+            case Query.Fuzzy fuzzy -> new Leaf(Leaf.Kind.EXPANSION, similar(fuzzy, fields));
+          };
+      resolved.put(query, leaf);
+    }
+    return leaf;
+  }
+
+  private List<ScopedTerm> forms(Query.Word query, @Nullable BitSet fields) {
+    List<ScopedTerm> terms = new ArrayList<>(3);
+    Bytes word = CaseFolding.fold(query.word());
+    if (index.stopWords.contains(word)) {
+      return terms;
+    }
+    add(terms, index.words.get(word.array()), fields);
+    BitSet stemmed = index.fields.stemmedAmong(fields);
+    if (!query.verbatim() && (stemmed == null || !stemmed.isEmpty())) {
+      Bytes stem = Stemming.stem(word, language);
+      // Stems are indexed only in stemmed fields.
+      add(terms, index.stems.get(stem.array()), fields);
+      if (!stem.equals(word)) {
+        add(terms, index.words.get(stem.array()), stemmed);
+      }
+    }
+    return terms;
+  }
+
+  private List<ScopedTerm> phrase(Query.Phrase query, @Nullable BitSet fields) {
+    List<ScopedTerm> terms = new ArrayList<>();
+    List<Bytes> words = QueryWords.ofPhrase(query, index.stopWords);
+    for (Bytes word : words) {
+      add(terms, index.words.get(word.array()), fields);
+    }
+    return terms.size() == words.size() ? terms : List.of();
+  }
+
+  private List<ScopedTerm> matching(Query.Words query, @Nullable BitSet fields) {
+    List<ScopedTerm> terms = new ArrayList<>();
+    WordPattern pattern = QueryWords.pattern(query.pattern());
+    if (pattern == null) {
+      return terms;
+    }
+    byte[] prefix = pattern.literalPrefix().array();
+    index.words.visitFrom(
+        prefix,
+        term -> {
+          byte[] text = term.text;
+          if (text.length < prefix.length
+              || !Arrays.equals(text, 0, prefix.length, prefix, 0, prefix.length)) {
+            return false;
+          }
+          meter.step(1 + text.length);
+          if (text.length > 0 && pattern.matches(text, meter.budget)) {
+            add(terms, term, fields);
+          }
+          return true;
+        });
+    return terms;
+  }
+
+  /** Walks the dictionary, and jumps over the words that start with a hopeless prefix. */
+  private List<ScopedTerm> similar(Query.Fuzzy query, @Nullable BitSet fields) {
+    List<ScopedTerm> terms = new ArrayList<>();
+    EditDistance distance = QueryWords.editDistance(query);
+    // This key lies after the empty word, which stands for an empty field.
+    List<byte[]> restart = new ArrayList<>(List.of(new byte[1]));
+    while (!restart.isEmpty()) {
+      index.words.visitFrom(
+          restart.removeLast(),
+          term -> {
+            meter.step(1 + term.text.length);
+            int result = distance.test(term.text);
+            if (result == EditDistance.MATCH) {
+              add(terms, term, fields);
+            } else if (result != EditDistance.NO_MATCH && result < term.text.length) {
+              // The prefix ends with a valid character, whose last byte is not 0xff.
+              byte[] successor = Arrays.copyOf(term.text, result);
+              successor[result - 1]++;
+              restart.add(successor);
+            }
+            return restart.isEmpty();
+          });
+    }
+    return terms;
+  }
+
+  private void add(List<ScopedTerm> terms, @Nullable Term term, @Nullable BitSet fields) {
+    meter.step(16);
+    if (term != null) {
+      meter.allocate(TERM_BYTES);
+      terms.add(new ScopedTerm(term, fields));
+    }
+  }
+}

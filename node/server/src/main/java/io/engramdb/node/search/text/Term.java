@@ -1,0 +1,22 @@
+package io.engramdb.node.search.text;
+
+import io.engramdb.node.base.HeapCost;
+
+/** A word or a stem of the dictionary. It is its own posting list, which saves an object. */
+final class Term extends Postings {
+  private static final int OBJECT_BYTES = 32;
+
+  final byte[] text;
+
+  /** How the documents refer to it; see {@link Tokens}. */
+  final int token;
+
+  Term(byte[] text, int token) {
+    this.text = text;
+    this.token = token;
+  }
+
+  long heapBytes() {
+    return OBJECT_BYTES + HeapCost.ofTable(text.length) + postingBytes();
+  }
+}
