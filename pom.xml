@@ -111,7 +111,7 @@
     <protobuf.plugin.version>3.10.3</protobuf.plugin.version>
 
     <!-- Flags that the tests share with the launcher. -->
-    <test.jvm.flags>-Xss8m -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED --add-exports=java.management/sun.management=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.net.preferIPv4Stack=true</test.jvm.flags>
+    <test.jvm.flags>-Xss8m -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED --add-exports=java.management/sun.management=ALL-UNNAMED --add-exports=java.base/jdk.internal.module=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.net.preferIPv4Stack=true</test.jvm.flags>
     <!-- A module whose tests mostly wait may run more at once, or without the optimizing compiler. -->
     <test.forks>2</test.forks>
     <test.jit.flags/>

@@ -29,7 +29,8 @@ JAVAC_FLAGS = [
     "--should-stop=ifError=FLOW",
     "-proc:none",
     "-implicit:none",
-    "-Xlint:-classfile",
+    "--add-modules=jdk.incubator.vector",
+    "-Xlint:-classfile,-incubating",
 ] + [
     f"-J--add-{access}=jdk.compiler/com.sun.tools.javac.{package}=ALL-UNNAMED"
     for access, packages in JAVAC_PACKAGES.items()
