@@ -9,11 +9,13 @@
 
 say() { printf 'engram: %s\n' "$*" >&2; }
 
-# Netty and Ratis use native code and Unsafe; INFO reads the JVM's safepoint counters.
+# Netty and Ratis use native code and Unsafe; INFO reads the JVM's safepoint counters; the first
+# vector index loads the module of the Vector API, which --add-modules would load at every start.
 common_flags=(
   -XX:+UseCompactObjectHeaders
   --enable-native-access=ALL-UNNAMED
   --add-exports=java.management/sun.management=ALL-UNNAMED
+  --add-exports=java.base/jdk.internal.module=ALL-UNNAMED
   --sun-misc-unsafe-memory-access=allow
   -Dengram.home="$home"
 )

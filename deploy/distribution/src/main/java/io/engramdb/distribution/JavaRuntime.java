@@ -18,8 +18,9 @@ final class JavaRuntime {
   private static final List<String> JLINK =
       List.of(
           JDK.resolve("bin/jlink").toString(),
-          "--add-modules=java.se,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,"
-              + "jdk.naming.dns,jdk.net,jdk.security.auth,jdk.unsupported,jdk.zipfs",
+          "--add-modules=java.se,jdk.httpserver,jdk.incubator.vector,jdk.jcmd,jdk.jfr,"
+              + "jdk.management,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.security.auth,"
+              + "jdk.unsupported,jdk.zipfs",
           // Libraries use java.beans. The native code of its module would need X11 and ALSA.
           "--exclude-files=/java.desktop/lib/**",
           "--no-header-files",
