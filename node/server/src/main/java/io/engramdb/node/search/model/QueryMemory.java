@@ -16,6 +16,10 @@ public final class QueryMemory {
     limitBytes = bytes;
   }
 
+  public long limitBytes() {
+    return limitBytes;
+  }
+
   public long usedBytes() {
     return usedBytes.get();
   }
