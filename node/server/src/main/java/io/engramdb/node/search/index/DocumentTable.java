@@ -1,0 +1,133 @@
+package io.engramdb.node.search.index;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.search.model.IndexDefinition;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * The documents of an index, by key and by id. The keys are kept in order, because that is the
+ * order of hits that are otherwise equal: a query without a ranking reads only its first keys.
+ */
+final class DocumentTable {
+  private final Dictionary keys;
+  private final IdSet all = new IdSet();
+  private final DocumentSlots slots = new DocumentSlots();
+  private final LongColumn versions = new LongColumn();
+
+  /** How the bits of a document's score differ from those of the default score. */
+  private final LongColumn scores = new LongColumn();
+
+  private final long defaultScoreBits;
+  private int ownScores;
+
+  DocumentTable(IndexDefinition definition) {
+    keys = new Dictionary(commonPrefix(definition.prefixes()));
+    defaultScoreBits = Double.doubleToLongBits(definition.score());
+  }
+
+  /** Returns the key's id, or {@link Dictionary#ABSENT}. */
+  int find(Bytes key) {
+    return keys.find(key.array());
+  }
+
+  /** Adds or updates a document, and returns its id. */
+  int put(Bytes key, int slot, long version, double score) {
+    int before = keys.size();
+    int document = keys.add(key.array());
+    if (keys.size() > before) {
+      all.add(document);
+      slots.add(document, slot);
+    } else if (slots.slotOf(document) != slot) {
+      slots.remove(document);
+      slots.add(document, slot);
+    }
+    versions.set(document, version);
+    setScore(document, Double.doubleToLongBits(score) ^ defaultScoreBits);
+    return document;
+  }
+
+  void remove(int document) {
+    keys.remove(document);
+    all.remove(document);
+    slots.remove(document);
+    versions.set(document, 0);
+    setScore(document, 0);
+  }
+
+  Dictionary keys() {
+    return keys;
+  }
+
+  Bytes key(int document) {
+    return Bytes.wrap(keys.strings().require(document));
+  }
+
+  long version(int document) {
+    return versions.get(document);
+  }
+
+  double score(int document) {
+    return Double.longBitsToDouble(scores.get(document) ^ defaultScoreBits);
+  }
+
+  boolean hasEqualScores() {
+    return ownScores == 0;
+  }
+
+  /** Callers must not change it. */
+  RoaringBitmap all() {
+    return all.bitmap();
+  }
+
+  /** Returns null in place of a set that has all documents. */
+  @Nullable RoaringBitmap nullIfAll(@Nullable RoaringBitmap documents) {
+    return documents == null || documents.getCardinality() == size() ? null : documents;
+  }
+
+  /** The documents in some slots; null if that is all of them. */
+  @Nullable RoaringBitmap visible(@Nullable SlotSet visibleSlots, Meter meter) {
+    long mark = meter.mark();
+    RoaringBitmap hidden = slots.hidden(visibleSlots, idLimit(), meter);
+    meter.releaseTo(mark);
+    return hidden == null ? null : meter.hold(RoaringBitmap.andNot(all(), hidden));
+  }
+
+  int countVisible(@Nullable SlotSet visibleSlots) {
+    return size() - slots.countHidden(visibleSlots);
+  }
+
+  int size() {
+    return keys.size();
+  }
+
+  /** All ids are below this. */
+  int idLimit() {
+    return keys.idLimit();
+  }
+
+  long heapBytes() {
+    return keys.heapBytes()
+        + all.heapBytes()
+        + slots.heapBytes()
+        + versions.heapBytes()
+        + scores.heapBytes();
+  }
+
+  private void setScore(int document, long difference) {
+    ownScores += (difference == 0 ? 0 : 1) - (scores.get(document) == 0 ? 0 : 1);
+    scores.set(document, difference);
+  }
+
+  private static byte[] commonPrefix(List<Bytes> prefixes) {
+    byte[] common = prefixes.getFirst().array();
+    for (Bytes prefix : prefixes) {
+      int mismatch = Arrays.mismatch(common, prefix.array());
+      common = mismatch < 0 ? common : Arrays.copyOf(common, mismatch);
+    }
+    return common;
+  }
+}

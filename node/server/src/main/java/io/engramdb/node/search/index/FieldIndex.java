@@ -1,0 +1,30 @@
+package io.engramdb.node.search.index;
+
+/** The part of an index that serves one field. */
+sealed interface FieldIndex permits TextField, TagField, NumericField, GeoField, VectorField {
+
+  /** Replaces what a document has in the field. */
+  interface Change {
+    void applyTo(int document);
+  }
+
+  /**
+   * Parses a document's values. It reads nothing that changes, so it needs no lock.
+   *
+   * @throws InvalidValueException if a value does not parse
+   */
+  Change prepare(FieldValues values);
+
+  /** About the heap that these values will add. Thread-safe. */
+  long estimateBytes(FieldValues values);
+
+  /** Removes a document's values, if it has any. */
+  void clear(int document);
+
+  SortKeys sortKeys();
+
+  /** The number of indexed pairs of a value and a document. */
+  long records();
+
+  long heapBytes();
+}

@@ -1,0 +1,134 @@
+package io.engramdb.node.search.index;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.search.model.Content;
+import io.engramdb.node.search.model.Field;
+import io.engramdb.node.search.model.FieldType;
+import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.IndexDefinition.KeyType;
+import io.engramdb.node.search.vector.VectorIndex;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The indexes of a schema's fields, and for each the documents that lack the field. */
+final class Fields {
+  /** A field's reader and its index without the columns. */
+  private static final int FIELD_BYTES = 160;
+
+  private final FieldReader[] readers;
+  private final FieldIndex[] indexes;
+  private final IdSet[] missing;
+  private final List<VectorField> vectorFields = new ArrayList<>();
+
+  Fields(IndexDefinition definition) {
+    int count = definition.fields().size();
+    readers = new FieldReader[count];
+    indexes = new FieldIndex[count];
+    missing = new IdSet[count];
+    for (Field field : definition.fields()) {
+      FieldIndex index = newIndex(field, definition.keyType());
+      readers[field.number()] = FieldReader.of(definition.keyType(), field.identifier());
+      indexes[field.number()] = index;
+      missing[field.number()] = new IdSet();
+      if (index instanceof VectorField vectors) {
+        vectorFields.add(vectors);
+      }
+    }
+  }
+
+  private static FieldIndex newIndex(Field field, KeyType keyType) {
+    return switch (field.type()) {
+      case FieldType.Text _ -> new TextField(field, keyType);
+      case FieldType.Tag type -> new TagField(field, type, keyType);
+      case FieldType.Numeric _ -> new NumericField(field);
+      case FieldType.Geo _ -> new GeoField(field, keyType);
+      case FieldType.Vector type -> new VectorField(field, type);
+    };
+  }
+
+  List<Bytes> identifiers() {
+    return Arrays.stream(readers).map(FieldReader::identifier).toList();
+  }
+
+  /** Returns a change for each field, or null if the document lacks it. Thread-safe. */
+  FieldIndex.@Nullable Change[] prepare(Content content, boolean sharesValues) {
+    FieldIndex.@Nullable Change[] changes = new FieldIndex.Change[indexes.length];
+    for (int i = 0; i < indexes.length; i++) {
+      FieldValues values = FieldValues.read(readers[i], content, sharesValues);
+      changes[i] = values == null ? null : indexes[i].prepare(values);
+    }
+    return changes;
+  }
+
+  /** Thread-safe. */
+  long estimateBytes(Content content, boolean sharesValues) {
+    long bytes = 0;
+    for (int i = 0; i < indexes.length; i++) {
+      FieldValues values = FieldValues.read(readers[i], content, sharesValues);
+      bytes += values == null ? Character.BYTES : indexes[i].estimateBytes(values);
+    }
+    return bytes;
+  }
+
+  void put(int document, FieldIndex.@Nullable Change[] changes) {
+    for (int i = 0; i < indexes.length; i++) {
+      FieldIndex.Change change = changes[i];
+      if (change == null) {
+        indexes[i].clear(document);
+        missing[i].add(document);
+      } else {
+        change.applyTo(document);
+        missing[i].remove(document);
+      }
+    }
+  }
+
+  void remove(int document) {
+    for (int i = 0; i < indexes.length; i++) {
+      indexes[i].clear(document);
+      missing[i].remove(document);
+    }
+  }
+
+  TagField tags(Field field) {
+    return (TagField) indexes[field.number()];
+  }
+
+  NumericField numbers(Field field) {
+    return (NumericField) indexes[field.number()];
+  }
+
+  GeoField places(Field field) {
+    return (GeoField) indexes[field.number()];
+  }
+
+  VectorIndex vectors(Field field) {
+    return ((VectorField) indexes[field.number()]).vectors();
+  }
+
+  List<VectorField> vectorFields() {
+    return vectorFields;
+  }
+
+  IdSet missing(Field field) {
+    return missing[field.number()];
+  }
+
+  SortKeys sortKeys(Field field) {
+    return indexes[field.number()].sortKeys();
+  }
+
+  long records() {
+    return Arrays.stream(indexes).mapToLong(FieldIndex::records).sum();
+  }
+
+  long heapBytes() {
+    long bytes = 0;
+    for (int i = 0; i < indexes.length; i++) {
+      bytes += FIELD_BYTES + indexes[i].heapBytes() + missing[i].heapBytes();
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,72 @@
+package io.engramdb.node.search.index;
+
+import org.roaringbitmap.ContainerPointer;
+import org.roaringbitmap.RoaringBitmap;
+
+/** A bitmap that knows its size and its memory in constant time, and shrinks. */
+final class IdSet {
+  private static final int EMPTY_BYTES = 112;
+  private static final int CONTAINER_BYTES = 40;
+
+  /** The memory is measured again when this fraction of the size has changed. */
+  private static final int MEASURE_FRACTION = 16;
+
+  private static final int TRIM_FRACTION = 4;
+
+  private final RoaringBitmap ids = new RoaringBitmap();
+  private int size;
+  private int changesSinceMeasure;
+  private int sizeSinceTrim;
+  private long heapBytes = EMPTY_BYTES;
+
+  /** Callers must not change it. */
+  RoaringBitmap bitmap() {
+    return ids;
+  }
+
+  int size() {
+    return size;
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  void add(int id) {
+    if (ids.checkedAdd(id)) {
+      sizeSinceTrim = Math.max(sizeSinceTrim, ++size);
+      changed();
+    }
+  }
+
+  void remove(int id) {
+    // Unlike remove, checkedRemove keeps a sparse container in its dense form.
+    if (size > 0 && ids.contains(id)) {
+      ids.remove(id);
+      size--;
+      changed();
+    }
+  }
+
+  private void changed() {
+    if (++changesSinceMeasure <= size / MEASURE_FRACTION) {
+      return;
+    }
+    changesSinceMeasure = 0;
+    if (sizeSinceTrim - size > size / TRIM_FRACTION) {
+      sizeSinceTrim = size;
+      // A bitmap without any capacity cannot grow again.
+      if (size > 0) {
+        ids.trim();
+      } else {
+        ids.clear();
+      }
+    }
+    heapBytes = EMPTY_BYTES;
+    for (ContainerPointer at = ids.getContainerPointer(); at.getContainer() != null; at.advance()) {
+      // An array container grows by a quarter to a half at a time.
+      int bytes = at.getContainer().getArraySizeInBytes();
+      heapBytes += CONTAINER_BYTES + (at.isBitmapContainer() ? bytes : bytes + bytes / 5);
+    }
+  }
+}

@@ -1,0 +1,273 @@
+package io.engramdb.node.search.index;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.search.model.Content;
+import io.engramdb.node.search.model.ContentNeeds;
+import io.engramdb.node.search.model.Field;
+import io.engramdb.node.search.model.Hits;
+import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.IndexDefinition.KeyType;
+import io.engramdb.node.search.model.QueryBudget;
+import io.engramdb.node.search.model.Selection;
+import io.engramdb.node.search.text.AnalyzedText;
+import io.engramdb.node.search.text.TextIndex;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One index of one shard. It has no lock, and its methods need three kinds of access:
+ *
+ * <ul>
+ *   <li>{@link #put}, {@link #remove}, {@link #loadGraphs} and {@link #finishLoading} need it
+ *       exclusively. One thread, the <em>writer</em>, calls them.
+ *   <li>{@link #link} and {@link #saveGraphs} run on the writer, beside readers.
+ *   <li>{@link #needs}, {@link #prepare} and {@link #estimateBytes} run on any thread at any time.
+ * </ul>
+ *
+ * <p>All other methods only read. Where they take visible slots, null stands for all slots, and the
+ * documents of other slots are neither found nor counted.
+ */
+public final class Index {
+  /** As the limit of a selection without SORTBY and KNN, it saves the sorting of the hits. */
+  public static final int ALL_IN_ANY_ORDER = Integer.MAX_VALUE;
+
+  /** A row of the document table with a key of ordinary length. */
+  private static final int DOCUMENT_BYTES = 80;
+
+  private static final int OBJECT_BYTES = 512;
+
+  private final IndexDefinition definition;
+  private final DocumentRules rules;
+  private final DocumentTable table;
+  private final Fields fields;
+  private final TextIndex text;
+  private final ContentNeeds needs;
+  private long failures;
+  private IndexStatistics.@Nullable Failure lastFailure;
+
+  /**
+   * Creates an empty index.
+   *
+   * @throws CommandError if the definition has an invalid path or filter
+   */
+  public Index(IndexDefinition definition) {
+    this.definition = definition;
+    rules = new DocumentRules(definition);
+    table = new DocumentTable(definition);
+    fields = new Fields(definition);
+    text = new TextIndex(definition);
+    Stream<Bytes> read = Stream.concat(fields.identifiers().stream(), rules.identifiers().stream());
+    needs =
+        definition.keyType() == KeyType.JSON
+            ? ContentNeeds.ALL
+            : ContentNeeds.of(read.distinct().toList());
+  }
+
+  public IndexDefinition definition() {
+    return definition;
+  }
+
+  /** What {@link #prepare} reads of a document. */
+  public ContentNeeds needs() {
+    return needs;
+  }
+
+  /**
+   * Parses a document. No content makes it throw.
+   *
+   * @param sharesValues whether the long values of a hash are the keyspace's own arrays, which the
+   *     index may then refer to without counting their memory
+   */
+  public PreparedDocument prepare(Bytes key, Content content, boolean sharesValues) {
+    try {
+      if (!hasKeyType(content) || !rules.admits(key, content)) {
+        return new PreparedDocument(key, null, null);
+      }
+      FieldIndex.@Nullable Change[] changes = fields.prepare(content, sharesValues);
+      AnalyzedText words =
+          text.analyze(
+              field -> changes[field] instanceof TextField.Texts texts ? texts.values() : List.of(),
+              rules.language(content));
+      return new PreparedDocument(
+          key, new PreparedDocument.Parsed(changes, words, rules.score(content)), null);
+    } catch (InvalidValueException | CommandError invalid) {
+      String message = String.valueOf(invalid.getMessage());
+      return new PreparedDocument(key, null, new IndexStatistics.Failure(message, key));
+    }
+  }
+
+  /** About the heap that a document adds if its key is new. It parses no values. */
+  public long estimateBytes(Content content, boolean sharesValues) {
+    try {
+      return hasKeyType(content) ? DOCUMENT_BYTES + fields.estimateBytes(content, sharesValues) : 0;
+    } catch (InvalidValueException | CommandError excluded) {
+      return 0;
+    }
+  }
+
+  /**
+   * Adds or replaces a document, or removes it if it is {@linkplain PreparedDocument#isIndexed not
+   * indexed}.
+   *
+   * @param version is returned in the document's hits
+   */
+  public void put(PreparedDocument prepared, int slot, long version) {
+    PreparedDocument.Parsed parsed = prepared.parsed();
+    if (parsed == null) {
+      remove(prepared.key());
+      if (prepared.failure() != null) {
+        failures++;
+        lastFailure = prepared.failure();
+      }
+      return;
+    }
+    int document = table.put(prepared.key(), slot, version, parsed.score);
+    fields.put(document, parsed.changes);
+    text.put(document, parsed.text);
+  }
+
+  /** Returns whether the key was indexed. */
+  public boolean remove(Bytes key) {
+    int document = table.find(key);
+    if (document == Dictionary.ABSENT) {
+      return false;
+    }
+    text.remove(document);
+    fields.remove(document);
+    table.remove(document);
+    return true;
+  }
+
+  public boolean contains(Bytes key) {
+    return table.find(key) != Dictionary.ABSENT;
+  }
+
+  /** The documents of all slots. */
+  public int size() {
+    return table.size();
+  }
+
+  /**
+   * Links one vector into its graph, or makes a few repairs.
+   *
+   * @return false if there was nothing to do
+   */
+  public boolean link() {
+    VectorField chosen = null;
+    for (VectorField field : fields.vectorFields()) {
+      if (field.vectors().needsLinking()
+          && (chosen == null
+              || field.vectors().unlinkedCount() > chosen.vectors().unlinkedCount())) {
+        chosen = field;
+      }
+    }
+    if (chosen != null) {
+      chosen.vectors().link();
+    }
+    return chosen != null;
+  }
+
+  /** Whether {@link #link} has work, which may be repairs alone. */
+  public boolean needsLinking() {
+    for (VectorField field : fields.vectorFields()) {
+      if (field.vectors().needsLinking()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The vectors that searches still find by scanning. */
+  public int unlinkedCount() {
+    int count = 0;
+    for (VectorField field : fields.vectorFields()) {
+      count += field.vectors().unlinkedCount();
+    }
+    return count;
+  }
+
+  /** Grows whenever a graph changes. */
+  public long linkCount() {
+    long count = 0;
+    for (VectorField field : fields.vectorFields()) {
+      count += field.vectors().linkCount();
+    }
+    return count;
+  }
+
+  /**
+   * Returns the first hits in the order of {@link HitOrder}, except for {@link #ALL_IN_ANY_ORDER}.
+   * They stay valid when the index changes, and their memory stays reserved.
+   *
+   * @throws CommandError if the budget is exhausted, or a query's vector is invalid
+   */
+  public Hits select(Selection selection, @Nullable SlotSet visibleSlots, QueryBudget budget) {
+    budget.checkTime();
+    try (Meter meter = new Meter(budget)) {
+      return new Selector(definition, table, fields, text, selection, meter)
+          .run(table.visible(visibleSlots, meter));
+    }
+  }
+
+  /**
+   * Returns the distinct tags of a TAG field, in order.
+   *
+   * @throws CommandError if the budget is exhausted
+   */
+  public List<Bytes> tagValues(Field field, @Nullable SlotSet visibleSlots, QueryBudget budget) {
+    try (Meter meter = new Meter(budget)) {
+      return fields.tags(field).values(table.visible(visibleSlots, meter), meter);
+    }
+  }
+
+  public IndexStatistics statistics(@Nullable SlotSet visibleSlots) {
+    long vectorBytes = fields.vectorFields().stream().mapToLong(VectorField::heapBytes).sum();
+    return new IndexStatistics(
+        table.countVisible(visibleSlots),
+        table.idLimit(),
+        text.termCount(),
+        text.recordCount() + fields.records(),
+        text.heapBytes() + fields.heapBytes() - vectorBytes,
+        vectorBytes,
+        heapBytes(),
+        failures,
+        lastFailure);
+  }
+
+  /** Takes time only for each field, not for each document. */
+  public long heapBytes() {
+    return OBJECT_BYTES + table.heapBytes() + fields.heapBytes() + text.heapBytes();
+  }
+
+  /**
+   * Writes the graphs of the vector fields.
+   *
+   * @param pause runs every thousand nodes or so, and may put and remove documents
+   */
+  public void saveGraphs(DataOutput out, Runnable pause) throws IOException {
+    GraphFile.save(fields.vectorFields(), out, pause);
+  }
+
+  /**
+   * Reads saved graphs into an empty index, so that the vectors that are put next need no linking.
+   * It skips the graphs of other fields. {@link #finishLoading} must follow, also after a failure.
+   */
+  public void loadGraphs(DataInput in) throws IOException {
+    GraphFile.load(fields.vectorFields(), in);
+  }
+
+  /** Discards the loaded nodes whose vectors have not been put. */
+  public void finishLoading() {
+    fields.vectorFields().forEach(field -> field.vectors().finishLoading());
+  }
+
+  private boolean hasKeyType(Content content) {
+    return (content instanceof Content.Hash) == (definition.keyType() == KeyType.HASH);
+  }
+}

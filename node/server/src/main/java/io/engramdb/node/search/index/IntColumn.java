@@ -1,0 +1,27 @@
+package io.engramdb.node.search.index;
+
+/** A sparse array of ints, which are 0 at first. */
+final class IntColumn {
+  private final Pages<int[]> pages = new Pages<>(Integer.BYTES, () -> new int[Pages.CELLS]);
+
+  int get(int index) {
+    int[] page = pages.get(index);
+    return page == null ? 0 : page[Pages.cell(index)];
+  }
+
+  void set(int index, int value) {
+    int[] page = pages.get(index);
+    if (page != null && page[Pages.cell(index)] != 0) {
+      page[Pages.cell(index)] = value;
+      if (value == 0) {
+        pages.release(index);
+      }
+    } else if (value != 0) {
+      pages.acquire(index)[Pages.cell(index)] = value;
+    }
+  }
+
+  long heapBytes() {
+    return pages.heapBytes();
+  }
+}

@@ -1,0 +1,27 @@
+package io.engramdb.node.search.index;
+
+/** A sparse array of longs, which are 0 at first. */
+final class LongColumn {
+  private final Pages<long[]> pages = new Pages<>(Long.BYTES, () -> new long[Pages.CELLS]);
+
+  long get(int index) {
+    long[] page = pages.get(index);
+    return page == null ? 0 : page[Pages.cell(index)];
+  }
+
+  void set(int index, long value) {
+    long[] page = pages.get(index);
+    if (page != null && page[Pages.cell(index)] != 0) {
+      page[Pages.cell(index)] = value;
+      if (value == 0) {
+        pages.release(index);
+      }
+    } else if (value != 0) {
+      pages.acquire(index)[Pages.cell(index)] = value;
+    }
+  }
+
+  long heapBytes() {
+    return pages.heapBytes();
+  }
+}

@@ -1,0 +1,49 @@
+package io.engramdb.node.search.index;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.search.text.AnalyzedText;
+import org.jspecify.annotations.Nullable;
+
+/** What {@link Index#prepare} has made of a key, for one {@link Index#put} on the same index. */
+public final class PreparedDocument {
+  private final Bytes key;
+  private final @Nullable Parsed parsed;
+  private final IndexStatistics.@Nullable Failure failure;
+
+  /** The values of a document that the index admits. */
+  static final class Parsed {
+    final FieldIndex.@Nullable Change[] changes;
+    final AnalyzedText text;
+    final double score;
+
+    Parsed(FieldIndex.@Nullable Change[] changes, AnalyzedText text, double score) {
+      this.changes = changes;
+      this.text = text;
+      this.score = score;
+    }
+  }
+
+  PreparedDocument(Bytes key, @Nullable Parsed parsed, IndexStatistics.@Nullable Failure failure) {
+    this.key = key;
+    this.parsed = parsed;
+    this.failure = failure;
+  }
+
+  public Bytes key() {
+    return key;
+  }
+
+  /** False if the key fails the index's filter, has another type, or has an invalid value. */
+  public boolean isIndexed() {
+    return parsed != null;
+  }
+
+  /** Describes the invalid value, if there is one. */
+  public IndexStatistics.@Nullable Failure failure() {
+    return failure;
+  }
+
+  @Nullable Parsed parsed() {
+    return parsed;
+  }
+}

@@ -1,0 +1,126 @@
+package io.engramdb.node.search.index;
+
+import io.engramdb.node.search.model.Field;
+import io.engramdb.node.search.model.Hit;
+import io.engramdb.node.search.model.Hits;
+import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.Scorer;
+import io.engramdb.node.search.model.Selection;
+import io.engramdb.node.search.text.FinalScore;
+import io.engramdb.node.search.text.TextIndex;
+import io.engramdb.node.search.text.TextSearch;
+import io.engramdb.node.search.vector.Neighbors;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/** Runs one selection: the filter, then KNN, then the ranking. */
+final class Selector {
+  private final IndexDefinition definition;
+  private final DocumentTable table;
+  private final Fields fields;
+  private final Selection selection;
+  private final Meter meter;
+  private final @Nullable Scorer scorer;
+  private final TextSearch text;
+  private final FilterEvaluation evaluation;
+  private final Map<String, Distances> distances = new HashMap<>();
+
+  Selector(
+      IndexDefinition definition,
+      DocumentTable table,
+      Fields fields,
+      TextIndex textIndex,
+      Selection selection,
+      Meter meter) {
+    this.definition = definition;
+    this.table = table;
+    this.fields = fields;
+    this.selection = selection;
+    this.meter = meter;
+    scorer = selection.limit() == 0 ? null : selection.scorer();
+    text = textIndex.search(scorer, selection.language(), table.size(), meter.budget);
+    evaluation = new FilterEvaluation(table, fields, text, scorer, meter);
+  }
+
+  /** Null makes all documents visible. */
+  Hits run(@Nullable RoaringBitmap visible) {
+    Part filtered = evaluation.run(selection.filter(), visible);
+    Selection.Knn knn = selection.knn();
+    Distances nearest = knn == null ? null : nearest(knn, filtered.documents());
+    evaluation.distances().forEach(each -> distances.putIfAbsent(each.getKey(), each.getValue()));
+    RoaringBitmap matches = nearest == null ? filtered.documents() : nearest.documents();
+    int total = matches.getCardinality();
+    int count = Math.min(total, selection.limit());
+    if (count == 0) {
+      return new Hits(total, List.of());
+    }
+    Ranking ranking = new Ranking(table, matches, distances, finalScores(filtered), meter);
+    return new Hits(total, first(count, ranking, nearest));
+  }
+
+  private Distances nearest(Selection.Knn knn, RoaringBitmap allowed) {
+    Neighbors neighbors =
+        fields
+            .vectors(knn.field())
+            .nearest(
+                knn.vector().array(),
+                knn.k(),
+                knn.efRuntime(),
+                table.nullIfAll(allowed),
+                meter.budget);
+    Distances nearest = new Distances(neighbors, meter);
+    distances.put(knn.distanceName(), nearest);
+    return nearest;
+  }
+
+  private List<Hit> first(int count, Ranking ranking, @Nullable Distances nearest) {
+    Selection.SortBy sortBy = selection.sortBy();
+    if (sortBy != null) {
+      return ranking.bySortKey(count, sortKeys(sortBy.name()), sortBy.ascending(), true);
+    }
+    if (nearest != null) {
+      return ranking.bySortKey(count, nearest, true, false);
+    }
+    if (selection.limit() == Index.ALL_IN_ANY_ORDER) {
+      return ranking.all();
+    }
+    return scoresDiffer() ? ranking.byScore(count) : ranking.byKey(count);
+  }
+
+  /** A distance hides a field of the same name. One that the evaluation has skipped has no keys. */
+  private SortKeys sortKeys(String name) {
+    Distances named = distances.get(name);
+    if (named != null) {
+      return named;
+    }
+    Field field = definition.field(name);
+    return field == null || FilterEvaluation.yields(selection.filter(), name)
+        ? SortKeys.NONE
+        : fields.sortKeys(field);
+  }
+
+  private boolean scoresDiffer() {
+    if (scorer == null) {
+      return false;
+    }
+    return !table.hasEqualScores()
+        || switch (scorer) {
+          case BM25STD, BM25, DISMAX -> evaluation.ranks(selection.filter());
+          case TFIDF, TFIDF_DOCNORM -> true;
+          case DOCSCORE -> false;
+        };
+  }
+
+  private IntToDoubleFunction finalScores(Part filtered) {
+    if (scorer == null) {
+      return Scores.ZERO;
+    }
+    FinalScore last = text.finalScore(selection.filter());
+    IntToDoubleFunction shares = filtered.scores();
+    return document -> last.of(document, shares.applyAsDouble(document), table.score(document));
+  }
+}
