@@ -2,24 +2,17 @@ package io.engramdb.node.search.expression;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.HeapCost;
-import io.engramdb.node.command.DecimalText;
 import io.engramdb.node.command.Numbers;
+import io.engramdb.node.search.model.Decimals;
 import io.engramdb.node.search.model.Value;
-import java.math.BigDecimal;
-import java.math.MathContext;
-import java.math.RoundingMode;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Converts, orders and measures values. A Java null is a missing value. */
 public final class Values {
   private static final Value TRUE = new Value.Numeric(1);
   private static final Value FALSE = new Value.Numeric(0);
-  private static final MathContext SHOWN_DIGITS = new MathContext(12, RoundingMode.HALF_EVEN);
   private static final int OBJECT_BYTES = 24;
-  private static final int LONGEST_INFINITY = "+infinity".length();
 
   private Values() {}
 
@@ -47,18 +40,8 @@ public final class Values {
     if (!(value instanceof Value.Text(Bytes text))) {
       return value instanceof Value.Numeric number ? number : null;
     }
-    double number = DecimalText.parse(text.array(), 0, text.length());
-    if (!Double.isNaN(number)) {
-      return new Value.Numeric(number);
-    }
-    if (text.length() > LONGEST_INFINITY) {
-      return null;
-    }
-    return switch (text.toString().toLowerCase(Locale.ROOT)) {
-      case "inf", "+inf", "infinity", "+infinity" -> new Value.Numeric(Double.POSITIVE_INFINITY);
-      case "-inf", "-infinity" -> new Value.Numeric(Double.NEGATIVE_INFINITY);
-      default -> null;
-    };
+    double number = Decimals.parse(text);
+    return Double.isNaN(number) ? null : new Value.Numeric(number);
   }
 
   /** Whole numbers have all their digits, and others twelve, as with {@code %.12g} in C. */
@@ -66,25 +49,7 @@ public final class Values {
     if (Math.abs(number) < 0x1p63 && number == Math.rint(number)) {
       return Numbers.bytes((long) number);
     }
-    String text;
-    if (Double.isFinite(number)) {
-      text = rounded(number);
-    } else {
-      text = Double.isNaN(number) ? "nan" : number > 0 ? "inf" : "-inf";
-    }
-    return text.getBytes(StandardCharsets.US_ASCII);
-  }
-
-  private static String rounded(double number) {
-    BigDecimal digits = new BigDecimal(number, SHOWN_DIGITS).stripTrailingZeros();
-    int exponent = digits.precision() - digits.scale() - 1;
-    if (exponent >= -4 && exponent < SHOWN_DIGITS.getPrecision()) {
-      return digits.toPlainString();
-    }
-    return digits.scaleByPowerOfTen(-exponent).toPlainString()
-        + (exponent < 0 ? "e-" : "e+")
-        + (Math.abs(exponent) < 10 ? "0" : "")
-        + Math.abs(exponent);
+    return Decimals.format(number);
   }
 
   /** A total order: numbers with NaN last, then strings by their bytes, arrays, and nulls. */

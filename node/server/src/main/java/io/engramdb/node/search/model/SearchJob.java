@@ -15,6 +15,11 @@ public interface SearchJob<P, R> {
 
   ContentNeeds needs();
 
+  /** So many leading hits need no content. They are still added, with any content. */
+  default int hitsWithoutContent() {
+    return 0;
+  }
+
   /** The request's TIMEOUT, where 0 means none; -1 if it has no such argument. */
   long timeoutMs();
 

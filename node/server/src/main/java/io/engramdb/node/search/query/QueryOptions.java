@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 public final class QueryOptions {
   private static final int MAX_DIALECT = 4;
   private static final List<String> UNSUPPORTED =
-      List.of("EXPANDER", "PAYLOAD", "WITHPAYLOADS", "EXPLAINSCORE", "SOMESHARDS");
+      List.of("EXPANDER", "PAYLOAD", "WITHPAYLOADS", "EXPLAINSCORE");
 
   /** They ask for what every search does, or permit shortcuts that no search takes. */
   private static final List<String> IGNORED =
-      List.of("ALLSHARDS", "CONSISTENT", "INCONSISTENT", "WITHCOUNT", "WITHOUTCOUNT");
+      List.of("ALLSHARDS", "SOMESHARDS", "CONSISTENT", "INCONSISTENT", "WITHCOUNT", "WITHOUTCOUNT");
 
   private final Map<Bytes, Bytes> parameters = new HashMap<>();
   private int dialect;
@@ -27,6 +27,7 @@ public final class QueryOptions {
   private Language language;
   private long timeoutMs = -1;
   private boolean verbatim;
+  private boolean keepsStopWords;
   private int slop = -1;
   private boolean inOrder;
   private List<Bytes> inFields = List.of();
@@ -48,6 +49,8 @@ public final class QueryOptions {
       timeoutMs = arguments.integer("TIMEOUT", 0, Long.MAX_VALUE);
     } else if (arguments.accept("VERBATIM")) {
       verbatim = true;
+    } else if (arguments.accept("NOSTOPWORDS")) {
+      keepsStopWords = true;
     } else if (arguments.accept("SCORER")) {
       scorer = scorerNamed(QueryErrors.excerpt(arguments.bytes("SCORER")));
     } else if (arguments.accept("LANGUAGE")) {
@@ -77,8 +80,7 @@ public final class QueryOptions {
         return true;
       }
     }
-    // Stop words are not indexed, so keeping them in a query could only empty its result.
-    return arguments.accept("NOSTOPWORDS");
+    return false;
   }
 
   private void readParameters(ArgumentReader arguments) {
@@ -156,6 +158,10 @@ public final class QueryOptions {
 
   boolean verbatim() {
     return verbatim;
+  }
+
+  boolean keepsStopWords() {
+    return keepsStopWords;
   }
 
   int slop() {

@@ -206,7 +206,8 @@ public final class QueryParser {
     scanner.expect(')');
     if (!field.has(Field.Flag.INDEXMISSING)) {
       throw scanner.error(
-          "Function 'ismissing' requires a field that is defined with 'INDEXMISSING'", offset);
+          "'ismissing' requires field '" + field.name() + "' to be defined with 'INDEXMISSING'",
+          offset);
     }
     return new Query.Missing(field);
   }

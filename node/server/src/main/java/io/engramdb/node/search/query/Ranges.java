@@ -2,6 +2,7 @@ package io.engramdb.node.search.query;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.search.model.Decimals;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.IndexDefinition;

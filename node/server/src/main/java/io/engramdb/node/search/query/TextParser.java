@@ -7,9 +7,12 @@ import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.model.Query.Pattern;
+import io.engramdb.node.search.text.CaseFolding;
+import io.engramdb.node.search.text.StopWords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Parses one word, phrase, pattern or fuzzy word. */
 final class TextParser {
@@ -18,9 +21,13 @@ final class TextParser {
   private final QueryContext context;
   private final QueryScanner scanner;
 
+  /** Under NOSTOPWORDS they stay in the query, where they match no document. */
+  private final @Nullable StopWords keptStopWords;
+
   TextParser(QueryContext context) {
     this.context = context;
     scanner = context.scanner;
+    keptStopWords = context.options.keepsStopWords() ? new StopWords(context.definition) : null;
   }
 
   /** Whether the star at the position begins a suffix or infix. */
@@ -31,7 +38,20 @@ final class TextParser {
 
   Query text(TextScope scope) {
     Query query = scanner.peek() == '%' ? fuzzy(scope) : wordOrPattern(scope);
-    return scope.isEmpty() ? new Query.None() : query;
+    return scope.isEmpty() || hasKeptStopWord(query) ? new Query.None() : query;
+  }
+
+  private boolean hasKeptStopWord(Query query) {
+    return switch (query) {
+      case Query.Word word -> isKeptStopWord(word.word());
+      case Query.Phrase phrase ->
+          keptStopWords != null && phrase.words().stream().anyMatch(this::isKeptStopWord);
+      default -> false;
+    };
+  }
+
+  private boolean isKeptStopWord(Bytes word) {
+    return keptStopWords != null && keptStopWords.contains(CaseFolding.fold(word));
   }
 
   private Query fuzzy(TextScope scope) {

@@ -1,6 +1,7 @@
-package io.engramdb.node.search.query;
+package io.engramdb.node.search.model;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.command.DecimalText;
 import io.engramdb.node.command.Doubles;
 import io.engramdb.node.command.Numbers;
 import java.math.BigDecimal;
@@ -8,6 +9,7 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Locale;
 
 /** The decimal numbers of search requests and replies. */
 public final class Decimals {
@@ -17,8 +19,7 @@ public final class Decimals {
   /** Smaller numbers are written with an exponent. */
   private static final int MIN_PLAIN_EXPONENT = -4;
 
-  /** The exact expansion of any double is shorter. */
-  private static final int MAX_CHARS = 2048;
+  private static final int LONGEST_INFINITY = "+infinity".length();
 
   /** The powers of ten that a double holds exactly. */
   private static final double[] POWERS = {
@@ -33,48 +34,17 @@ public final class Decimals {
     return parse(text.array(), 0, text.length());
   }
 
-  static double parse(byte[] text, int from, int to) {
-    if (from == to || to - from > MAX_CHARS) {
-      return Double.NaN;
+  public static double parse(byte[] text, int from, int to) {
+    double number = DecimalText.parse(text, from, to);
+    if (!Double.isNaN(number) || to - from > LONGEST_INFINITY) {
+      return number;
     }
-    if (Numbers.isLong(text, from, to - from)) {
-      return (double) Numbers.parseLong(text, from, to - from);
-    }
-    int start = afterSign(text, from, to);
-    if (isDecimal(text, start, to)) {
-      return Double.parseDouble(new String(text, from, to - from, StandardCharsets.ISO_8859_1));
-    }
-    String word = new String(text, start, to - start, StandardCharsets.ISO_8859_1);
-    if (word.equalsIgnoreCase("inf") || word.equalsIgnoreCase("infinity")) {
-      return text[from] == '-' ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;
-    }
-    return Double.NaN;
-  }
-
-  private static boolean isDecimal(byte[] text, int from, int to) {
-    int at = afterDigits(text, from, to);
-    int digits = at - from;
-    if (at < to && text[at] == '.') {
-      at = afterDigits(text, at + 1, to);
-      digits = at - from - 1;
-    }
-    if (digits > 0 && at < to && (text[at] == 'e' || text[at] == 'E')) {
-      int exponent = afterSign(text, at + 1, to);
-      return exponent < to && afterDigits(text, exponent, to) == to;
-    }
-    return digits > 0 && at == to;
-  }
-
-  private static int afterSign(byte[] text, int from, int to) {
-    return from < to && (text[from] == '-' || text[from] == '+') ? from + 1 : from;
-  }
-
-  private static int afterDigits(byte[] text, int from, int to) {
-    int at = from;
-    while (at < to && text[at] >= '0' && text[at] <= '9') {
-      at++;
-    }
-    return at;
+    String word = new String(text, from, to - from, StandardCharsets.ISO_8859_1);
+    return switch (word.toLowerCase(Locale.ROOT)) {
+      case "inf", "+inf", "infinity", "+infinity" -> Double.POSITIVE_INFINITY;
+      case "-inf", "-infinity" -> Double.NEGATIVE_INFINITY;
+      default -> Double.NaN;
+    };
   }
 
   /** Writes twelve significant digits, as C's {@code %.12g} does. */
