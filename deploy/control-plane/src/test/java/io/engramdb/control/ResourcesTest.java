@@ -11,6 +11,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.engramdb.control.api.ApiException;
 import io.engramdb.control.api.Json;
 import io.engramdb.control.cluster.NodeTypes;
+import io.engramdb.control.model.ParameterGroup;
+import io.engramdb.control.parameter.Parameters;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -305,6 +307,30 @@ class ResourcesTest {
         plane
             .call("UpdateSubnetGroup", "{SubnetGroupName:'order', SubnetIds:['d','c','a']}")
             .findValuesAsText("Identifier"));
+  }
+
+  @Test
+  void searchParametersAndGroupsAreAccepted() {
+    for (String name : List.of("redis7.search", "redis7.search.preview", "valkey7.search")) {
+      JsonNode described =
+          plane.call("DescribeParameters", "{ParameterGroupName:'default.memorydb-" + name + "'}");
+      int position = described.findValuesAsText("Name").indexOf("search-enabled");
+      assertEquals("yes", described.findValuesAsText("Value").get(position));
+    }
+    plane.call("CreateParameterGroup", "{ParameterGroupName:'vectors', Family:'memorydb_redis7'}");
+    String assign =
+        "{ParameterGroupName:'vectors', ParameterNameValues:[{ParameterName:'search-%s',"
+            + " ParameterValue:'%s'}]}";
+    plane.call("UpdateParameterGroup", String.format(assign, "enabled", "yes"));
+    plane.call("UpdateParameterGroup", String.format(assign, "background-execution-enabled", "no"));
+    plane.call("UpdateParameterGroup", String.format(assign, "query-timeout-ms", "250"));
+    assertEquals(
+        INVALID, plane.refusal("UpdateParameterGroup", String.format(assign, "enabled", 1)).type());
+    Map<String, String> values = Map.of("search-enabled", "yes", "search-query-timeout-ms", "250");
+    Map<String, String> directives =
+        Parameters.directives(new ParameterGroup("vectors", "memorydb_redis7", "", values));
+    directives.keySet().removeIf(name -> !name.startsWith("search"));
+    assertEquals(Map.of("search-timeout", "250"), directives);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.engramdb.control.lifecycle;
 import io.engramdb.control.model.PolicyChange;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.User;
+import io.engramdb.control.parameter.Parameters;
 import io.engramdb.control.platform.ClusterHandle;
 import io.engramdb.control.platform.Topology;
 import io.engramdb.control.user.AccessStrings;
@@ -16,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.TreeMap;
 
 /**
  * Writes a cluster's policy to its nodes. The catalog keeps users and most directives. The others
@@ -61,11 +62,8 @@ final class PolicyWriter {
       // A command of its own, so that a refused directive cannot leave open access without it.
       settings.add(configSet(Map.of("client-allow-list", String.join(" ", policy.allowList()))));
     }
-    if (!policy.directives().isEmpty()) {
-      settings.add(configSet(policy.directives()));
-    }
-    if (!settings.isEmpty()) {
-      write(settings, policy.users(), fresh);
+    if (!settings.isEmpty() || !policy.directives().isEmpty()) {
+      write(settings, policy, fresh);
     }
     fresh.forEach(member -> configured.add(process(member)));
     usersWritten = true;
@@ -85,9 +83,9 @@ final class PolicyWriter {
     return command;
   }
 
-  private void write(
-      List<List<String>> settings, @Nullable List<User> users, List<Topology.Member> nodes)
+  private void write(List<List<String>> settings, Policy policy, List<Topology.Member> nodes)
       throws IOException {
+    List<User> users = policy.users();
     if (nodes.isEmpty()) {
       throw new IOException("no data node is online");
     }
@@ -97,6 +95,14 @@ final class PolicyWriter {
           throw new IOException("the catalog is not active yet");
         }
         List<List<String>> commands = new ArrayList<>(settings);
+        Map<String, String> directives = new TreeMap<>(policy.directives());
+        directives
+            .keySet()
+            .removeIf(
+                name -> Parameters.NEWER_DIRECTIVES.contains(name) && !client.hasDirective(name));
+        if (!directives.isEmpty()) {
+          commands.add(configSet(directives));
+        }
         if (!usersWritten && users != null) {
           commands.addAll(userCommands(client, users));
         }

@@ -71,7 +71,12 @@ public final class ParameterGroupActions {
               version.parameterGroupFamily(),
               "Engram's defaults",
               Map.of()));
+      if (!version.parameterGroupFamily().equals(Parameters.OLDEST_FAMILY)) {
+        addSearchGroup(version.defaultParameterGroup() + ".search", version);
+      }
     }
+    EngineVersion redis = EngineVersion.resolve(null, null);
+    addSearchGroup(redis.defaultParameterGroup() + ".search.preview", redis);
     api.write("CreateParameterGroup", Create.class, this::create);
     api.write("UpdateParameterGroup", Update.class, this::update);
     api.write("ResetParameterGroup", Reset.class, this::reset);
@@ -86,6 +91,15 @@ public final class ParameterGroupActions {
                 groups.select(request.parameterGroupName()),
                 ParameterGroup::name,
                 this::view));
+  }
+
+  private void addSearchGroup(String name, EngineVersion version) {
+    groups.put(
+        new ParameterGroup(
+            name,
+            version.parameterGroupFamily(),
+            "Engram's defaults, which always include search",
+            Map.of(Parameters.SEARCH_ENABLED, "yes")));
   }
 
   private Response create(Create request) {

@@ -37,6 +37,17 @@ public final class Parameters {
       tracking-table-max-keys zset-max-listpack-entries zset-max-listpack-value
       """;
 
+  /** MemoryDB's search parameters that tune nothing here, where search is always available. */
+  private static final ConfigTable SEARCH_SWITCHES = searchSwitches();
+
+  /** The family from before MemoryDB had search. */
+  static final String OLDEST_FAMILY = "memorydb_redis6";
+
+  static final String SEARCH_ENABLED = "search-enabled";
+
+  /** The directives that clusters of earlier releases lack. */
+  public static final List<String> NEWER_DIRECTIVES = List.of("search-timeout");
+
   record View(
       String name,
       String value,
@@ -124,7 +135,7 @@ public final class Parameters {
   }
 
   static List<Definition> definitions(ParameterGroup group) {
-    String encoding = group.family().equals("memorydb_redis6") ? "ziplist" : "listpack";
+    String encoding = group.family().equals(OLDEST_FAMILY) ? "ziplist" : "listpack";
     List<Definition> definitions = new ArrayList<>();
     for (String name : NAMES.strip().split("\\s+", -1)) {
       Parameter directive = requireNonNull(DIRECTIVES.find(name));
@@ -132,7 +143,21 @@ public final class Parameters {
           new Definition(name.replace("listpack", encoding), directive.initial(), directive));
     }
     BUFFER_CLASSES.forEach(clientClass -> definitions.addAll(bufferFields(clientClass)));
+    if (!group.family().equals(OLDEST_FAMILY)) {
+      Parameter timeout = requireNonNull(DIRECTIVES.find("search-timeout"));
+      definitions.add(new Definition("search-query-timeout-ms", timeout.initial(), timeout));
+      SEARCH_SWITCHES
+          .rows()
+          .forEach(row -> definitions.add(new Definition(row.name(), row.initial(), row)));
+    }
     return definitions;
+  }
+
+  private static ConfigTable searchSwitches() {
+    ConfigTable.Builder table = new ConfigTable.Builder();
+    table.bool(SEARCH_ENABLED, false).withoutEffect();
+    table.bool("search-background-execution-enabled", true).withoutEffect();
+    return table.build();
   }
 
   private static List<Definition> bufferFields(String clientClass) {

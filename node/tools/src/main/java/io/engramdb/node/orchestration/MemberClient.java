@@ -45,6 +45,11 @@ public final class MemberClient implements AutoCloseable {
     call("ENGRAM", "ARCHIVE");
   }
 
+  /** Whether the member's release knows a directive. */
+  public boolean hasDirective(String name) {
+    return call("CONFIG", "GET", name) instanceof List<?> found && !found.isEmpty();
+  }
+
   public List<String> userNames() {
     return call("ACL", "USERS") instanceof List<?> names
         ? names.stream().map(MemberClient::text).toList()
