@@ -5,5 +5,8 @@ public enum ModulePolicy {
   /** Refuse the file and say which module it was. */
   FAIL,
   /** Step over the data, after the visitor was told its module's name. */
-  SKIP
+  SKIP;
+
+  /** Follows a message about data that {@link #SKIP} would leave out. */
+  public static final String SKIP_HINT = "; --skip-modules leaves out what only modules understand";
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads or steps over what modules write. Their items say their own sizes, so that is exact without
@@ -29,6 +30,7 @@ final class ModuleReader {
   private final RdbInput input;
   private final ModulePolicy policy;
   private Predicate<String> accepted = _ -> false;
+  private Predicate<String> acceptedAux = _ -> false;
   private long skippedKeys;
 
   /** The offset of metadata that will be refused once its key is known, or -1. */
@@ -42,6 +44,10 @@ final class ModuleReader {
   /** The values of these modules are read; the policy applies to all others. */
   void accept(Predicate<String> modules) {
     accepted = modules;
+  }
+
+  void acceptAux(Predicate<String> modules) {
+    acceptedAux = modules;
   }
 
   /** A module's value: its id, then items. */
@@ -71,7 +77,8 @@ final class ModuleReader {
   void aux(RdbVisitor visitor) throws IOException {
     long start = input.offset();
     long id = input.readLength();
-    if (!accepted.test(name(id))) {
+    boolean wanted = acceptedAux.test(name(id));
+    if (!wanted && !accepted.test(name(id))) {
       refuseIfAsked(start, "auxiliary data of", id);
     }
     long kind = input.readLength();
@@ -79,8 +86,27 @@ final class ModuleReader {
       throw input.fault(RdbFault.MALFORMED, start, "data of a module lacks its time of loading");
     }
     input.readLength();
-    skipItems();
-    visitor.skippedModuleAux(name(id), input.offset() - start);
+    if (wanted) {
+      AuxItems items = new AuxItems();
+      visitor.moduleAux(name(id), encodingVersion(id), items);
+      if (!items.ended) {
+        skipItems();
+      }
+    } else {
+      skipItems();
+      visitor.skippedModuleAux(name(id), input.offset() - start);
+    }
+  }
+
+  private final class AuxItems implements ModuleItems {
+    boolean ended;
+
+    @Override
+    public @Nullable Item next() throws IOException {
+      int opcode = ended ? END : readOpcode();
+      ended = opcode == END;
+      return ended ? null : readItem(opcode);
+    }
   }
 
   /** What modules have attached to a key: how many, then for each four bytes and items. */

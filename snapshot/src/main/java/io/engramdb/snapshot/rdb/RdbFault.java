@@ -21,5 +21,7 @@ public enum RdbFault {
   /** Data of a module, and the caller did not ask to skip it. */
   MODULE,
   /** The visitor refused what it was given. */
-  REFUSED
+  REFUSED,
+  /** A value of a supported module that its type does not load. */
+  MODULE_VALUE
 }

@@ -85,6 +85,14 @@ public final class RdbReader implements Closeable {
     return this;
   }
 
+  /**
+   * Passes what the modules with these names store outside of keys to {@link RdbVisitor#moduleAux}.
+   */
+  public RdbReader acceptModuleAux(Predicate<String> names) {
+    modules.acceptAux(names);
+    return this;
+  }
+
   /** How many keys {@link ModulePolicy#SKIP} has left out so far. */
   public long skippedModuleKeys() {
     return modules.skippedKeys();

@@ -52,6 +52,13 @@ public interface RdbVisitor {
    */
   default void skippedModuleAux(String module, long sizeBytes) throws IOException {}
 
+  /**
+   * A module's data outside of keys; see {@link RdbReader#acceptModuleAux}. The reader skips the
+   * items that this call leaves unread.
+   */
+  default void moduleAux(String module, int encodingVersion, ModuleItems items)
+      throws IOException {}
+
   /** A key whose value only the module understands was stepped over. */
   default void skippedModuleKey(RdbKey key, String module, long sizeBytes) throws IOException {}
 

@@ -13,6 +13,11 @@ public interface KnownModules {
 
   boolean contains(String name);
 
+  /** Whether a server takes what this module stores outside of keys. */
+  default boolean containsAux(String name) {
+    return false;
+  }
+
   /** Refuses a value that a server would not load. */
   default void check(ModuleData data) throws RdbRefusal {}
 

@@ -78,7 +78,7 @@ public final class RdbCheck extends KeyVisitor {
     long sizeBytes = Files.size(file);
     try (RdbReader reader = RdbReader.open(file, ToolLimits.ofThisProcess(), modules)) {
       check.known = known;
-      check.source = reader.acceptModules(known::contains);
+      check.source = reader.acceptModules(known::contains).acceptModuleAux(known::containsAux);
       try {
         reader.read(check);
       } catch (RdbException fault) {

@@ -87,7 +87,10 @@ public final class RdbDump {
     RdbLimits limits = ToolLimits.of(memorySizeBytes);
     JsonOutput out = JsonOutput.to(target);
     JsonKeys keys = new JsonKeys(out, maxHeldBytes, known);
-    try (RdbReader reader = RdbReader.open(file, limits, modules).acceptModules(known::contains)) {
+    try (RdbReader reader =
+        RdbReader.open(file, limits, modules)
+            .acceptModules(known::contains)
+            .acceptModuleAux(known::containsAux)) {
       if (order == Order.FILE) {
         try {
           reader.read(keys);

@@ -22,6 +22,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class CatalogTable implements LoggedState {
+  public static final String NAME = "catalog";
 
   private record Key(String kind, String name) {
     static Key of(CatalogRow row) {
@@ -148,7 +149,7 @@ public final class CatalogTable implements LoggedState {
 
   @Override
   public String name() {
-    return "catalog";
+    return NAME;
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ValueLimits;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,10 +19,22 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Feature {
 
-  /** The modules that a replication source has loaded. */
+  /** The result of {@link #translateReplicated} for a command that is left out. */
+  List<byte[][]> LEAVE_OUT = List.<byte[][]>of(new byte[0][]);
+
+  /** What a translation knows about a replication source. */
   @FunctionalInterface
   interface SourceModules {
+    /** Whether the source has loaded this module. */
     boolean contains(String name) throws IOException;
+
+    /** The database in which the target will run the command. */
+    default int database() {
+      return 0;
+    }
+
+    /** Tells the operator about something that the translation leaves out. */
+    default void warn(String message) {}
   }
 
   /** The module to list to clients once the feature's commands are available, if any. */
@@ -36,6 +49,11 @@ public interface Feature {
 
   default List<ModuleType> valueTypes() {
     return List.of();
+  }
+
+  /** The readers of what modules store in RDB files outside of keys, by their types' names. */
+  default Map<String, AuxReader> auxReaders() {
+    return Map.of();
   }
 
   /** Errors of commands that the real module replicates all the same. An import ignores them. */

@@ -4,9 +4,13 @@ import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.snapshot.rdb.ModuleItems;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The list of features, from which every command table and every keyspace is built. Immutable. */
@@ -52,6 +56,23 @@ public final class Features {
 
   public ModuleTypes valueTypes() {
     return valueTypes;
+  }
+
+  /** Returns the module types whose data outside of keys {@link #readAux} converts. */
+  public Set<String> auxTypes() {
+    return all.stream()
+        .flatMap(feature -> feature.auxReaders().keySet().stream())
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  public void readAux(String type, int encodingVersion, ModuleItems items, AuxReader.Sink sink)
+      throws IOException {
+    for (Feature feature : all) {
+      AuxReader reader = feature.auxReaders().get(type);
+      if (reader != null) {
+        reader.read(encodingVersion, items, sink);
+      }
+    }
   }
 
   /** Prepares new databases to hold the features' data, and returns them. */

@@ -6,6 +6,7 @@ import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.RdbFault;
 import io.engramdb.snapshot.rdb.RdbRefusal;
 import io.engramdb.snapshot.tool.KnownModules;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ModuleDecoder implements KnownModules {
   private final ModuleTypes types;
+  private final Set<String> auxTypes;
   private final long maxBytes;
 
   /** A value may take most of this process's heap. */
@@ -22,8 +24,23 @@ public final class ModuleDecoder implements KnownModules {
 
   /** Refuses a value whose loader requests more than {@code maxBytes} in total. */
   public ModuleDecoder(ModuleTypes types, long maxBytes) {
+    this(types, Set.of(), maxBytes);
+  }
+
+  private ModuleDecoder(ModuleTypes types, Set<String> auxTypes, long maxBytes) {
     this.types = types;
+    this.auxTypes = auxTypes;
     this.maxBytes = maxBytes;
+  }
+
+  /** Returns a decoder that also accepts these modules' data outside of keys. */
+  public ModuleDecoder withAux(Set<String> names) {
+    return new ModuleDecoder(types, names, maxBytes);
+  }
+
+  @Override
+  public boolean containsAux(String name) {
+    return auxTypes.contains(name);
   }
 
   @Override

@@ -18,9 +18,6 @@ import java.util.function.LongConsumer;
 
 /** Converts between module values and their RDB items. Stateless. */
 final class ModuleRdb {
-  /** The start of the reason why a value is refused. */
-  static final String REFUSAL = "a value of module ";
-
   private ModuleRdb() {}
 
   /** Returns items that share no memory with the value. */
@@ -51,15 +48,15 @@ final class ModuleRdb {
       return value;
     } catch (IOException e) {
       RdbRefusal refusal =
-          new RdbRefusal(RdbFault.MALFORMED, cannotRead(data) + ": " + e.getMessage());
+          new RdbRefusal(RdbFault.MODULE_VALUE, cannotRead(data) + ": " + e.getMessage());
       refusal.initCause(e);
       throw refusal;
     }
   }
 
   private static String cannotRead(ModuleData data) {
-    return REFUSAL
-        + "\"%s\" (its encoding %d) can't be read".formatted(data.module(), data.encodingVersion());
+    return "a value of module \"%s\" (its encoding %d) can't be read"
+        .formatted(data.module(), data.encodingVersion());
   }
 
   private record Output(List<Item> items) implements ModuleOutput {

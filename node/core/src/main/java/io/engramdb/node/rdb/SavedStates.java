@@ -65,8 +65,12 @@ public final class SavedStates {
     if (prefix.equals(ORIGINAL_PREFIX) && !ORIGINAL.contains(name)) {
       return false;
     }
-    rowsByState.computeIfAbsent(name, _ -> new ArrayList<>()).add(row);
+    addRow(name, row);
     return true;
+  }
+
+  public void addRow(String state, byte[] row) {
+    rowsByState.computeIfAbsent(state, _ -> new ArrayList<>()).add(row);
   }
 
   /** Moves the collected rows of one state into it. */

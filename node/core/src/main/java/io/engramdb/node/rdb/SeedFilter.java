@@ -4,6 +4,7 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.engine.LibraryHead;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.ModuleItems;
 import io.engramdb.snapshot.rdb.RdbFault;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbRefusal;
@@ -37,6 +38,7 @@ public final class SeedFilter implements RdbVisitor {
   private Counter counter = keys -> {};
   private ToIntFunction<RdbKey> shardOf = key -> 0;
   private AuxHandler auxHandler = (name, value) -> {};
+  private ModuleAuxHandler moduleAuxHandler = (module, version, items) -> {};
   private @Nullable ModuleDecoder decoder;
   private RdbVisitor to;
   private long neededDatabases;
@@ -82,6 +84,20 @@ public final class SeedFilter implements RdbVisitor {
   @Override
   public void aux(byte[] name, byte[] value) throws IOException {
     auxHandler.accept(name, value);
+  }
+
+  /** Receives what modules store outside of keys. */
+  public interface ModuleAuxHandler {
+    void accept(String module, int encodingVersion, ModuleItems items) throws IOException;
+  }
+
+  public void onModuleAux(ModuleAuxHandler handler) {
+    moduleAuxHandler = handler;
+  }
+
+  @Override
+  public void moduleAux(String module, int encodingVersion, ModuleItems items) throws IOException {
+    moduleAuxHandler.accept(module, encodingVersion, items);
   }
 
   /** Sets the index of the shard that receives a key; a negative one drops the key. */

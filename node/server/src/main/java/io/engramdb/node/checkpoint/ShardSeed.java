@@ -2,6 +2,7 @@ package io.engramdb.node.checkpoint;
 
 import io.engramdb.node.base.DataCapacity;
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.engine.CatalogTable;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.ReplicatedStates;
 import io.engramdb.node.engine.value.ModuleTypes;
@@ -52,13 +53,17 @@ public final class ShardSeed {
    * @param droppedKeys keys left out because their file does not own their slot
    * @param functions function libraries in it
    * @param moduleKeys keys left out because only a module understands them, by its name
+   * @param definitions how many definitions of modules, such as indexes, were imported
+   * @param warnings name those that were not
    */
   public record Report(
       List<Long> keys,
       long expiredKeys,
       long droppedKeys,
       long functions,
-      Map<String, Long> moduleKeys) {}
+      Map<String, Long> moduleKeys,
+      long definitions,
+      List<String> warnings) {}
 
   /**
    * What must hold, and who hears how far it is.
@@ -121,7 +126,11 @@ public final class ShardSeed {
         visitors.add(writers.getLast().begin());
       }
       SeedFilter filter = new SeedFilter(visitors, databases, nowMs);
+      SeedDefinitions definitions = new SeedDefinitions();
+      filter.onModuleAux(
+          (type, version, items) -> terms.features().readAux(type, version, items, definitions));
       SavedStates states = copy(files, filter, shardsBySlot(targets), writers, terms);
+      definitions.rows().forEach(row -> states.addRow(CatalogTable.NAME, row));
 
       List<Long> keys = new ArrayList<>();
       for (SeedWriter writer : writers) {
@@ -132,7 +141,9 @@ public final class ShardSeed {
           filter.expiredKeys(),
           filter.droppedKeys(),
           filter.functions(),
-          filter.moduleKeys());
+          filter.moduleKeys(),
+          definitions.count(),
+          definitions.warnings());
     } finally {
       writers.forEach(SeedWriter::discard);
     }
@@ -186,6 +197,7 @@ public final class ShardSeed {
                 writer.requireRoom(terms.capacity());
               }
             });
+        reader.acceptModuleAux(terms.features().auxTypes()::contains);
         reader.acceptModules(moduleTypes::contains).read(filter);
         requireNoMoreData(file, reader);
       } catch (RdbException e) {

@@ -1,8 +1,11 @@
 package io.engramdb.node.replication;
 
+import io.engramdb.node.feature.Features;
 import io.engramdb.snapshot.rdb.DumpPayload;
 import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.ModuleItems;
 import io.engramdb.snapshot.rdb.RdbKey;
+import io.engramdb.snapshot.rdb.RdbReader;
 import io.engramdb.snapshot.rdb.RdbVersion;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.rdb.StreamId;
@@ -15,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the keys of a snapshot as a client would: strings by SET, small collections by RESTORE,
@@ -57,6 +62,7 @@ public final class KeyWriter implements RdbVisitor {
   private final AtomicBoolean stop;
   private final long offset;
   private final KeyCommands pieces;
+  private @Nullable DefinitionWriter definitions;
   private RdbVisitor largeStreams;
   private int streamVersion = RdbVersion.REDIS_7_0;
 
@@ -132,6 +138,24 @@ public final class KeyWriter implements RdbVisitor {
   public void copyStreamsExactly(RdbVisitor writer) {
     largeStreams = writer;
     streamVersion = RdbVersion.REDIS_7_2;
+  }
+
+  /** Also sends what the snapshot's modules have defined outside of keys, such as indexes. */
+  public void importDefinitions(RdbReader reader, Consumer<String> warnings) {
+    definitions = new DefinitionWriter(target, databases, offset, warnings);
+    reader.acceptModuleAux(Features.installed().auxTypes()::contains);
+  }
+
+  @Override
+  public void moduleAux(String module, int encodingVersion, ModuleItems items) throws IOException {
+    if (definitions != null) {
+      Features.installed().readAux(module, encodingVersion, items, definitions);
+    }
+  }
+
+  /** Definitions that were sent. */
+  public long definitions() {
+    return definitions == null ? 0 : definitions.count();
   }
 
   /** Keys that were sent. */

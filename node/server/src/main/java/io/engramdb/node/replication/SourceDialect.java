@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -17,22 +18,26 @@ import org.jspecify.annotations.Nullable;
  * only when a translation depends on them. One thread.
  */
 @NullMarked
-public final class SourceDialect implements StreamPlayer.Translation {
+public final class SourceDialect implements StreamPlayer.Translation, Feature.SourceModules {
   private static final int TIMEOUT_MS = 10_000;
 
   private final List<Feature> features = Features.installed().all();
-  private final Feature.SourceModules question = this::hasModule;
   private final Supplier<ServerAddress> source;
+  private final Consumer<String> warnings;
   private @Nullable Set<String> modules;
+  private int database;
+  private String lastWarning = "";
 
-  public SourceDialect(Supplier<ServerAddress> source) {
+  public SourceDialect(Supplier<ServerAddress> source, Consumer<String> warnings) {
     this.source = source;
+    this.warnings = warnings;
   }
 
   @Override
-  public List<byte[][]> apply(byte[][] words) throws IOException {
+  public List<byte[][]> apply(int targetDatabase, byte[][] words) throws IOException {
+    database = targetDatabase;
     for (Feature feature : features) {
-      List<byte[][]> translated = feature.translateReplicated(words, question);
+      List<byte[][]> translated = feature.translateReplicated(words, this);
       if (!translated.isEmpty()) {
         return translated;
       }
@@ -40,7 +45,21 @@ public final class SourceDialect implements StreamPlayer.Translation {
     return List.of();
   }
 
-  private boolean hasModule(String name) throws IOException {
+  @Override
+  public int database() {
+    return database;
+  }
+
+  @Override
+  public void warn(String message) {
+    if (!message.equals(lastWarning)) {
+      lastWarning = message;
+      warnings.accept(message);
+    }
+  }
+
+  @Override
+  public boolean contains(String name) throws IOException {
     if (modules == null) {
       modules = askModules();
     }

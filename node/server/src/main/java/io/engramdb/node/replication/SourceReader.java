@@ -170,10 +170,14 @@ final class SourceReader implements Runnable {
       downSinceMs = 0;
       lastError = "";
       StreamPlayer player = new StreamPlayer(target, ALL_DATABASES, connected.offset(), selected);
-      play(connected, player.translating(new SourceDialect(login)));
+      play(connected, player.translating(new SourceDialect(login, this::warn)));
     } finally {
       link = null;
     }
+  }
+
+  private void warn(String message) {
+    LOG.warn("replicating {}: {}", source, message);
   }
 
   /** Takes everything anew; gives the database that the stream has selected. */
@@ -185,6 +189,7 @@ final class SourceReader implements Runnable {
       KeyWriter keys = new KeyWriter(target, ALL_DATABASES, clock, false, -1, ended);
       RdbReader reader = RdbReader.of(connected.snapshot(), RdbLimits.DEFAULT, ModulePolicy.FAIL);
       loading = reader;
+      keys.importDefinitions(reader, this::warn);
       reader.acceptModules(runner::hasModuleType).read(keys);
       connected.endFullSync(reader.unconsumed());
       LOG.info("{} keys of {} are loaded", keys.keys(), source);

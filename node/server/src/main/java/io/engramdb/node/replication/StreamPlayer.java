@@ -25,7 +25,7 @@ public final class StreamPlayer {
 
   private final CommandTarget target;
   private final DatabaseMap databases;
-  private Translation translation = _ -> List.of();
+  private Translation translation = (_, _) -> List.of();
 
   /** The source's database for what comes next. */
   private long selected;
@@ -40,10 +40,13 @@ public final class StreamPlayer {
   private long selectedAtPosition;
   private volatile long commands;
 
-  /** Gives the commands that replace one of the source, or none if it stays as it is. */
+  /**
+   * Gives the commands that replace one of the source, or none if it stays as it is. A command
+   * without words is left out.
+   */
   @FunctionalInterface
   public interface Translation {
-    List<byte[][]> apply(byte[][] words) throws IOException;
+    List<byte[][]> apply(int database, byte[][] words) throws IOException;
   }
 
   /** A command and its database in the target. */
@@ -164,7 +167,7 @@ public final class StreamPlayer {
     if (command == null) {
       return;
     }
-    List<byte[][]> translated = translation.apply(command.words);
+    List<byte[][]> translated = translation.apply(command.database, command.words);
     if (translated.isEmpty() && !inTransaction) {
       target.send(command.database, position, command.words);
       commands++;
@@ -178,7 +181,9 @@ public final class StreamPlayer {
     if (translated.isEmpty()) {
       transaction.add(command);
     }
-    translated.forEach(each -> transaction.add(new Command(command.database, each)));
+    translated.stream()
+        .filter(each -> each.length > 0)
+        .forEach(each -> transaction.add(new Command(command.database, each)));
     if (!inTransaction) {
       sendTransaction();
       endTransaction();

@@ -355,7 +355,7 @@ class SnapshotTest {
             List.of(new ShardSeed.Target(shard, history, SlotSet.ALL, List.of(seeds))),
             1000,
             ShardSeed.Terms.NONE);
-    assertEquals(new ShardSeed.Report(List.of(2L), 1, 0, 0, Map.of()), report);
+    assertEquals(new ShardSeed.Report(List.of(2L), 1, 0, 0, Map.of(), 0, List.of()), report);
     for (int i = 0; i < 2; i++) {
       try (LoneNode node = start()) {
         assertTrue(node.client.ask("GET greeting").contains("hello"));

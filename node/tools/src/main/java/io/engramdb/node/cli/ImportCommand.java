@@ -197,6 +197,8 @@ final class ImportCommand implements Callable<Integer> {
     text.append(": ").append(result.keys()).append(" keys");
     add(text, result.expired(), "that had expired left out");
     add(text, result.functions(), "function libraries");
+    add(text, result.definitions(), "index definitions");
+    add(text, result.warnings().size(), "warnings");
     add(text, result.modules(), "keys of modules left out");
     add(text, result.moduleCommands(), "commands of modules left out");
     add(text, result.pendingLeftOut(), "pending entries of deleted stream entries left out");

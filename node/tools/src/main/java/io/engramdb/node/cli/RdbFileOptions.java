@@ -30,14 +30,13 @@ final class RdbFileOptions {
 
   /** The module types that a node of this installation can hold. */
   KnownModules knownModules() {
-    return new ModuleDecoder(Features.installed().valueTypes());
+    Features features = Features.installed();
+    return new ModuleDecoder(features.valueTypes()).withAux(features.auxTypes());
   }
 
   /** Names the option that avoids this fault, if there is one. */
   static String hint(@Nullable RdbException fault) {
-    return fault != null && fault.fault() == RdbFault.MODULE
-        ? "; --skip-modules leaves out what only modules understand"
-        : "";
+    return fault != null && fault.fault() == RdbFault.MODULE ? ModulePolicy.SKIP_HINT : "";
   }
 
   /** A failing disk or a missing file, in one line. */

@@ -17,6 +17,8 @@ import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbReader;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -65,7 +67,9 @@ public final class LiveImport implements AutoCloseable {
       long commands,
       long missedTimes,
       String replicationId,
-      long offset) {}
+      long offset,
+      long definitions,
+      List<String> warnings) {}
 
   /** What {@link #phase} may be. */
   private enum Phase {
@@ -75,6 +79,7 @@ public final class LiveImport implements AutoCloseable {
     LOST
   }
 
+  private static final int MAX_WARNINGS = 10_000;
   private static final int POLL_MS = 100;
   private static final long RETRY_MS = 500;
   private static final long TICK_MS = 1000;
@@ -90,6 +95,7 @@ public final class LiveImport implements AutoCloseable {
   private final ImportTarget target;
   private final InstantSource clock;
   private final ImportProgress progress;
+  private final List<String> warnings = new ArrayList<>();
   private final AtomicBoolean stop = new AtomicBoolean();
   private final CountDownLatch tickerEnds = new CountDownLatch(1);
 
@@ -153,7 +159,7 @@ public final class LiveImport implements AutoCloseable {
           e.fault() == RdbFault.MODULE
               ? "the source has data of an unsupported module: "
                   + e.getMessage()
-                  + ModuleFilter.HINT
+                  + ModulePolicy.SKIP_HINT
               : "the snapshot of the source can't be read: " + e.getMessage(),
           e);
     } catch (IOException e) {
@@ -210,7 +216,9 @@ public final class LiveImport implements AutoCloseable {
         played == null ? 0 : played.commands(),
         target.missedTimes(),
         replicationId,
-        target.appliedOffset());
+        target.appliedOffset(),
+        keys.definitions(),
+        List.copyOf(warnings));
   }
 
   // --- everything at one moment
@@ -238,16 +246,24 @@ public final class LiveImport implements AutoCloseable {
             RdbLimits.DEFAULT,
             order.skipModules ? ModulePolicy.SKIP : ModulePolicy.FAIL);
     reading = reader;
+    keys.importDefinitions(reader, this::warn);
     reader.acceptModules(Features.installed().valueTypes()::contains).read(keys);
     target.drain();
     source.endFullSync(reader.unconsumed());
     moduleFilter = new ModuleFilter(target, questions, order.skipModules, keys.modules());
     player =
         new StreamPlayer(moduleFilter, order.databases, source.offset(), keys.streamDatabase())
-            .translating(new SourceDialect(() -> order.source));
+            .translating(new SourceDialect(() -> order.source, this::warn));
     phase = Phase.FOLLOWING;
     acknowledge();
     progress.snapshotEnds(keys);
+  }
+
+  private void warn(String message) {
+    progress.say("warning: " + message);
+    if (warnings.size() < MAX_WARNINGS) {
+      warnings.add(message);
+    }
   }
 
   // --- every command since

@@ -10,6 +10,7 @@ import io.engramdb.node.replication.ImportException;
 import io.engramdb.node.replication.SourceLink;
 import io.engramdb.node.replication.StreamPlayer.Command;
 import io.engramdb.snapshot.rdb.DumpPayload;
+import io.engramdb.snapshot.rdb.ModulePolicy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,8 +28,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ModuleFilter implements CommandTarget {
-  static final String HINT = "; --skip-modules leaves out what only modules understand";
-
   private static final int MAX_REMEMBERED_NAMES = 1024;
   private static final int PAYLOAD_PLACE = 3;
 
@@ -130,7 +129,7 @@ final class ModuleFilter implements CommandTarget {
   private void skip(byte[][] words, String description) throws ImportException {
     if (!skips) {
       throw new ImportException(
-          "the source ran " + Command.show(words) + ", " + description + HINT);
+          "the source ran " + Command.show(words) + ", " + description + ModulePolicy.SKIP_HINT);
     }
     skippedCommands++;
     expectMissingKeys();
@@ -141,6 +140,10 @@ final class ModuleFilter implements CommandTarget {
    * the target must refuse it.
    */
   private boolean isForeign(String name) throws IOException {
+    if (name.startsWith("FT.SUG")) {
+      // Suggestions are keys of a type that is not imported.
+      return true;
+    }
     if (families.contains(family(name))) {
       return false;
     }

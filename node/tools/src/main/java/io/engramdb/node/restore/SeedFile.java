@@ -47,7 +47,12 @@ public final class SeedFile {
     ShardSeed.Terms terms =
         new ShardSeed.Terms(
             capacity, modules, key -> SlotHash.slotOf(key.name(), 0, key.name().length), watcher);
-    return words(ShardSeed.plant(files, databases, targets, System.currentTimeMillis(), terms));
+    ShardSeed.Report report =
+        ShardSeed.plant(files, databases, targets, System.currentTimeMillis(), terms);
+    return words(report)
+        + report.warnings().stream()
+            .map(each -> "\nwarning: " + each)
+            .collect(Collectors.joining());
   }
 
   /** Slots that none of these snapshots of a cluster's shards covers. */
@@ -80,6 +85,7 @@ public final class SeedFile {
       words += ", " + report.droppedKeys() + " left out because another shard owns their slots";
     }
     words += report.functions() == 0 ? "" : ", " + report.functions() + " function libraries";
+    words += report.definitions() == 0 ? "" : ", " + report.definitions() + " index definitions";
     return report.moduleKeys().isEmpty()
         ? words
         : words

@@ -115,7 +115,7 @@ public final class ClusterSeed {
     }
     return switch (rdb.fault()) {
       case LIMIT -> "; a larger --heap holds more data, and --flash-size adds room for values";
-      case MODULE -> "; --skip-modules leaves out what only modules understand";
+      case MODULE -> ModulePolicy.SKIP_HINT;
       case TRUNCATED, CHECKSUM -> "; the file is damaged";
       default -> "";
     };
