@@ -1,0 +1,120 @@
+package io.engramdb.node.search.live;
+
+import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.search.model.Content;
+
+/**
+ * Counts one build of an index as data. Until the index thread reports the true size, each added or
+ * removed document counts with an average, so that writes are refused in time and eviction stops in
+ * time. Shard thread only.
+ */
+final class IndexAccount {
+  private static final long MIN_QUEUE_BYTES = 32 << 10;
+  private static final long MAX_QUEUE_BYTES = 2 << 20;
+
+  /** The queue displaces at most this part of the data. */
+  private static final int QUEUE_DIVISOR = 64;
+
+  /** The weight of the older documents in the average. */
+  private static final int SMOOTHING = 8;
+
+  /** An estimate costs the shard thread time, so smaller documents get one only now and then. */
+  private static final long LARGE_DOCUMENT_BYTES = 64 << 10;
+
+  private static final int SAMPLE_INTERVAL = 16;
+
+  private final LiveContext context;
+  private final SharedIndex shared;
+  private long changes;
+  private long queuedBytes;
+  private long growthBytes;
+  private long estimatedDocumentBytes;
+  private long chargedBytes;
+  private int unsampled;
+
+  IndexAccount(LiveContext context, SharedIndex shared) {
+    this.context = context;
+    this.shared = shared;
+  }
+
+  /** Above this, writers wait. */
+  long queueLimitBytes() {
+    long maxBytes = context.shard().limits().maxMemoryBytes;
+    long dataBytes = maxBytes > 0 ? maxBytes : context.memory().dataLimitBytes();
+    return Math.clamp(dataBytes / QUEUE_DIVISOR, MIN_QUEUE_BYTES, MAX_QUEUE_BYTES);
+  }
+
+  long queuedBytes() {
+    return queuedBytes - shared.progress().version().totals().queuedBytes();
+  }
+
+  long queuedChanges() {
+    return changes - shared.progress().version().totals().changes();
+  }
+
+  long chargedBytes() {
+    return chargedBytes;
+  }
+
+  Batch.Totals totals() {
+    return new Batch.Totals(changes, queuedBytes, growthBytes);
+  }
+
+  void queued(long bytes) {
+    changes++;
+    queuedBytes += bytes;
+  }
+
+  /** Returns false if indexing the document could exhaust the heap. Updates the average. */
+  boolean admits(DocumentCopy copy) {
+    if (copy.sizeBytes() < LARGE_DOCUMENT_BYTES
+        && estimatedDocumentBytes > 0
+        && ++unsampled < SAMPLE_INTERVAL) {
+      return true;
+    }
+    unsampled = 0;
+    Content content = copy.isCold() ? null : copy.read();
+    boolean shares = copy.sharesValues() && !context.thread().hasFlashTier;
+    long bytes = content == null ? copy.sizeBytes() : shared.index.estimateBytes(content, shares);
+    estimatedDocumentBytes +=
+        estimatedDocumentBytes == 0 ? bytes : (bytes - estimatedDocumentBytes) / SMOOTHING;
+    return bytes < LARGE_DOCUMENT_BYTES || bytes <= context.memory().workingBytes() / 2;
+  }
+
+  /** Expects that many more documents, or fewer. */
+  void expect(int documents) {
+    SharedIndex.Progress progress = shared.progress();
+    // The measured average alone would be far too high for a few documents.
+    long documentBytes =
+        progress.documents() == 0
+            ? estimatedDocumentBytes
+            : Math.min(progress.heapBytes() / progress.documents(), 2 * estimatedDocumentBytes);
+    growthBytes += documents * documentBytes;
+    charge(Math.max(0, chargedBytes + documents * documentBytes));
+  }
+
+  /** Replaces the estimates for what has been applied. */
+  void update() {
+    SharedIndex.Progress progress = shared.progress();
+    Batch.Totals applied = progress.version().totals();
+    // Beyond its limit, the queue holds large values that it shares with the keyspace.
+    long queueBytes = Math.min(queuedBytes - applied.queuedBytes(), queueLimitBytes());
+    charge(Math.max(0, progress.heapBytes() + growthBytes - applied.growthBytes()) + queueBytes);
+  }
+
+  void close() {
+    charge(0);
+  }
+
+  private void charge(long bytes) {
+    context.keyspaces().chargeDerived(bytes - chargedBytes);
+    chargedBytes = bytes;
+  }
+
+  /** How far all data exceed what the heap can hold for long; negative while there is room. */
+  long excessBytes() {
+    MemoryBudget memory = context.memory();
+    long headroomBytes = memory.dataLimitBytes() - memory.currentDataLimitBytes();
+    return context.keyspaces().usedBytes() - (memory.dataCeilingBytes() - headroomBytes);
+  }
+}

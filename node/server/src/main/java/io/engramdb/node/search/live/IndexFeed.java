@@ -1,0 +1,279 @@
+package io.engramdb.node.search.live;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandGroup;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.KeyInspector;
+import io.engramdb.node.search.index.Index;
+import io.engramdb.node.search.model.ContentNeeds;
+import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.shard.HeldKeys;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Feeds one build of an index: it notes changed keys, walks the existing ones, and queues copies of
+ * both. Shard thread only.
+ *
+ * <p>While the queue is full, changed keys stay noted and are copied later, in their newest state.
+ * Neither replay nor a large transaction therefore waits or overfills the queue. A batch is
+ * complete only if it leaves no key noted.
+ */
+final class IndexFeed implements HeldKeys.Throttle {
+
+  /** Needs documents as they were before a change. */
+  interface Watcher {
+    void changing(Bytes key, Entry entry);
+  }
+
+  /** The objects that carry one change, or one noted key. */
+  private static final int CHANGE_BYTES = 128;
+
+  private static final long WALK_SLICE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+  private static final int WALK_STEPS_PER_CLOCK = 16;
+
+  /** Commands of other groups cannot create a document, so they never wait. */
+  private static final Set<CommandGroup> WRITING_GROUPS =
+      Set.of(CommandGroup.HASH, CommandGroup.JSON, CommandGroup.GENERIC, CommandGroup.SCRIPTING);
+
+  final Documents documents;
+  final SharedIndex shared;
+  final IndexAccount account;
+  final RecentChanges recent = new RecentChanges();
+  private final LiveContext context;
+  private final ContentNeeds needs;
+  private final Set<Watcher> watchers = new LinkedHashSet<>();
+
+  /** The changed keys, and whether each was a document before. */
+  private Map<Bytes, Boolean> noted = new LinkedHashMap<>();
+
+  private Batch.Version newest = Batch.Version.NONE;
+  private boolean walking;
+  private long cursor;
+  private boolean throttling;
+  private boolean documentTooLarge;
+
+  /**
+   * Starts a build.
+   *
+   * @param walks whether it includes the existing keys
+   * @param onProgress runs on the shard thread after {@link SharedIndex#awaitProgress} or a failure
+   */
+  IndexFeed(LiveContext context, IndexDefinition definition, boolean walks, Runnable onProgress) {
+    this.context = context;
+    IndexThread thread = context.thread();
+    documents = new Documents(definition, context.keyspaces());
+    shared = new SharedIndex(new Index(definition), thread::wake);
+    account = new IndexAccount(context, shared);
+    needs = shared.index.needs();
+    walking = walks;
+    Runnable notifyShard = () -> context.scheduler().execute(onProgress);
+    thread.add(new IndexWriter(shared, thread, notifyShard, context.memory().workingBytes() / 2));
+    if (!walks) {
+      offer(List.of(), false, false, true);
+    }
+  }
+
+  void retire(SharedIndex.Ending ending) {
+    shared.retire(ending);
+    account.close();
+    setThrottling(false);
+    noted = new LinkedHashMap<>();
+  }
+
+  // --- changes
+
+  /** A key that matches a prefix is about to change. */
+  void changing(Entry entry) {
+    Bytes key = Bytes.wrap(entry.key());
+    boolean isDocument = documents.hasType(entry);
+    noted.putIfAbsent(key, isDocument);
+    if (isDocument && !watchers.isEmpty()) {
+      watchers.forEach(watcher -> watcher.changing(key, entry));
+    }
+  }
+
+  void watch(Watcher watcher) {
+    watchers.add(watcher);
+  }
+
+  void unwatch(Watcher watcher) {
+    watchers.remove(watcher);
+  }
+
+  int notedCount() {
+    return noted.size();
+  }
+
+  long notedBytes() {
+    return (long) CHANGE_BYTES * noted.size();
+  }
+
+  /** Whether one of the keys has changed since a version that {@link #recent} retains. */
+  boolean hasChangedSince(long version, Set<Bytes> keys) {
+    boolean anyNoted =
+        noted.size() < keys.size()
+            ? !Collections.disjoint(keys, noted.keySet())
+            : !noted.isEmpty() && !Collections.disjoint(noted.keySet(), keys);
+    return anyNoted || recent.containsAny(version, keys);
+  }
+
+  /** The version that holds everything that has been queued. */
+  Batch.Version newest() {
+    return newest;
+  }
+
+  /**
+   * Queues the noted keys, as far as there is room.
+   *
+   * @param inTransaction whether a transaction or script is running
+   * @return whether {@link #newest} holds every change so far
+   */
+  boolean queueChanges(boolean inTransaction) {
+    if (noted.isEmpty() && (newest.complete() || inTransaction)) {
+      return true;
+    }
+    // Writers stop at the limit, so the rest suffices for the record that they have begun.
+    long maxBytes = 2 * account.queueLimitBytes();
+    int notedBefore = noted.size();
+    List<Batch.Change> changes = new ArrayList<>();
+    Iterator<Map.Entry<Bytes, Boolean>> each = noted.entrySet().iterator();
+    while (each.hasNext() && account.queuedBytes() < maxBytes && !documentTooLarge) {
+      Map.Entry<Bytes, Boolean> next = each.next();
+      Entry entry = documents.find(next.getKey());
+      if (entry != null || next.getValue()) {
+        changes.add(copy(next.getKey(), entry));
+      }
+      each.remove();
+    }
+    boolean all = noted.isEmpty() && !documentTooLarge;
+    if (!changes.isEmpty() || (all && !inTransaction && !newest.complete())) {
+      offer(changes, inTransaction, context.shard().state().leads(), false);
+      recent.add(newest.number(), changes);
+    }
+    if (noted.isEmpty() && notedBefore > 1024) {
+      noted = new LinkedHashMap<>();
+    }
+    return all;
+  }
+
+  private Batch.Change copy(Bytes key, @Nullable Entry entry) {
+    DocumentCopy copy = entry == null ? null : documents.copy(entry, needs);
+    account.queued(CHANGE_BYTES + key.length() + (copy == null ? 0 : copy.sizeBytes()));
+    if (copy != null && !account.admits(copy)) {
+      // No later batch is complete, so no query sees that the document is missing.
+      documentTooLarge = true;
+      copy.close();
+      copy = null;
+    }
+    return new Batch.Change(key, copy == null ? 0 : documents.slotOf(key), copy);
+  }
+
+  /** Whether the build must end, because indexing one of its documents could exhaust the heap. */
+  boolean hasTooLargeDocument() {
+    return documentTooLarge;
+  }
+
+  private void offer(
+      List<Batch.Change> changes, boolean inTransaction, boolean paced, boolean endsBackfill) {
+    Shard shard = context.shard();
+    boolean leads = shard.state().leads();
+    newest =
+        new Batch.Version(
+            newest.number() + 1,
+            !inTransaction && noted.isEmpty() && !documentTooLarge,
+            leads ? shard.pipeline().epoch() : 0,
+            leads ? shard.leaseKeeper().readPoint().newest() : 0,
+            account.totals());
+    shared.offer(new Batch(newest, changes, paced, endsBackfill));
+  }
+
+  // --- backfill
+
+  boolean isWalking() {
+    return walking;
+  }
+
+  double progress() {
+    return walking ? KeyInspector.progress(cursor) : 1;
+  }
+
+  /** Whether the walk may take a slice. It leaves half of the queue to writers. */
+  boolean mayWalk() {
+    return walking
+        && !documentTooLarge
+        && account.queuedBytes() < account.queueLimitBytes() / 4
+        && account.excessBytes() <= 0;
+  }
+
+  /** Queues a slice of the existing keys. Those that change later are noted like any other. */
+  void walk(boolean inTransaction) {
+    long maxBytes = account.queueLimitBytes() / 2;
+    long endNanos = context.scheduler().nanoTime() + WALK_SLICE_NANOS;
+    List<Batch.Change> changes = new ArrayList<>();
+    Consumer<Entry> visitor = entry -> changes.add(copy(Bytes.wrap(entry.key()), entry));
+    int steps = 0;
+    do {
+      cursor = documents.scan(cursor, visitor);
+    } while (cursor != 0
+        && account.queuedBytes() < maxBytes
+        && (++steps % WALK_STEPS_PER_CLOCK != 0 || context.scheduler().nanoTime() - endNanos < 0));
+    walking = cursor != 0;
+    account.expect(changes.size());
+    if (!changes.isEmpty() || !walking) {
+      offer(changes, inTransaction, false, !walking);
+    }
+  }
+
+  // --- backpressure
+
+  /**
+   * Stops or resumes the writers of this index's keys.
+   *
+   * @param lagging whether changes have not fitted into the queue
+   * @return whether they wait
+   */
+  boolean throttleWriters(boolean lagging) {
+    long maxBytes = account.queueLimitBytes();
+    int backlog = shared.progress().backlog();
+    setThrottling(
+        lagging
+            || (throttling
+                ? account.queuedBytes() > maxBytes / 4 * 3 || backlog > IndexWriter.LOW_BACKLOG
+                : account.queuedBytes() > maxBytes || backlog > IndexWriter.MAX_BACKLOG));
+    return throttling;
+  }
+
+  private void setThrottling(boolean on) {
+    if (on != throttling) {
+      throttling = on;
+      if (on) {
+        context.shard().heldKeys().addThrottle(this);
+      } else {
+        context.shard().heldKeys().removeThrottle(this);
+        context.shard().resumeHeldSoon();
+      }
+    }
+  }
+
+  @Override
+  public boolean delays(CommandSpec spec, int database, Args args, int word) {
+    return database == 0
+        && context.shard().state() == ShardState.LEADING
+        && WRITING_GROUPS.contains(spec.group())
+        && documents.matchesPrefix(args.array(), args.offset(word), args.length(word));
+  }
+}

@@ -1,0 +1,35 @@
+package io.engramdb.node.search.live;
+
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.search.index.Index;
+import io.engramdb.node.search.model.QueryBudget;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A query that the index answers without the keyspace. */
+final class IndexQuery<T> extends LiveQuery<T, T> {
+
+  /** Runs under the read lock. Its result must not depend on the index afterwards. */
+  @FunctionalInterface
+  interface Reading<T> {
+    T read(Index index, @Nullable SlotSet visible);
+  }
+
+  private final Reading<T> reading;
+
+  IndexQuery(LiveContext context, LiveIndex index, QueryBudget budget, Reading<T> reading) {
+    super(context, index, budget);
+    this.reading = reading;
+  }
+
+  @Override
+  Supplier<T> select(Index locked, @Nullable SlotSet visible) {
+    T value = reading.read(locked, visible);
+    return () -> value;
+  }
+
+  @Override
+  void selected(Attempt attempt, long version, T value) {
+    finish(attempt, value);
+  }
+}

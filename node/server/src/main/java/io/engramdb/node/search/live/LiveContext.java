@@ -1,0 +1,29 @@
+package io.engramdb.node.search.live;
+
+import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.engine.Keyspace;
+import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardScheduler;
+
+/** What all indexes and queries of one shard share. Shard thread only. */
+record LiveContext(
+    Shard shard,
+    ShardScheduler scheduler,
+    IndexThread thread,
+    QueryPool pool,
+    ReadConfirmer confirmer) {
+
+  Keyspaces keyspaces() {
+    return shard.keyspaces();
+  }
+
+  /** Only the first database has indexes. */
+  Keyspace database() {
+    return shard.keyspaces().database(0);
+  }
+
+  MemoryBudget memory() {
+    return shard.memory().budget();
+  }
+}

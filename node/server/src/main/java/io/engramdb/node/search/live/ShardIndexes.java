@@ -1,0 +1,294 @@
+package io.engramdb.node.search.live;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.checkpoint.DiskSpace;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.extension.ServerFeature;
+import io.engramdb.node.search.model.Field;
+import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.QueryBudget;
+import io.engramdb.node.search.model.QueryMemory;
+import io.engramdb.node.search.model.SearchJob;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardScheduler;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The indexes of one shard. Without an index it has no thread, timer or listener. Shard thread
+ * only.
+ *
+ * <p>A query sees every write that was executed before it, and each transaction whole or not at
+ * all. Its future completes on the shard thread: on a primary, once all that the result shows has
+ * committed and the lease has held; on a replica, with the applied state. It fails with an {@link
+ * IndexUnavailableException} or a {@link CommandError}. Closing its budget cancels it.
+ *
+ * <p>The inline forms are for a command in a transaction or script. They see its writes, block the
+ * shard thread, and throw only {@link CommandError}.
+ */
+public final class ShardIndexes {
+  /** Within the member's directory. */
+  private static final String GRAPH_DIRECTORY = "indexes";
+
+  private static final long TICK_MS = 100;
+
+  /** More than the default number of clients, each of which has one query at a time. */
+  private static final int MAX_QUERIES = 16_384;
+
+  /** What queries get even on a full node, as every command gets an allowance. */
+  private static final long MIN_QUERY_BYTES = 1 << 20;
+
+  private final LiveContext context;
+  private final Shard shard;
+  private final Map<String, LiveIndex> indexes = new LinkedHashMap<>();
+  private final Set<LiveQuery<?, ?>> queries = new LinkedHashSet<>();
+  private final ChangeRouter router = new ChangeRouter();
+  private final QueryMemory memory = new QueryMemory(MIN_QUERY_BYTES);
+  private boolean builds = true;
+  private boolean ticking;
+  private boolean diskWasLow;
+
+  /** Whether the directory may hold the graphs of indexes that were dropped before the start. */
+  private boolean mayHaveOrphans;
+
+  /** Connects to a shard that has not started. Graphs are saved below the member's directory. */
+  public ShardIndexes(Shard shard, ShardScheduler scheduler, Path directory, DiskSpace disk) {
+    this.shard = shard;
+    GraphFiles files = new GraphFiles(directory.resolve(GRAPH_DIRECTORY), disk);
+    context =
+        new LiveContext(
+            shard,
+            scheduler,
+            new IndexThread(files, shard.tier() != null),
+            QueryPool.SHARED,
+            new ReadConfirmer(shard, scheduler));
+    context.memory().track(MemoryBudget.Use.TEMPORARY, this::temporaryBytes);
+    shard.join(context.confirmer());
+    mayHaveOrphans = files.exist();
+    keepTicking();
+  }
+
+  /** Creates the indexes of a server's shard. A snapshotter builds none. */
+  public static ShardIndexes install(ServerFeature.Host host) {
+    ShardIndexes indexes =
+        new ShardIndexes(host.shard(), host.scheduler(), host.directory(), host.disk());
+    indexes.builds = !host.isSnapshotter();
+    host.onStop(indexes::stop);
+    return indexes;
+  }
+
+  /** Fails all queries, saves the graphs and ends the index thread. Not for the shard thread. */
+  public void stop() {
+    context
+        .scheduler()
+        .execute(
+            () -> {
+              builds = false;
+              List.copyOf(indexes.keySet())
+                  .forEach(name -> close(name, SharedIndex.Ending.SAVE_GRAPHS));
+              List.copyOf(queries).forEach(each -> each.fail(IndexUnavailableException.loading()));
+            });
+    context.thread().stop();
+  }
+
+  // --- definitions
+
+  /** Adds an index or replaces it. One with the same id is rebuilt, but keeps its graphs. */
+  public void define(IndexDefinition definition) {
+    LiveIndex old = indexes.get(definition.name());
+    if (!builds || (old != null && old.definition.equals(definition))) {
+      return;
+    }
+    boolean altered = old != null && old.definition.id() == definition.id();
+    close(
+        definition.name(),
+        altered ? SharedIndex.Ending.SAVE_GRAPHS : SharedIndex.Ending.DELETE_GRAPHS);
+    boolean walks =
+        altered || !definition.options().contains(IndexDefinition.Option.SKIPINITIALSCAN);
+    indexes.put(definition.name(), new LiveIndex(context, definition, walks));
+    router.route(indexes.values());
+    shard.changes().subscribe(router);
+    keepTicking();
+  }
+
+  public void drop(String name) {
+    close(name, SharedIndex.Ending.DELETE_GRAPHS);
+  }
+
+  private void close(String name, SharedIndex.Ending ending) {
+    LiveIndex index = indexes.remove(name);
+    if (index != null) {
+      index.close(ending);
+      router.route(indexes.values());
+      if (indexes.isEmpty()) {
+        shard.changes().unsubscribe(router);
+      }
+    }
+  }
+
+  // --- queries
+
+  /** Computes this shard's part of a search. It waits for the backfill. */
+  public <P> CompletableFuture<Answer<P>> run(
+      IndexDefinition definition, SearchJob<P, ?> job, QueryBudget budget) {
+    return submit(definition, index -> new SearchQuery<>(context, index, job, budget));
+  }
+
+  public <P> P runInline(IndexDefinition definition, SearchJob<P, ?> job, QueryBudget budget) {
+    return inline(definition, budget).search(job);
+  }
+
+  /** Counts the documents in the shard's slots. It does not wait for the backfill. */
+  public CompletableFuture<Answer<IndexStatus>> statistics(
+      IndexDefinition definition, QueryBudget budget) {
+    return submit(definition, index -> new StatusQuery(context, index, budget));
+  }
+
+  public IndexStatus statisticsInline(IndexDefinition definition, QueryBudget budget) {
+    return inline(definition, budget).status();
+  }
+
+  /** Lists the tags of a field, in order. */
+  public CompletableFuture<Answer<List<Bytes>>> tagValues(
+      IndexDefinition definition, Field field, QueryBudget budget) {
+    return read(definition, budget, (index, visible) -> index.tagValues(field, visible, budget));
+  }
+
+  public List<Bytes> tagValuesInline(IndexDefinition definition, Field field, QueryBudget budget) {
+    return inline(definition, budget)
+        .read((index, visible) -> index.tagValues(field, visible, budget));
+  }
+
+  /**
+   * Deletes the indexed keys of the shard's slots, on a primary, and counts them. The future
+   * completes at their commit. After a failure, some may be deleted.
+   */
+  public CompletableFuture<Answer<Long>> deleteDocuments(
+      IndexDefinition definition, QueryBudget budget) {
+    DocumentDeleter deleter = new DocumentDeleter(context, this, definition);
+    deleter.startRound(Math.max(1, budget.remainingMs()));
+    return deleter.result;
+  }
+
+  /** The command's row must record its {@code EFFECTS}, and it must not fail afterwards. */
+  public long deleteDocumentsInline(
+      ExecutionContext command, IndexDefinition definition, QueryBudget budget) {
+    return DocumentDeleter.deleteInline(
+        command,
+        inline(definition, budget).read(DocumentDeleter.listing(Integer.MAX_VALUE, budget)));
+  }
+
+  <T> CompletableFuture<Answer<T>> read(
+      IndexDefinition definition, QueryBudget budget, IndexQuery.Reading<T> reading) {
+    return submit(definition, index -> new IndexQuery<>(context, index, budget, reading));
+  }
+
+  private <T> CompletableFuture<Answer<T>> submit(
+      IndexDefinition definition, Function<LiveIndex, LiveQuery<?, T>> factory) {
+    LiveIndex index = find(definition);
+    if (index == null) {
+      return CompletableFuture.failedFuture(IndexUnavailableException.definitionChanged());
+    }
+    if (queries.size() >= MAX_QUERIES) {
+      return CompletableFuture.failedFuture(
+          new CommandError("TRYAGAIN", "Too many searches are waiting"));
+    }
+    LiveQuery<?, T> query = factory.apply(index);
+    queries.add(query);
+    var _ = query.result.whenComplete((_, _) -> queries.remove(query));
+    query.start();
+    return query.result;
+  }
+
+  private InlineQuery inline(IndexDefinition definition, QueryBudget budget) {
+    LiveIndex index = find(definition);
+    if (index == null) {
+      throw IndexUnavailableException.definitionChanged().error();
+    }
+    return new InlineQuery(context, index, budget);
+  }
+
+  private @Nullable LiveIndex find(IndexDefinition definition) {
+    LiveIndex index = indexes.get(definition.name());
+    return index != null && index.definition.equals(definition) ? index : null;
+  }
+
+  // --- resources and metrics
+
+  /** The threads that run queries. The caller bounds its tasks. */
+  public Executor pool() {
+    return context.pool();
+  }
+
+  /** The memory for a new query's budget. Queries share three quarters of what is free. */
+  public QueryMemory memory() {
+    updateMemoryLimit();
+    return memory;
+  }
+
+  private void updateMemoryLimit() {
+    long freeBytes = context.memory().availableBytes() + memory.usedBytes();
+    memory.limit(Math.max(MIN_QUERY_BYTES, freeBytes / 4 * 3));
+  }
+
+  private long temporaryBytes() {
+    return memory.usedBytes() + router.notedBytes();
+  }
+
+  public List<IndexGauges> gauges() {
+    return indexes.values().stream().map(LiveIndex::gauges).toList();
+  }
+
+  /** How often an invalid value has excluded a document, since the shard started. */
+  public long indexingFailures() {
+    return context.thread().failures.count();
+  }
+
+  /** How many vectors were linked into graphs since the shard started; saved ones need not be. */
+  public long linkedVectors() {
+    return context.thread().linkedVectors.get();
+  }
+
+  private void keepTicking() {
+    if (!ticking && (!indexes.isEmpty() || !queries.isEmpty() || mayHaveOrphans)) {
+      ticking = true;
+      context.scheduler().schedule(this::tick, TICK_MS);
+    }
+  }
+
+  private void tick() {
+    ticking = false;
+    keepTicking();
+    if (!indexes.isEmpty()) {
+      updateMemoryLimit();
+    }
+    List.copyOf(indexes.values()).forEach(LiveIndex::tick);
+    List.copyOf(queries).forEach(LiveQuery::checkTime);
+    context.confirmer().advance();
+    context.pool().wakeIfNeeded();
+    maintainFiles();
+  }
+
+  private void maintainFiles() {
+    IndexThread thread = context.thread();
+    thread.files.leaveRoomFor(shard.keyspaces().totalBytes());
+    if (shard.limits().logDiskLow && !diskWasLow) {
+      thread.freeDisk();
+    }
+    diskWasLow = shard.limits().logDiskLow;
+    if (mayHaveOrphans && shard.state().showsData()) {
+      mayHaveOrphans = false;
+      thread.retainGraphs(indexes.values().stream().map(index -> index.definition.id()).toList());
+    }
+  }
+}
