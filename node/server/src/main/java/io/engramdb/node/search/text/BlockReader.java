@@ -32,32 +32,63 @@ class BlockReader {
 
   /** Must not be called again once it has returned false. */
   final boolean next() {
-    previousDocument = document;
-    start = end;
-    offset = end;
-    if (offset == block.length || block[offset] == 0) {
-      document = PostingCursor.END;
-      return false;
-    }
-    int head = readVarint();
-    document += head >>> 1;
-    countsStart = offset;
-    if ((head & Postings.HAS_COUNTS) != 0) {
-      int code;
-      do {
-        code = readVarint();
-        readCount(code);
-      } while ((code & Postings.MORE_FIELDS) != 0);
-    }
-    end = offset;
-    return true;
+    return skipTo(document + 1);
   }
 
-  /** Moves to the first posting at or after a document, or to the end. */
-  final void skipTo(int target) {
-    while (document < target) {
-      next();
+  /**
+   * Moves to the first posting at or after a document that follows the current one, and returns
+   * whether there is one. This is the innermost loop of searching, so it works on local variables.
+   */
+  final boolean skipTo(int target) {
+    byte[] bytes = block;
+    int at = end;
+    int current = document;
+    while (at < bytes.length && bytes[at] != 0) {
+      int postingStart = at;
+      int b = bytes[at++];
+      int head = b & 0x7f;
+      for (int shift = 7; b < 0; shift += 7) {
+        b = bytes[at++];
+        head |= (b & 0x7f) << shift;
+      }
+      int headEnd = at;
+      if ((head & Postings.HAS_COUNTS) != 0) {
+        at = skipCounts(bytes, at);
+      }
+      int previous = current;
+      current += head >>> 1;
+      if (current >= target) {
+        previousDocument = previous;
+        document = current;
+        start = postingStart;
+        countsStart = headEnd;
+        end = at;
+        return true;
+      }
     }
+    previousDocument = current;
+    document = PostingCursor.END;
+    start = at;
+    return false;
+  }
+
+  private static int skipCounts(byte[] bytes, int at) {
+    int flags;
+    do {
+      flags = bytes[at];
+      at = skipVarint(bytes, at);
+      if ((flags & Postings.COUNT_FOLLOWS) != 0) {
+        at = skipVarint(bytes, at);
+      }
+    } while ((flags & Postings.MORE_FIELDS) != 0);
+    return at;
+  }
+
+  private static int skipVarint(byte[] bytes, int at) {
+    while (bytes[at] < 0) {
+      at++;
+    }
+    return at + 1;
   }
 
   final boolean hasCounts() {

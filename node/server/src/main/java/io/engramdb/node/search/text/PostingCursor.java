@@ -31,8 +31,8 @@ final class PostingCursor extends BlockReader {
       openBlock(postings.blockOf(target, blockIndex + 1));
     }
     while (true) {
-      if (next()) {
-        if (document >= target && (fields == null || occursIn(fields))) {
+      if (skipTo(target)) {
+        if (fields == null || occursIn(fields)) {
           return document;
         }
       } else if (nextBlockStart == END) {

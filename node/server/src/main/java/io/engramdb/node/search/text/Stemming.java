@@ -4,7 +4,7 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.search.model.Language;
 import org.jspecify.annotations.Nullable;
 
-/** Snowball stems, with a cache of at most 2 MB that all indexes share. Thread-safe. */
+/** Snowball stems, with a cache of about 2 MB that all indexes share. Thread-safe. */
 public final class Stemming {
   /** Shorter words of a document are indexed only as they are. */
   private static final int SHORTEST_INDEXED_BYTES = 4;

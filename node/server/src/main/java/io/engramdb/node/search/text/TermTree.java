@@ -7,11 +7,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Terms in the order of their bytes, as a B+ tree. Nodes hold the first eight bytes of each key, so
+ * Terms in the order of their bytes, as a B+ tree. Nodes hold the first seven bytes of each key, so
  * that a search seldom reads a term. Unlike a hash table, it never resizes as a whole.
  */
 final class TermTree {
   private static final int FANOUT = 64;
+  private static final int PREFIX_BYTES = 7;
   private static final long NODE_BYTES =
       24 + HeapCost.ofTable(8L * FANOUT) + HeapCost.ofTable(4L * FANOUT);
 
@@ -44,7 +45,7 @@ final class TermTree {
       while (low <= high) {
         int middle = (low + high) >>> 1;
         int order = Long.compare(prefixes[middle], prefix);
-        if (order == 0) {
+        if (order == 0 && key.length > PREFIX_BYTES) {
           order = Arrays.compareUnsigned(firstTerm(middle).text, key);
         }
         if (order < 0) {
@@ -217,10 +218,10 @@ final class TermTree {
     return new Node(leaf);
   }
 
-  /** The first eight bytes, as a number whose signed order is their order. */
+  /** The first bytes and the length, as a number that orders short keys completely. */
   private static long prefix(byte[] text) {
-    long prefix = 0;
-    int length = Math.min(text.length, Long.BYTES);
+    long prefix = Math.min(text.length, PREFIX_BYTES + 1);
+    int length = Math.min(text.length, PREFIX_BYTES);
     for (int i = 0; i < length; i++) {
       prefix |= (text[i] & 0xffL) << (56 - 8 * i);
     }

@@ -49,6 +49,17 @@ final class TermsMatch implements Match {
     if (scoredDocument < 0) {
       open();
     }
+    scoredDocument = document;
+    lastScore = cursors.length == 1 ? scoreOnlyTerm(document) : scoreAllTerms(document);
+    return lastScore;
+  }
+
+  private double scoreOnlyTerm(int document) {
+    meter.step(1);
+    return cursors[0].advance(document) == document ? scoring.share(cursors[0], idfs[0]) : 0;
+  }
+
+  private double scoreAllTerms(int document) {
     double score = 0;
     while (heapSize > 0 && (heap[0] >> 32) <= document) {
       meter.step(1);
@@ -62,8 +73,6 @@ final class TermsMatch implements Match {
       }
       replaceTop(next == PostingCursor.END ? heap[--heapSize] : ((long) next << 32) | index);
     }
-    scoredDocument = document;
-    lastScore = score;
     return score;
   }
 

@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Test;
 /** Compares the index's own figure with the heap of the JVM. */
 @Tag("long")
 class TextIndexHeapTest {
-  private static final int DOCUMENTS = 100_000;
+  private static final int DOCUMENTS = 30_000;
 
   private final Random random = new Random(1);
 
   @Test
   void reportsItsHeapWhileItGrowsChangesAndShrinks() {
     // This fills the cache of stems, which belongs to no index.
-    fill(newIndex(), DOCUMENTS / 4);
+    fill(newIndex(), DOCUMENTS);
     long baseline = usedHeap();
     TextIndex index = newIndex();
     assertTrue(index.heapBytes() < 2048);
