@@ -83,6 +83,11 @@ public interface ReplyWriter {
   /** Text with a format of three letters (txt, mkd); under RESP2 a bulk string. */
   void verbatim(String format, byte[] text);
 
+  /** Appends a reply that another node has written in this protocol. Not inside a script. */
+  default void encoded(byte[] reply) {
+    throw new IllegalStateException("this writer does not write RESP");
+  }
+
   /**
    * Begins an array whose length is not known yet.
    *

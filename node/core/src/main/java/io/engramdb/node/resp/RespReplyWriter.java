@@ -78,6 +78,11 @@ public abstract sealed class RespReplyWriter implements ReplyWriter
     out.append(bytes, 0, bytes.length);
   }
 
+  @Override
+  public final void encoded(byte[] reply) {
+    raw(reply);
+  }
+
   /** Type byte, number, line end. */
   final void header(char type, long value) {
     byte[] array = out.reserve(MAX_HEADER_BYTES);

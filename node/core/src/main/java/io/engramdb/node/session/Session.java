@@ -630,7 +630,6 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     endExecution();
     pending = null;
     close(start, writer, mark);
-    shard.resumeSoon(this);
   }
 
   private boolean attempt(DeferredReply deferred, boolean expired) {

@@ -75,7 +75,7 @@ public final class Deferrals {
     keepPolling();
   }
 
-  /** Runs the task when the reply can be written, unless the client is forgotten before. */
+  /** Writes the reply when it is ready and resumes the client, unless that is forgotten before. */
   public void addAsync(ShardClient client, AsyncReply reply, Runnable write) {
     computing.put(client, reply);
     Runnable wake =
@@ -83,6 +83,8 @@ public final class Deferrals {
           if (computing.remove(client, reply)) {
             write.run();
             reply.ended();
+            // Before the turn ends, so that the next request is computed during the flush.
+            client.resume();
           }
         };
     // In a task of its own, because the work may complete in the middle of another command.

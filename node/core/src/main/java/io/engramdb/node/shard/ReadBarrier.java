@@ -24,6 +24,10 @@ public final class ReadBarrier {
     return done;
   }
 
+  public boolean isConfirmed() {
+    return confirmed;
+  }
+
   /** Runs the action when this pending barrier is confirmed or fails. */
   public void whenDone(Runnable action) {
     waiters.add(action);

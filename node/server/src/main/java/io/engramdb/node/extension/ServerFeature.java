@@ -6,9 +6,11 @@ import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.config.ConfigScope;
 import io.engramdb.node.feature.Feature;
+import io.engramdb.node.metrics.ShardMetrics;
 import io.engramdb.node.peer.ClusterNews;
 import io.engramdb.node.peer.MessageRouter;
 import io.engramdb.node.security.UserRegistry;
+import io.engramdb.node.shard.ReadBarrier;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ public interface ServerFeature extends Feature {
    *
    * @param config unsubscribes its listeners when the shard restarts
    * @param clusterView null unless cluster mode is enabled
+   * @param readBarriers lets a replica wait until it has every acknowledged change
    * @param memberMessages reaches the members of this shard, by name
    * @param clusterMessages reaches the nodes of other shards, by log address
    * @param directory the member's {@code dir}, in which a feature may have a subdirectory
@@ -36,8 +39,10 @@ public interface ServerFeature extends Feature {
       ConfigScope config,
       UserRegistry users,
       ShardStatus status,
+      ShardMetrics metrics,
       @Nullable Supplier<ClusterView> clusterView,
       ClusterNews news,
+      Supplier<ReadBarrier> readBarriers,
       MessageRouter memberMessages,
       MessageRouter clusterMessages,
       Path directory,

@@ -26,8 +26,10 @@ final class FeatureAssembly {
             context.scope(),
             clients.users(),
             status,
+            context.metrics(),
             context.clusterEnabled() ? status::view : null,
             peers.news(),
+            peers.barriers()::request,
             peers.memberMessages(),
             peers.clusterMessages(),
             context.settings().log().directory().resolveSibling("."),
@@ -37,7 +39,9 @@ final class FeatureAssembly {
     List<CommandFamily> commands = new ArrayList<>();
     for (Feature feature : context.features().all()) {
       if (feature instanceof ServerFeature server) {
-        commands.addAll(server.install(host));
+        for (CommandFamily family : server.install(host)) {
+          commands.add(table -> table.include(family, server.module()));
+        }
       }
     }
     return commands;

@@ -54,6 +54,10 @@ public final class QueryBudget implements AutoCloseable {
     reservedBytes += bytes;
   }
 
+  public synchronized long reservedBytes() {
+    return reservedBytes;
+  }
+
   /** Returns reserved memory before the query ends. */
   public synchronized void release(long bytes) {
     long released = Math.min(bytes, reservedBytes);

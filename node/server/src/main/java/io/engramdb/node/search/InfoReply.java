@@ -1,0 +1,232 @@
+package io.engramdb.node.search;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.command.Doubles;
+import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.search.index.IndexStatistics;
+import io.engramdb.node.search.live.IndexStatus;
+import io.engramdb.node.search.model.Field;
+import io.engramdb.node.search.model.Field.Flag;
+import io.engramdb.node.search.model.FieldType;
+import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.IndexDefinition.Option;
+import io.engramdb.node.search.model.Language;
+import io.engramdb.node.search.results.ReplyShape;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Writes FT.INFO in RediSearch's layout. RedisVL reads the inner lists by position. */
+final class InfoReply {
+  private static final double BYTES_PER_MB = 1 << 20;
+  private static final String NONE = "N/A";
+
+  private final ReplyWriter reply;
+  private final boolean maps;
+
+  /** The pairs that the innermost open map has so far. */
+  private int pairs;
+
+  InfoReply(ReplyWriter reply, ReplyShape shape) {
+    this.reply = reply;
+    maps = shape == ReplyShape.MAPS;
+  }
+
+  void write(IndexDefinition index, IndexStatus status) {
+    map(
+        () -> {
+          text("index_name", index.name());
+          name("index_options");
+          texts(
+              index.options().stream()
+                  .filter(option -> option != Option.SKIPINITIALSCAN)
+                  .sorted()
+                  .map(Option::name)
+                  .toList());
+          name("index_definition");
+          map(() -> definition(index));
+          name("attributes");
+          reply.array(index.fields().size());
+          index.fields().forEach(this::field);
+          statistics(status.statistics());
+          progress(status);
+          name("Index Errors");
+          map(() -> errors(status));
+          stopWords(index.stopWords());
+        });
+  }
+
+  private void definition(IndexDefinition index) {
+    text("key_type", index.keyType().name());
+    name("prefixes");
+    reply.array(index.prefixes().size());
+    index.prefixes().forEach(this::text);
+    text("filter", index.filter());
+    if (index.language() != Language.ENGLISH) {
+      text("default_language", index.language().name().toLowerCase(Locale.ROOT));
+    }
+    text("language_field", index.languageField());
+    number("default_score", index.score());
+    text("score_field", index.scoreField());
+  }
+
+  private void field(Field field) {
+    List<String> flags = flags(field);
+    int outer = pairs;
+    pairs = 0;
+    int mark = reply.beginArray();
+    text("identifier", field.identifier());
+    text("attribute", field.name());
+    type(field.type());
+    if (maps) {
+      name("flags");
+      texts(flags);
+      reply.endMap(mark, pairs);
+    } else {
+      flags.forEach(reply::simple);
+      reply.endArray(mark, 2 * pairs + flags.size());
+    }
+    pairs = outer;
+  }
+
+  private void type(FieldType type) {
+    switch (type) {
+      case FieldType.Text text -> {
+        text("type", "TEXT");
+        number("WEIGHT", text.weight());
+      }
+      case FieldType.Tag tag -> {
+        text("type", "TAG");
+        boolean none = tag.separator() == FieldType.Tag.NO_SEPARATOR;
+        text("SEPARATOR", none ? "" : Character.toString(tag.separator()));
+      }
+      case FieldType.Numeric _ -> text("type", "NUMERIC");
+      case FieldType.Geo _ -> text("type", "GEO");
+      case FieldType.Vector vector -> {
+        text("type", "VECTOR");
+        text("algorithm", vector.algorithm().name());
+        text("data_type", vector.elementType().name());
+        integer("dim", vector.dimensions());
+        text("distance_metric", vector.metric().name());
+        if (vector.algorithm() == FieldType.Algorithm.HNSW) {
+          integer("M", vector.m());
+          integer("ef_construction", vector.efConstruction());
+        }
+      }
+    }
+  }
+
+  private static List<String> flags(Field field) {
+    List<String> flags = new ArrayList<>();
+    if (field.type() instanceof FieldType.Tag tag && tag.caseSensitive()) {
+      flags.add("CASESENSITIVE");
+    }
+    boolean sortedNumber = field.has(Flag.SORTABLE) && field.type() instanceof FieldType.Numeric;
+    for (Flag flag : Flag.values()) {
+      if (field.has(flag) || (flag == Flag.UNF && sortedNumber)) {
+        flags.add(flag.name());
+      }
+      if (flag == Flag.UNF && field.type() instanceof FieldType.Text text && text.noStem()) {
+        flags.add("NOSTEM");
+      }
+    }
+    return flags;
+  }
+
+  private void statistics(IndexStatistics statistics) {
+    integer("num_docs", statistics.documents());
+    integer("max_doc_id", statistics.maxDocumentId());
+    integer("num_terms", statistics.terms());
+    integer("num_records", statistics.records());
+    number("inverted_sz_mb", statistics.invertedBytes() / BYTES_PER_MB);
+    number("vector_index_sz_mb", statistics.vectorBytes() / BYTES_PER_MB);
+    number("total_index_memory_sz_mb", statistics.totalBytes() / BYTES_PER_MB);
+    integer("hash_indexing_failures", statistics.failures());
+  }
+
+  /** Has the fields of both RediSearch and valkey-search. */
+  private void progress(IndexStatus status) {
+    int backfilling = status.backfilling() ? 1 : 0;
+    integer("indexing", backfilling);
+    number("percent_indexed", status.progress());
+    String working = status.backfilling() ? "backfill_in_progress" : "ready";
+    text("state", status.failure() == null ? working : "failed");
+    integer("backfill_in_progress", backfilling);
+    number("backfill_complete_percent", status.progress());
+    integer("unlinked_vectors", status.unlinkedVectors());
+  }
+
+  private void errors(IndexStatus status) {
+    IndexStatistics.Failure last = status.statistics().lastFailure();
+    integer("indexing failures", status.statistics().failures());
+    text("last indexing error", last == null ? NONE : last.message());
+    name("last indexing error key");
+    reply.bulk((last == null ? Bytes.utf8(NONE) : last.key()).array());
+    text("background indexing status", Objects.requireNonNullElse(status.failure(), "OK"));
+  }
+
+  private void stopWords(@Nullable List<String> words) {
+    if (words != null) {
+      name("stopwords_list");
+      reply.array(words.size());
+      words.forEach(reply::bulk);
+    }
+  }
+
+  private void map(Runnable content) {
+    int outer = pairs;
+    pairs = 0;
+    int mark = reply.beginArray();
+    content.run();
+    if (maps) {
+      reply.endMap(mark, pairs);
+    } else {
+      reply.endArray(mark, 2 * pairs);
+    }
+    pairs = outer;
+  }
+
+  private void name(String name) {
+    pairs++;
+    reply.simple(name);
+  }
+
+  private void integer(String name, long value) {
+    name(name);
+    reply.integer(value);
+  }
+
+  private void number(String name, double value) {
+    name(name);
+    if (maps) {
+      reply.real(value);
+    } else {
+      reply.bulk(Doubles.bytes(value));
+    }
+  }
+
+  private void text(String name, @Nullable String value) {
+    if (value != null) {
+      name(name);
+      text(Bytes.utf8(value));
+    }
+  }
+
+  private void texts(List<String> values) {
+    reply.array(values.size());
+    values.forEach(reply::simple);
+  }
+
+  /** Only printable ASCII is safe in a simple string. */
+  private void text(Bytes value) {
+    for (byte each : value.array()) {
+      if (each < ' ') {
+        reply.bulk(value.array());
+        return;
+      }
+    }
+    reply.simple(value.array());
+  }
+}

@@ -1,0 +1,87 @@
+package io.engramdb.node.search;
+
+import io.engramdb.node.command.Args;
+import io.engramdb.node.search.aggregate.Aggregation;
+import io.engramdb.node.search.fanout.v1.PartRequest.Kind;
+import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.QueryBudget;
+import io.engramdb.node.search.model.Scorer;
+import io.engramdb.node.search.model.SearchErrors;
+import io.engramdb.node.search.query.QueryDefaults;
+import io.engramdb.node.search.results.DocumentSearch;
+import io.engramdb.node.search.results.QueryPlan;
+
+/** Parses a request, in the same way on the coordinator and on each shard. */
+final class Planner {
+  private static final int QUERY = 2;
+
+  private final SearchNode node;
+  private final Request request;
+  private final IndexDefinition index;
+  private final QueryBudget memory;
+
+  private Planner(SearchNode node, Request request, IndexDefinition index, QueryBudget memory) {
+    this.node = node;
+    this.request = request;
+    this.index = index;
+    this.memory = memory;
+  }
+
+  /** The budget holds the memory of the parsed form. */
+  static Plan parse(SearchNode node, Request request, IndexDefinition index, QueryBudget memory) {
+    return new Planner(node, request, index, memory).parse();
+  }
+
+  private Plan parse() {
+    return switch (request.kind()) {
+      case SEARCH -> search(QUERY);
+      case AGGREGATE -> aggregation(QUERY);
+      case PROFILE -> profile();
+      case INFO -> new InfoOperation(node.indexes(), index);
+      case TAG_VALUES -> TagValuesOperation.parse(node.indexes(), index, request.args());
+      case DELETE_DOCUMENTS -> new DeleteOperation(node.indexes(), index);
+      case EXPLAIN, EXPLAIN_LINES -> explanation();
+      default -> throw SearchErrors.unsupported("this kind of search request");
+    };
+  }
+
+  private QueryDefaults defaults() {
+    return new QueryDefaults(request.dialect(), Scorer.BM25STD);
+  }
+
+  private DocumentSearch parseSearch(int query) {
+    return DocumentSearch.parse(request.args(), query, index, defaults(), memory::reserve);
+  }
+
+  private Operation<?> search(int query) {
+    return new SearchOperation(node.indexes(), index, parseSearch(query));
+  }
+
+  private Operation<?> aggregation(int query) {
+    Aggregation job = Aggregation.parse(request.args(), query, index, defaults(), memory::reserve);
+    return new AggregateOperation(node.indexes(), index, job, node.cursors(), request.user());
+  }
+
+  /** {@code FT.PROFILE index SEARCH|AGGREGATE [LIMITED] QUERY query ...} */
+  private Operation<?> profile() {
+    long startNs = System.nanoTime();
+    Args args = request.args();
+    if (!args.is(2, "SEARCH") && !args.is(2, "AGGREGATE")) {
+      throw SearchErrors.of("No `SEARCH` or `AGGREGATE` provided");
+    }
+    int keyword = args.is(3, "LIMITED") ? 4 : 3;
+    if (!args.is(keyword, "QUERY") || keyword + 1 == args.count()) {
+      throw SearchErrors.of("The QUERY keyword is expected");
+    }
+    Operation<?> query = args.is(2, "SEARCH") ? search(keyword + 1) : aggregation(keyword + 1);
+    return new ProfileOperation<>(query, startNs, System.nanoTime() - startNs);
+  }
+
+  private Plan explanation() {
+    QueryPlan plan = QueryPlan.of(parseSearch(QUERY).selection(), index, memory::reserve);
+    return new Plan.Constant(
+        request.kind() == Kind.EXPLAIN
+            ? (reply, _) -> reply.bulk(plan.text())
+            : (reply, _) -> plan.replyLines(reply));
+  }
+}

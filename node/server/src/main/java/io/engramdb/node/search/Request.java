@@ -1,0 +1,72 @@
+package io.engramdb.node.search;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.search.fanout.v1.PartRequest;
+import io.engramdb.node.search.fanout.v1.PartRequest.Kind;
+import io.engramdb.node.search.model.SearchErrors;
+import io.engramdb.node.security.PrefixCheck;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command on one index, in a form that outlives its handler and travels to other nodes.
+ *
+ * @param user null for a connection that needs no permissions
+ * @param dialect the coordinator's default, which all shards must use
+ */
+record Request(Kind kind, Args args, @Nullable String user, int dialect) {
+
+  /** Copies the arguments. */
+  static Request of(Kind kind, Args args, ClientState client, int dialect) {
+    String user = client.account == null ? null : client.account.name();
+    return new Request(kind, args.detached(), user, dialect);
+  }
+
+  static Request of(PartRequest message) {
+    byte[][] words =
+        message.getWordsList().stream().map(ByteString::toByteArray).toArray(byte[][]::new);
+    String user = message.hasUser() ? message.getUser() : null;
+    return new Request(message.getKind(), Args.of(words), user, message.getDialect());
+  }
+
+  PartRequest.Builder toMessage() {
+    PartRequest.Builder message = PartRequest.newBuilder().setKind(kind).setDialect(dialect);
+    for (int i = 0; i < args.count(); i++) {
+      message.addWords(
+          UnsafeByteOperations.unsafeWrap(args.array(), args.offset(i), args.length(i)));
+    }
+    return user == null ? message : message.setUser(user);
+  }
+
+  /** The name or alias of the index. */
+  String indexName() {
+    return args.bytes(concernsCursor() ? 2 : 1).toString();
+  }
+
+  boolean concernsCursor() {
+    return kind == Kind.READ_CURSOR || kind == Kind.DELETE_CURSOR;
+  }
+
+  PrefixCheck.Access access() {
+    return kind == Kind.DELETE_DOCUMENTS ? PrefixCheck.Access.WRITE : PrefixCheck.Access.READ;
+  }
+
+  /** Whether it counts in the query metrics. */
+  boolean isQuery() {
+    return kind == Kind.SEARCH || kind == Kind.AGGREGATE || kind == Kind.PROFILE;
+  }
+
+  /** RediSearch words this differently for each command, and clients compare the texts. */
+  CommandError noSuchIndex() {
+    return switch (kind) {
+      case INFO -> SearchErrors.of("Unknown index name");
+      case TAG_VALUES, DELETE_DOCUMENTS -> SearchErrors.of("Unknown Index name");
+      case READ_CURSOR -> SearchErrors.of("Cursor not found");
+      case DELETE_CURSOR -> SearchErrors.of("Cursor does not exist");
+      default -> new CommandError("No", "such index " + args.textToZero(1));
+    };
+  }
+}

@@ -1,0 +1,49 @@
+package io.engramdb.node.search;
+
+import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.command.ModuleInfo;
+import io.engramdb.node.engine.CatalogKind;
+import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.extension.ServerFeature;
+import io.engramdb.node.search.definitions.DefinitionCommands;
+import io.engramdb.node.search.definitions.Definitions;
+import io.engramdb.node.search.definitions.DropCommands;
+import io.engramdb.node.search.definitions.ParameterCommands;
+import io.engramdb.node.search.definitions.RefusedCommands;
+import io.engramdb.node.search.fanout.PartServer;
+import java.util.List;
+
+/** Registers the {@code FT.*} commands, the index definitions and each shard's indexes. */
+public final class SearchFeature implements ServerFeature {
+
+  /** RedisVL refuses versions below 20600. */
+  @Override
+  public ModuleInfo module() {
+    return new ModuleInfo("search", 21005);
+  }
+
+  @Override
+  public List<CommandFamily> commands(ValueLimits limits) {
+    return List.of(new DefinitionCommands(), new RefusedCommands());
+  }
+
+  @Override
+  public List<CatalogKind> catalogKinds() {
+    return Definitions.KINDS;
+  }
+
+  @Override
+  public List<CommandFamily> install(Host host) {
+    SearchNode node = SearchNode.create(host);
+    PartServer server =
+        new PartServer(node.client().ticker(), node.indexes()::memory, new ShardService(node));
+    server.serve(host.memberMessages());
+    server.serve(host.clusterMessages());
+    host.metrics().sources().add(node.metrics());
+    return List.of(
+        new ReadCommands(node),
+        new CursorCommands(node),
+        new DropCommands(new DocumentDeletion(node)),
+        new ParameterCommands(host.config().configuration()));
+  }
+}

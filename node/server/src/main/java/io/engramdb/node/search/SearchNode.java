@@ -1,0 +1,90 @@
+package io.engramdb.node.search;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.extension.ServerFeature;
+import io.engramdb.node.search.definitions.Definitions;
+import io.engramdb.node.search.definitions.SearchParameters;
+import io.engramdb.node.search.fanout.NodeTopology;
+import io.engramdb.node.search.fanout.PartClient;
+import io.engramdb.node.search.fanout.Ticker;
+import io.engramdb.node.search.live.ShardIndexes;
+import io.engramdb.node.search.model.QueryBudget;
+import io.engramdb.node.search.results.ReplyShape;
+import io.engramdb.node.shard.ShardState;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The components of search on one data node. Shard thread only. */
+record SearchNode(
+    ServerFeature.Host host,
+    Definitions definitions,
+    ShardIndexes indexes,
+    NodeCursors cursors,
+    SearchParameters parameters,
+    NodeTopology topology,
+    PartClient client,
+    SearchMetrics metrics) {
+
+  private static final byte[] GLIDE = Bytes.utf8("Glide").array();
+
+  /** Encoding and merging take well under a millisecond below this, less than changing threads. */
+  private static final long SMALL_RESULT_BYTES = 128 << 10;
+
+  static SearchNode create(ServerFeature.Host host) {
+    ShardIndexes indexes = ShardIndexes.install(host);
+    Definitions definitions =
+        Definitions.follow(host.shard().keyspaces().catalog(), indexes::define, indexes::drop);
+    NodeCursors cursors = new NodeCursors(host, definitions, indexes.memory());
+    PartClient client = new PartClient(new Ticker(host.scheduler()));
+    return new SearchNode(
+        host,
+        definitions,
+        indexes,
+        cursors,
+        new SearchParameters(host.config().configuration()),
+        new NodeTopology(host),
+        client,
+        new SearchMetrics(indexes, cursors, client));
+  }
+
+  ShardState state() {
+    return host.shard().state();
+  }
+
+  long timeoutMs(Operation<?> operation) {
+    return operation.timeoutMs() < 0 ? parameters.timeoutMs() : operation.timeoutMs();
+  }
+
+  /** A timeout of 0 means none. */
+  QueryBudget newBudget(long timeoutMs) {
+    return new QueryBudget(indexes.memory(), timeoutMs);
+  }
+
+  /** Computes on the query pool if the query holds much memory, and otherwise at once. */
+  <T> CompletableFuture<T> compute(QueryBudget budget, Supplier<T> work) {
+    return budget.reservedBytes() <= SMALL_RESULT_BYTES
+        ? CompletableFuture.supplyAsync(work, Runnable::run)
+        : CompletableFuture.supplyAsync(work, indexes.pool())
+            .whenCompleteAsync((_, _) -> {}, host.scheduler()::execute);
+  }
+
+  /** GLIDE speaks RESP3, but expects the arrays of valkey-search. */
+  ReplyShape shapeFor(ClientState reader, ReplyWriter reply) {
+    if (reply.protocol() == 2) {
+      return ReplyShape.ARRAYS;
+    }
+    return switch (parameters.resp3Replies()) {
+      case MAPS -> ReplyShape.MAPS;
+      case ARRAYS -> ReplyShape.ARRAYS;
+      case AUTO -> isGlide(reader.libraryName) ? ReplyShape.ARRAYS : ReplyShape.MAPS;
+    };
+  }
+
+  private static boolean isGlide(Bytes library) {
+    return library.length() >= GLIDE.length
+        && Arrays.equals(library.array(), 0, GLIDE.length, GLIDE, 0, GLIDE.length);
+  }
+}
