@@ -56,11 +56,6 @@ final class Dictionary {
     return order.start();
   }
 
-  /** A code that never decreases with the string. */
-  long orderCode(int id) {
-    return code(strings.require(id));
-  }
-
   /** The strings by id. Callers must not change them. */
   BytesColumn strings() {
     return strings;
@@ -85,7 +80,8 @@ final class Dictionary {
         && strings.compare(position.id(), string) == 0;
   }
 
-  private long code(byte[] string) {
+  /** A code that never decreases with the string. */
+  long code(byte[] string) {
     int skipped = commonPrefix.length;
     int side =
         Arrays.compareUnsigned(

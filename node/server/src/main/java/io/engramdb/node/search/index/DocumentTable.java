@@ -18,6 +18,9 @@ final class DocumentTable {
   private final DocumentSlots slots = new DocumentSlots();
   private final LongColumn versions = new LongColumn();
 
+  /** Settles most comparisons of keys without reading them. */
+  private final LongColumn keyCodes = new LongColumn();
+
   /** How the bits of a document's score differ from those of the default score. */
   private final LongColumn scores = new LongColumn();
 
@@ -40,6 +43,7 @@ final class DocumentTable {
     int document = keys.add(key.array());
     if (keys.size() > before) {
       all.add(document);
+      keyCodes.set(document, keys.code(key.array()));
       slots.add(document, slot);
     } else if (slots.slotOf(document) != slot) {
       slots.remove(document);
@@ -53,13 +57,29 @@ final class DocumentTable {
   void remove(int document) {
     keys.remove(document);
     all.remove(document);
+    keyCodes.set(document, 0);
     slots.remove(document);
     versions.set(document, 0);
     setScore(document, 0);
   }
 
-  Dictionary keys() {
-    return keys;
+  /** The position before the document with the least key. */
+  OrderedEntries.Cursor inKeyOrder() {
+    return keys.start();
+  }
+
+  /** A code that never decreases with the key. */
+  long keyCode(int document) {
+    return keyCodes.get(document);
+  }
+
+  int compareKeys(int document, int other, Meter meter) {
+    int order = Long.compare(keyCode(document), keyCode(other));
+    if (order != 0) {
+      return order;
+    }
+    meter.scanned(keys.strings().length(document));
+    return keys.strings().compare(document, other);
   }
 
   Bytes key(int document) {
@@ -113,6 +133,7 @@ final class DocumentTable {
     return keys.heapBytes()
         + all.heapBytes()
         + slots.heapBytes()
+        + keyCodes.heapBytes()
         + versions.heapBytes()
         + scores.heapBytes();
   }

@@ -34,12 +34,12 @@ record FieldValues(@Nullable Bytes hashValue, boolean shared, List<Json> matches
 
   private static final int SHOWN_BYTES = 128;
 
+  static FieldValues ofHash(Bytes value, boolean shared) {
+    return new FieldValues(value, shared, List.of());
+  }
+
   /** Returns null if the field is missing, which includes JSON null. */
-  static @Nullable FieldValues read(FieldReader reader, Content content, boolean sharesValues) {
-    if (content instanceof Content.Hash hash) {
-      Bytes value = hash.get(reader.identifier());
-      return value == null ? null : new FieldValues(value, sharesValues, List.of());
-    }
+  static @Nullable FieldValues ofPath(FieldReader reader, Content.Document content) {
     List<Json> matches = reader.matches(content, newPathLimit());
     long matchedBytes = 0;
     boolean present = false;
@@ -47,7 +47,7 @@ record FieldValues(@Nullable Bytes hashValue, boolean shared, List<Json> matches
       matchedBytes += match.textBytes();
       present |= match.type() != JsonType.NULL;
     }
-    if (matchedBytes > MAX_REPETITION * ((Content.Document) content).root().textBytes()) {
+    if (matchedBytes > MAX_REPETITION * content.root().textBytes()) {
       throw tooManyValues();
     }
     return present ? new FieldValues(null, false, matches) : null;

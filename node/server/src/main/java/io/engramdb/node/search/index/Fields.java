@@ -9,17 +9,20 @@ import io.engramdb.node.search.model.IndexDefinition.KeyType;
 import io.engramdb.node.search.vector.VectorIndex;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The indexes of a schema's fields, and for each the documents that lack the field. */
 final class Fields {
   /** A field's reader and its index without the columns. */
-  private static final int FIELD_BYTES = 160;
+  private static final int FIELD_BYTES = 240;
 
   private final FieldReader[] readers;
   private final FieldIndex[] indexes;
   private final IdSet[] missing;
+  private final Map<Bytes, List<Field>> byIdentifier = new HashMap<>();
   private final List<VectorField> vectorFields = new ArrayList<>();
 
   Fields(IndexDefinition definition) {
@@ -29,7 +32,9 @@ final class Fields {
     missing = new IdSet[count];
     for (Field field : definition.fields()) {
       FieldIndex index = newIndex(field, definition.keyType());
-      readers[field.number()] = FieldReader.of(definition.keyType(), field.identifier());
+      FieldReader reader = FieldReader.of(definition.keyType(), field.identifier());
+      readers[field.number()] = reader;
+      byIdentifier.computeIfAbsent(reader.identifier(), _ -> new ArrayList<>(1)).add(field);
       indexes[field.number()] = index;
       missing[field.number()] = new IdSet();
       if (index instanceof VectorField vectors) {
@@ -54,9 +59,10 @@ final class Fields {
 
   /** Returns a change for each field, or null if the document lacks it. Thread-safe. */
   FieldIndex.@Nullable Change[] prepare(Content content, boolean sharesValues) {
+    @Nullable FieldValues[] all = read(content, sharesValues);
     FieldIndex.@Nullable Change[] changes = new FieldIndex.Change[indexes.length];
     for (int i = 0; i < indexes.length; i++) {
-      FieldValues values = FieldValues.read(readers[i], content, sharesValues);
+      FieldValues values = all[i];
       changes[i] = values == null ? null : indexes[i].prepare(values);
     }
     return changes;
@@ -64,12 +70,33 @@ final class Fields {
 
   /** Thread-safe. */
   long estimateBytes(Content content, boolean sharesValues) {
+    @Nullable FieldValues[] all = read(content, sharesValues);
     long bytes = 0;
     for (int i = 0; i < indexes.length; i++) {
-      FieldValues values = FieldValues.read(readers[i], content, sharesValues);
+      FieldValues values = all[i];
       bytes += values == null ? Character.BYTES : indexes[i].estimateBytes(values);
     }
     return bytes;
+  }
+
+  /** The values by field number, null where the document lacks the field. */
+  private @Nullable FieldValues[] read(Content content, boolean sharesValues) {
+    @Nullable FieldValues[] values = new FieldValues[indexes.length];
+    switch (content) {
+      case Content.Hash hash -> {
+        for (int i = 0; i < hash.names().size(); i++) {
+          for (Field field : byIdentifier.getOrDefault(hash.names().get(i), List.of())) {
+            values[field.number()] = FieldValues.ofHash(hash.values().get(i), sharesValues);
+          }
+        }
+      }
+      case Content.Document document -> {
+        for (int i = 0; i < readers.length; i++) {
+          values[i] = FieldValues.ofPath(readers[i], document);
+        }
+      }
+    }
+    return values;
   }
 
   void put(int document, FieldIndex.@Nullable Change[] changes) {

@@ -11,6 +11,7 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** A GEO field. Documents are sorted by the text of their first place, as in RediSearch. */
 final class GeoField implements FieldIndex {
+  /** The assumed length of a place in a JSON array. */
   private static final int TEXT_BYTES_PER_VALUE = 12;
 
   private final CodedValues places;

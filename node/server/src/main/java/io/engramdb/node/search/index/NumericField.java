@@ -11,7 +11,7 @@ final class NumericField implements FieldIndex, SortKeys {
   /** Testing a candidate costs about as much as collecting this many entries. */
   private static final int ENTRIES_PER_TEST = 6;
 
-  /** A JSON array has a number at most once in this many bytes; assume a little more. */
+  /** The assumed length of a number in a JSON array, with its comma. */
   private static final int TEXT_BYTES_PER_VALUE = 4;
 
   private final CodedValues values;

@@ -119,7 +119,7 @@ final class Ranking {
       meter.reserve((long) Integer.BYTES * count);
       int[] first = new int[count];
       int found = 0;
-      OrderedEntries.Cursor at = table.keys().start();
+      OrderedEntries.Cursor at = table.inKeyOrder();
       for (long step = 0; step < maxWalkSteps() && at.hasEntry(); step++, at.advance()) {
         meter.step();
         if (matches.contains(at.id())) {
@@ -130,7 +130,7 @@ final class Ranking {
         }
       }
     }
-    return top(matches, count, table.keys()::orderCode, this::compareKeys).documents();
+    return top(matches, count, table::keyCode, this::compareKeys).documents();
   }
 
   /** Whether a walk over all documents in some order would probably meet enough matches early. */
@@ -155,9 +155,7 @@ final class Ranking {
   }
 
   private int compareKeys(int document, int other) {
-    BytesColumn keys = table.keys().strings();
-    meter.scanned(keys.length(document));
-    return keys.compare(document, other);
+    return table.compareKeys(document, other, meter);
   }
 
   private double score(int document) {

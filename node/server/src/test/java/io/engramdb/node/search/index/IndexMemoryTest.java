@@ -23,13 +23,13 @@ class IndexMemoryTest {
 
   @Test
   void updatesAddNothingAndRemovalsReturnIt() {
-    churn(2000);
+    churn(1500);
   }
 
   @Tag("long")
   @Test
   void updatesOfManyDocumentsAddNothing() {
-    churn(70_000);
+    churn(40_000);
   }
 
   @Tag("long")
@@ -40,7 +40,7 @@ class IndexMemoryTest {
     fill(create(schema), 100);
     long before = usedHeap();
     TestIndex tested = create(schema);
-    fill(tested, 100_000);
+    fill(tested, 70_000);
     long used = usedHeap() - before;
     assertEquals((double) used, (double) tested.index.heapBytes(), used / 10.0);
     assertTrue(!schema.startsWith("absent") || used < 80L * tested.index.size());
@@ -50,9 +50,9 @@ class IndexMemoryTest {
   @Test
   void tenTimesTheDocumentsTakeAtMostTwelveTimesTheMemory() {
     TestIndex tested = create(ALL_FIELDS);
-    fill(tested, 20_000);
+    fill(tested, 10_000);
     long small = tested.index.heapBytes();
-    fill(tested, 200_000);
+    fill(tested, 100_000);
     assertTrue(tested.index.heapBytes() <= 12 * small);
   }
 

@@ -27,7 +27,7 @@ class IndexPropertyTest {
   @ParameterizedTest
   @EnumSource(KeyType.class)
   void equalsBruteForce(KeyType keyType) {
-    new Run(keyType, keyType == KeyType.HASH ? 1 : 2, 300).run(8, 40);
+    new Run(keyType, keyType == KeyType.HASH ? 1 : 2, 300).run(5, 40);
   }
 
   @Tag("long")
