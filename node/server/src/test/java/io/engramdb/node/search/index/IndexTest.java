@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -229,6 +230,21 @@ class IndexTest {
     assertSame(
         SearchErrors.TIMEOUT,
         assertThrows(CommandError.class, () -> tested.index.select(few, null, budget)));
+  }
+
+  @Test
+  void aWideUnionLeavesTheIndexUnchanged() {
+    TestIndex tested = new TestIndex("i SCHEMA g TAG n NUMERIC");
+    for (int i = 0; i < 2000; i++) {
+      tested.putHash("k" + i, "g", "g" + i % 20, "n", i);
+    }
+    // Eight tags cover 800 documents, and 500 ranges add 300 others.
+    String query =
+        IntStream.range(0, 500)
+            .mapToObj(i -> "@g:{g" + i % 8 + "} | @n:[" + i + " " + i + "]")
+            .collect(Collectors.joining(" | "));
+    assertEquals(1100, tested.sorted("n", true, query).total());
+    assertEquals(100, tested.sorted("n", true, "@g:{g0}").total());
   }
 
   @Test
