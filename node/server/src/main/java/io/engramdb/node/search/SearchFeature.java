@@ -1,17 +1,21 @@
 package io.engramdb.node.search;
 
+import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.engine.CatalogKind;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.extension.ServerFeature;
+import io.engramdb.node.feature.AuxReader;
 import io.engramdb.node.search.definitions.DefinitionCommands;
 import io.engramdb.node.search.definitions.Definitions;
 import io.engramdb.node.search.definitions.DropCommands;
 import io.engramdb.node.search.definitions.ParameterCommands;
 import io.engramdb.node.search.definitions.RefusedCommands;
+import io.engramdb.node.search.definitions.SearchImport;
 import io.engramdb.node.search.fanout.PartServer;
 import java.util.List;
+import java.util.Map;
 
 /** Registers the {@code FT.*} commands, the index definitions and each shard's indexes. */
 public final class SearchFeature implements ServerFeature {
@@ -30,6 +34,21 @@ public final class SearchFeature implements ServerFeature {
   @Override
   public List<CatalogKind> catalogKinds() {
     return Definitions.KINDS;
+  }
+
+  @Override
+  public Map<String, AuxReader> auxReaders() {
+    return SearchImport.auxReaders();
+  }
+
+  @Override
+  public List<CommandError> replicatedErrors() {
+    return SearchImport.replicatedErrors();
+  }
+
+  @Override
+  public List<byte[][]> translateReplicated(byte[][] words, SourceModules modules) {
+    return SearchImport.translate(words, modules);
   }
 
   @Override
