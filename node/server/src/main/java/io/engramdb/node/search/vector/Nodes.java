@@ -83,6 +83,10 @@ final class Nodes {
     return listed;
   }
 
+  int codeBytes() {
+    return space.codeBytes();
+  }
+
   private Page page(int node) {
     int number = node >>> SHIFT;
     Page[] all = pages;

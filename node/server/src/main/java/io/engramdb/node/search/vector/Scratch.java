@@ -1,12 +1,15 @@
 package io.engramdb.node.search.vector;
 
+import org.jspecify.annotations.Nullable;
+
 /** A thread's working memory for all indexes. It refers to none of them. */
 final class Scratch {
   private static final ThreadLocal<Scratch> OF_THREAD = ThreadLocal.withInitial(Scratch::new);
-  private static final int CACHE_LINE_BYTES = 64;
 
-  /** The CPU's own prefetcher continues from there. */
-  private static final int PREFETCH_BYTES = 512;
+  /** Steps of up to a cache line. The CPU's own prefetcher continues from there. */
+  private static final int PREFETCH_STEPS = 7;
+
+  private static final int PREFETCH_BYTES = PREFETCH_STEPS * 62;
 
   final Marks visited = new Marks();
   final Marks rankedNodes = new Marks();
@@ -32,18 +35,26 @@ final class Scratch {
     return neighbours;
   }
 
-  /** Touches the codes of some nodes, so that their cache misses overlap. */
+  /** Touches a list of links that is likely to be read next. */
+  void prefetch(int @Nullable [] links) {
+    if (links != null) {
+      sink += links[links.length / 2];
+    }
+  }
+
+  /**
+   * Touches the first cache lines of some nodes' codes, so that the misses overlap. An inner loop,
+   * or a position that depends on the array's own length, would delay the loads.
+   */
   void prefetch(Nodes nodes, int[] ids, int count) {
+    int last = Math.min(nodes.codeBytes(), PREFETCH_BYTES) - 1;
+    int step = last / PREFETCH_STEPS;
     int sum = 0;
     for (int i = 0; i < count; i++) {
       byte[] code = nodes.code(ids[i]);
       if (code != null) {
-        int end = Math.min(code.length, PREFETCH_BYTES);
-        sum += code[end - 1];
-        // A counted loop would be unrolled, which costs more than its few iterations.
-        for (long at = CACHE_LINE_BYTES - 12; at < end; at += CACHE_LINE_BYTES) {
-          sum += code[(int) at];
-        }
+        sum += code[last] + code[last - step] + code[last - 2 * step] + code[last - 3 * step];
+        sum += code[last - 4 * step] + code[last - 5 * step] + code[last - 6 * step];
       }
     }
     sink += sum;

@@ -2,8 +2,10 @@ package io.engramdb.node.search.vector;
 
 import static jdk.incubator.vector.VectorOperators.ADD;
 import static jdk.incubator.vector.VectorOperators.ASHR;
+import static jdk.incubator.vector.VectorOperators.B2S;
 import static jdk.incubator.vector.VectorOperators.F2D;
 import static jdk.incubator.vector.VectorOperators.LSHL;
+import static jdk.incubator.vector.VectorOperators.XOR;
 
 import io.engramdb.node.search.model.FieldType.ElementType;
 import jdk.incubator.vector.ByteVector;
@@ -16,12 +18,15 @@ import jdk.incubator.vector.VectorSpecies;
 /** Kernels on the Vector API, for any vector width. Only {@link KernelChoice} may load this. */
 final class SimdKernels extends Kernels {
   private static final VectorSpecies<Byte> BYTES = ByteVector.SPECIES_PREFERRED;
+  private static final VectorSpecies<Short> SHORTS = BYTES.withLanes(short.class);
   private static final VectorSpecies<Integer> INTS = BYTES.withLanes(int.class);
   private static final VectorSpecies<Double> DOUBLES = BYTES.withLanes(double.class);
 
-  /** Holds as many floats as a full vector holds doubles. */
+  /** Becomes a full vector when its lanes are widened. */
   private static final VectorSpecies<Byte> HALF =
       BYTES.withShape(VectorShape.forBitSize(Math.max(64, BYTES.vectorBitSize() / 2)));
+
+  private static final int SHORT_BIAS = 0x8000;
 
   static int vectorBits() {
     return BYTES.vectorBitSize();
@@ -32,20 +37,24 @@ final class SimdKernels extends Kernels {
     return BYTES.length();
   }
 
-  /** Widens by shifts, which are cheaper than conversions. Two products fit in a short. */
+  /**
+   * Two products fit in a short. The shorts are summed in pairs, as ints: once whole, and once only
+   * the upper ones, from which the sum of the lower ones follows. Those are made unsigned first, so
+   * that they need no sign extension. Overflows cancel out.
+   */
   @Override
   int codeDot(byte[] a, byte[] b, int from) {
-    IntVector sums = IntVector.zero(INTS);
+    IntVector whole = IntVector.zero(INTS);
+    IntVector upper = whole;
     for (int i = from; i < a.length; i += BYTES.length()) {
-      ShortVector x = ByteVector.fromArray(BYTES, a, i).reinterpretAsShorts();
-      ShortVector y = ByteVector.fromArray(BYTES, b, i).reinterpretAsShorts();
-      ShortVector high = x.lanewise(ASHR, 8).mul(y.lanewise(ASHR, 8));
-      ShortVector low =
-          x.lanewise(LSHL, 8).lanewise(ASHR, 8).mul(y.lanewise(LSHL, 8).lanewise(ASHR, 8));
-      IntVector pairs = high.add(low).reinterpretAsInts();
-      sums = sums.add(pairs.lanewise(ASHR, 16).add(pairs.lanewise(LSHL, 16).lanewise(ASHR, 16)));
+      ShortVector first = shorts(a, i).mul(shorts(b, i));
+      ShortVector second = shorts(a, i + SHORTS.length()).mul(shorts(b, i + SHORTS.length()));
+      IntVector pairs = first.add(second).reinterpretAsInts().lanewise(XOR, SHORT_BIAS);
+      whole = whole.add(pairs);
+      upper = upper.add(pairs.lanewise(ASHR, Short.SIZE));
     }
-    return sums.reduceLanes(ADD);
+    int biased = whole.sub(upper.lanewise(LSHL, Short.SIZE)).add(upper).reduceLanes(ADD);
+    return biased - (a.length - from) / Integer.BYTES * SHORT_BIAS;
   }
 
   @Override
@@ -111,6 +120,10 @@ final class SimdKernels extends Kernels {
       bb += y * y;
     }
     return cosineOf(ab, aa, bb);
+  }
+
+  private static ShortVector shorts(byte[] code, int index) {
+    return (ShortVector) ByteVector.fromArray(HALF, code, index).convertShape(B2S, SHORTS, 0);
   }
 
   private static DoubleVector floats(byte[] blob, int index) {

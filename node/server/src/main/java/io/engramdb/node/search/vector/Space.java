@@ -50,11 +50,15 @@ final class Space {
     dimensions = type.dimensions();
     blobBytes = type.blobBytes();
     quantized = dimensions >= MIN_QUANTIZED_DIMENSIONS;
-    codeBytes = codeBytes(dimensions, kernels.codeAlignment());
+    codeBytes = quantized ? codeBytes(dimensions, kernels.codeAlignment()) : blobBytes;
   }
 
   private static int codeBytes(int dimensions, int alignment) {
     return HEADER_BYTES + Math.ceilDiv(dimensions, alignment) * alignment;
+  }
+
+  int codeBytes() {
+    return codeBytes;
   }
 
   static long codeHeapBytes(int dimensions, int alignment) {

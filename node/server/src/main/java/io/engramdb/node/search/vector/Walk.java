@@ -89,7 +89,9 @@ final class Walk {
     long nextCheck = visits + VISITS_PER_CHECK;
     long reserved = 0;
     while (frontier.size() > 0 && visits < end && !isOutsideBeam(frontier.get(0))) {
-      int count = collectUnvisited(Candidates.node(frontier.removeLeast()), offset);
+      int node = Candidates.node(frontier.removeLeast());
+      scratch.prefetch(nodes.links(Candidates.node(frontier.get(0))));
+      int count = collectUnvisited(node, offset);
       for (int i = 0; i < count; i++) {
         visit(neighbours[i]);
       }
