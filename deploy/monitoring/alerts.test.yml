@@ -438,3 +438,15 @@ tests:
         exp_samples:
           - {labels: '{alertname="EngramOutOfMemory", engram_cluster="shop", instance="a"}', value: 1}
           - {labels: '{alertname="EngramConnectionsHigh", engram_cluster="shop", instance="a"}', value: 1}
+
+  - name: a search index stays down; one that recovers does not count
+    interval: 1m
+    input_series:
+      - {series: 'up{engram_cluster="shop", instance="a"}', values: 1x70}
+      - {series: 'engram_search_failed_indexes{engram_cluster="shop", instance="a"}', values: 1x70}
+      - {series: 'engram_search_failed_indexes{engram_cluster="shop", instance="b"}', values: 0x4 1 0x60}
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="EngramSearchIndexFailed", engram_cluster="shop", instance="a"}', value: 1}

@@ -238,6 +238,14 @@ groups:
           summary: "The flash tier of {{ $labels.instance }} of {{ $labels.engram_cluster }} has no disk space."
           runbook: docs/runbook.md#engramflashdiskfull
 
+      - alert: EngramSearchIndexFailed
+        expr: max by (engram_cluster, instance) (max_over_time(engram_search_failed_indexes[2m])) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "A search index on {{ $labels.instance }} of {{ $labels.engram_cluster }} refuses queries."
+          runbook: docs/runbook.md#engramsearchindexfailed
+
       - alert: EngramOutOfMemory
         expr: |
           sum by (engram_cluster, instance) (rate(redis_errors_total{engram_cluster!="", err="OOM"}[3m])) > 0
