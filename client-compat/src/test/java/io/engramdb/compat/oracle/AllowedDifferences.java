@@ -241,7 +241,7 @@ final class AllowedDifferences {
           new Rule(
               "the built-in modules add commands to categories",
               command -> is(command, "ACL") && word(command, 1).equals("CAT"),
-              (redis, ours) -> sameWithout(redis, ours, "(json|bf)\\..*")),
+              (redis, ours) -> sameWithout(redis, ours, "(json|bf|ft)\\..*")),
           new Rule(
               "Redis promises no order of categories and libraries",
               command ->

@@ -1,0 +1,237 @@
+package io.engramdb.node.server;
+
+import static io.engramdb.node.server.EndpointCluster.check;
+import static io.engramdb.node.server.EndpointCluster.checkContains;
+import static io.engramdb.node.server.EndpointCluster.pipeline;
+import static io.engramdb.node.server.SearchReplies.cursor;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.node.net.RespSocket;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The reading commands of search on a lone server. */
+@NullMarked
+class SearchCommandsTest {
+  private static final String CAT = "FT.SEARCH i cat NOCONTENT";
+  private static final String FOUND_CAT = "*2|:1|$3|d:1|";
+  private static final String DENIED = "-NOPERM No permissions to access a key|";
+
+  private static LoneNode node;
+  private RespSocket client;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    node = new LoneNode(directory, "--metrics-port", "METRICS_PORT");
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    node.close();
+  }
+
+  @BeforeEach
+  void createIndex() throws IOException {
+    client = new RespSocket(node.port);
+    check(
+        client,
+        "FLUSHALL; FT.CREATE i PREFIX 1 d: SCHEMA t TEXT g TAG n NUMERIC SORTABLE;"
+            + " HSET d:1 t cat g a,b n 1; HSET d:2 t dog g b,c n 2; CONFIG RESETSTAT",
+        "+OK|+OK|:3|:3|+OK|");
+  }
+
+  @AfterEach
+  void queriesReturnTheirMemory() throws IOException {
+    client.close();
+    node.await("search", info -> "0".equals(info.get("search_query_memory_bytes")));
+  }
+
+  @Test
+  void aPipelineStaysInOrderAndSeesItsWritesAfterAHalfClose() throws IOException {
+    StringBuilder expected = new StringBuilder();
+    for (int i = 0; i < 30; i++) {
+      client.send("HSET d:n%d t new\r\nFT.SEARCH i new LIMIT 0 0\r\nPING\r\n".formatted(i));
+      expected.append(":1\r\n*1\r\n:").append(i + 1).append("\r\n+PONG\r\n");
+    }
+    client.send("CLIENT REPLY SKIP\r\n" + CAT + "\r\nFT.SEARCH i * LIMIT 0 0\r\n");
+    client.halfClose();
+    assertEquals(expected + "*1\r\n:32\r\n", client.rest());
+  }
+
+  @Test
+  void infoHasTheLayoutOfRediSearch() throws IOException {
+    check(
+        client,
+        "FT.CREATE j STOPWORDS 1 x SCHEMA t TEXT NOSTEM SORTABLE n NUMERIC SORTABLE"
+            + " v VECTOR HNSW 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2; HSET bad n x",
+        "+OK|:1|");
+    node.awaitReply("FT.INFO j", info -> info.contains("+indexing|:0|+percent_indexed|$1|1|"));
+    String vector =
+        "+identifier|+v|+attribute|+v|+type|+VECTOR|+algorithm|+HNSW|+data_type|+FLOAT32|+dim|:2|"
+            + "+distance_metric|+L2|+M|:16|+ef_construction|:200|";
+    checkContains(
+        client,
+        "FT.INFO j",
+        "+index_name|+j|+index_options|*0|"
+            + "+index_definition|*6|+key_type|+HASH|+prefixes|*1|+|+default_score|$1|1|"
+            + "+attributes|*3|"
+            + "*10|+identifier|+t|+attribute|+t|+type|+TEXT|+WEIGHT|$1|1|+SORTABLE|+NOSTEM|"
+            + "*8|+identifier|+n|+attribute|+n|+type|+NUMERIC|+SORTABLE|+UNF|"
+            + ("*18|" + vector + "+num_docs|:2|"));
+    checkContains(client, "FT.INFO j", "+last indexing error key|$3|bad|");
+    checkContains(client, "FT.INFO j", "+stopwords_list|*1|$1|x|");
+    checkContains(
+        client,
+        "HELLO 3; FT.INFO j",
+        "+index_definition|%3|+key_type|+HASH|+prefixes|*1|+|+default_score|,1|+attributes|*3|"
+            + "%5|+identifier|+t|+attribute|+t|+type|+TEXT|+WEIGHT|,1|+flags|*2|+SORTABLE|+NOSTEM|"
+            + "%4|+identifier|+n|+attribute|+n|+type|+NUMERIC|+flags|*2|+SORTABLE|+UNF|"
+            + ("%10|" + vector + "+flags|*0|+num_docs|:2|"));
+  }
+
+  @Test
+  void glideGetsArraysUnderResp3UnlessTheParameterDecides() throws IOException {
+    String commands = CAT + "; FT.AGGREGATE i cat LOAD 1 n; FT.TAGVALS i g; FT.INFO i";
+    String arrays = pipeline(client, commands);
+    checkContains(client, "HELLO 3", "search|$3|ver|:21005|");
+    String maps = pipeline(client, commands);
+    assertTrue(maps.startsWith("%5|+attributes|") && maps.contains("~3|$1|a|$1|b|$1|c|%"), maps);
+    check(client, "CLIENT SETINFO LIB-NAME GlideJS; " + commands, "+OK|" + arrays);
+    check(client, "CONFIG SET search-resp3-replies maps; " + commands, "+OK|" + maps);
+    check(client, "CONFIG SET search-resp3-replies auto", "+OK|");
+  }
+
+  @Test
+  void explainsAndProfiles() throws IOException {
+    checkContains(client, "FT.EXPLAIN i @g:{a}", "TAG:@g {");
+    checkContains(client, "FT.EXPLAINCLI i @g:{a}", "+TAG:@g {|");
+    checkContains(client, "FT.PROFILE i SEARCH LIMITED QUERY cat NOCONTENT", "*2|" + FOUND_CAT);
+    checkContains(client, "FT.PROFILE i AGGREGATE QUERY cat LOAD 1 n", "*2|$1|n|$1|1|*4|+Shards|");
+    check(
+        client,
+        "FT.PROFILE i x QUERY cat; FT.PROFILE i SEARCH LIMITED QUERY; FT.TAGVALS i n",
+        "-No `SEARCH` or `AGGREGATE` provided|-The QUERY keyword is expected|-Not a tag field|");
+  }
+
+  @Test
+  void onlyDatabaseZeroHasIndexes() throws IOException {
+    check(
+        client,
+        "FT.SEARCH x *; FT.INFO x; SELECT 1; FT.AGGREGATE i *; FT.CURSOR READ i 1",
+        "-No such index x|-Unknown index name|+OK|-No such index i|-Cursor not found|");
+  }
+
+  @Test
+  void transactionsAndScriptsSeeTheirOwnWrites() throws IOException {
+    check(
+        client,
+        "MULTI; HSET d:3 t zebra; FT.SEARCH i zebra NOCONTENT; FT.TAGVALS i g; EXEC",
+        "+OK|+QUEUED|+QUEUED|+QUEUED|*3|:1|*2|:1|$3|d:3|*3|$1|a|$1|b|$1|c|");
+    check(
+        client,
+        "EVAL \"redis.call('del','d:3') return redis.call('ft.search','i','zebra')\" 0",
+        "*1|:0|");
+    checkContains(client, "EVAL \"return redis.call('ft.info','i')\" 0", "+num_docs|:2|");
+  }
+
+  @Test
+  void cursorsPageAndClose() throws IOException {
+    String open = "FT.AGGREGATE i * SORTBY 1 @n WITHCURSOR COUNT 1";
+    long id = cursor(client.ask(open));
+    checkContains(client, "FT.CURSOR READ i " + id + " COUNT 5", "*2|$1|n|$1|2|:0|");
+    check(client, "FT.CURSOR READ i " + id, "-Cursor not found|");
+    id = cursor(client.ask(open));
+    check(client, "FT.CURSOR DEL i " + id + "; FT.CURSOR DEL i x", "+OK|-Bad cursor ID|");
+    assertTrue(cursor(client.ask(open)) > 0);
+    check(client, "FT.DROPINDEX i", "+OK|");
+  }
+
+  @Test
+  void dropWithDdDeletesOnlyDocuments() throws IOException {
+    check(client, "SET d:text 1; FT.DROPINDEX i DD; KEYS *; FT._LIST", "+OK|+OK|*1|$6|d:text|*0|");
+    check(client, "FT.CREATE i SCHEMA t TEXT; HSET h t x", "+OK|:1|");
+    check(client, "MULTI; FT.DROPINDEX i DD; EXEC; DBSIZE", "+OK|+QUEUED|*1|+OK|:1|");
+  }
+
+  @Test
+  void oneSelectorMustCoverTheCommandAndEveryPrefix() throws IOException {
+    check(client, "FT.CREATE two PREFIX 2 d: e: SCHEMA g TAG; ACL LOG RESET", "+OK|+OK|");
+    check(client, "ACL SETUSER u reset on nopass +@all ~d:* ~e:?*; AUTH u x", "+OK|+OK|");
+    check(client, CAT, FOUND_CAT);
+    for (String command :
+        List.of(
+            "FT.SEARCH two *",
+            "FT.AGGREGATE two *",
+            "FT.PROFILE two SEARCH QUERY *",
+            "FT.INFO two",
+            "FT.TAGVALS two g",
+            "FT.EXPLAIN two *",
+            "FT.CURSOR READ two 1",
+            "FT.DROPINDEX two DD")) {
+      check(client, command, DENIED);
+    }
+    checkContains(client, "ACL LOG 1", "count|:8|$6|reason|$3|key|");
+    checkContains(client, "MULTI; FT.INFO two; EXEC; ACL LOG 1", "multi|$6|object|$3|e:*|");
+    for (String rules : List.of("(+@search ~e:*)", "(+get ~*)", "(+@search %W~*)")) {
+      check(client, "ACL SETUSER u " + rules + "; FT.INFO two", "+OK|" + DENIED);
+    }
+    check(
+        client,
+        "ACL SETUSER u clearselectors (+@search %R~[de]:*); FT.SEARCH two * LIMIT 0 0; FT.DROPINDEX"
+            + " two DD",
+        "+OK|*1|:2|" + DENIED);
+    checkContains(client, "ACL SETUSER u -@search clearselectors; " + CAT, "'ft.search' command");
+  }
+
+  @Test
+  void statisticsShowTheTrueOutcome() throws IOException {
+    check(client, "CONFIG SET slowlog-log-slower-than 0; " + CAT, "+OK|" + FOUND_CAT);
+    checkContains(client, "SLOWLOG GET 1", "*4|$9|FT.SEARCH|$1|i|$3|cat|");
+    checkContains(client, "CONFIG SET slowlog-log-slower-than 10000; FT.SEARCH i (", "-Syntax");
+    String calls = String.valueOf(node.info("commandstats").get("cmdstat_ft.search"));
+    assertTrue(calls.startsWith("calls=2,") && calls.endsWith("failed_calls=1"), calls);
+    assertEquals("count=1", node.info("errorstats").get("errorstat_Syntax"));
+    Map<String, String> search = node.info("search");
+    assertEquals("2", search.get("search_queries"));
+    assertEquals("1", search.get("search_query_errors"));
+    assertEquals("2", search.get("search_documents"));
+    URI page = URI.create("http://127.0.0.1:" + node.metricsPort + "/metrics");
+    try (InputStream in = page.toURL().openStream()) {
+      String metrics = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      assertTrue(metrics.contains("\nengram_search_indexes 1.0\n"));
+      assertTrue(metrics.contains("\nengram_search_query_duration_seconds_count 2\n"));
+    }
+  }
+
+  @Test
+  void resultsAreNotTracked() throws IOException {
+    checkContains(client, "HELLO 3; CLIENT TRACKING ON; FT.SEARCH i cat", "d:1");
+    assertEquals(":0|", node.client.ask("HSET d:1 t dog"));
+    check(client, "PING", "+PONG|");
+  }
+
+  @Test
+  void theOutputLimitApplies() throws IOException {
+    client.send(SearchReplies.encode(SearchReplies.words("HSET", "d:1", "x", "x".repeat(200_000))));
+    assertEquals(":1|", client.reply());
+    String limit = "CONFIG SET client-output-buffer-limit \"normal %d 0 0\"";
+    check(client, limit.formatted(100_000) + "; " + CAT, "+OK|" + FOUND_CAT);
+    assertThrows(IOException.class, () -> client.ask("FT.SEARCH i cat"));
+    assertFalse(node.client.ask(limit.formatted(0)).startsWith("-"));
+  }
+}
