@@ -19,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
@@ -184,6 +186,24 @@ class SearchResourcesTest {
         "EVAL", "for _, k in ipairs(redis.call('keys', '[ab]*')) do redis.call('del', k) end", "0");
     search.await(() -> !search.gauges(primary).failed());
     assertEquals(1500, search.rows(primary).size());
+  }
+
+  @Test
+  void aLargeTextIsIndexedUnlessItsDistinctWordsWouldExhaustTheHeap() {
+    primary.limitHeap(16 << 20);
+    search.start();
+    search.define(SearchWorld.SCHEMA);
+    search.call("HSET", "d:prose", "n", "1", "t", "some words again ".repeat(20_000));
+    assertEquals(List.of("d:prose=1"), search.rows(primary));
+
+    String distinct =
+        IntStream.range(0, 40_000).mapToObj(i -> "w" + i).collect(Collectors.joining(" "));
+    search.call("HSET", "d:distinct", "n", "2", "t", distinct);
+    CommandError error = (CommandError) search.failure(search.search(primary, search.all()));
+    assertEquals("OOM", error.code());
+    search.call("DEL", "d:distinct");
+    search.await(() -> !search.gauges(primary).failed());
+    assertEquals(List.of("d:prose=1"), search.rows(primary));
   }
 
   @Test

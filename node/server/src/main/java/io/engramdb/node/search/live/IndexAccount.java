@@ -2,6 +2,7 @@ package io.engramdb.node.search.live;
 
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.search.model.Content;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts one build of an index as data. Until the index thread reports the true size, each added or
@@ -18,9 +19,9 @@ final class IndexAccount {
   /** The weight of the older documents in the average. */
   private static final int SMOOTHING = 8;
 
-  /** An estimate costs the shard thread time, so smaller documents get one only now and then. */
-  private static final long LARGE_DOCUMENT_BYTES = 64 << 10;
+  private static final int BATCHES_PER_QUEUE = 8;
 
+  /** An estimate costs the shard thread time, so only one in this many documents gets one. */
   private static final int SAMPLE_INTERVAL = 16;
 
   private final LiveContext context;
@@ -52,33 +53,36 @@ final class IndexAccount {
     return changes - shared.progress().version().totals().changes();
   }
 
-  long chargedBytes() {
-    return chargedBytes;
+  /** Whether the index must go, because the data leave it no room. */
+  boolean isTooLarge() {
+    return chargedBytes > shared.limits().indexBytes();
   }
 
   Batch.Totals totals() {
     return new Batch.Totals(changes, queuedBytes, growthBytes);
   }
 
-  void queued(long bytes) {
-    changes++;
-    queuedBytes += bytes;
+  /** The total of queued bytes at which a batch that begins now should end. */
+  long endOfBatch() {
+    return queuedBytes + queueLimitBytes() / BATCHES_PER_QUEUE;
   }
 
-  /** Returns false if indexing the document could exhaust the heap. Updates the average. */
-  boolean admits(DocumentCopy copy) {
-    if (copy.sizeBytes() < LARGE_DOCUMENT_BYTES
-        && estimatedDocumentBytes > 0
-        && ++unsampled < SAMPLE_INTERVAL) {
-      return true;
+  boolean isBefore(long totalBytes) {
+    return queuedBytes < totalBytes;
+  }
+
+  /** Counts a change, and now and then takes its document into the average. */
+  void queued(long ownBytes, @Nullable DocumentCopy copy) {
+    changes++;
+    queuedBytes += ownBytes + (copy == null ? 0 : copy.sizeBytes());
+    if (copy != null && (estimatedDocumentBytes == 0 || ++unsampled == SAMPLE_INTERVAL)) {
+      unsampled = 0;
+      Content content = copy.isCold() ? null : copy.read();
+      boolean shares = copy.sharesValues() && !context.thread().hasFlashTier;
+      long bytes = content == null ? copy.sizeBytes() : shared.index.estimateBytes(content, shares);
+      estimatedDocumentBytes +=
+          estimatedDocumentBytes == 0 ? bytes : (bytes - estimatedDocumentBytes) / SMOOTHING;
     }
-    unsampled = 0;
-    Content content = copy.isCold() ? null : copy.read();
-    boolean shares = copy.sharesValues() && !context.thread().hasFlashTier;
-    long bytes = content == null ? copy.sizeBytes() : shared.index.estimateBytes(content, shares);
-    estimatedDocumentBytes +=
-        estimatedDocumentBytes == 0 ? bytes : (bytes - estimatedDocumentBytes) / SMOOTHING;
-    return bytes < LARGE_DOCUMENT_BYTES || bytes <= context.memory().workingBytes() / 2;
   }
 
   /** Expects that many more documents, or fewer. */
@@ -93,13 +97,18 @@ final class IndexAccount {
     charge(Math.max(0, chargedBytes + documents * documentBytes));
   }
 
-  /** Replaces the estimates for what has been applied. */
+  /** Replaces the estimates for what has been applied, and sets the index thread's limits. */
   void update() {
     SharedIndex.Progress progress = shared.progress();
     Batch.Totals applied = progress.version().totals();
     // Beyond its limit, the queue holds large values that it shares with the keyspace.
     long queueBytes = Math.min(queuedBytes - applied.queuedBytes(), queueLimitBytes());
     charge(Math.max(0, progress.heapBytes() + growthBytes - applied.growthBytes()) + queueBytes);
+    long overdraftBytes = context.memory().overdraftBytes();
+    // Dropping a small index would not help a full heap.
+    long maxBytes = Math.max(overdraftBytes / 4, chargedBytes + overdraftBytes - excessBytes());
+    shared.limit(
+        new SharedIndex.Limits(maxBytes, context.memory().workingBytes(), queueLimitBytes() / 4));
   }
 
   void close() {

@@ -42,6 +42,9 @@ final class IndexFeed implements HeldKeys.Throttle {
   /** The objects that carry one change, or one noted key. */
   private static final int CHANGE_BYTES = 128;
 
+  /** A map never shrinks, so one that has held more keys is replaced. */
+  private static final int SMALL_MAP_KEYS = 1024;
+
   private static final long WALK_SLICE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
   private static final int WALK_STEPS_PER_CLOCK = 16;
 
@@ -64,7 +67,6 @@ final class IndexFeed implements HeldKeys.Throttle {
   private boolean walking;
   private long cursor;
   private boolean throttling;
-  private boolean documentTooLarge;
 
   /**
    * Starts a build.
@@ -81,7 +83,8 @@ final class IndexFeed implements HeldKeys.Throttle {
     needs = shared.index.needs();
     walking = walks;
     Runnable notifyShard = () -> context.scheduler().execute(onProgress);
-    thread.add(new IndexWriter(shared, thread, notifyShard, context.memory().workingBytes() / 2));
+    account.update();
+    thread.add(new IndexWriter(shared, thread, notifyShard));
     if (!walks) {
       offer(List.of(), false, false, true);
     }
@@ -147,11 +150,26 @@ final class IndexFeed implements HeldKeys.Throttle {
       return true;
     }
     // Writers stop at the limit, so the rest suffices for the record that they have begun.
-    long maxBytes = 2 * account.queueLimitBytes();
+    long endBytes =
+        account.totals().queuedBytes() + 2 * account.queueLimitBytes() - account.queuedBytes();
     int notedBefore = noted.size();
-    List<Batch.Change> changes = new ArrayList<>();
     Iterator<Map.Entry<Bytes, Boolean>> each = noted.entrySet().iterator();
-    while (each.hasNext() && account.queuedBytes() < maxBytes && !documentTooLarge) {
+    do {
+      List<Batch.Change> changes = takeNoted(each, Math.min(endBytes, account.endOfBatch()));
+      if (!changes.isEmpty() || (noted.isEmpty() && !inTransaction && !newest.complete())) {
+        offer(changes, inTransaction, context.shard().state().leads(), false);
+        recent.add(newest.number(), changes);
+      }
+    } while (each.hasNext() && account.isBefore(endBytes));
+    if (noted.isEmpty() && notedBefore > SMALL_MAP_KEYS) {
+      noted = new LinkedHashMap<>();
+    }
+    return noted.isEmpty();
+  }
+
+  private List<Batch.Change> takeNoted(Iterator<Map.Entry<Bytes, Boolean>> each, long endBytes) {
+    List<Batch.Change> changes = new ArrayList<>();
+    while (each.hasNext() && account.isBefore(endBytes)) {
       Map.Entry<Bytes, Boolean> next = each.next();
       Entry entry = documents.find(next.getKey());
       if (entry != null || next.getValue()) {
@@ -159,32 +177,13 @@ final class IndexFeed implements HeldKeys.Throttle {
       }
       each.remove();
     }
-    boolean all = noted.isEmpty() && !documentTooLarge;
-    if (!changes.isEmpty() || (all && !inTransaction && !newest.complete())) {
-      offer(changes, inTransaction, context.shard().state().leads(), false);
-      recent.add(newest.number(), changes);
-    }
-    if (noted.isEmpty() && notedBefore > 1024) {
-      noted = new LinkedHashMap<>();
-    }
-    return all;
+    return changes;
   }
 
   private Batch.Change copy(Bytes key, @Nullable Entry entry) {
     DocumentCopy copy = entry == null ? null : documents.copy(entry, needs);
-    account.queued(CHANGE_BYTES + key.length() + (copy == null ? 0 : copy.sizeBytes()));
-    if (copy != null && !account.admits(copy)) {
-      // No later batch is complete, so no query sees that the document is missing.
-      documentTooLarge = true;
-      copy.close();
-      copy = null;
-    }
+    account.queued(CHANGE_BYTES + key.length(), copy);
     return new Batch.Change(key, copy == null ? 0 : documents.slotOf(key), copy);
-  }
-
-  /** Whether the build must end, because indexing one of its documents could exhaust the heap. */
-  boolean hasTooLargeDocument() {
-    return documentTooLarge;
   }
 
   private void offer(
@@ -194,7 +193,7 @@ final class IndexFeed implements HeldKeys.Throttle {
     newest =
         new Batch.Version(
             newest.number() + 1,
-            !inTransaction && noted.isEmpty() && !documentTooLarge,
+            !inTransaction && noted.isEmpty(),
             leads ? shard.pipeline().epoch() : 0,
             leads ? shard.leaseKeeper().readPoint().newest() : 0,
             account.totals());
@@ -214,14 +213,13 @@ final class IndexFeed implements HeldKeys.Throttle {
   /** Whether the walk may take a slice. It leaves half of the queue to writers. */
   boolean mayWalk() {
     return walking
-        && !documentTooLarge
-        && account.queuedBytes() < account.queueLimitBytes() / 4
+        && account.queuedBytes() < account.queueLimitBytes() / 8 * 3
         && account.excessBytes() <= 0;
   }
 
   /** Queues a slice of the existing keys. Those that change later are noted like any other. */
   void walk(boolean inTransaction) {
-    long maxBytes = account.queueLimitBytes() / 2;
+    long endBytes = account.endOfBatch();
     long endNanos = context.scheduler().nanoTime() + WALK_SLICE_NANOS;
     List<Batch.Change> changes = new ArrayList<>();
     Consumer<Entry> visitor = entry -> changes.add(copy(Bytes.wrap(entry.key()), entry));
@@ -229,7 +227,7 @@ final class IndexFeed implements HeldKeys.Throttle {
     do {
       cursor = documents.scan(cursor, visitor);
     } while (cursor != 0
-        && account.queuedBytes() < maxBytes
+        && account.isBefore(endBytes)
         && (++steps % WALK_STEPS_PER_CLOCK != 0 || context.scheduler().nanoTime() - endNanos < 0));
     walking = cursor != 0;
     account.expect(changes.size());

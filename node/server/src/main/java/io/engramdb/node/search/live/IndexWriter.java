@@ -1,5 +1,6 @@
 package io.engramdb.node.search.live;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.search.index.Index;
 import io.engramdb.node.search.index.IndexStatistics;
 import io.engramdb.node.search.index.PreparedDocument;
@@ -42,7 +43,6 @@ final class IndexWriter {
   private final Index index;
   private final IndexThread thread;
   private final Runnable notifyShard;
-  private final long maxGraphBytes;
   private final ArrayDeque<Prepared> prepared = new ArrayDeque<>();
   private Batch.Version applied = Batch.Version.NONE;
   private boolean opened;
@@ -62,13 +62,11 @@ final class IndexWriter {
    * Creates the writer on the shard thread.
    *
    * @param notifyShard reports progress that the shard waits for, or a failure
-   * @param maxGraphBytes the largest saved graph that memory has room for
    */
-  IndexWriter(SharedIndex shared, IndexThread thread, Runnable notifyShard, long maxGraphBytes) {
+  IndexWriter(SharedIndex shared, IndexThread thread, Runnable notifyShard) {
     this.shared = shared;
     this.thread = thread;
     this.notifyShard = notifyShard;
-    this.maxGraphBytes = maxGraphBytes;
     index = shared.index;
   }
 
@@ -88,16 +86,18 @@ final class IndexWriter {
     }
     try {
       return work.getAsBoolean();
+    } catch (MemoryBudget.Exceeded e) {
+      shared.fail(SharedIndex.Failure.NO_MEMORY);
     } catch (RuntimeException | Error e) {
       LOG.error("Index {} has failed and will be rebuilt", name(), e);
-      shared.fail();
+      shared.fail(SharedIndex.Failure.FAULT);
       if (!backfilled) {
         // The file may be the cause.
         thread.files.delete(index.definition().id());
       }
-      notifyShard.run();
-      return false;
     }
+    notifyShard.run();
+    return false;
   }
 
   private String name() {
@@ -108,7 +108,7 @@ final class IndexWriter {
     if (opened) {
       return false;
     }
-    thread.files.load(index, maxGraphBytes);
+    thread.files.load(index, shared.limits().workingBytes() / 2);
     opened = true;
     return true;
   }
@@ -120,7 +120,7 @@ final class IndexWriter {
       applyPrepared();
       return true;
     }
-    Batch batch = shared.poll();
+    Batch batch = mayPrepare() ? shared.poll() : null;
     if (batch == null) {
       return false;
     }
@@ -132,14 +132,27 @@ final class IndexWriter {
     return true;
   }
 
+  /** Parsed documents take much more memory than their copies. */
+  private boolean mayPrepare() {
+    return prepared.isEmpty()
+        || prepared.getLast().batch().version().totals().queuedBytes()
+                - applied.totals().queuedBytes()
+            < shared.limits().preparedBytes();
+  }
+
   private @Nullable PreparedDocument prepare(Batch.Change change) {
     DocumentCopy copy = change.document();
     Content content = copy == null ? null : copy.read();
     if (copy == null || content == null) {
       return null;
     }
-    PreparedDocument document =
-        index.prepare(change.key(), content, copy.sharesValues() && !thread.hasFlashTier);
+    boolean shares = copy.sharesValues() && !thread.hasFlashTier;
+    long roomBytes = shared.limits().workingBytes() / 4 * 3;
+    if (!DocumentCost.fits(index, content, copy.sizeBytes(), shares, roomBytes)) {
+      LOG.warn("Index {} has no room for the key {}", name(), FailureLog.printable(change.key()));
+      throw MemoryBudget.Exceeded.permanently();
+    }
+    PreparedDocument document = index.prepare(change.key(), content, shares);
     IndexStatistics.Failure failure = document.failure();
     if (failure != null) {
       thread.failures.excluded(index.definition().name(), change.key(), failure.message());
@@ -176,8 +189,13 @@ final class IndexWriter {
       index.finishLoading();
       backfilled = true;
     }
-    int added = index.unlinkedCount() - unlinkedBefore;
-    inherited += Math.max(0, batch.paced() ? added - MAX_BACKLOG : added);
+    if (!batch.paced()) {
+      inherited += Math.max(0, index.unlinkedCount() - unlinkedBefore);
+    }
+    if (index.heapBytes() > shared.limits().indexBytes()) {
+      // The shard's estimates were too low.
+      throw MemoryBudget.Exceeded.permanently();
+    }
     applied = batch.version();
   }
 

@@ -1,6 +1,7 @@
 package io.engramdb.node.search.live;
 
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.engine.EvictionPolicy;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.shard.ShardState;
 import java.util.LinkedHashSet;
@@ -158,12 +159,10 @@ final class LiveIndex {
   /** Updates the memory account, and ends a build that cannot go on. Returns whether it stands. */
   boolean check(IndexFeed current) {
     current.account.update();
-    long excessBytes = current.account.excessBytes();
-    long overdraftBytes = context.memory().overdraftBytes();
-    if (current.shared.hasFailed()) {
+    SharedIndex.Failure cause = current.shared.failure();
+    if (cause == SharedIndex.Failure.FAULT) {
       fail(FAULT);
-    } else if (current.hasTooLargeDocument()
-        || (excessBytes > overdraftBytes && current.account.chargedBytes() > overdraftBytes / 4)) {
+    } else if (cause == SharedIndex.Failure.NO_MEMORY || current.account.isTooLarge()) {
       failForMemory();
     } else if (current.notedCount() > context.database().size() + SPARE_NOTED_KEYS) {
       reset(SharedIndex.Ending.SAVE_GRAPHS);
@@ -245,7 +244,10 @@ final class LiveIndex {
       return waited;
     }
     long freedBytes = last.usedBytes() - context.keyspaces().usedBytes();
-    return freedBytes > last.usedBytes() / SHRINK_DIVISOR || (waited && freedBytes > 0);
+    boolean yields =
+        context.keyspaces().access().policy != EvictionPolicy.NOEVICTION
+            || context.shard().tier() != null;
+    return freedBytes > last.usedBytes() / SHRINK_DIVISOR || (waited && (freedBytes > 0 || yields));
   }
 
   IndexGauges gauges() {

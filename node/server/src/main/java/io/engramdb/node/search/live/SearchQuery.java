@@ -36,9 +36,14 @@ final class SearchQuery<P> extends LiveQuery<SearchQuery.Found<P>, P> {
    *
    * @param hits the remaining ones
    * @param part null unless none remain
+   * @param reservedBytes what the budget gained meanwhile
    */
   record Found<P>(
-      SearchJob.PartBuilder<P> builder, List<Hit> hits, Set<Bytes> keys, @Nullable P part) {}
+      SearchJob.PartBuilder<P> builder,
+      List<Hit> hits,
+      Set<Bytes> keys,
+      @Nullable P part,
+      long reservedBytes) {}
 
   private final SearchJob<P, ?> job;
   private boolean savesChanges;
@@ -74,6 +79,7 @@ final class SearchQuery<P> extends LiveQuery<SearchQuery.Found<P>, P> {
 
   @Override
   Supplier<Found<P>> select(Index locked, @Nullable SlotSet visible) {
+    long reservedBefore = budget.reservedBytes();
     Hits hits = locked.select(job.selection(), visible, budget);
     return () -> {
       SearchJob.PartBuilder<P> builder = job.newPart(hits.total(), budget);
@@ -81,7 +87,8 @@ final class SearchQuery<P> extends LiveQuery<SearchQuery.Found<P>, P> {
       budget.reserve((long) KEY_BYTES * rest.size());
       Set<Bytes> keys = HashSet.newHashSet(rest.size());
       rest.forEach(hit -> keys.add(hit.key()));
-      return new Found<>(builder, rest, keys, rest.isEmpty() ? builder.build() : null);
+      P part = rest.isEmpty() ? builder.build() : null;
+      return new Found<>(builder, rest, keys, part, budget.reservedBytes() - reservedBefore);
     };
   }
 
@@ -93,7 +100,7 @@ final class SearchQuery<P> extends LiveQuery<SearchQuery.Found<P>, P> {
     }
     if (!savesChanges && attempt.feed().hasChangedSince(version, found.keys())) {
       savesChanges = true;
-      budget.release((long) KEY_BYTES * found.keys().size());
+      budget.release(Math.max(0, found.reservedBytes()));
       start();
       return;
     }

@@ -37,6 +37,21 @@ final class SharedIndex {
   record Progress(
       Batch.Version version, long documents, long heapBytes, int unlinked, int backlog) {}
 
+  /**
+   * The memory that the index thread may use, as the shard thread last saw it.
+   *
+   * @param indexBytes the size at which the build fails
+   * @param workingBytes the heap that data leave to everything else
+   * @param preparedBytes how much of the queue may be parsed ahead
+   */
+  record Limits(long indexBytes, long workingBytes, long preparedBytes) {}
+
+  /** Why the index thread has given up. */
+  enum Failure {
+    NO_MEMORY,
+    FAULT
+  }
+
   /** What becomes of the saved graphs when a build ends. */
   enum Ending {
     SAVE_GRAPHS,
@@ -57,7 +72,8 @@ final class SharedIndex {
   private final AtomicBoolean progressAwaited = new AtomicBoolean();
   private volatile Progress progress = new Progress(Batch.Version.NONE, 0, 0, 0, 0);
   private volatile @Nullable Ending ending;
-  private volatile boolean failed;
+  private volatile @Nullable Failure failure;
+  private volatile Limits limits = new Limits(0, 0, 0);
 
   // Guarded by this. Readers wait in the order of their versions.
   private final ArrayDeque<Reader> waiting = new ArrayDeque<>();
@@ -88,7 +104,15 @@ final class SharedIndex {
   }
 
   boolean hasFailed() {
-    return failed;
+    return failure != null;
+  }
+
+  @Nullable Failure failure() {
+    return failure;
+  }
+
+  void limit(Limits newest) {
+    limits = newest;
   }
 
   /** Ends the build. No batch may follow. */
@@ -104,7 +128,7 @@ final class SharedIndex {
    */
   synchronized CompletableFuture<Batch.Version> acquire(long number, Access access) {
     Reader reader = new Reader(number, access, new CompletableFuture<>());
-    if (failed || ending != null) {
+    if (hasFailed() || ending != null) {
       reader.granted().cancel(false);
     } else if (!writing && reader.accepts(applied)) {
       readers++;
@@ -116,6 +140,10 @@ final class SharedIndex {
   }
 
   // --- any thread
+
+  Limits limits() {
+    return limits;
+  }
 
   void release() {
     boolean wakes;
@@ -155,8 +183,8 @@ final class SharedIndex {
   }
 
   /** Nobody reads the index from now on, because it may be wrong. */
-  void fail() {
-    failed = true;
+  void fail(Failure cause) {
+    failure = cause;
     refuseReaders();
   }
 

@@ -4,7 +4,7 @@ import io.engramdb.node.base.Bytes;
 import java.util.Arrays;
 
 /** Splits text into words, removes their escapes and folds their case. */
-final class Tokenizer {
+public final class Tokenizer {
   private static final boolean[] SEPARATORS = new boolean[256];
 
   static {
@@ -19,7 +19,7 @@ final class Tokenizer {
   private int start;
   private int end;
 
-  Tokenizer(Bytes text) {
+  public Tokenizer(Bytes text) {
     this.text = text.array();
   }
 
@@ -28,7 +28,7 @@ final class Tokenizer {
   }
 
   /** Moves to the next word, if there is one. */
-  boolean next() {
+  public boolean next() {
     int offset = end;
     while (offset < text.length && isSeparator(text[offset])) {
       offset++;
@@ -51,7 +51,7 @@ final class Tokenizer {
   }
 
   /** Returns a copy of the current word. */
-  Bytes word() {
+  public Bytes word() {
     return Bytes.copy(word, 0, length);
   }
 
