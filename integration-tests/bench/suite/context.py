@@ -13,6 +13,7 @@ from typing import TypeVar
 from .clients import Load, RedisBenchmark, Sample
 from .lines import Line, Target, compare
 from .processes import BenchError
+from .recorded import RecordedLoad
 from .servers import Server
 from .sizes import Sizes
 
@@ -35,7 +36,7 @@ class Side:
     """A server and the load that it gets."""
 
     server: Server
-    load: RedisBenchmark | Load
+    load: RedisBenchmark | Load | RecordedLoad
 
 
 class Context(contextlib.ExitStack):

@@ -11,6 +11,8 @@ from .endpoint import endpoint
 from .flash import flash
 from .hashes import hashes
 from .moves import moves
+from .text import text
+from .vectors import vectors
 from .workloads import distant_zones, one_node, three_zones, tls
 
 
@@ -33,6 +35,8 @@ ROWS = [
     Row("single", "one data node, log on tmpfs, vs Redis without persistence", single.volatile),
     Row("types", "the same, other commands at pipeline 16", single.types),
     Row("json", "JSON commands vs our own GET and SET: CPU time; memory", documents),
+    Row("vectors", "vector search vs the vector sets of Redis; restart, updates", vectors),
+    Row("text", "text search vs RediSearch 1.2", text),
     Row("durable", "one data node with fsync vs Redis appendfsync always", single.durable),
     Row("zones", "three zones vs Redis without persistence", replicated.volatile),
     Row("etcd", "three zones vs three nodes of etcd", replicated.etcd, ("etcd", "etcdctl")),
