@@ -45,6 +45,7 @@ class LayeringTest {
 
   private static final List<String> RATIS = List.of("org.apache.ratis.");
   private static final List<String> PROTOBUF = List.of("com.google.protobuf.");
+  private static final List<String> BITMAPS = List.of("org.roaringbitmap.");
   private static final List<String> NETTY = List.of("io.netty.");
 
   /** Our packages that a package may import. A package that is missing here fails the test. */
@@ -61,9 +62,19 @@ class LayeringTest {
           Map.entry("node.config", List.of("snapshot.objects")),
           Map.entry("node.command", engine()),
           Map.entry("node.bloom", with(engine(), "node.command", "node.feature")),
-          Map.entry("node.feature", with(engine(), "node.command")),
+          Map.entry("node.feature", with(engine(), "node.command", "snapshot.rdb")),
           Map.entry(
-              "node.extension", List.of("node.command", "node.feature", "node.peer", "node.shard")),
+              "node.extension",
+              List.of(
+                  "node.checkpoint",
+                  "node.cluster",
+                  "node.command",
+                  "node.config",
+                  "node.feature",
+                  "node.metrics",
+                  "node.peer",
+                  "node.security",
+                  "node.shard")),
           Map.entry("node.json", with(engine(), "node.command", "node.commands", "node.feature")),
           Map.entry("node.metrics", List.of("node.command")),
           Map.entry("node.rdb", with(engine(), "snapshot.rdb", "snapshot.tool")),
@@ -264,6 +275,105 @@ class LayeringTest {
                   "node.security",
                   "node.session",
                   "node.shard")),
+          Map.entry("node.search.model", List.of("node.command", "node.json")),
+          Map.entry(
+              "node.search.expression",
+              List.of("node.command", "node.engine.value", "node.search.model")),
+          Map.entry("node.search.text", List.of("node.command", "node.search.model")),
+          Map.entry("node.search.vector", List.of("node.command", "node.search.model")),
+          Map.entry(
+              "node.search.schema",
+              List.of("node.command", "node.json", "node.search.expression", "node.search.model")),
+          Map.entry(
+              "node.search.index",
+              List.of(
+                  "node.command",
+                  "node.engine.value",
+                  "node.json",
+                  "node.search.expression",
+                  "node.search.model",
+                  "node.search.text",
+                  "node.search.vector")),
+          Map.entry(
+              "node.search.query",
+              List.of("node.command", "node.search.model", "node.search.text")),
+          Map.entry(
+              "node.search.results",
+              List.of(
+                  "node.command",
+                  "node.search.index",
+                  "node.search.model",
+                  "node.search.query",
+                  "node.search.text")),
+          Map.entry(
+              "node.search.aggregate",
+              List.of(
+                  "node.command",
+                  "node.search.expression",
+                  "node.search.index",
+                  "node.search.model",
+                  "node.search.query",
+                  "node.search.results",
+                  "node.search.text")),
+          Map.entry(
+              "node.search.live",
+              List.of(
+                  "node.checkpoint",
+                  "node.command",
+                  "node.engine",
+                  "node.engine.value",
+                  "node.extension",
+                  "node.json",
+                  "node.search.index",
+                  "node.search.model",
+                  "node.shard")),
+          Map.entry(
+              "node.search.definitions",
+              List.of(
+                  "node.command",
+                  "node.config",
+                  "node.engine",
+                  "node.feature",
+                  "node.search.model",
+                  "node.search.schema",
+                  "node.security",
+                  "snapshot.rdb")),
+          Map.entry("node.search.fanout.v1", List.of()),
+          Map.entry(
+              "node.search.fanout",
+              List.of(
+                  "node.cluster",
+                  "node.command",
+                  "node.engine",
+                  "node.extension",
+                  "node.peer",
+                  "node.peer.v1",
+                  "node.search.fanout.v1",
+                  "node.search.model",
+                  "node.shard")),
+          Map.entry(
+              "node.search",
+              List.of(
+                  "node.command",
+                  "node.config",
+                  "node.engine",
+                  "node.engine.value",
+                  "node.extension",
+                  "node.feature",
+                  "node.metrics",
+                  "node.peer",
+                  "node.resp",
+                  "node.search.aggregate",
+                  "node.search.definitions",
+                  "node.search.fanout",
+                  "node.search.fanout.v1",
+                  "node.search.index",
+                  "node.search.live",
+                  "node.search.model",
+                  "node.search.query",
+                  "node.search.results",
+                  "node.security",
+                  "node.shard")),
           Map.entry("node.admin.v1", List.of()),
           Map.entry(
               "node.admin",
@@ -391,6 +501,14 @@ class LayeringTest {
           Map.entry("snapshot.objects.s3", List.of("software.amazon.awssdk.")),
           Map.entry(
               "node.admin.v1", List.of("io.grpc.", "com.google.protobuf.", "com.google.common.")),
+          Map.entry("node.search", PROTOBUF),
+          Map.entry("node.search.definitions", PROTOBUF),
+          Map.entry("node.search.fanout", PROTOBUF),
+          Map.entry("node.search.fanout.v1", PROTOBUF),
+          Map.entry("node.search.index", BITMAPS),
+          Map.entry("node.search.model", BITMAPS),
+          Map.entry("node.search.text", with(BITMAPS, "org.tartarus.snowball.")),
+          Map.entry("node.search.vector", with(BITMAPS, "jdk.incubator.vector.")),
           Map.entry("node.peer", PROTOBUF),
           Map.entry("node.peer.v1", PROTOBUF),
           Map.entry("node.checkpoint", PROTOBUF),
