@@ -31,7 +31,7 @@ EQUAL = "equal"
 DIFFERENT = "different"
 # The differences that do not fail a replay, with their reasons.
 ACCEPTED = {
-    "answered": "RediSearch refuses unescaped punctuation, where Engram separates words",
+    "answered": "Engram accepts some queries that RediSearch refuses, such as single-quoted words",
 }
 
 

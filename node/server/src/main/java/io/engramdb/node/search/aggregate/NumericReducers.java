@@ -175,7 +175,7 @@ final class NumericReducers {
         int capacity = 2 + count + count / 2;
         ledger.reserve((long) Double.BYTES * capacity);
         numbers = Arrays.copyOf(numbers, capacity);
-        // The old array's share stays reserved, because the state is another copy.
+        ledger.release((long) Double.BYTES * count);
       }
       numbers[count++] = number;
     }
