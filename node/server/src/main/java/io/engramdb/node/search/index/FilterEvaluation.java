@@ -56,13 +56,22 @@ final class FilterEvaluation {
   static boolean yields(Query query, String name) {
     return switch (query) {
       case Query.VectorRange range -> name.equals(range.distanceName());
-      case Query.And and -> and.children().stream().anyMatch(child -> yields(child, name));
-      case Query.Or or -> or.children().stream().anyMatch(child -> yields(child, name));
+      case Query.And and -> anyYields(and.children(), name);
+      case Query.Or or -> anyYields(or.children(), name);
       case Query.Not not -> yields(not.child(), name);
       case Query.Optionally optional -> yields(optional.child(), name);
       case Query.Weighted weighted -> yields(weighted.child(), name);
       default -> false;
     };
+  }
+
+  private static boolean anyYields(List<Query> queries, String name) {
+    for (Query query : queries) {
+      if (yields(query, name)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Depends on the query alone, so that all shards score alike. */
@@ -269,8 +278,8 @@ final class FilterEvaluation {
     long all = table.size();
     return switch (query) {
       case Query.None _ -> 0;
-      case Query.And and -> and.children().stream().mapToLong(this::cost).min().orElse(0);
-      case Query.Or or -> Math.min(all + 1, or.children().stream().mapToLong(this::cost).sum());
+      case Query.And and -> leastCost(and.children());
+      case Query.Or or -> Math.min(all + 1, totalCost(or.children()));
       case Query.Weighted weighted -> cost(weighted.child());
       case Query.TextQuery words -> Math.min(all, text.cost(words));
       case Query.Tags tags -> Math.min(all, fields.tags(tags.field()).estimate(tags, meter));
@@ -282,5 +291,22 @@ final class FilterEvaluation {
       case Query.VectorRange _ -> all + 2;
       case Query.All _, Query.Optionally _ -> all + 3;
     };
+  }
+
+  /** Recursion through a stream would take about ten stack frames per level of the query. */
+  private long leastCost(List<Query> queries) {
+    long least = queries.isEmpty() ? 0 : Long.MAX_VALUE;
+    for (Query query : queries) {
+      least = Math.min(least, cost(query));
+    }
+    return least;
+  }
+
+  private long totalCost(List<Query> queries) {
+    long total = 0;
+    for (Query query : queries) {
+      total += cost(query);
+    }
+    return total;
   }
 }

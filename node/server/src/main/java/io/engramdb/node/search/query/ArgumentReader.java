@@ -17,6 +17,11 @@ public final class ArgumentReader {
   /** An argument's array, its wrapper and the object that the caller makes of it. */
   private static final int ARGUMENT_OVERHEAD_BYTES = 128;
 
+  /** The copy, and a string of two bytes per character. */
+  private static final long BYTES_PER_BYTE = 3;
+
+  private static final int MAX_ARGUMENTS = 1_000_000;
+
   private final Args args;
   private final int first;
   private final LongConsumer reserve;
@@ -32,6 +37,9 @@ public final class ArgumentReader {
     this.first = first;
     this.reserve = reserve;
     position = first;
+    if (remaining() > MAX_ARGUMENTS) {
+      throw SearchErrors.of("Request has more than " + MAX_ARGUMENTS + " arguments");
+    }
   }
 
   public boolean hasNext() {
@@ -58,15 +66,13 @@ public final class ArgumentReader {
 
   public Bytes bytes(String option) {
     int argument = take(option);
-    reserve.accept(ARGUMENT_OVERHEAD_BYTES + (long) args.length(argument));
+    reserve.accept(ARGUMENT_OVERHEAD_BYTES + BYTES_PER_BYTE * args.length(argument));
     return args.bytes(argument);
   }
 
   /** Decodes the next argument as UTF-8. */
   public String text(String option) {
-    Bytes bytes = bytes(option);
-    reserve.accept(2L * bytes.length());
-    return bytes.toString();
+    return bytes(option).toString();
   }
 
   /** Both bounds are inclusive. */

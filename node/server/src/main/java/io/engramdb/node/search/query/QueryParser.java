@@ -25,7 +25,10 @@ public final class QueryParser {
 
   static final int MAX_TERMS = 250_000;
 
-  /** Parentheses and prefixes. It bounds the recursion of all code that walks a query. */
+  /**
+   * Bounds the nesting of parentheses and prefixes, and also the height of the resulting tree, and
+   * so the recursion of all code that walks a query.
+   */
   static final int MAX_DEPTH = 256;
 
   /** Where an intersection ends in dialect 1, apart from the end of its group. */
@@ -50,6 +53,9 @@ public final class QueryParser {
   private TextScope scope = TextScope.ALL;
   private boolean withinField;
   private int depth;
+
+  /** The levels of operators in the query that was parsed last. */
+  private int height;
 
   private QueryParser(QueryContext context) {
     this.context = context;
@@ -105,27 +111,27 @@ public final class QueryParser {
     if (dialect1) {
       return intersectionOfUnions(Reach.GROUP);
     }
-    List<Query> alternatives = new ArrayList<>();
+    Operands alternatives = new Operands();
     do {
-      List<Query> clauses = new ArrayList<>();
+      Operands clauses = new Operands();
       do {
         clauses.add(clause());
       } while (isAtClause());
-      alternatives.add(and(clauses));
+      alternatives.add(clauses.intersection());
     } while (scanner.accept('|'));
-    return or(alternatives);
+    return alternatives.union();
   }
 
   private Query intersectionOfUnions(Reach reach) {
-    List<Query> unions = new ArrayList<>();
+    Operands unions = new Operands();
     do {
-      List<Query> alternatives = new ArrayList<>();
+      Operands alternatives = new Operands();
       do {
         alternatives.add(wordsOrClause());
       } while (continuesUnion(reach));
-      unions.add(or(alternatives));
+      unions.add(alternatives.union());
     } while (isAtClause() && reach.stoppers.indexOf(peek()) < 0);
-    return and(unions);
+    return unions.intersection();
   }
 
   /** An alternative that names its own field is left to the enclosing union. */
@@ -139,12 +145,13 @@ public final class QueryParser {
     if (!isAtPlainWord()) {
       return clause();
     }
-    List<Query> words = new ArrayList<>();
+    height = 0;
+    Operands words = new Operands();
     do {
       context.countTerm();
       words.add(texts.text(scope));
     } while (isAtPlainWord());
-    return withAttributes(and(words));
+    return withAttributes(words.intersection());
   }
 
   private boolean isAtPlainWord() {
@@ -155,16 +162,14 @@ public final class QueryParser {
 
   private Query clause() {
     int first = peek();
-    if (++depth > MAX_DEPTH) {
-      throw scanner.error(
-          "Query is nested more than " + MAX_DEPTH + " levels deep", scanner.position());
-    }
+    checkDepth(++depth);
+    height = 0;
     context.countTerm();
     Query clause;
     if (scanner.accept('-')) {
-      clause = new Query.Not(operand(Reach.NEGATION));
+      clause = operator(new Query.Not(operand(Reach.NEGATION)));
     } else if (scanner.accept('~')) {
-      clause = new Query.Optionally(operand(Reach.OPTIONAL));
+      clause = operator(new Query.Optionally(operand(Reach.OPTIONAL)));
     } else {
       clause = withAttributes(atom(first));
     }
@@ -248,7 +253,10 @@ public final class QueryParser {
     boolean outerWithinField = withinField;
     scope = scope.narrow(fields);
     withinField = true;
+    // This path takes the most stack, so it counts as two levels.
+    depth++;
     Query text = operand(Reach.FIELD);
+    depth--;
     scope = outerScope;
     withinField = outerWithinField;
     return text;
@@ -268,6 +276,7 @@ public final class QueryParser {
     if (query instanceof Query.Weighted weighted) {
       query = weighted.child();
       weight = weighted.weight();
+      height--;
     }
     for (Attribute attribute : Attribute.readAll(context)) {
       switch (attribute.name()) {
@@ -281,7 +290,7 @@ public final class QueryParser {
         }
       }
     }
-    return weight == 1 ? query : new Query.Weighted(query, weight);
+    return weight == 1 ? query : operator(new Query.Weighted(query, weight));
   }
 
   /** Proximity has an effect only on an intersection. */
@@ -298,14 +307,17 @@ public final class QueryParser {
         : query;
   }
 
-  private Query and(List<Query> clauses) {
-    return clauses.size() == 1
-        ? clauses.getFirst()
-        : new Query.And(clauses, context.options.slop(), context.options.inOrder());
+  /** Counts a new level above the query that was parsed last. */
+  private Query operator(Query query) {
+    checkDepth(++height);
+    return query;
   }
 
-  private static Query or(List<Query> alternatives) {
-    return alternatives.size() == 1 ? alternatives.getFirst() : new Query.Or(alternatives);
+  private void checkDepth(int levels) {
+    if (levels > MAX_DEPTH) {
+      throw scanner.error(
+          "Query is nested more than " + MAX_DEPTH + " levels deep", scanner.position());
+    }
   }
 
   private boolean isAtClause() {
@@ -315,5 +327,28 @@ public final class QueryParser {
 
   private int peek() {
     return scanner.peekToken(!dialect1);
+  }
+
+  /** The children of an intersection or union. A single one stands for itself. */
+  private final class Operands {
+    private final List<Query> queries = new ArrayList<>();
+    private int tallest;
+
+    void add(Query parsedLast) {
+      queries.add(parsedLast);
+      tallest = Math.max(tallest, height);
+    }
+
+    Query intersection() {
+      height = tallest;
+      return queries.size() == 1
+          ? queries.getFirst()
+          : operator(new Query.And(queries, context.options.slop(), context.options.inOrder()));
+    }
+
+    Query union() {
+      height = tallest;
+      return queries.size() == 1 ? queries.getFirst() : operator(new Query.Or(queries));
+    }
   }
 }

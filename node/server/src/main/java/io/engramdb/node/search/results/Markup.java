@@ -20,6 +20,7 @@ final class Markup {
   private final IndexDefinition definition;
   private final PerField<Tags> tags = new PerField<>();
   private final PerField<Summary> summaries = new PerField<>();
+  private int namedFields;
 
   /** A clause without FIELDS applies to all fields that no other clause names. */
   private static final class PerField<T> {
@@ -76,6 +77,7 @@ final class Markup {
   private List<Field> readFields(ArgumentReader arguments, String option) {
     List<Field> fields = new ArrayList<>();
     for (Bytes name : arguments.accept("FIELDS") ? arguments.list(option) : List.<Bytes>of()) {
+      SearchArguments.checkFieldCount(option, ++namedFields);
       Field field = definition.field(name.toString());
       if (field == null) {
         throw QueryErrors.unknownProperty(name);
@@ -85,12 +87,16 @@ final class Markup {
     return fields;
   }
 
+  boolean changes(Field field) {
+    return field.type() instanceof FieldType.Text
+        && (tags.get(field) != null || summaries.get(field) != null);
+  }
+
   /** The fields whose values change, by their identifiers. */
   Map<Bytes, Field> changedFields() {
     Map<Bytes, Field> changed = new HashMap<>();
     for (Field field : definition.fields()) {
-      if (field.type() instanceof FieldType.Text
-          && (tags.get(field) != null || summaries.get(field) != null)) {
+      if (changes(field)) {
         changed.putIfAbsent(Bytes.utf8(field.identifier()), field);
       }
     }

@@ -39,7 +39,9 @@ final class Projection {
 
   private record Distance(Bytes name, String distanceName) implements Column {}
 
-  private record Stored(Bytes name, FieldReader reader) implements Column {}
+  /** {@code markedUp} is the field of the schema, if HIGHLIGHT or SUMMARIZE changes it. */
+  private record Stored(Bytes name, FieldReader reader, @Nullable Field markedUp)
+      implements Column {}
 
   private final List<Column> columns = new ArrayList<>();
   private final boolean wholeHash;
@@ -101,7 +103,12 @@ final class Projection {
       }
       reserve.accept((long) PATH_EXPANSION * identifier.length());
     }
-    columns.add(new Stored(name, FieldReader.of(definition.keyType(), identifier)));
+    Field markedUp = null;
+    if (markup != null) {
+      markedUp =
+          field == null ? markedUpFields.get(identifier) : markup.changes(field) ? field : null;
+    }
+    columns.add(new Stored(name, FieldReader.of(definition.keyType(), identifier), markedUp));
   }
 
   private ContentNeeds needsOfColumns(KeyType keyType) {
@@ -157,7 +164,7 @@ final class Projection {
       for (Column column : columns) {
         Bytes value =
             column instanceof Stored stored
-                ? stored(stored.reader(), content)
+                ? stored(stored, content)
                 : distance((Distance) column, hit);
         if (value != null) {
           fields.add(column.name());
@@ -168,7 +175,8 @@ final class Projection {
         Bytes name = rest.names().get(i);
         if (!isColumn(name)) {
           fields.add(name);
-          fields.add(markedUp(name, rest.values().get(i)));
+          Bytes value = rest.values().get(i);
+          fields.add(markup == null ? value : markedUp(markedUpFields.get(name), value));
         }
       }
       long bytes = ROW_BYTES;
@@ -184,7 +192,8 @@ final class Projection {
       return distance == null ? null : Bytes.wrap(Decimals.format(distance));
     }
 
-    private @Nullable Bytes stored(FieldReader reader, Content content) {
+    private @Nullable Bytes stored(Stored column, Content content) {
+      FieldReader reader = column.reader();
       Bytes value;
       if (content instanceof Content.Hash hash) {
         value = hash.get(reader.identifier());
@@ -195,11 +204,10 @@ final class Projection {
                 ? reader.allText(content, budget::reserve)
                 : reader.firstText(content, budget::reserve);
       }
-      return value == null ? null : markedUp(reader.identifier(), value);
+      return value == null ? null : markedUp(column.markedUp(), value);
     }
 
-    private Bytes markedUp(Bytes identifier, Bytes value) {
-      Field field = markup == null ? null : markedUpFields.get(identifier);
+    private Bytes markedUp(@Nullable Field field, Bytes value) {
       if (markup == null || field == null) {
         return value;
       }

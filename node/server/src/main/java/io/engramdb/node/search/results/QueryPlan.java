@@ -76,22 +76,33 @@ public final class QueryPlan {
     if (filter instanceof Query.All) {
       line("VECTOR " + nearest);
     } else {
-      block("VECTOR {", List.of(filter), "} => " + nearest);
+      block("VECTOR {", List.of(filter));
+      append(nearest);
     }
   }
 
+  /** This recursion builds no strings itself, which would make its stack frames large. */
   private void describe(Query query) {
+    switch (query) {
+      case Query.And and -> {
+        block("INTERSECT {", and.children());
+        appendProximity(and);
+      }
+      case Query.Or or -> block("UNION {", or.children());
+      case Query.Not not -> block("NOT{", List.of(not.child()));
+      case Query.Optionally optional -> block("OPTIONAL{", List.of(optional.child()));
+      case Query.Weighted weighted -> {
+        describe(weighted.child());
+        appendWeight(weighted.weight());
+      }
+      default -> describeLeaf(query);
+    }
+  }
+
+  private void describeLeaf(Query query) {
     switch (query) {
       case Query.All _ -> line("<WILDCARD>");
       case Query.None _ -> line("<empty>");
-      case Query.And and -> block("INTERSECT {", and.children(), "}" + proximity(and));
-      case Query.Or or -> block("UNION {", or.children(), "}");
-      case Query.Not not -> block("NOT{", List.of(not.child()), "}");
-      case Query.Optionally optional -> block("OPTIONAL{", List.of(optional.child()), "}");
-      case Query.Weighted weighted -> {
-        describe(weighted.child());
-        lines.add(lines.removeLast() + " => { $weight: " + number(weighted.weight()) + "; }");
-      }
       case Query.Word word -> describeWord(word);
       case Query.Phrase phrase -> list(scope(phrase) + "EXACT {", phrase.words());
       case Query.Words words -> line(scope(words) + pattern(words.pattern()));
@@ -105,6 +116,7 @@ public final class QueryPlan {
       case Query.VectorRange range -> line(vectorRange(range));
       case Query.Missing missing -> line("ISMISSING{" + missing.field().name() + "}");
       case Query.Keys keys -> list("IDS {", keys.keys());
+      default -> throw new IllegalArgumentException("not a leaf: " + query.getClass());
     }
   }
 
@@ -121,14 +133,14 @@ public final class QueryPlan {
     }
   }
 
-  private void block(String opening, List<Query> children, String closing) {
+  private void block(String opening, List<Query> children) {
     line(opening);
     depth++;
     for (Query child : children) {
       describe(child);
     }
     depth--;
-    line(closing);
+    line("}");
   }
 
   private void list(String opening, List<?> items) {
@@ -146,13 +158,26 @@ public final class QueryPlan {
       throw SearchErrors.of("Query plan is longer than " + MAX_CHARS + " characters");
     }
     reserve.accept(LINE_BYTES + BYTES_PER_CHAR * length);
-    lines.add("  ".repeat(depth) + text.replace("\r", "\\r").replace("\n", "\\n"));
+    lines.add("  ".repeat(depth) + escaped(text));
   }
 
-  private static String proximity(Query.And and) {
-    return and.slop() < 0 && !and.inOrder()
-        ? ""
-        : " => { $slop: " + and.slop() + "; $inorder: " + and.inOrder() + "; }";
+  private void appendProximity(Query.And and) {
+    if (and.slop() >= 0 || and.inOrder()) {
+      append("{ $slop: " + and.slop() + "; $inorder: " + and.inOrder() + "; }");
+    }
+  }
+
+  private void appendWeight(double weight) {
+    append("{ $weight: " + number(weight) + "; }");
+  }
+
+  private void append(String attributes) {
+    lines.add(lines.removeLast() + " => " + escaped(attributes));
+  }
+
+  /** A line of FT.EXPLAINCLI is a status reply, which a line break would end. */
+  private static String escaped(String text) {
+    return text.replace("\r", "\\r").replace("\n", "\\n");
   }
 
   private static String scope(Query.TextQuery query) {

@@ -19,8 +19,8 @@ final class SearchArguments {
   private static final int MAX_RESULTS = 1_000_000;
   private static final int DEFAULT_LIMIT = 10;
 
-  /** Each returned field is looked up in a list of them. */
-  private static final int MAX_RETURNED_FIELDS = 4096;
+  /** For RETURN, for filters and for markup, each of which looks its fields up in a list. */
+  private static final int MAX_FIELDS = 4096;
 
   final Bytes query;
   final QueryOptions options;
@@ -49,14 +49,19 @@ final class SearchArguments {
       if (!read(arguments, definition) && !options.read(arguments)) {
         throw arguments.unknownArgument();
       }
+      checkFieldCount("FILTER", filters.size());
     }
     if (countOnly || limit == 0) {
       offset = 0;
       limit = 0;
     }
-    boolean wholeDocuments = withContent && returned.isEmpty();
-    if (markup != null && wholeDocuments && definition.keyType() == IndexDefinition.KeyType.JSON) {
-      throw SearchErrors.of("HIGHLIGHT and SUMMARIZE require RETURN in an index of JSON");
+    // Markup would damage JSON text.
+    boolean returnsJson =
+        definition.keyType() == IndexDefinition.KeyType.JSON
+            && withContent
+            && (returned.isEmpty() || options.returnsAllMatches());
+    if (markup != null && returnsJson) {
+      throw SearchErrors.of("HIGHLIGHT and SUMMARIZE of JSON require RETURN, and dialect 1 or 2");
     }
   }
 
@@ -122,9 +127,13 @@ final class SearchArguments {
         name = arguments.bytes("RETURN");
       }
       returned.putIfAbsent(name, identifier);
-      if (returned.size() > MAX_RETURNED_FIELDS) {
-        throw SearchErrors.of("RETURN exceeds maximum of " + MAX_RETURNED_FIELDS + " fields");
-      }
+      checkFieldCount("RETURN", returned.size());
+    }
+  }
+
+  static void checkFieldCount(String option, int count) {
+    if (count > MAX_FIELDS) {
+      throw SearchErrors.of(option + " exceeds maximum of " + MAX_FIELDS + " fields");
     }
   }
 

@@ -200,6 +200,8 @@ class QueryParserTest {
       for (String opening : List.of("(", "-", "~", "@t:")) {
         assertTrue(outcome(opening.repeat(100_000), dialect).startsWith("Query is nested more"));
       }
+      String severalOperatorsPerLevel = "(a | b ".repeat(130) + ")=>{$weight:2}".repeat(130);
+      assertTrue(outcome(severalOperatorsPerLevel, dialect).startsWith("Query is nested more"));
     }
     assertTrue(outcome("a ".repeat(300_000), "").startsWith("Query has more than 250000 terms"));
     assertTrue(outcome("a".repeat(17 << 20), "").startsWith("Query is longer"));

@@ -33,7 +33,7 @@ class DocumentSearchTest {
     TestShards shards =
         new TestShards(
             count,
-            "i SCHEMA title AS t TEXT n NUMERIC p GEO"
+            "i SCHEMA title AS t TEXT title AS tag TAG n NUMERIC p GEO"
                 + " v VECTOR FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2");
     for (int i = 0; i < 9; i++) {
       shards.putHash("d" + i, "n", Integer.toString(i * 4 % 9), "v", vector(i, 0));
@@ -70,6 +70,7 @@ class DocumentSearchTest {
           @v:[VECTOR_RANGE 1 $q]=>{$yield_distance_as:d}; NOCONTENT SORTBY d DESC; [:2 d1 d0]
           run; HIGHLIGHT; [:1 a [title Dogs <b>running</b> n 10.50 other x]]
           run; RETURN 3 t AS x HIGHLIGHT FIELDS 1 t TAGS < >; [:1 a [x Dogs <running>]]
+          run; RETURN 2 t tag HIGHLIGHT; [:1 a [t Dogs <b>running</b> tag Dogs running]]
           dogs run; RETURN 1 t SUMMARIZE LEN 1 SEPARATOR !; [:1 a [t Dogs running!]]
           """)
   void oneShardAndThreeGiveTheSameReply(String query, String options, String expected) {
@@ -127,6 +128,15 @@ class DocumentSearchTest {
   void badArgumentsAreNamed(String options, String expected) {
     CommandError error = assertThrows(CommandError.class, () -> parse(one, "*", options));
     assertEquals(expected, new String(error.line(), ISO_8859_1));
+  }
+
+  @Test
+  void listsOfFieldsAreBounded() {
+    for (String option : List.of("FILTER n 1 2 ", "HIGHLIGHT FIELDS 1 t ")) {
+      CommandError error =
+          assertThrows(CommandError.class, () -> parse(one, "*", option.repeat(5000).trim()));
+      assertEquals("exceeds maximum of 4096 fields", error.getMessage());
+    }
   }
 
   @Test

@@ -8,13 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ReplyBuffer;
+import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.resp.Resp3ReplyWriter;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.QueryMemory;
 import io.engramdb.node.search.model.SearchErrors;
 import io.engramdb.node.search.query.QueryDefaults;
 import java.io.IOException;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -32,36 +36,66 @@ class SearchFuzzTest {
     "Dogs of war, running", "the red cat", "a\\\\-b dog dog", "", "\u00c3\u00a9cole do war"
   };
   private static final long TIMEOUT_MS = 60_000;
+  private static final int BATCH = 1000;
 
-  private final int inputs = Integer.getInteger("engram.test.fuzzInputs", 5_000);
-  private final QueryMemory memory = new QueryMemory(64 << 20);
-  private final Resp3ReplyWriter writer = new Resp3ReplyWriter();
-  private final ReplyBuffer buffer = new ReplyBuffer();
+  private final int inputs = Integer.getInteger("engram.test.fuzzInputs", 4_000);
+  private final QueryMemory memory = new QueryMemory(256 << 20);
+  private final long seed = Long.getLong("engram.test.seed", 1);
 
   @Test
   @Timeout(value = 3600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void everyRequestGetsAReplyOrAnError() throws IOException {
-    RandomRequests requests =
-        new RandomRequests(new SplittableRandom(Long.getLong("engram.test.seed", 1)));
-    TestShards[] targets = {hashes(1), hashes(1), json(), hashes(2)};
-    writer.target(buffer);
-    int withRows = 0;
-    for (int i = 0; i < inputs; i++) {
-      Args request = requests.next();
-      try {
-        withRows += answer(request, targets[i % targets.length], i) ? 1 : 0;
-      } catch (CommandError refused) {
-        assertNotSame(SearchErrors.TIMEOUT, refused, request::toString);
-        assertNotSame(CommandError.DOES_NOT_FIT, refused, request::toString);
-      } catch (RuntimeException | StackOverflowError crash) {
-        throw new AssertionError("input " + i + ": " + request, crash);
-      }
-    }
+    List<TestShards> targets = List.of(hashes(1), hashes(1), json(), hashes(2));
+    int withRows =
+        IntStream.range(0, Math.ceilDiv(inputs, BATCH))
+            .parallel()
+            .map(batch -> runBatch(batch, targets))
+            .sum();
     assertTrue(withRows > inputs / 10, "replies with rows: " + withRows);
     assertEquals(0, memory.usedBytes());
   }
 
-  private boolean answer(Args request, TestShards shards, int number) {
+  /** The stack has three quarters of the default size. */
+  @Test
+  void theDeepestQueriesFitASmallStack() throws Exception {
+    TestShards shards = hashes(1);
+    for (String query :
+        List.of(
+            "(cat | dog ".repeat(85) + "war" + ")=>{$weight:1.1; $slop:9}".repeat(85),
+            "(".repeat(255) + "dog" + " war)".repeat(255),
+            "(".repeat(255) + "dog" + " | war)".repeat(255),
+            "@t:".repeat(127) + "dog")) {
+      Args request = Args.of(query, "WITHSCORES", "HIGHLIGHT", "SLOP", "9");
+      FutureTask<Boolean> task =
+          new FutureTask<>(() -> answer(request, shards, 0, new Resp3ReplyWriter()));
+      Thread.ofPlatform().stackSize(768 << 10).start(task);
+      assertTrue(task.get());
+    }
+  }
+
+  /** Returns the number of replies with rows. */
+  private int runBatch(int batch, List<TestShards> targets) {
+    RandomRequests requests = new RandomRequests(new SplittableRandom((seed << 32) + batch));
+    Resp3ReplyWriter writer = new Resp3ReplyWriter();
+    ReplyBuffer buffer = new ReplyBuffer();
+    writer.target(buffer);
+    int withRows = 0;
+    for (int i = 0; i < BATCH; i++) {
+      Args request = requests.next();
+      try {
+        withRows += answer(request, targets.get(i % targets.size()), i, writer) ? 1 : 0;
+        buffer.take(buffer.sizeBytes());
+      } catch (CommandError refused) {
+        assertNotSame(SearchErrors.TIMEOUT, refused, request::toString);
+        assertNotSame(CommandError.DOES_NOT_FIT, refused, request::toString);
+      } catch (RuntimeException | StackOverflowError crash) {
+        throw new AssertionError("input " + i + " of batch " + batch + ": " + request, crash);
+      }
+    }
+    return withRows;
+  }
+
+  private boolean answer(Args request, TestShards shards, int number, ReplyWriter writer) {
     try (QueryBudget budget = new QueryBudget(memory, TIMEOUT_MS)) {
       DocumentSearch search =
           DocumentSearch.parse(request, 0, shards.definition, QueryDefaults.STANDARD, _ -> {});
@@ -70,7 +104,6 @@ class SearchFuzzTest {
       if (number % 17 == 0) {
         QueryPlan.of(search.selection(), shards.definition, budget::reserve).replyLines(writer);
       }
-      buffer.take(buffer.sizeBytes());
       return !result.rows().isEmpty();
     }
   }
