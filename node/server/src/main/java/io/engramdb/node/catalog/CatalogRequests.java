@@ -31,8 +31,19 @@ final class CatalogRequests {
   private static final long RESEND_NS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final int MAX_PENDING = 4096;
 
+  /**
+   * A flush does not wait for replicas. So before a replica refuses an edit of entries, it proposes
+   * an empty version, and evaluates the edit again once it has applied that.
+   */
+  private enum Barrier {
+    NONE,
+    PROPOSED,
+    PASSED
+  }
+
   private final class Request {
-    final long id = random.nextLong(1, Long.MAX_VALUE);
+    long id = random.nextLong(1, Long.MAX_VALUE);
+    Barrier barrier = Barrier.NONE;
     final long submittedNs = scheduler.nanoTime();
     final ClientState client;
     final List<CatalogChange> changes;
@@ -94,6 +105,11 @@ final class CatalogRequests {
 
   /** Returns true once the request is applied or has failed. */
   private boolean propose(Request request, @Nullable Announcement announcement, boolean serving) {
+    if (request.barrier == Barrier.PROPOSED && store.head().versionOf(request.id) > 0) {
+      request.barrier = Barrier.PASSED;
+      request.id = random.nextLong(1, Long.MAX_VALUE);
+      request.proposal = null;
+    }
     request.version = store.head().versionOf(request.id);
     if (request.version > 0) {
       unconfirmed.add(request);
@@ -108,11 +124,15 @@ final class CatalogRequests {
       return false;
     }
     Proposal proposal = request.proposal;
-    if (proposal == null || proposal.base() != store.version()) {
+    if (proposal == null
+        || (proposal.base() != store.version() && request.barrier != Barrier.PROPOSED)) {
       proposal = evaluate(request, announcement);
       if (request.results.stream().noneMatch(CatalogEdit.Result::valid)) {
-        finish(request, request.results.stream().map(CatalogEdit.Result::reply).toList());
-        return true;
+        if (!needsBarrier(request)) {
+          finish(request, request.results.stream().map(CatalogEdit.Result::reply).toList());
+          return true;
+        }
+        request.barrier = Barrier.PROPOSED;
       }
     } else if (scheduler.nanoTime() - request.sentNs < RESEND_NS) {
       return false;
@@ -121,6 +141,12 @@ final class CatalogRequests {
     request.sentNs = scheduler.nanoTime();
     home.accept(proposal);
     return false;
+  }
+
+  private boolean needsBarrier(Request request) {
+    return request.barrier == Barrier.NONE
+        && store.isReplicaOfOnlyShard()
+        && request.changes.stream().anyMatch(CatalogChange.EditEntries.class::isInstance);
   }
 
   private @Nullable CommandError failure(Request request, @Nullable Announcement announcement) {

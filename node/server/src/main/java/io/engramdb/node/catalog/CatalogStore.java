@@ -149,6 +149,10 @@ final class CatalogStore {
     return shard.keyspaces().catalog().hasProposals();
   }
 
+  boolean isReplicaOfOnlyShard() {
+    return !shard.state().leads() && summary().shards().size() <= 1;
+  }
+
   /** Returns the entries that the home shard has yet to order, once it may store them. */
   List<CatalogWrite> unordered() {
     return writesTable() ? table.unordered() : List.of();
