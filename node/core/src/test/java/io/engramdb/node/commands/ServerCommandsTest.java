@@ -312,7 +312,7 @@ class ServerCommandsTest {
     assertEquals("$7 default", harness.run("ACL", "WHOAMI"));
     harness.client.user = "ann";
     assertEquals("$3 ann", harness.run("ACL", "WHOAMI"));
-    assertTrue(harness.run("ACL", "CAT").startsWith("*23 $8 keyspace $4 read"));
+    assertTrue(harness.run("ACL", "CAT").startsWith("*24 $8 keyspace $4 read"));
     assertTrue(harness.run("ACL", "CAT", "Admin").contains(" $10 config|get "));
     assertEquals("-ERR Unknown category 'nosuch'", harness.run("ACL", "CAT", "nosuch"));
     assertEquals("-ERR Unknown category 'no'", harness.run("ACL", "CAT", "no\0such"));

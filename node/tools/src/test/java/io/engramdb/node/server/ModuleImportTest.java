@@ -1,10 +1,13 @@
 package io.engramdb.node.server;
 
+import static io.engramdb.node.server.EndpointCluster.check;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.net.Eventually;
+import io.engramdb.node.net.RespSocket;
 import io.engramdb.snapshot.rdb.DumpPayload;
 import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.RdbKey;
@@ -152,6 +155,53 @@ class ModuleImportTest {
     }
   }
 
+  @Test
+  void indexDefinitionsFollowTheSource() throws Exception {
+    String[] stream = {
+      "FT._CREATEIFNX shapes SCHEMA s GEOSHAPE",
+      "FT._ALTERIFNX shapes SCHEMA ADD t TAG",
+      "FT._ALIASADDIFNX s shapes",
+      "FT.SYNUPDATE i group cat feline",
+      "_FT.CREATE old SCHEMA t TAG",
+      "MULTI",
+      "DEL d:9",
+      "FT._DROPINDEXIFX old _FORCEKEEPDOCS",
+      "EXEC",
+      "FT.CREATE j PREFIX 1 d: SCHEMA u TAG",
+      "FT.ALTER j SCHEMA ADD t TEXT",
+      "FT.ALIASADD b j",
+      "FT.ALIASDEL none",
+      "SELECT 1",
+      "FT.DROPINDEX j",
+      "SELECT 0",
+      "SET end 1"
+    };
+    try (LoneNode node = node();
+        Source source = new Source(SearchTransfersTest.rediSearchFile(), stream)) {
+      try (ImportProcess work = begin(source, node)) {
+        work.awaitLine("warning: skipped FT.CREATE of the index shapes: GEOSHAPE is not supported");
+        checkIndexes(node.client);
+        work.tellToEnd();
+        assertHas(work.done(), "1 index definitions", "3 warnings");
+      }
+    }
+    try (EndpointCluster cluster = new EndpointCluster(directory.resolve("cluster"), 1);
+        Source source = new Source(SearchTransfersTest.rediSearchFile(), stream)) {
+      cluster.start(0, List.of(0), "cluster-enabled no");
+      cluster.await(0, "FT._LIST", "*0|");
+      RespSocket client = cluster.direct(0);
+      check(client, "FT.CREATE own SCHEMA t TAG; REPLICAOF 127.0.0.1 " + source.port(), "+OK|+OK|");
+      checkIndexes(client);
+      check(client, "REPLICAOF NO ONE; FT.DROPINDEX b; FT._LIST", "+OK|+OK|*1|+i|");
+    }
+  }
+
+  private static void checkIndexes(RespSocket client) throws Exception {
+    Eventually.holds("the stream has ended", () -> client.ask("EXISTS end").equals(":1|"));
+    check(client, "FT._LIST; FT._ALIASLIST", "*2|+i|+j|*2|*2|$1|a|$1|i|*2|$1|b|$1|j|");
+    check(client, "FT.SEARCH b war NOCONTENT", "*2|:1|$3|d:1|");
+  }
+
   private static void checkDocuments(LoneNode node, String module) throws IOException {
     node.awaitReply("EXISTS end", ":1|"::equals);
     assertEquals("*3|" + Documents.bulks("2", "[4]", "{}"), node.client.ask("JSON.MGET a b c ."));
@@ -165,6 +215,10 @@ class ModuleImportTest {
     volatile String module = "bf";
 
     Source(boolean withCuckoo, String... stream) throws IOException {
+      this(snapshot(withCuckoo), stream);
+    }
+
+    private static byte[] snapshot(boolean withCuckoo) throws IOException {
       ByteArrayOutputStream file = new ByteArrayOutputStream();
       RdbWriter writer = new RdbWriter(file, 11, true);
       writer.header(writer.version());
@@ -173,8 +227,12 @@ class ModuleImportTest {
         writer.module(key("cuckoo"), CUCKOO);
       }
       writer.end();
-      sync.append("+FULLRESYNC ").append("a".repeat(40)).append(" 0\r\n$").append(file.size());
-      sync.append("\r\n").append(file.toString(ISO_8859_1));
+      return file.toByteArray();
+    }
+
+    Source(byte[] file, String... stream) throws IOException {
+      sync.append("+FULLRESYNC ").append("a".repeat(40)).append(" 0\r\n$").append(file.length);
+      sync.append("\r\n").append(new String(file, ISO_8859_1));
       byte[] payload = DumpPayload.encode(11, false, to -> to.module(key(""), CUCKOO));
       for (String command : stream) {
         String[] words = command.split(" ", -1);
