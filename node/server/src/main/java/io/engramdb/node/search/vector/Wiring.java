@@ -181,13 +181,23 @@ final class Wiring {
     setDiverse(from, level, all, count);
   }
 
-  /** HNSW's heuristic: takes the nearest candidates that no nearer neighbour leads to. */
+  /**
+   * HNSW's heuristic: takes the nearest candidates that no nearer neighbour leads to. Where a hub
+   * is near to all of them, that leaves too few links, so the nearest of the others are added.
+   */
   private void setDiverse(int node, int level, long[] ascending, int max) {
+    long[] covered = new long[layout.m() / 2];
+    int coveredCount = 0;
     int count = 0;
     for (int i = 0; i < ascending.length && count < max; i++) {
       if (!isCovered(ascending[i], ascending, count)) {
         ascending[count++] = ascending[i];
+      } else if (coveredCount < covered.length) {
+        covered[coveredCount++] = ascending[i];
       }
+    }
+    for (int i = 0; i < coveredCount && count < covered.length; i++) {
+      ascending[count++] = covered[i];
     }
     setLinks(node, level, ascending, count);
   }

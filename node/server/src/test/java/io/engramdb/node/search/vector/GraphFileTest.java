@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GraphFileTest {
@@ -30,6 +31,7 @@ class GraphFileTest {
   }
 
   @Test
+  @Tag("long")
   void whatChangedIsDroppedAndLinked() throws IOException {
     Corpus before = Corpus.hnsw(6, Metric.COSINE).fill(SIZE);
     var file = new ByteArrayOutputStream();

@@ -9,6 +9,7 @@ import io.engramdb.node.search.vector.Corpus.Found;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -17,6 +18,7 @@ class GraphTest {
   private static final int SIZE = 3000;
 
   @Test
+  @Tag("long")
   void replacingEveryVectorKeepsRecallAndMemory() {
     Corpus corpus = Corpus.hnsw(16, Metric.COSINE).fill(SIZE);
     List<byte[]> queries = corpus.queries(60);
@@ -35,6 +37,7 @@ class GraphTest {
   }
 
   @Test
+  @Tag("long")
   void dataFarFromTheOriginIsNavigatedByItsFloats() {
     Corpus corpus = Corpus.hnsw(16, Metric.L2);
     for (int document = 0; document < SIZE; document++) {
@@ -45,6 +48,7 @@ class GraphTest {
   }
 
   @Test
+  @Tag("long")
   void filtersRangesAndMassDeletion() {
     Corpus corpus = Corpus.hnsw(4, Metric.L2).fill(4 * SIZE);
     List<byte[]> queries = corpus.queries(10);
@@ -95,6 +99,7 @@ class GraphTest {
   }
 
   @Test
+  @Tag("long")
   void documentsWithManyVectorsCountOnce() {
     Corpus corpus = Corpus.hnsw(3, Metric.L2);
     for (int document = 0; document < 200; document++) {
