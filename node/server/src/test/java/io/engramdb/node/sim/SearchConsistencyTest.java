@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -249,6 +250,7 @@ class SearchConsistencyTest {
   }
 
   @Test
+  @Tag("long")
   void moreExpiredKeysThanOneSliceAreAllDeleted() {
     start();
     primary.shard().limits().backgroundExpiry = false;

@@ -85,6 +85,7 @@ class SearchResourcesTest {
   }
 
   @Test
+  @Tag("long")
   void aScriptDrivesTheBackfillThatItNeeds() {
     primary.limitHeap(16 << 20);
     search.start();
@@ -149,6 +150,7 @@ class SearchResourcesTest {
   }
 
   @Test
+  @Tag("long")
   void evictionAllowsForWhatTheIndexIsAboutToFree() {
     search.start();
     search.define(VECTORS);
@@ -201,7 +203,7 @@ class SearchResourcesTest {
     search.call("HSET", "d:distinct", "n", "2", "t", distinct);
     CommandError error = (CommandError) search.failure(search.search(primary, search.all()));
     assertEquals("OOM", error.code());
-    search.call("DEL", "d:distinct");
+    search.call("SET", "d:distinct", distinct + distinct);
     search.await(() -> !search.gauges(primary).failed());
     assertEquals(List.of("d:prose=1"), search.rows(primary));
   }

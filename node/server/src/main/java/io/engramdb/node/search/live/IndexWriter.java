@@ -1,6 +1,5 @@
 package io.engramdb.node.search.live;
 
-import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.search.index.Index;
 import io.engramdb.node.search.index.IndexStatistics;
 import io.engramdb.node.search.index.PreparedDocument;
@@ -38,6 +37,14 @@ final class IndexWriter {
 
   /** A batch with its parsed documents, of which null removes the key. */
   private record Prepared(Batch batch, List<@Nullable PreparedDocument> documents) {}
+
+  private static final class NoRoomException extends RuntimeException {
+    final SharedIndex.Failure failure;
+
+    NoRoomException(SharedIndex.Failure failure) {
+      this.failure = failure;
+    }
+  }
 
   private final SharedIndex shared;
   private final Index index;
@@ -86,8 +93,8 @@ final class IndexWriter {
     }
     try {
       return work.getAsBoolean();
-    } catch (MemoryBudget.Exceeded e) {
-      shared.fail(SharedIndex.Failure.NO_MEMORY);
+    } catch (NoRoomException e) {
+      shared.fail(e.failure);
     } catch (RuntimeException | Error e) {
       LOG.error("Index {} has failed and will be rebuilt", name(), e);
       shared.fail(SharedIndex.Failure.FAULT);
@@ -150,7 +157,7 @@ final class IndexWriter {
     long roomBytes = shared.limits().workingBytes() / 4 * 3;
     if (!DocumentCost.fits(index, content, copy.sizeBytes(), shares, roomBytes)) {
       LOG.warn("Index {} has no room for the key {}", name(), FailureLog.printable(change.key()));
-      throw MemoryBudget.Exceeded.permanently();
+      throw new NoRoomException(SharedIndex.Failure.LARGE_DOCUMENT);
     }
     PreparedDocument document = index.prepare(change.key(), content, shares);
     IndexStatistics.Failure failure = document.failure();
@@ -194,7 +201,7 @@ final class IndexWriter {
     }
     if (index.heapBytes() > shared.limits().indexBytes()) {
       // The shard's estimates were too low.
-      throw MemoryBudget.Exceeded.permanently();
+      throw new NoRoomException(SharedIndex.Failure.NO_MEMORY);
     }
     applied = batch.version();
   }

@@ -28,6 +28,11 @@ final class LiveIndex {
   private static final CommandError FAULT =
       CommandError.err("The index has failed and is being rebuilt; see the server's log");
 
+  @SuppressWarnings("StaticAssignmentOfThrowable") // It has no stack trace.
+  private static final CommandError LARGE_DOCUMENT =
+      new CommandError(
+          "OOM", "A document is too large to index in the free memory; the server's log names it");
+
   /** How long a backfill without room waits for eviction or spilling. */
   private static final long ROOM_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -52,6 +57,7 @@ final class LiveIndex {
   private @Nullable IndexFeed feed;
   private @Nullable Failure failure;
   private long retryNanos = MIN_RETRY_NANOS;
+  private long begunNanos;
   private long roomSeenNanos;
   private boolean scheduled;
   private boolean closed;
@@ -97,7 +103,8 @@ final class LiveIndex {
       LOG.error("Index {} cannot be built", FailureLog.printable(definition.name()), e);
       fail(FAULT);
     }
-    roomSeenNanos = context.scheduler().nanoTime();
+    begunNanos = context.scheduler().nanoTime();
+    roomSeenNanos = begunNanos;
     advanceSoon();
   }
 
@@ -123,6 +130,10 @@ final class LiveIndex {
   }
 
   private void fail(CommandError error) {
+    boolean wasHealthy = feed != null && !feed.isWalking();
+    if (wasHealthy && context.scheduler().nanoTime() - begunNanos > MAX_RETRY_NANOS) {
+      retryNanos = MIN_RETRY_NANOS;
+    }
     reset(SharedIndex.Ending.ABANDON);
     failure = new Failure(error, context.scheduler().nanoTime(), context.keyspaces().usedBytes());
   }
@@ -162,6 +173,8 @@ final class LiveIndex {
     SharedIndex.Failure cause = current.shared.failure();
     if (cause == SharedIndex.Failure.FAULT) {
       fail(FAULT);
+    } else if (cause == SharedIndex.Failure.LARGE_DOCUMENT) {
+      fail(LARGE_DOCUMENT);
     } else if (cause == SharedIndex.Failure.NO_MEMORY || current.account.isTooLarge()) {
       failForMemory();
     } else if (current.notedCount() > context.database().size() + SPARE_NOTED_KEYS) {

@@ -49,6 +49,7 @@ final class SharedIndex {
   /** Why the index thread has given up. */
   enum Failure {
     NO_MEMORY,
+    LARGE_DOCUMENT,
     FAULT
   }
 
