@@ -18,7 +18,10 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Writes FT.INFO in RediSearch's layout. RedisVL reads the inner lists by position. */
+/**
+ * Writes FT.INFO in RediSearch's layout. RedisVL reads the inner lists by position. node-redis 4
+ * does so with the fields up to {@code stopwords_list}, in the order of RediSearch 2.6.
+ */
 final class InfoReply {
   private static final double BYTES_PER_MB = 1 << 20;
   private static final String NONE = "N/A";
@@ -51,10 +54,17 @@ final class InfoReply {
           reply.array(index.fields().size());
           index.fields().forEach(this::field);
           statistics(status.statistics());
+          integer("indexing", status.backfilling() ? 1 : 0);
+          number("percent_indexed", status.progress());
+          name("gc_stats");
+          map(() -> {});
+          name("cursor_stats");
+          map(() -> {});
+          stopWords(index.stopWords());
+          number("total_index_memory_sz_mb", status.statistics().totalBytes() / BYTES_PER_MB);
           progress(status);
           name("Index Errors");
           map(() -> errors(status));
-          stopWords(index.stopWords());
         });
   }
 
@@ -142,18 +152,29 @@ final class InfoReply {
     integer("num_records", statistics.records());
     number("inverted_sz_mb", statistics.invertedBytes() / BYTES_PER_MB);
     number("vector_index_sz_mb", statistics.vectorBytes() / BYTES_PER_MB);
-    number("total_index_memory_sz_mb", statistics.totalBytes() / BYTES_PER_MB);
+    // Fields with a constant 0 describe structures of RediSearch that are not separate here.
+    integer("total_inverted_index_blocks", 0);
+    number("offset_vectors_sz_mb", 0);
+    long rest = statistics.totalBytes() - statistics.invertedBytes() - statistics.vectorBytes();
+    number("doc_table_size_mb", rest / BYTES_PER_MB);
+    number("sortable_values_size_mb", 0);
+    number("key_table_size_mb", 0);
+    number("records_per_doc_avg", average(statistics.records(), statistics.documents()));
+    number("bytes_per_record_avg", average(statistics.invertedBytes(), statistics.records()));
+    number("offsets_per_term_avg", 0);
+    number("offset_bits_per_record_avg", 0);
     integer("hash_indexing_failures", statistics.failures());
   }
 
-  /** Has the fields of both RediSearch and valkey-search. */
+  private static double average(long sum, long count) {
+    return count == 0 ? 0 : (double) sum / (double) count;
+  }
+
+  /** Has valkey-search's fields, and one of Engram. */
   private void progress(IndexStatus status) {
-    int backfilling = status.backfilling() ? 1 : 0;
-    integer("indexing", backfilling);
-    number("percent_indexed", status.progress());
     String working = status.backfilling() ? "backfill_in_progress" : "ready";
     text("state", status.failure() == null ? working : "failed");
-    integer("backfill_in_progress", backfilling);
+    integer("backfill_in_progress", status.backfilling() ? 1 : 0);
     number("backfill_complete_percent", status.progress());
     integer("unlinked_vectors", status.unlinkedVectors());
   }

@@ -105,6 +105,17 @@ class SearchCommandsTest {
   }
 
   @Test
+  void infoHasItsFieldsWhereNodeRedis4ReadsThem() throws IOException {
+    String byPosition =
+        "EVAL \"local info = redis.call('ft.info', 'i')"
+            + " return {info[9].ok, info[39].ok, info[43].ok, info[47].ok, info[48]}\" 0";
+    check(
+        client,
+        byPosition,
+        "*5|$8|num_docs|$22|hash_indexing_failures|$15|percent_indexed|$12|cursor_stats|*0|");
+  }
+
+  @Test
   void glideGetsArraysUnderResp3UnlessTheParameterDecides() throws IOException {
     String commands = CAT + "; FT.AGGREGATE i cat LOAD 1 n; FT.TAGVALS i g; FT.INFO i";
     String arrays = pipeline(client, commands);
@@ -121,7 +132,7 @@ class SearchCommandsTest {
     checkContains(client, "FT.EXPLAIN i @g:{a}", "TAG:@g {");
     checkContains(client, "FT.EXPLAINCLI i @g:{a}", "+TAG:@g {|");
     checkContains(client, "FT.PROFILE i SEARCH LIMITED QUERY cat NOCONTENT", "*2|" + FOUND_CAT);
-    checkContains(client, "FT.PROFILE i AGGREGATE QUERY cat LOAD 1 n", "*2|$1|n|$1|1|*4|+Shards|");
+    checkContains(client, "FT.PROFILE i AGGREGATE QUERY cat LOAD 1 n", "*2|$1|n|$1|1|*4|*2|+Total ");
     check(
         client,
         "FT.PROFILE i x QUERY cat; FT.PROFILE i SEARCH LIMITED QUERY; FT.TAGVALS i n",

@@ -209,12 +209,13 @@ class DocumentSearchTest {
   void theProfileFollowsTheResults() {
     Profile profile = new Profile(500_000, 2_000_000, 3);
     assertEquals(
-        "[:7 [+Shards [] +Coordinator"
-            + " [+Total profile time 2 +Parsing time 0.5 +Shards queried :3]]]",
+        "[:7 [[+Total profile time 2] [+Parsing time 0.5] [+Execution time 1.5]"
+            + " [+Shards queried :3]]]",
         written(2, reply -> profile.reply(reply, ReplyShape.ARRAYS, () -> reply.integer(7))));
     assertEquals(
         "{+Results=:7 +Profile={+Shards=[] +Coordinator="
-            + "{+Total profile time=,2 +Parsing time=,0.5 +Shards queried=:3}}}",
+            + "{+Total profile time=,2 +Parsing time=,0.5 +Execution time=,1.5"
+            + " +Shards queried=:3}}}",
         written(3, reply -> profile.reply(reply, ReplyShape.MAPS, () -> reply.integer(7))));
   }
 
