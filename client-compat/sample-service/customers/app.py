@@ -7,6 +7,7 @@ from flask import abort as flask_abort
 from flask_restful import Api, Resource, abort
 
 from .database import OutcomeUnknown, Unavailable
+from .search import WORD, Criteria, SearchUnsupported
 from .store import BadCursor, Conflict
 
 REQUIRED = ("name", "email")
@@ -15,6 +16,7 @@ MAX_FIELD_LENGTH = 500
 MAX_BODY_BYTES = 64 * 1024
 DEFAULT_LIMIT = 100
 MAX_LIMIT = 500
+MAX_OFFSET = 10_000
 
 
 def create_app(store):
@@ -22,6 +24,7 @@ def create_app(store):
     app.config["MAX_CONTENT_LENGTH"] = MAX_BODY_BYTES
     api = Api(app)
     api.add_resource(CustomerList, "/customers", resource_class_args=(store,))
+    api.add_resource(CustomerSearch, "/customers/search", resource_class_args=(store,))
     api.add_resource(Customer, "/customers/<string:customer_id>", resource_class_args=(store,))
     return app
 
@@ -42,6 +45,19 @@ class CustomerList(Resource):
         fields = _fields()
         customer_id = _answer(self._store.create, fields)
         return _show(customer_id, fields), 201, {"Location": f"/customers/{customer_id}"}
+
+
+class CustomerSearch(Resource):
+    def __init__(self, store):
+        self._store = store
+
+    def get(self):
+        offset, limit = _offset(request.args.get("offset")), _limit(request.args.get("limit"))
+        try:
+            total, found = _answer(self._store.search, _criteria(), offset, limit)
+        except SearchUnsupported:
+            return {"message": "the database has no search commands"}, 501
+        return {"customers": [_show(i, fields) for i, fields in found], "total": total}
 
 
 class Customer(Resource):
@@ -121,9 +137,31 @@ def _fields():
     return body
 
 
+def _criteria():
+    given = {f: request.args[f].strip() for f in ("name", "email", "city") if f in request.args}
+    if not given:
+        abort(400, message="please give name, email or city")
+    for field, value in given.items():
+        if not 0 < len(value) <= MAX_FIELD_LENGTH:
+            abort(400, message=f"{field}: a text of 1 to {MAX_FIELD_LENGTH} characters, please")
+    name = given.pop("name", "")
+    words = WORD.findall(name)
+    if name and not words:
+        abort(400, message="name: contains no word")
+    return Criteria(words, given)
+
+
+def _offset(text):
+    if text is None:
+        return 0
+    if not text.isdecimal() or len(text) > 9 or int(text) > MAX_OFFSET:
+        abort(400, message=f"offset: 0 to {MAX_OFFSET}, please")
+    return int(text)
+
+
 def _limit(text):
     if text is None:
         return DEFAULT_LIMIT
-    if not text.isdigit() or not 1 <= int(text) <= MAX_LIMIT:
+    if not text.isdecimal() or len(text) > 9 or not 1 <= int(text) <= MAX_LIMIT:
         abort(400, message=f"limit: 1 to {MAX_LIMIT}, please")
     return int(text)

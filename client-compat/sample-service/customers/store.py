@@ -6,6 +6,7 @@ import zlib
 from redis.exceptions import WatchError
 
 from .database import OutcomeUnknown
+from .search import search
 
 PREFIX = "customer:"
 SLOT_COUNT = 16384
@@ -49,6 +50,9 @@ class CustomerStore:
     def delete(self, customer_id):
         key = PREFIX + customer_id
         return self._database.on_primary(key, lambda redis: redis.delete(key), repeatable=False) > 0
+
+    def search(self, criteria, offset, limit):
+        return search(self._database, PREFIX, criteria, offset, limit)
 
     def page(self, cursor, limit):
         """About `limit` customers and the cursor of the next page, or None after the last one.

@@ -125,6 +125,16 @@ class OnARealCluster(unittest.TestCase):
         for query in ("limit=0", "limit=501", "limit=x", "cursor=x", "cursor=1-2", "cursor=9-9-x"):
             self.assertEqual(400, self.http.get(f"/customers?{query}").status_code, query)
 
+    def test_search_is_501_on_a_server_without_search(self):
+        self.assertEqual(501, self.http.get("/customers/search?name=Ada").status_code)
+        self.assertEqual(201, self.post(ADA).status_code)
+
+    def test_a_bad_search_is_400(self):
+        paging = ("offset=-1", "offset=10001", "offset=²", "limit=0", "limit=²")
+        criteria = ("", "name=", "name=*", "city=%20", "email=" + "x" * 501)
+        for query in (*criteria, *(f"name=Ada&{each}" for each in paging)):
+            self.assertEqual(400, self.http.get(f"/customers/search?{query}").status_code, query)
+
     def test_a_customer_changed_by_others_is_not_lost_in_put(self):
         path = f"/customers/{self.post(ADA).json['id']}"
         for i in range(20):
