@@ -105,6 +105,16 @@ class SearchCommandsTest {
   }
 
   @Test
+  void aFieldWithNoIndexMatchesNothing() throws IOException {
+    check(
+        client,
+        "FT.CREATE x PREFIX 1 d: SCHEMA n NUMERIC SORTABLE NOINDEX g TAG SORTABLE NOINDEX;"
+            + " FT.SEARCH x \"@n:[-inf inf]\"; FT.SEARCH x @g:{a}; FT.SEARCH x @n>0 DIALECT 2;"
+            + " FT.DROPINDEX x",
+        "+OK|*1|:0|*1|:0|*1|:0|+OK|");
+  }
+
+  @Test
   void infoHasItsFieldsWhereNodeRedis4ReadsThem() throws IOException {
     String byPosition =
         "EVAL \"local info = redis.call('ft.info', 'i')"
@@ -123,6 +133,7 @@ class SearchCommandsTest {
     String maps = pipeline(client, commands);
     assertTrue(maps.startsWith("%5|+attributes|") && maps.contains("~3|$1|a|$1|b|$1|c|%"), maps);
     check(client, "CLIENT SETINFO LIB-NAME GlideJS; " + commands, "+OK|" + arrays);
+    assertTrue(pipeline(client, "FT._LIST").startsWith("*"));
     check(client, "CONFIG SET search-resp3-replies maps; " + commands, "+OK|" + maps);
     check(client, "CONFIG SET search-resp3-replies auto", "+OK|");
   }
@@ -132,7 +143,8 @@ class SearchCommandsTest {
     checkContains(client, "FT.EXPLAIN i @g:{a}", "TAG:@g {");
     checkContains(client, "FT.EXPLAINCLI i @g:{a}", "+TAG:@g {|");
     checkContains(client, "FT.PROFILE i SEARCH LIMITED QUERY cat NOCONTENT", "*2|" + FOUND_CAT);
-    checkContains(client, "FT.PROFILE i AGGREGATE QUERY cat LOAD 1 n", "*2|$1|n|$1|1|*4|*2|+Total ");
+    checkContains(
+        client, "FT.PROFILE i AGGREGATE QUERY cat LOAD 1 n", "*2|$1|n|$1|1|*4|*2|+Total ");
     check(
         client,
         "FT.PROFILE i x QUERY cat; FT.PROFILE i SEARCH LIMITED QUERY; FT.TAGVALS i n",

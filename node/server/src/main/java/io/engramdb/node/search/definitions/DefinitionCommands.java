@@ -153,7 +153,12 @@ public final class DefinitionCommands implements CommandFamily {
 
   private static void list(ExecutionContext context, Args args, ReplyWriter reply) {
     List<String> names = sortedNames(context, Definitions.INDEXES);
-    reply.set(names.size());
+    // GLIDE's cluster client concatenates the replies of all primaries, and fails on a set.
+    if (SearchParameters.isGlide(context.client())) {
+      reply.array(names.size());
+    } else {
+      reply.set(names.size());
+    }
     names.forEach(name -> writeName(name, reply));
   }
 

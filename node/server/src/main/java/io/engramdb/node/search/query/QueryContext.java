@@ -97,12 +97,12 @@ final class QueryContext {
     return field;
   }
 
-  /** Checks that a field has the type and is indexed. */
+  /** Checks that a field has the type, and that a vector field is indexed. */
   <T extends FieldType> T require(Field field, Class<T> type, int offset) {
     if (!type.isInstance(field.type())) {
       throw wrongType(type, offset);
     }
-    if (field.has(Field.Flag.NOINDEX)) {
+    if (type == FieldType.Vector.class && field.has(Field.Flag.NOINDEX)) {
       throw scanner.error("Field is declared NOINDEX", offset);
     }
     return type.cast(field.type());

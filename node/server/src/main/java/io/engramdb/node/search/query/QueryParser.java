@@ -225,19 +225,24 @@ public final class QueryParser {
     }
     int colon = scanner.position();
     if (!scanner.accept(':')) {
-      return new RangeParser(context).comparison(field, offset);
+      return ifIndexed(field, new RangeParser(context).comparison(field, offset));
     }
     if (scanner.accept('{')) {
       context.require(field, FieldType.Tag.class, offset);
-      return new TagParser(context).tags(field);
+      return ifIndexed(field, new TagParser(context).tags(field));
     }
     if (scanner.accept('[')) {
       return scanner.acceptKeyword("VECTOR_RANGE")
           ? vectors.range(field, offset)
-          : new RangeParser(context).range(field, offset);
+          : ifIndexed(field, new RangeParser(context).range(field, offset));
     }
     scanner.moveTo(colon);
     return textClause(field, offset);
+  }
+
+  /** A NOINDEX field matches nothing, as a text field does. */
+  private static Query ifIndexed(Field field, Query clause) {
+    return field.has(Field.Flag.NOINDEX) ? new Query.None() : clause;
   }
 
   /** Reads further fields, the colon and the text. */

@@ -165,7 +165,6 @@ class QueryParserTest {
         @n:{a}                Expected a TAG field at offset 0 near n
         @t|g:a                Expected a TEXT field at offset 3 near g
         *=>[KNN 1 @n $q]      Expected a VECTOR field at offset 10 near n
-        @y:[1 2]              Field is declared NOINDEX at offset 0 near y
         @p:[1 91 1 m]         Invalid GeoFilter lat/lon at offset 0 near p
         @p:[WITHIN $q]        ERR GEOSHAPE is not supported
         @n:[$word 1]          Invalid numeric value (Hello) for parameter at offset 4 near word
