@@ -35,7 +35,7 @@ public final class DefinitionCommands implements CommandFamily {
   static final Traits ANYWHERE = Traits.of(Traits.KEYLESS, Routing.ANY_NODE);
 
   /** URL encoding may triple an argument, and the stored text is copied several times. */
-  private static final MemoryCost ENCODED = new MemoryCost(true, 32, 128);
+  private static final MemoryCost ENCODED = new MemoryCost(true, 16, 128);
 
   @Override
   public void register(CommandTable.Builder table) {
