@@ -17,6 +17,12 @@ record AggregateOperation(
     @Nullable String user)
     implements JobOperation<Aggregation.Part> {
 
+  /** The later steps may evaluate costly expressions on a few rows. */
+  @Override
+  public boolean mergesInLinearTime() {
+    return false;
+  }
+
   @Override
   public Reply merge(List<Aggregation.Part> parts, QueryBudget budget) {
     AggregateResult result = job.merge(parts, budget);

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +83,11 @@ final class Coordination implements AsyncReply {
           planMemory.reserve(request.args().sizeBytes() + 8L * request.args().count());
           plan();
         });
+  }
+
+  /** Whether the outcome follows from this node's definitions alone. */
+  boolean endedInPlanning() {
+    return result.isDone() && budget == null;
   }
 
   /** The definition that the result is based on. */
@@ -299,7 +305,10 @@ final class Coordination implements AsyncReply {
     }
 
     private void merge(Operation<P> merged, List<Part<P>> parts) {
-      then(node.compute(limits, () -> Parts.merge(merged, parts, limits)), result::complete);
+      Supplier<Reply> merge = () -> Parts.merge(merged, parts, limits);
+      then(
+          merged.mergesInLinearTime() ? node.compute(limits, merge) : node.computeOnPool(merge),
+          result::complete);
     }
 
     @Override

@@ -23,6 +23,11 @@ non-sealed interface Operation<P> extends Plan {
     return this;
   }
 
+  /** Whether small parts are sure to merge quickly, so that the shard thread may do it. */
+  default boolean mergesInLinearTime() {
+    return true;
+  }
+
   CompletableFuture<Answer<P>> run(QueryBudget budget);
 
   /** Computes the part inside a transaction or script. */

@@ -17,6 +17,11 @@ record ProfileOperation<P>(Operation<P> query, long startNs, long parsingNs)
   }
 
   @Override
+  public boolean mergesInLinearTime() {
+    return query.mergesInLinearTime();
+  }
+
+  @Override
   public Operation<P> onOneShard() {
     return new ProfileOperation<>(query.onOneShard(), startNs, parsingNs);
   }

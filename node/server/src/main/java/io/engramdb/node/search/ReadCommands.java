@@ -43,12 +43,21 @@ record ReadCommands(SearchNode node) implements CommandFamily {
     if (context.client().database != 0) {
       throw request.noSuchIndex();
     }
-    if (context.mayDefer()) {
-      Coordination coordination = new Coordination(node, request, context.client());
-      coordination.start();
-      context.defer(coordination);
-    } else {
+    if (!context.mayDefer()) {
       executeInline(context, request, reply);
+      return;
+    }
+    Coordination coordination = new Coordination(node, request, context.client());
+    coordination.start();
+    if (!coordination.endedInPlanning()) {
+      context.defer(coordination);
+      return;
+    }
+    // An ordinary reply needs the lease, so a deposed primary cannot deny a new index (R10).
+    try {
+      coordination.write(reply);
+    } finally {
+      coordination.ended();
     }
   }
 

@@ -67,8 +67,13 @@ record SearchNode(
   <T> CompletableFuture<T> compute(QueryBudget budget, Supplier<T> work) {
     return budget.reservedBytes() <= SMALL_RESULT_BYTES
         ? CompletableFuture.supplyAsync(work, Runnable::run)
-        : CompletableFuture.supplyAsync(work, indexes.pool())
-            .whenCompleteAsync((_, _) -> {}, host.scheduler()::execute);
+        : computeOnPool(work);
+  }
+
+  /** Completes on the shard thread. */
+  <T> CompletableFuture<T> computeOnPool(Supplier<T> work) {
+    return CompletableFuture.supplyAsync(work, indexes.pool())
+        .whenCompleteAsync((_, _) -> {}, host.scheduler()::execute);
   }
 
   /** GLIDE speaks RESP3, but expects the arrays of valkey-search. */
