@@ -1,6 +1,5 @@
 package io.engramdb.node.search;
 
-import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.extension.ServerFeature;
@@ -13,7 +12,6 @@ import io.engramdb.node.search.live.ShardIndexes;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.results.ReplyShape;
 import io.engramdb.node.shard.ShardState;
-import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -27,8 +25,6 @@ record SearchNode(
     NodeTopology topology,
     PartClient client,
     SearchMetrics metrics) {
-
-  private static final byte[] GLIDE = Bytes.utf8("Glide").array();
 
   /** Encoding and merging take well under a millisecond below this, less than changing threads. */
   private static final long SMALL_RESULT_BYTES = 128 << 10;
@@ -84,12 +80,7 @@ record SearchNode(
     return switch (parameters.resp3Replies()) {
       case MAPS -> ReplyShape.MAPS;
       case ARRAYS -> ReplyShape.ARRAYS;
-      case AUTO -> isGlide(reader.libraryName) ? ReplyShape.ARRAYS : ReplyShape.MAPS;
+      case AUTO -> SearchParameters.isGlide(reader) ? ReplyShape.ARRAYS : ReplyShape.MAPS;
     };
-  }
-
-  private static boolean isGlide(Bytes library) {
-    return library.length() >= GLIDE.length
-        && Arrays.equals(library.array(), 0, GLIDE.length, GLIDE, 0, GLIDE.length);
   }
 }
