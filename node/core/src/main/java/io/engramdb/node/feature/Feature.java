@@ -28,6 +28,16 @@ public interface Feature {
     /** Whether the source has loaded this module. */
     boolean contains(String name) throws IOException;
 
+    /** The module's version, such as 80800 for 8.8.0; 0 if it is unknown. */
+    default long version(String name) throws IOException {
+      return 0;
+    }
+
+    /** Whether the modules are Engram's features, whose commands have the same effect here. */
+    default boolean isEngram() throws IOException {
+      return false;
+    }
+
     /** The database in which the target will run the command. */
     default int database() {
       return 0;

@@ -5,22 +5,29 @@ import java.util.Arrays;
 import java.util.function.LongConsumer;
 
 /**
- * Bounds the work and the memory of one command. A step is about the work of visiting one value.
- * The allowance grows with the request and the documents, so that any few passes over them fit.
+ * Bounds the work and the memory of one command. Each operation is weighted so that a step takes
+ * about 10 ns. The allowance fits one pass over the largest document, and is spent before the other
+ * members would replace a primary that does not answer.
  */
 final class Budget {
   /** The longest text of any document or reply. */
   static final int MAX_TEXT_BYTES = 1 << 30;
 
-  static final long BASE_STEPS = 8_000_000;
-  private static final int STEPS_PER_INPUT_BYTE = 4;
-  private static final int SCANNED_BYTES_PER_STEP = 32;
+  private static final long BASE_STEPS = 20_000_000;
+  private static final int STEPS_PER_INPUT_BYTE = 32;
+
+  /** The allowance stops growing here. */
+  private static final long FULL_INPUT_BYTES = 4 << 20;
+
+  /** It grows again beyond the default size limit, for raised limits and many documents. */
+  private static final long LARGE_INPUT_BYTES = 64 << 20;
+
+  private static final int STEPS_PER_LARGE_INPUT_BYTE = 2;
+  private static final int SCANNED_BYTES_PER_STEP = 16;
   private static final int ALLOCATED_BYTES_PER_STEP = 16;
 
   /** Repeated selectors can match more nodes than a document has, but only this many more. */
   private static final long BASE_MATCHES = 250_000;
-
-  private static final int TRANSITIONS_PER_STEP = 4;
 
   /** Stops an expensive regular expression long before it has spent a large document's steps. */
   private static final int TRANSITIONS_PER_CHARACTER = 256;
@@ -32,7 +39,7 @@ final class Budget {
   private long steps;
   private long maxMatches;
   private long spareTransitions;
-  private long uncountedTransitions;
+  private long inputBytes;
   private long heldBytes;
   private long grantedBytes;
 
@@ -56,13 +63,16 @@ final class Budget {
 
   /** Allows the work for a document or request of that length. */
   void allowInput(long bytes) {
-    steps += STEPS_PER_INPUT_BYTE * bytes;
+    steps += allowance(inputBytes + bytes) - allowance(inputBytes);
+    inputBytes += bytes;
     maxMatches += bytes;
   }
 
-  /** Allows work that is proportional to work already counted. */
-  void allowSteps(long count) {
-    steps += count;
+  /** The steps for that much input. */
+  static long allowance(long bytes) {
+    return BASE_STEPS
+        + STEPS_PER_INPUT_BYTE * Math.min(bytes, FULL_INPUT_BYTES)
+        + STEPS_PER_LARGE_INPUT_BYTE * Math.max(0, bytes - LARGE_INPUT_BYTES);
   }
 
   boolean hasSteps(long count) {
@@ -87,9 +97,7 @@ final class Budget {
     if (spareTransitions < 0) {
       throw JsonErrors.REGEX_TOO_SLOW;
     }
-    uncountedTransitions += transitions;
-    step(uncountedTransitions / TRANSITIONS_PER_STEP);
-    uncountedTransitions %= TRANSITIONS_PER_STEP;
+    step(transitions);
   }
 
   void checkMatches(int count) {

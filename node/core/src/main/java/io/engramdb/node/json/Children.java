@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** A cursor over the items of a container of any form. It counts its work. */
 final class Children {
   private static final byte[] NONE = {};
+  private static final int STEPS_PER_LEAF = 12;
 
   private final Budget budget;
   private final boolean named;
@@ -139,8 +140,8 @@ final class Children {
       valueStart = start;
       next = start + 1;
     } else {
-      valueStart = named ? Scan.stringEnd(run, start) + 1 : start;
-      next = slot + 1 == runEndSlot ? runEnd : Scan.valueEnd(run, valueStart) + 1;
+      valueStart = named ? Scan.stringEnd(run, start, budget) + 1 : start;
+      next = slot + 1 == runEndSlot ? runEnd : Scan.valueEnd(run, valueStart, budget) + 1;
     }
     return true;
   }
@@ -152,6 +153,7 @@ final class Children {
     if (rope == null) {
       return;
     }
+    budget.step(STEPS_PER_LEAF);
     Rope.Position position = rope.leafAt(target);
     slot += position.firstSlot();
     runEndSlot = position.firstSlot() + position.leaf().slots;

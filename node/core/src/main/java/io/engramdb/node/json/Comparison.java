@@ -2,8 +2,11 @@ package io.engramdb.node.json;
 
 /** Equality and order of values. */
 final class Comparison {
-  /** Converting digits to a double is much slower than scanning them. */
-  private static final int DIGITS_PER_STEP = 8;
+  /** Ordering strings decodes them, which is much slower than scanning. */
+  private static final int ORDERED_BYTES_PER_STEP = 2;
+
+  private static final int STEPS_PER_CONTAINER = 16;
+  private static final int STEPS_PER_CHILD = 4;
 
   private Comparison() {}
 
@@ -12,13 +15,13 @@ final class Comparison {
     if (relation == Filter.Relation.EQUAL) {
       return equal(left, right, false, budget);
     }
-    budget.step(1);
+    budget.step(2);
     int order;
     if (left.isNumber() && right.isNumber()) {
       order = compareNumbers(left, right, budget);
     } else if (left.isString() && right.isString()) {
       long held = budget.heldBytes();
-      budget.scanned(Math.min(left.textBytes(), right.textBytes()));
+      budget.step(Math.min(left.textBytes(), right.textBytes()) / ORDERED_BYTES_PER_STEP);
       order = JsonStrings.compare(left.flat(budget), right.flat(budget));
       budget.releaseTo(held);
     } else if (left.isBoolean() && right.isBoolean()) {
@@ -37,12 +40,13 @@ final class Comparison {
    * @param strict whether an integer differs from every other number, as 1 from 1.0
    */
   static boolean equal(Json left, Json right, boolean strict, Budget budget) {
-    budget.step(1);
+    budget.step(2);
     if (left.isNumber() && right.isNumber()) {
       return compareNumbers(left, right, budget) == 0 && (!strict || left.type() == right.type());
     } else if (left.head() != right.head()) {
       return false;
     } else if (left.isContainer()) {
+      budget.step(STEPS_PER_CONTAINER);
       return left.size(budget) == right.size(budget) && equalChildren(left, right, strict, budget);
     } else if (left.textBytes() != right.textBytes()) {
       return false;
@@ -58,6 +62,7 @@ final class Comparison {
   private static boolean equalChildren(Json left, Json right, boolean strict, Budget budget) {
     Children others = new Children(right, budget);
     for (Children children = new Children(left, budget); children.next(); ) {
+      budget.step(STEPS_PER_CHILD);
       boolean found = left.isArray() ? others.next() : findMember(others, children.name());
       if (!found || !equal(children.value(), others.value(), strict, budget)) {
         return false;
@@ -73,7 +78,6 @@ final class Comparison {
   }
 
   private static int compareNumbers(Json left, Json right, Budget budget) {
-    budget.step((left.textBytes() + right.textBytes()) / DIGITS_PER_STEP);
-    return JsonNumbers.compare((JsonText) left, (JsonText) right);
+    return JsonNumbers.compare((JsonText) left, (JsonText) right, budget);
   }
 }

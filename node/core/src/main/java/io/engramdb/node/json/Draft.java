@@ -76,13 +76,15 @@ final class Draft {
   }
 
   List<Node> find(JsonPath path) {
-    return Evaluation.nodes(path, root(), request.budget);
+    return Evaluation.nodes(path, root(), request.budget, request.source);
   }
 
   /** Edits matches that {@link #find} has returned since the last edit. */
   void edit(List<Node> matches, Editor.Overlap overlap, Editor.Edit edit) {
     Json before = root();
-    Json after = Editor.apply(before, matches, overlap, edit, request.budget);
+    Editor.Overlap chosen =
+        request.source == null ? overlap : request.source.editing(matches, overlap);
+    Json after = Editor.apply(before, matches, chosen, edit, request.budget);
     if (after != before) {
       changed = after;
     }
@@ -158,6 +160,10 @@ final class Draft {
 
   /** Stores the draft if it has changed and fits. */
   void commit() {
+    if (request.source != null && changed != null && !request.source.keeps(changed)) {
+      removeKey();
+      return;
+    }
     keep(request, checkGrowth());
     store();
   }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * each container is rewritten once however many of its children change.
  */
 final class Editor {
-  /** Editing a match is allowed this much work besides what the document's size allows. */
+  /** Sorting a match, and making and collecting its objects. */
   private static final int STEPS_PER_MATCH = 32;
 
   /** A target with its splice, item and new value, apart from its chain and its text. */
@@ -69,9 +69,9 @@ final class Editor {
     Target[] targets = new Target[matches.size()];
     for (int i = 0; i < targets.length; i++) {
       budget.reserve(TARGET_BYTES + HeapSize.ofReferences(matches.get(i).level));
+      budget.step(STEPS_PER_MATCH + 2L * matches.get(i).level);
       targets[i] = new Target(i, matches.get(i));
     }
-    budget.allowSteps((long) STEPS_PER_MATCH * targets.length);
     Arrays.sort(targets, Editor::compare);
     Editor editor = new Editor(targets, overlap, edit, budget);
     return Objects.requireNonNull(editor.rewrite(root, 0, 0, targets.length));

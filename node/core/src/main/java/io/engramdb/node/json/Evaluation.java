@@ -12,6 +12,12 @@ final class Evaluation {
   /** The heap of a value's object and its place in a list. */
   private static final int VALUE_BYTES = 32;
 
+  private static final int STEPS_PER_QUERY = 6;
+
+  /** Mostly the garbage collector's work for an object that stays alive. */
+  private static final int STEPS_PER_RETAINED_NODE = 8;
+
+  final @Nullable SourceRules source;
   private final Budget budget;
   private final List<List<Json>> constants;
   private @Nullable FilterEvaluation filters;
@@ -21,8 +27,13 @@ final class Evaluation {
     boolean accept(Node match);
   }
 
-  /** Evaluates the path's constant queries once, instead of once for each tested value. */
   Evaluation(JsonPath path, Json root, Budget budget) {
+    this(path, root, budget, null);
+  }
+
+  /** Evaluates the path's constant queries once, instead of once for each tested value. */
+  private Evaluation(JsonPath path, Json root, Budget budget, @Nullable SourceRules source) {
+    this.source = source;
     this.budget = budget;
     constants = path.constants.isEmpty() ? List.of() : new ArrayList<>();
     for (int i = 0; i < path.constants.size(); i++) {
@@ -32,16 +43,18 @@ final class Evaluation {
   }
 
   /** The matches with their locations. */
-  static List<Node> nodes(JsonPath path, Json root, Budget budget) {
+  static List<Node> nodes(JsonPath path, Json root, Budget budget, @Nullable SourceRules source) {
     List<Node> matches = new ArrayList<>(1);
-    new Evaluation(path, root, budget)
+    new Evaluation(path, root, budget, source)
         .walk(
             path.segments,
             0,
             new Node(root),
             match -> {
               budget.checkMatches(matches.size());
-              budget.reserve((long) Node.HEAP_BYTES * newAncestors(match, matches));
+              long retained = newAncestors(match, matches);
+              budget.step(STEPS_PER_RETAINED_NODE * retained);
+              budget.reserve(Node.HEAP_BYTES * retained);
               return matches.add(match);
             });
     return matches;
@@ -65,6 +78,7 @@ final class Evaluation {
 
   /** The first {@code limit} matches of the segments below a value. */
   List<Json> values(List<Segment> segments, Json start, int limit) {
+    budget.step(STEPS_PER_QUERY);
     List<Json> matches = new ArrayList<>(1);
     walk(
         segments,
@@ -72,6 +86,7 @@ final class Evaluation {
         new Node(start),
         match -> {
           budget.checkMatches(matches.size());
+          budget.step(STEPS_PER_RETAINED_NODE);
           budget.reserve(VALUE_BYTES);
           matches.add(match.value);
           return matches.size() < limit;
@@ -104,16 +119,16 @@ final class Evaluation {
     for (int i = first; i < segments.size() && at >= 0; i++) {
       Selector selector = segments.get(i).selectors().getFirst();
       if (selector instanceof Selector.Name(JsonText name)) {
-        at = Scan.member(text, at, name);
+        at = Scan.member(text, at, name, budget);
       } else {
         long index = ((Selector.Index) selector).index();
         if (index < 0 && text[at] == '[') {
-          index += new JsonText(text, at, Scan.valueEnd(text, at)).size(budget);
+          index += new JsonText(text, at, Scan.valueEnd(text, at, budget)).size(budget);
         }
-        at = index < 0 ? -1 : Scan.element(text, at, index);
+        at = index < 0 ? -1 : Scan.element(text, at, index, budget);
       }
     }
-    return at < 0 ? null : new JsonText(text, at, Scan.valueEnd(text, at));
+    return at < 0 ? null : new JsonText(text, at, Scan.valueEnd(text, at, budget));
   }
 
   List<Json> constant(int index) {
@@ -136,18 +151,27 @@ final class Evaluation {
 
   /** Returns false if the sink has had enough. */
   private boolean walk(List<Segment> segments, int index, Node node, Sink sink) {
+    budget.step(2);
     if (index == segments.size()) {
       return sink.accept(node);
+    }
+    Filter ofNode = source == null ? null : source.filterOfNode(segments, index, node);
+    if (ofNode != null) {
+      return !filters().test(ofNode, node.value) || walk(segments, index + 1, node, sink);
     }
     if (!node.value.isContainer()) {
       return true;
     }
     Segment segment = segments.get(index);
-    if (segment.scope() == Segment.Scope.CHILDREN_UNLESS_ARRAY && node.value.isArray()) {
+    if (segment.scope() == Segment.Scope.CHILDREN_UNLESS_ARRAY
+        && node.value.isArray()
+        && (source == null || source.passesArrayOn())) {
       return walk(segments, index + 1, node, sink);
     }
     for (int i = 0; i < segment.selectors().size(); i++) {
-      if (!select(segment.selectors().get(i), segments, index + 1, node, sink)) {
+      Selector selector = segment.selectors().get(i);
+      selector = source == null ? selector : source.adapt(selector, node.value);
+      if (!select(selector, segments, index + 1, node, sink)) {
         return false;
       }
     }

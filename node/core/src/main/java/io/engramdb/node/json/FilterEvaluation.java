@@ -30,13 +30,20 @@ final class FilterEvaluation {
         switch (filter) {
           case Filter.Any(List<Filter> terms) -> anyIs(true, terms, current);
           case Filter.All(List<Filter> terms) -> !anyIs(false, terms, current);
-          case Filter.Not(Filter term) -> !test(term, current);
+          case Filter.Not(Filter term) -> !test(term, current) && mayBeUnequal(term, current);
           case Filter.Exists(Operand operand) -> !values(operand, current, 1).isEmpty();
           case Filter.Compare comparison -> compare(comparison, current);
           case Filter.Matches matches -> matches(matches, current);
         };
     budget.releaseTo(held + patternBytes);
     return result;
+  }
+
+  private boolean mayBeUnequal(Filter negated, Json current) {
+    return queries.source == null
+        || !(negated instanceof Filter.Compare equality)
+        || queries.source.mayBeUnequal(
+            values(equality.left(), current, 1), values(equality.right(), current, 1));
   }
 
   private boolean anyIs(boolean wanted, List<Filter> terms, Json current) {
@@ -59,7 +66,9 @@ final class FilterEvaluation {
     }
     for (int j = 0; j < right.size() && !left.isEmpty(); j++) {
       for (int i = 0; i < left.size(); i++) {
-        if (Comparison.holds(left.get(i), comparison.relation(), right.get(j), budget)) {
+        if (Comparison.holds(left.get(i), comparison.relation(), right.get(j), budget)
+            && (queries.source == null
+                || queries.source.mayHold(left.get(i), comparison.relation()))) {
           return true;
         }
       }
@@ -73,7 +82,7 @@ final class FilterEvaluation {
       return false;
     }
     for (Json pattern : values(matches.pattern(), current, Integer.MAX_VALUE)) {
-      budget.step(subjects.size());
+      budget.step(3L * subjects.size());
       Regex regex = pattern.isString() ? compiled(matches, pattern) : null;
       for (int i = 0; regex != null && i < subjects.size(); i++) {
         if (subjects.get(i).isString() && regex.test(subjects.get(i).flat(budget))) {
@@ -101,10 +110,13 @@ final class FilterEvaluation {
   }
 
   private List<Json> values(Operand operand, Json current, int limit) {
+    if (queries.source != null && operand instanceof Filter.Relative query) {
+      queries.source.checkOperand(query);
+    }
     return switch (operand) {
       case Filter.Literal(Json value) -> List.of(value);
       case Filter.Relative query ->
-          query.singular()
+          query.singular() && queries.source == null
               ? listOf(Evaluation.single(query.segments(), current, budget))
               : queries.values(query.segments(), current, limit);
       case Filter.Absolute query -> queries.constant(query.index());
@@ -114,7 +126,7 @@ final class FilterEvaluation {
   }
 
   private @Nullable Json call(Filter.ValueFunction function, List<Json> argument) {
-    budget.step(1);
+    budget.step(4);
     return switch (function) {
       case COUNT -> JsonNumbers.of(argument.size());
       case VALUE -> argument.size() == 1 ? argument.getFirst() : null;
@@ -124,7 +136,7 @@ final class FilterEvaluation {
 
   private @Nullable Json length(Json value) {
     if (value.isString()) {
-      budget.scanned(value.textBytes());
+      budget.step(value.textBytes() / 3);
       return JsonNumbers.of(JsonStrings.codePoints(value.flat(budget)));
     }
     return value.isContainer() ? JsonNumbers.of(value.size(budget)) : null;

@@ -8,12 +8,15 @@ import static io.engramdb.node.command.KeyFlag.INSERT;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
+import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 import static io.engramdb.node.command.Traits.CHANGES;
 import static io.engramdb.node.command.Traits.READS;
 import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ColdReads;
+import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandHandler;
@@ -111,8 +114,8 @@ final class JsonCommands implements CommandFamily {
             "2.6.0",
             -4,
             key(RW, UPDATE),
-            VERBATIM,
-            run("json.merge", WriteCommands::merge))
+            EFFECTS,
+            runWrite("json.merge", WriteCommands::merge))
         .flags(DENYOOM)
         .add(STORES, event("json.merge"));
     deletes(table, "json.del");
@@ -166,12 +169,32 @@ final class JsonCommands implements CommandFamily {
       int arity,
       List<KeySpec> keys,
       Consumer<Request> handler) {
-    return table.write(name, SINCE, arity, keys, VERBATIM, run(name, handler));
+    return table.write(name, SINCE, arity, keys, EFFECTS, runWrite(name, handler));
   }
 
   private CommandHandler run(String fullName, Consumer<Request> handler) {
     return (context, args, reply) ->
-        handler.accept(new Request(fullName, context, args, reply, limits, layout));
+        handler.accept(new Request(fullName, context, args, reply, limits, layout, null));
+  }
+
+  /** Logs the request if it has changed the key, unless it is marked with a {@link Dialect}. */
+  private CommandHandler runWrite(String name, Consumer<Request> handler) {
+    return (context, received, reply) -> {
+      Dialect dialect = Dialect.of(received);
+      Args args = dialect == null ? received : dialect.unmark(received);
+      long changes = context.keyspaces().changeCount();
+      Request request;
+      try {
+        request = new Request(name, context, args, reply, limits, layout, dialect);
+        handler.accept(request);
+      } catch (CommandError error) {
+        throw dialect == null ? error : JsonErrors.inSourceWrite(error, args);
+      }
+      if (context.keyspaces().changeCount() != changes) {
+        Args effect = request.source == null ? args : request.source.effect();
+        context.effects().request(context.client().database, effect);
+      }
+    };
   }
 
   private static List<KeySpec> key(KeyFlag... flags) {

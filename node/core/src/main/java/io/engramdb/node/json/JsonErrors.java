@@ -1,5 +1,6 @@
 package io.engramdb.node.json;
 
+import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import java.util.Locale;
 
@@ -22,7 +23,9 @@ final class JsonErrors {
   static final CommandError TOO_DEEP = limit("recursion limit exceeded");
   static final CommandError PATH_TOO_DEEP = limit("the path's expressions are nested too deeply");
   static final CommandError TOO_MUCH_WORK =
-      limit("the command needs too much work for a document of this size; simplify the path");
+      limit(
+          "the command needs too much work; simplify the path, or apply it to a part of the"
+              + " document");
   static final CommandError TOO_MANY_MATCHES = limit("the path matches too many values");
   static final CommandError RESULT_TOO_LARGE = limit("the result would be too large");
   static final CommandError REGEX_TOO_LARGE = limit("the regular expression is too large");
@@ -42,6 +45,12 @@ final class JsonErrors {
 
   static CommandError tooLarge(long limitBytes) {
     return limit("the document would exceed the size limit of " + limitBytes + " bytes");
+  }
+
+  /** Adds the command and the key, which neither a transaction nor REPLICAOF would report. */
+  static CommandError inSourceWrite(CommandError error, Args args) {
+    String write = args.briefToZero(0) + " of key '" + args.briefToZero(1) + "': ";
+    return new CommandError(error.code(), write + error.getMessage());
   }
 
   private static CommandError limit(String message) {

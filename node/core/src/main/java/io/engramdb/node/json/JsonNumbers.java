@@ -16,6 +16,9 @@ final class JsonNumbers {
 
   private static final int MAX_PLAIN_EXPONENT = 15;
 
+  private static final int EXACT_DIGITS = 15;
+  private static final int LONGEST_PLAIN_DOUBLE = 24;
+
   private JsonNumbers() {}
 
   static boolean isInteger(JsonText number) {
@@ -61,8 +64,27 @@ final class JsonNumbers {
     return DecimalText.parse(number.bytes, number.from, number.to);
   }
 
+  /** The work of {@link #toDouble}, which needs big integers for many digits or an exponent. */
+  static long conversionSteps(JsonText number) {
+    int length = number.length();
+    boolean slow = length > LONGEST_PLAIN_DOUBLE;
+    // An exponent of more than one digit.
+    for (int at = number.from; at < number.to - 2 && !slow; at++) {
+      slow = (number.bytes[at] | 0x20) == 'e' && number.bytes[at + 1] != '-';
+      slow |= (number.bytes[at] | 0x20) == 'e' && at < number.to - 3;
+    }
+    return slow ? 150 + 2L * length : length > EXACT_DIGITS ? 28 : 2 + length / 2;
+  }
+
   /** Compares whole numbers exactly, and others as doubles. */
-  static int compare(JsonText left, JsonText right) {
+  static int compare(JsonText left, JsonText right, Budget budget) {
+    if (Math.max(left.length(), right.length()) <= EXACT_DIGITS
+        && isWhole(left)
+        && isWhole(right)) {
+      budget.step((left.length() + right.length()) / 4);
+      return Long.compare(toLong(left), toLong(right));
+    }
+    budget.step(conversionSteps(left) + conversionSteps(right));
     double first = toDouble(left);
     double second = toDouble(right);
     if (first != second) {

@@ -16,6 +16,8 @@ final class PathParser {
   /** The heap of a selector or operand with its lists. */
   static final int ELEMENT_BYTES = 128;
 
+  private static final int STEPS_PER_BYTE = 8;
+
   private static final String NOT_IN_NAMES = ".[]()<>=!'\"|&* \t\r\n";
   private static final boolean[] ENDS_NAME = new boolean[256];
 
@@ -59,6 +61,7 @@ final class PathParser {
     if (isRoot(text, offset, length)) {
       return legacy ? JsonPath.LEGACY_ROOT : JsonPath.ROOT;
     }
+    budget.step((long) STEPS_PER_BYTE * length);
     return new PathParser(text, offset, length, budget).path(legacy);
   }
 

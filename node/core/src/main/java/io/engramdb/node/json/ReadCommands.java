@@ -246,7 +246,7 @@ final class ReadCommands {
     } else if (value.isString()) {
       request.replyString(value);
     } else if (value.isNumber()) {
-      request.budget.step(value.textBytes());
+      request.budget.step(2 * JsonNumbers.conversionSteps((JsonText) value));
       writeNumber(reply, (JsonText) value);
     } else if (value.isBoolean()) {
       reply.simple((value.isTrue() ? JsonText.TRUE : JsonText.FALSE).bytes);

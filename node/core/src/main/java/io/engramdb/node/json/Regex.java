@@ -15,7 +15,9 @@ final class Regex {
   /** A state with its places in the lists. */
   private static final int STATE_BYTES = 56;
 
-  private static final int STEPS_PER_STATE = 4;
+  private static final int STEPS_PER_STATE = 16;
+
+  private static final int ANCHOR_COST = 2;
 
   /** The character before the start and after the end of the text. */
   static final int NONE = -1;
@@ -188,7 +190,10 @@ final class Regex {
       if (state.term instanceof Characters characters) {
         transitions += characters.cost();
         waiting[count++] = state;
-      } else if (!(state.term instanceof Anchor anchor) || anchor.holds(before, after)) {
+      } else if (state.term instanceof Anchor anchor) {
+        transitions += ANCHOR_COST;
+        reach(anchor.holds(before, after) ? state.next : null);
+      } else {
         reach(state.next);
         reach(state.alternative);
       }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * quantifiers, and the flags {@code i}, {@code m} and {@code s}.
  */
 final class RegexParser {
+  private static final int NAMED_SET_COST = 3;
   private static final int MAX_NESTING = 64;
   private static final int MAX_COUNT = 1_000_000;
   private static final int END = -1;
@@ -107,7 +108,7 @@ final class RegexParser {
     require("*+?{".indexOf(peek()) < 0);
     IntPredicate named = namedSet();
     if (named != null) {
-      return new Regex.Characters(named, 1);
+      return new Regex.Characters(named, NAMED_SET_COST);
     }
     int wanted = character();
     return new Regex.Characters(folded(c -> c == wanted), flags & IGNORE_CASE);
@@ -158,12 +159,15 @@ final class RegexParser {
   private Term characterClass() throws Malformed {
     boolean negated = accept("^");
     List<IntPredicate> parts = new ArrayList<>();
+    int cost = 0;
     do {
       IntPredicate named = accept("[:") ? known(CharacterSets.posix(upTo(":]"))) : namedSet();
       parts.add(named != null ? named : range());
+      cost += named != null ? 2 * NAMED_SET_COST : 1;
     } while (!accept("]"));
     IntPredicate set = folded(CharacterSets.union(parts));
-    return new Regex.Characters(negated ? set.negate() : set, parts.size() / 2);
+    return new Regex.Characters(
+        negated ? set.negate() : set, (flags & IGNORE_CASE) != 0 ? 1 + 3 * cost / 2 : cost / 2);
   }
 
   private IntPredicate range() throws Malformed {

@@ -22,6 +22,10 @@ final class Request {
   final Args args;
   final ReplyWriter reply;
   final Budget budget;
+
+  /** Null unless the write has run on another module. */
+  final @Nullable SourceRules source;
+
   private final String command;
   private final ValueLimits limits;
 
@@ -34,7 +38,8 @@ final class Request {
       Args args,
       ReplyWriter reply,
       ValueLimits limits,
-      Layout layout) {
+      Layout layout,
+      @Nullable Dialect dialect) {
     this.command = command;
     this.context = context;
     this.args = args;
@@ -42,6 +47,7 @@ final class Request {
     this.limits = limits;
     budget = new Budget(layout, context.memory()::reserve, !context.isReplicated());
     budget.allowInput(args.sizeBytes());
+    source = dialect == null ? null : new SourceRules(dialect, command, args, budget);
   }
 
   /** The path at that word; the legacy root if the request ends before it. */

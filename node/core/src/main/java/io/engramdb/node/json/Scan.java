@@ -3,6 +3,7 @@ package io.engramdb.node.json;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the ends of values in canonical text, which it trusts. */
 final class Scan {
@@ -16,11 +17,19 @@ final class Scan {
 
   private static final long BRACKET_BITS = 0x5959595959595959L;
 
+  private static final int BRANCHES_PER_STEP = 3;
+
   private Scan() {}
 
   /** Returns the offset after the string whose opening quote is at {@code start}. */
   static int stringEnd(byte[] text, int start) {
+    return stringEnd(text, start, null);
+  }
+
+  /** Also counts the escapes, which are far slower to scan than other bytes. */
+  static int stringEnd(byte[] text, int start, @Nullable Budget budget) {
     int at = start + 1;
+    int branches = 0;
     while (true) {
       if (at <= text.length - Long.BYTES) {
         long hits = quotesAndBackslashes((long) LONGS.get(text, at));
@@ -31,20 +40,27 @@ final class Scan {
         at += firstHit(hits);
       }
       if (text[at] == '"') {
+        count(branches, budget);
         return at + 1;
       }
+      branches++;
       at += text[at] == '\\' ? 2 : 1;
     }
   }
 
   /** Returns the offset after the value that begins at {@code start}. */
   static int valueEnd(byte[] text, int start) {
+    return valueEnd(text, start, null);
+  }
+
+  /** Also counts the brackets and escapes. The caller counts the length. */
+  static int valueEnd(byte[] text, int start, @Nullable Budget budget) {
     byte head = text[start];
     if (head == '"') {
-      return stringEnd(text, start);
+      return stringEnd(text, start, budget);
     }
     if (opens(head)) {
-      return containerEnd(text, start);
+      return containerEnd(text, start, budget);
     }
     int at = start + 1;
     while (at < text.length && text[at] != ',' && !closes(text[at])) {
@@ -54,7 +70,8 @@ final class Scan {
   }
 
   /** Reads eight bytes at a time, and branches only at brackets and backslashes. */
-  private static int containerEnd(byte[] text, int start) {
+  private static int containerEnd(byte[] text, int start, @Nullable Budget budget) {
+    int branches = 0;
     int depth = 0;
     int at = start;
     // ONES while the position is within a string, otherwise 0.
@@ -67,7 +84,9 @@ final class Scan {
         at += next == '\\' ? 2 : 1;
         quoted ^= next == '"' ? ONES : 0;
         depth += quoted != 0 ? 0 : opens(next) ? 1 : closes(next) ? -1 : 0;
+        branches += 2;
         if (depth == 0) {
+          count(branches, budget);
           return at;
         }
         continue;
@@ -78,7 +97,9 @@ final class Scan {
       for (; brackets != 0; brackets &= brackets - 1) {
         int bracket = at + firstHit(brackets);
         depth += opens(text[bracket]) ? 1 : -1;
+        branches++;
         if (depth == 0) {
+          count(branches, budget);
           return bracket + 1;
         }
       }
@@ -87,27 +108,33 @@ final class Scan {
     }
   }
 
+  private static void count(int branches, @Nullable Budget budget) {
+    if (branches >= BRANCHES_PER_STEP && budget != null) {
+      budget.step(branches / BRANCHES_PER_STEP);
+    }
+  }
+
   /** Returns where the member's value begins in the value at {@code start}, or -1. */
-  static int member(byte[] text, int start, JsonText name) {
+  static int member(byte[] text, int start, JsonText name, Budget budget) {
     int at = start;
     while (text[at] == (at == start ? '{' : ',') && text[at + 1] == '"') {
-      int nameEnd = stringEnd(text, at + 1);
+      int nameEnd = stringEnd(text, at + 1, budget);
       if (name.hasText(text, at + 1, nameEnd)) {
         return nameEnd + 1;
       }
-      at = valueEnd(text, nameEnd + 1);
+      at = valueEnd(text, nameEnd + 1, budget);
     }
     return -1;
   }
 
   /** Returns where the element begins in the value at {@code start}, or -1. */
-  static int element(byte[] text, int start, long index) {
+  static int element(byte[] text, int start, long index, Budget budget) {
     if (text[start] != '[' || text[start + 1] == ']') {
       return -1;
     }
     int at = start;
     for (long left = index; left > 0; left--) {
-      at = valueEnd(text, at + 1);
+      at = valueEnd(text, at + 1, budget);
       if (text[at] != ',') {
         return -1;
       }

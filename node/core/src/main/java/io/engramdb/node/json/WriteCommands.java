@@ -9,6 +9,7 @@ import io.engramdb.node.json.Request.Argument;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,9 @@ final class WriteCommands {
         condition = args.is(word, "NX") ? Condition.IF_ABSENT : Condition.IF_PRESENT;
       } else if (!args.is(word, "FPHA") || !isFloatType(args, ++word)) {
         throw JsonErrors.SYNTAX;
+      } else if (request.source != null) {
+        String type = args.text(word).toUpperCase(Locale.ROOT);
+        request.source.checkFloats(request.argument(3).value(), type);
       }
     }
     setOne(request, condition, false);
@@ -107,6 +111,8 @@ final class WriteCommands {
       return condition != Condition.IF_PRESENT && addMember(request, draft, path, argument);
     } else if (condition == Condition.IF_ABSENT) {
       return false;
+    } else if (request.source != null && !path.isRoot()) {
+      request.source.checkReplaced(path, matches, draft);
     }
     draft.edit(
         matches,
@@ -126,7 +132,8 @@ final class WriteCommands {
         && last.selectors().stream().allMatch(Selector.Index.class::isInstance)) {
       throw JsonErrors.OUT_OF_BOUNDS;
     }
-    if (!(last.onlySelector() instanceof Selector.Name(JsonText name))) {
+    if (!(last.onlySelector() instanceof Selector.Name(JsonText name))
+        || (request.source != null && !request.source.addsMember(path, name))) {
       return false;
     }
     List<Node> parents = draft.find(path.parent());
@@ -163,7 +170,13 @@ final class WriteCommands {
   static void clear(Request request) {
     request.requireAtMost(3);
     Draft draft = Draft.ofExisting(request);
-    count(request, draft, request.path(2), Overlap.DISTINCT, (_, value) -> cleared(value));
+    SourceRules source = request.source;
+    count(
+        request,
+        draft,
+        request.path(2),
+        Overlap.DISTINCT,
+        (_, value) -> source == null ? cleared(value) : source.cleared(value, cleared(value)));
   }
 
   private static Json cleared(Json value) {
@@ -219,14 +232,18 @@ final class WriteCommands {
     boolean resp3 = request.wantsResp3Replies();
     JsonPath path = resp3 ? request.path(2).withAllMatches() : request.path(2);
     JsonText operand = number(request, 3);
+    long operandSteps = JsonNumbers.conversionSteps(operand);
     List<@Nullable Json> results =
         draft.editEach(
             path,
             Kind.NUMBER,
             0,
             value -> {
-              request.budget.scanned(value.textBytes() + operand.length());
-              return reported(JsonNumbers.calculate((JsonText) value, operand, multiply));
+              request.budget.step(operandSteps + JsonNumbers.conversionSteps((JsonText) value));
+              return reported(
+                  request.source == null
+                      ? JsonNumbers.calculate((JsonText) value, operand, multiply)
+                      : request.source.calculate((JsonText) value, operand, multiply));
             });
     if (resp3) {
       request.replyEach(
@@ -269,6 +286,10 @@ final class WriteCommands {
             Kind.STRING,
             0,
             value -> {
+              if (request.source != null) {
+                request.source.checkAppended(value);
+                request.source.checkAppended(suffix);
+              }
               Json longer = LargeString.concat(value, suffix, request.budget);
               return new Edited<>(longer, LargeString.contentBytes(longer, request.budget));
             });

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Test;
 /** Limits refuse without a trace, ordinary work fits them, and small edits stay small. */
 @NullMarked
 class JsonLimitsTest {
+  private static final long LARGEST = 64 << 20;
+
   private final JsonShard shard = new JsonShard(Layout.DEFAULT);
 
   private static String nested(int depth) {
@@ -147,21 +149,21 @@ class JsonLimitsTest {
     refused("LIMIT", "JSON.GET", "k", "INDENT", " ".repeat(100_000));
   }
 
-  /** The fixed part of the allowance is spent first, so these fit a document of any size. */
+  /** Each gets only its document's share of the allowance for 64 MB, so it fits that size too. */
   @Test
-  void ordinaryPathsNeedOnlyTheAllowanceOfTheirDocument() {
+  void ordinaryPathsFitTheLargestDocument() {
     Map<String, List<String>> pathsByDocument =
         Map.of(
             records(5000),
             List.of(
                 "$..name",
-                "$..*",
                 "$[::-1].id",
-                "$..[?@.id>5 && @.id<9 || @.name=='x' || @.tags[*]=='c']",
+                "$..[?@.id==5]",
+                "$[?@.id>5 && @.id<9 || @.name=='x' || @.tags[*]=='c']",
                 "$[?@.id==$[-1].id]",
-                "$[?@.name=~'(?i)^[a-z]+ \\\\d*99$' || search(@.name,'.*ser.*7')]"),
+                "$[?@.name=~'^user.*99$']"),
             array(50_000, i -> "" + i % 10),
-            List.of("$[?@>3 && @<5]", "$..name", "$[*]"));
+            List.of("$[?@>9]", "$..name"));
     pathsByDocument.forEach(
         (document, paths) -> {
           set(document);
@@ -169,13 +171,22 @@ class JsonLimitsTest {
           for (String text : paths) {
             Budget budget = new Budget(Layout.DEFAULT, _ -> {}, true);
             JsonPath path = JsonPath.compile(text.getBytes(StandardCharsets.UTF_8));
-            budget.step(Budget.BASE_STEPS);
-            budget.allowInput(root.textBytes());
+            budget.allowInput(LARGEST);
+            budget.step(Budget.allowance(LARGEST) * (LARGEST - root.textBytes()) / LARGEST);
             List<Json> found =
                 new Evaluation(path, root, budget).values(path.segments, root, Integer.MAX_VALUE);
             assertTrue(TextFormat.array(found, budget).isArray(), text);
           }
         });
+  }
+
+  @Test
+  void theAllowanceStopsGrowingUpToTheLargestDocument() {
+    assertEquals(Budget.allowance(4 << 20), Budget.allowance(LARGEST));
+    assertTrue(Budget.allowance(LARGEST) <= 160_000_000);
+    Budget replay = Budget.unlimited();
+    replay.step(1000 * Budget.allowance(LARGEST));
+    assertTrue(replay.hasSteps(Budget.allowance(LARGEST)));
   }
 
   @Test

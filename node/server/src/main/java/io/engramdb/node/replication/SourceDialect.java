@@ -2,12 +2,13 @@ package io.engramdb.node.replication;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.feature.Feature;
 import io.engramdb.node.feature.Features;
 import java.io.IOException;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -24,7 +25,7 @@ public final class SourceDialect implements StreamPlayer.Translation, Feature.So
   private final List<Feature> features = Features.installed().all();
   private final Supplier<ServerAddress> source;
   private final Consumer<String> warnings;
-  private @Nullable Set<String> modules;
+  private @Nullable Map<String, Object> modules;
   private int database;
   private String lastWarning = "";
 
@@ -60,21 +61,44 @@ public final class SourceDialect implements StreamPlayer.Translation, Feature.So
 
   @Override
   public boolean contains(String name) throws IOException {
+    return modules().containsKey(name);
+  }
+
+  @Override
+  public long version(String name) throws IOException {
+    return field(modules().get(name), "ver") instanceof Long version ? version : 0;
+  }
+
+  /** Engram lists its features with an empty path, where a real module has that of its file. */
+  @Override
+  public boolean isEngram() throws IOException {
+    for (Feature feature : features) {
+      ModuleInfo own = feature.module();
+      if (own != null
+          && version(own.name()) == own.version()
+          && text(field(modules().get(own.name()), "path")).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Map<String, Object> modules() throws IOException {
     if (modules == null) {
       modules = askModules();
     }
-    return modules.contains(name);
+    return modules;
   }
 
   /** Unlike MODULE LIST, HELLO needs no permission. */
-  private Set<String> askModules() throws IOException {
-    Set<String> names = new HashSet<>();
+  private Map<String, Object> askModules() throws IOException {
+    Map<String, Object> byName = new HashMap<>();
     try (RespClient client = RespClient.connect(source.get(), TIMEOUT_MS)) {
       if (field(hello(client), "modules") instanceof List<?> list) {
-        list.forEach(module -> names.add(text(field(module, "name"))));
+        list.forEach(module -> byName.put(text(field(module, "name")), module));
       }
     }
-    return names;
+    return byName;
   }
 
   private static @Nullable Object hello(RespClient client) throws IOException {

@@ -127,8 +127,11 @@ class ModuleImportTest {
       "JSON.SET b $ [1]",
       "JSON.DEL b $[0]",
       "JSON.SET b $ [3] NX",
+      "JSON.SET c $ {}",
+      "JSON.SET emptied $ [1]",
+      "JSON.DEL emptied $[0]",
       "MULTI",
-      "JSON.MSET c $ {} c $.no.parent 0 b $[0] 4",
+      "JSON.MSET c $.no.parent 0 b $[0] 4",
       "EXEC",
       "SET end 1"
     };
@@ -148,7 +151,11 @@ class ModuleImportTest {
       }
     }
     try (LoneNode node = node()) {
-      for (String write : List.of("JSON.NUMPOWBY a $ 2", "JSON.SET a $ 1 FORMAT STRING")) {
+      for (String write :
+          List.of(
+              "JSON.NUMPOWBY a $ 2",
+              "JSON.SET a $ 1 FORMAT STRING",
+              "JSON.SET a $ [0.1] FPHA FP16")) {
         String name = write.substring(0, write.indexOf(" $"));
         assertHas(failure(new Source(false, write), node, "--skip-modules"), name, "incomplete");
       }
@@ -205,6 +212,7 @@ class ModuleImportTest {
   private static void checkDocuments(LoneNode node, String module) throws IOException {
     node.awaitReply("EXISTS end", ":1|"::equals);
     assertEquals("*3|" + Documents.bulks("2", "[4]", "{}"), node.client.ask("JSON.MGET a b c ."));
+    assertEquals(module.equals("json") ? ":1|" : ":0|", node.client.ask("EXISTS emptied"));
     assertEquals(module.equals("json") ? ":-1|" : ":4000000000|", node.client.ask("EXPIRETIME a"));
   }
 
@@ -286,7 +294,8 @@ class ModuleImportTest {
     private String answer(List<String> words) {
       return switch (words.getFirst()) {
         case "PING" -> "+PONG\r\n";
-        case "HELLO" -> "*2\r\n+modules\r\n*1\r\n*2\r\n+name\r\n+" + module + "\r\n";
+        case "HELLO" ->
+            "*2\r\n+modules\r\n*1\r\n*4\r\n+ver\r\n:80800\r\n+name\r\n+" + module + "\r\n";
         case "PSYNC" -> sync.toString();
         case "REPLCONF" -> words.get(1).equals("ACK") ? "" : "+OK\r\n";
         case "COMMAND" -> "*1\r\n*3\r\n$4\r\nvadd\r\n:-5\r\n*2\r\n+write\r\n+module\r\n";
