@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * each container is rewritten once however many of its children change.
  */
 final class Editor {
-  /** Sorting a match, and making and collecting its objects. */
-  private static final int STEPS_PER_MATCH = 32;
+  /** Sorting and editing a match. Counted when it is found, so that too many fail early. */
+  static final int STEPS_PER_MATCH = 32;
 
   /** A target with its splice, item and new value, apart from its chain and its text. */
   private static final int TARGET_BYTES = 176;
@@ -69,7 +69,7 @@ final class Editor {
     Target[] targets = new Target[matches.size()];
     for (int i = 0; i < targets.length; i++) {
       budget.reserve(TARGET_BYTES + HeapSize.ofReferences(matches.get(i).level));
-      budget.step(STEPS_PER_MATCH + 2L * matches.get(i).level);
+      budget.step(2L * matches.get(i).level);
       targets[i] = new Target(i, matches.get(i));
     }
     Arrays.sort(targets, Editor::compare);

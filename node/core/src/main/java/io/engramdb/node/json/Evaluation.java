@@ -13,6 +13,7 @@ final class Evaluation {
   private static final int VALUE_BYTES = 32;
 
   private static final int STEPS_PER_QUERY = 6;
+  private static final int STEPS_PER_REVERSED_ELEMENT = 10;
 
   /** Mostly the garbage collector's work for an object that stays alive. */
   private static final int STEPS_PER_RETAINED_NODE = 8;
@@ -53,7 +54,7 @@ final class Evaluation {
             match -> {
               budget.checkMatches(matches.size());
               long retained = newAncestors(match, matches);
-              budget.step(STEPS_PER_RETAINED_NODE * retained);
+              budget.step(Editor.STEPS_PER_MATCH + STEPS_PER_RETAINED_NODE * retained);
               budget.reserve(Node.HEAP_BYTES * retained);
               return matches.add(match);
             });
@@ -228,6 +229,7 @@ final class Evaluation {
     Node[] batch = new Node[Math.clamp(count, 0, budget.layout.runBytes())];
     for (long done = 0; done < count; done += batch.length) {
       int length = (int) Math.min(batch.length, count - done);
+      budget.step((long) STEPS_PER_REVERSED_ELEMENT * length);
       for (int i = length - 1; i >= 0; i--) {
         children.seek(start + (done + i) * step);
         batch[i] = children.node(array);
