@@ -321,11 +321,13 @@ class LayeringTest {
                   "node.checkpoint",
                   "node.command",
                   "node.engine",
+                  "node.engine.dict",
                   "node.engine.value",
                   "node.extension",
                   "node.json",
                   "node.search.index",
                   "node.search.model",
+                  "node.search.text",
                   "node.shard")),
           Map.entry(
               "node.search.definitions",
