@@ -48,7 +48,6 @@ class SearchFuzzTest {
     List<TestShards> targets = List.of(hashes(1), hashes(1), json(), hashes(2));
     int withRows =
         IntStream.range(0, Math.ceilDiv(inputs, BATCH))
-            .parallel()
             .map(batch -> runBatch(batch, targets))
             .sum();
     assertTrue(withRows > inputs / 10, "replies with rows: " + withRows);
