@@ -17,8 +17,17 @@ require_packages() {
     setup_failed "the long suite needs system packages; on Debian, run as root: apt-get install $*"
 }
 
+# RedisVL refuses redis-py 7.2 and newer, and the cluster client of 7.1 cannot send its FT._LIST.
+provide_redisvl() {
+  [ -n "${REDISVL_PYTHON:-}" ] && return
+  conda_install redisvl-0.16.0 redisvl=0.16.0 redis-py=6.4.0 ||
+    setup_failed "the long suite needs RedisVL 0.16; set REDISVL_PYTHON, or ${conda_hint:?}"
+  export REDISVL_PYTHON=$tools/redisvl-0.16.0/bin/python
+}
+
 provide_cluster_tools() {
   provide_redis_py
+  provide_redisvl
   has chromium || require_packages chromium fonts-liberation
   has sidekiq || require_packages ruby-sidekiq
   /usr/bin/python3 -c 'import celery' 2>/dev/null || require_packages python3-celery
