@@ -13,6 +13,7 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.StateCommands;
 import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.LogText;
 import io.engramdb.node.search.model.SearchErrors;
 import io.engramdb.node.search.schema.StoredDefinition;
 import io.engramdb.node.security.AclLog;
@@ -72,7 +73,11 @@ final class DefinitionEdit {
         throw refused;
       }
       // The source's keys are still replicated correctly, so this must not end the link.
-      LOG.warn("Skipping the source's {} {}: {}", command, request.bytes(1), refused.getMessage());
+      LOG.warn(
+          "Skipping the source's {} {}: {}",
+          command,
+          LogText.of(request.bytes(1)),
+          ImportedIndex.reason(refused));
       reply.ok();
     }
   }

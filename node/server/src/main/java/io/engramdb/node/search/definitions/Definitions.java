@@ -4,6 +4,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.CatalogKind;
 import io.engramdb.node.engine.CatalogTable;
 import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.LogText;
 import io.engramdb.node.search.model.SearchErrors;
 import io.engramdb.node.search.schema.StoredDefinition;
 import java.util.HashMap;
@@ -52,7 +53,8 @@ public final class Definitions {
   private void changed(String name, String stored) {
     IndexDefinition after = stored.isEmpty() ? null : StoredDefinition.decode(name, stored);
     if (after == null && !stored.isEmpty()) {
-      LOG.error("Not building the index {}: this release cannot read its definition", name);
+      LOG.error(
+          "Not building the index {}: this release cannot read its definition", LogText.of(name));
     }
     IndexDefinition before = after == null ? byName.remove(name) : byName.put(name, after);
     if (before != null && (after == null || after.id() != before.id())) {

@@ -6,6 +6,7 @@ import io.engramdb.node.search.index.PreparedDocument;
 import io.engramdb.node.search.model.Content;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
+import io.engramdb.node.search.model.LogText;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -108,7 +109,7 @@ final class IndexWriter {
   }
 
   private String name() {
-    return FailureLog.printable(index.definition().name());
+    return LogText.of(index.definition().name());
   }
 
   private boolean open() {
@@ -156,7 +157,7 @@ final class IndexWriter {
     boolean shares = copy.sharesValues() && !thread.hasFlashTier;
     long roomBytes = shared.limits().workingBytes() / 4 * 3;
     if (!DocumentCost.fits(index, content, copy.sizeBytes(), shares, roomBytes)) {
-      LOG.warn("Index {} has no room for the key {}", name(), FailureLog.printable(change.key()));
+      LOG.warn("Index {} has no room for the key {}", name(), LogText.of(change.key()));
       throw new NoRoomException(SharedIndex.Failure.LARGE_DOCUMENT);
     }
     PreparedDocument document = index.prepare(change.key(), content, shares);
