@@ -58,6 +58,7 @@ final class IndexFeed implements HeldKeys.Throttle {
   final RecentChanges recent = new RecentChanges();
   private final LiveContext context;
   private final ContentNeeds needs;
+  private final Runnable onNoted;
   private final Set<Watcher> watchers = new LinkedHashSet<>();
 
   /** The changed keys, and whether each was a document before. */
@@ -73,9 +74,16 @@ final class IndexFeed implements HeldKeys.Throttle {
    *
    * @param walks whether it includes the existing keys
    * @param onProgress runs on the shard thread after {@link SharedIndex#awaitProgress} or a failure
+   * @param onNoted runs whenever a changed key is noted
    */
-  IndexFeed(LiveContext context, IndexDefinition definition, boolean walks, Runnable onProgress) {
+  IndexFeed(
+      LiveContext context,
+      IndexDefinition definition,
+      boolean walks,
+      Runnable onProgress,
+      Runnable onNoted) {
     this.context = context;
+    this.onNoted = onNoted;
     IndexThread thread = context.thread();
     documents = new Documents(definition, context.keyspaces());
     shared = new SharedIndex(new Index(definition), thread::wake);
@@ -104,6 +112,7 @@ final class IndexFeed implements HeldKeys.Throttle {
     Bytes key = Bytes.wrap(entry.key());
     boolean isDocument = documents.hasType(entry);
     noted.putIfAbsent(key, isDocument);
+    onNoted.run();
     if (isDocument && !watchers.isEmpty()) {
       watchers.forEach(watcher -> watcher.changing(key, entry));
     }

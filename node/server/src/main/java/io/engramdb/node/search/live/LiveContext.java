@@ -12,7 +12,8 @@ record LiveContext(
     ShardScheduler scheduler,
     IndexThread thread,
     QueryPool pool,
-    ReadConfirmer confirmer) {
+    ReadConfirmer confirmer,
+    ChangeRouter router) {
 
   Keyspaces keyspaces() {
     return shard.keyspaces();

@@ -3,6 +3,7 @@ package io.engramdb.node.search.live;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.EvictionPolicy;
 import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.LogText;
 import io.engramdb.node.shard.ShardState;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -49,6 +50,10 @@ final class LiveIndex {
   private record Failure(CommandError error, long atNanos, long usedBytes) {}
 
   final IndexDefinition definition;
+
+  /** Belongs to {@link ChangeRouter}: whether its list of pending indexes has this one. */
+  boolean pending;
+
   private final LiveContext context;
 
   /** Queries that wait for the backfill or for room in the queue. */
@@ -98,9 +103,11 @@ final class LiveIndex {
       return;
     }
     try {
-      feed = new IndexFeed(context, definition, walks, this::advance);
+      feed =
+          new IndexFeed(
+              context, definition, walks, this::advance, () -> context.router().markPending(this));
     } catch (RuntimeException | LinkageError e) {
-      LOG.error("Index {} cannot be built", FailureLog.printable(definition.name()), e);
+      LOG.error("Index {} cannot be built", LogText.of(definition.name()), e);
       fail(FAULT);
     }
     begunNanos = context.scheduler().nanoTime();
@@ -186,7 +193,7 @@ final class LiveIndex {
   private void failForMemory() {
     LOG.warn(
         "Index {} does not fit into memory; searches fail until there is room",
-        FailureLog.printable(definition.name()));
+        LogText.of(definition.name()));
     fail(NO_MEMORY);
   }
 

@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * shard thread, and throw only {@link CommandError}.
  */
 public final class ShardIndexes {
+  /** Half of the default time after which a blocked shard thread causes a failover. */
+  public static final long MAX_INLINE_MS = 5000;
+
   /** Within the member's directory. */
   private static final String GRAPH_DIRECTORY = "indexes";
 
@@ -71,7 +74,8 @@ public final class ShardIndexes {
             scheduler,
             new IndexThread(files, shard.tier() != null),
             QueryPool.SHARED,
-            new ReadConfirmer(shard, scheduler));
+            new ReadConfirmer(shard, scheduler),
+            router);
     context.memory().track(MemoryBudget.Use.TEMPORARY, this::temporaryBytes);
     shard.join(context.confirmer());
     mayHaveOrphans = files.exist();
