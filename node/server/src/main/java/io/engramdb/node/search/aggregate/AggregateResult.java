@@ -41,7 +41,9 @@ public final class AggregateResult {
     for (Column column : columns.all()) {
       perRow += NAME_FRAME_BYTES + column.name().length() + Long.BYTES;
     }
-    return FRAME_BYTES + heapBytes + perRow * rows.size();
+    // RESP frames a packed field with up to half as many bytes again.
+    long unpacking = columns.allFieldsSlot() < 0 ? 0 : heapBytes / 2;
+    return FRAME_BYTES + heapBytes + unpacking + perRow * rows.size();
   }
 
   public void write(ReplyWriter reply, ReplyShape shape) {
@@ -86,13 +88,14 @@ public final class AggregateResult {
       }
     }
     if (columns.allFieldsSlot() >= 0) {
-      List<Value> pairs = Reducer.elements(row.get(columns.allFieldsSlot()));
-      for (int i = 0; i < pairs.size(); i += 2) {
-        if (pairs.get(i) instanceof Value.Text(Bytes name) && columns.find(name) == null) {
-          names.add(name);
-          values.add(pairs.get(i + 1));
-        }
-      }
+      AllFields.forEach(
+          row.get(columns.allFieldsSlot()),
+          (name, value) -> {
+            if (columns.find(name) == null) {
+              names.add(name);
+              values.add(new Value.Text(value));
+            }
+          });
     }
   }
 

@@ -134,6 +134,9 @@ final class AggregationParser {
       return;
     }
     List<Bytes> list = list("LOAD");
+    if (definition.keyType() == IndexDefinition.KeyType.JSON) {
+      list.forEach(path -> arguments.reserve((long) TREE_BYTES_PER_BYTE * path.length()));
+    }
     steps.add(
         pipeline -> {
           RowLoader loader = pipeline.loader();

@@ -22,7 +22,7 @@ final class Columns {
   private final Map<Bytes, Column> byName = new LinkedHashMap<>();
   private int width;
 
-  /** Names and values in turn, for LOAD *; -1 if the rows have none. */
+  /** The slot of {@link AllFields}; -1 if the rows have none. */
   private int allFieldsSlot = -1;
 
   int width() {

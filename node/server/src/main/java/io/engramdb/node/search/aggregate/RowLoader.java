@@ -84,20 +84,9 @@ final class RowLoader {
       load(ROOT, ROOT);
     } else if (columns.allFieldsSlot() < 0) {
       columns.addAllFields();
-      loads.add(new Load(columns.allFieldsSlot(), RowLoader::allFields, Bytes.EMPTY, null));
+      Source source = (_, content, budget) -> AllFields.pack(content, budget);
+      loads.add(new Load(columns.allFieldsSlot(), source, Bytes.EMPTY, null));
     }
-  }
-
-  private static Value allFields(Hit hit, Content content, RowBudget budget) {
-    List<Value> pairs = new ArrayList<>();
-    if (content instanceof Content.Hash(List<Bytes> names, List<Bytes> values)) {
-      for (int i = 0; i < names.size(); i++) {
-        budget.allocate(2 * Values.textBytes(0));
-        pairs.add(new Value.Text(names.get(i)));
-        pairs.add(new Value.Text(values.get(i)));
-      }
-    }
-    return new Value.Array(pairs);
   }
 
   /** LOAD of a field of the schema, a property of the hit, a hash field or a JSON path. */
