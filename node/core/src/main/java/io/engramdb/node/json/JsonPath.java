@@ -47,6 +47,11 @@ public final class JsonPath {
     return legacy;
   }
 
+  /** Whether it has only names and indexes, and so at most one match. */
+  public boolean isSingular() {
+    return Segment.areSingular(segments);
+  }
+
   boolean isRoot() {
     return segments.isEmpty();
   }

@@ -3,6 +3,7 @@ package io.engramdb.node.search;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.search.live.ShardIndexes;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.security.PrefixCheck;
@@ -32,7 +33,10 @@ final class Inline {
   private static <P> void run(
       SearchNode node, ExecutionContext context, Operation<P> operation, ReplyWriter reply) {
     requireAllData(node, context);
-    try (QueryBudget budget = node.newBudget(node.timeoutMs(operation))) {
+    long wantedMs = node.timeoutMs(operation);
+    long timeoutMs =
+        Math.min(wantedMs == 0 ? Long.MAX_VALUE : wantedMs, ShardIndexes.MAX_INLINE_MS);
+    try (QueryBudget budget = node.newBudget(timeoutMs)) {
       operation
           .merge(List.of(operation.runInline(context, budget)), budget)
           .write(reply, node.shapeFor(context.client(), reply));

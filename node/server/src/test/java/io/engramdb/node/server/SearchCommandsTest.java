@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -170,6 +171,18 @@ class SearchCommandsTest {
         "EVAL \"redis.call('del','d:3') return redis.call('ft.search','i','zebra')\" 0",
         "*1|:0|");
     checkContains(client, "EVAL \"return redis.call('ft.info','i')\" 0", "+num_docs|:2|");
+  }
+
+  @Test
+  @Tag("long")
+  void anEndlessAggregationInATransactionEndsBeforeAFailover() throws IOException {
+    check(
+        client,
+        "HSET d:1 g "
+            + "a,".repeat(1000)
+            + "; MULTI; FT.AGGREGATE i cat TIMEOUT 0 APPLY split(@g) AS a APPLY @a AS b"
+            + " APPLY @a AS c APPLY @a AS d GROUPBY 4 @a @b @c @d; EXEC",
+        ":0|+OK|+QUEUED|*1|-Timeout limit was reached|");
   }
 
   @Test

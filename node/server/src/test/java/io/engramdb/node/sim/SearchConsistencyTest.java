@@ -3,6 +3,7 @@ package io.engramdb.node.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Bytes;
@@ -183,6 +184,16 @@ class SearchConsistencyTest {
     search.call("HSET", "d:b", "n", "1");
     gate.pass();
     assertEquals(List.of("d:a=2"), search.get(result).part());
+  }
+
+  @Test
+  void costlyWorkOnOneSmallHitLeavesTheShardThreadFree() {
+    start();
+    Thread shardThread = Thread.currentThread();
+    SearchWorld.Range job = search.range(1, 1);
+    job.linear = false;
+    job.onHit = () -> assertNotSame(shardThread, Thread.currentThread());
+    assertEquals(List.of("d:a=1"), search.get(search.search(primary, job)).part());
   }
 
   @Test

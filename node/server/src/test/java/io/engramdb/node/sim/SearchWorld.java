@@ -73,6 +73,8 @@ final class SearchWorld implements AutoCloseable {
     /** Runs for each hit. */
     Runnable onHit = () -> {};
 
+    boolean linear = true;
+
     Range(IndexDefinition index, double min, double max) {
       filter = new Query.NumericRange(index.fields().getFirst(), min, false, max, false);
     }
@@ -86,6 +88,11 @@ final class SearchWorld implements AutoCloseable {
     @Override
     public ContentNeeds needs() {
       return ContentNeeds.ALL;
+    }
+
+    @Override
+    public boolean buildsInLinearTime() {
+      return linear;
     }
 
     @Override

@@ -131,6 +131,12 @@ public final class Aggregation implements SearchJob<Aggregation.Part, AggregateR
     return needs;
   }
 
+  /** Expressions, and GROUPBY on arrays, can take any time for one small document. */
+  @Override
+  public boolean buildsInLinearTime() {
+    return false;
+  }
+
   @Override
   public long timeoutMs() {
     return timeoutMs;

@@ -52,6 +52,11 @@ public final class FieldReader {
     return identifier;
   }
 
+  /** Whether it reads a hash field, or a path of only names and indexes. */
+  public boolean isSingular() {
+    return path == null || path.isSingular();
+  }
+
   /** All matches of the path; none in a hash. */
   public List<Json> matches(Content content, LongConsumer reserve) {
     return path != null && content instanceof Content.Document(Json root)

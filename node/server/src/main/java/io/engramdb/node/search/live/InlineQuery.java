@@ -25,8 +25,8 @@ import java.util.concurrent.TimeoutException;
  * the transaction's end.
  */
 final class InlineQuery {
-  /** Half of the default time after which a blocked shard thread causes a failover. */
-  private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long MAX_WAIT_NANOS =
+      TimeUnit.MILLISECONDS.toNanos(ShardIndexes.MAX_INLINE_MS);
 
   private final LiveContext context;
   private final LiveIndex index;

@@ -119,7 +119,10 @@ final class SearchQuery<P> extends LiveQuery<SearchQuery.Found<P>, P> {
     if (hits.hasNext()) {
       attempt.feed().watch(hits);
       onPool(() -> add(slice, builder), same -> loadSlice(attempt, hits, same));
-    } else if (hits.count() <= SMALL_HITS && slice.sizeBytes() <= SMALL_BYTES && !slice.isCold()) {
+    } else if (job.buildsInLinearTime()
+        && hits.count() <= SMALL_HITS
+        && slice.sizeBytes() <= SMALL_BYTES
+        && !slice.isCold()) {
       finish(attempt, add(slice, builder).build());
     } else {
       endAttempt();

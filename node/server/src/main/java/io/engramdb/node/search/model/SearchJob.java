@@ -20,6 +20,11 @@ public interface SearchJob<P, R> {
     return 0;
   }
 
+  /** Whether a few small hits are sure to make a part quickly, so the shard thread may do it. */
+  default boolean buildsInLinearTime() {
+    return true;
+  }
+
   /** The request's TIMEOUT, where 0 means none; -1 if it has no such argument. */
   long timeoutMs();
 

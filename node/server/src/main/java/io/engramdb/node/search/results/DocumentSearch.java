@@ -190,6 +190,11 @@ public final class DocumentSearch implements SearchJob<SearchResult, SearchResul
   }
 
   @Override
+  public boolean buildsInLinearTime() {
+    return projection.takesLinearTime();
+  }
+
+  @Override
   public long timeoutMs() {
     return timeoutMs;
   }

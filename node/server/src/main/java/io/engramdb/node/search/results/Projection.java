@@ -33,6 +33,9 @@ final class Projection {
   /** The heap of a compiled path, per byte of its text. */
   private static final int PATH_EXPANSION = 64;
 
+  /** Each column may read the whole document. */
+  private static final int FEW_COLUMNS = 32;
+
   private sealed interface Column {
     Bytes name();
   }
@@ -126,6 +129,19 @@ final class Projection {
 
   ContentNeeds needs() {
     return needs;
+  }
+
+  /** Markup tests each word against the query's patterns, and a path may have costly filters. */
+  boolean takesLinearTime() {
+    if (markup != null || columns.size() > FEW_COLUMNS) {
+      return false;
+    }
+    for (Column column : columns) {
+      if (column instanceof Stored stored && !stored.reader().isSingular()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   boolean returnsWholeHash() {

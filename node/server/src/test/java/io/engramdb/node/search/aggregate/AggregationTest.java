@@ -1,6 +1,7 @@
 package io.engramdb.node.search.aggregate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -241,12 +242,26 @@ class AggregationTest {
   }
 
   @Test
+  void allFieldsTakeLittleMoreThanTheirText() {
+    var shards = new TestShards(1, "SCHEMA f0 TAG");
+    var fields = new StringBuilder();
+    for (int i = 0; i < 100; i++) {
+      fields.append(" f").append(i).append(" value").append(i);
+    }
+    shards.hash("key" + fields);
+    assertEquals("[1 [" + fields.substring(1) + "]]", shards.ask("* LOAD *"));
+    AggregateResult result = shards.run("* LOAD *", QueryBudget.unlimited());
+    assertTrue(result.heapBytes < 2L * fields.length(), () -> result.heapBytes + " bytes");
+  }
+
+  @Test
   void stopsWhenTheTimeIsUp() {
     String request =
         "* APPLY split('a,a,a,a') AS x"
             + String.join("", IntStream.range(0, 30).mapToObj(i -> " APPLY @x AS x" + i).toList())
             + " GROUPBY 30"
             + String.join("", IntStream.range(0, 30).mapToObj(i -> " @x" + i).toList());
+    assertFalse(SHOPS.getFirst().parse(request).buildsInLinearTime());
     var budget = new QueryBudget(new QueryMemory(1 << 20), 20);
     assertSame(
         SearchErrors.TIMEOUT,
