@@ -4,6 +4,7 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.search.expression.Expression;
 import io.engramdb.node.search.model.Content;
+import io.engramdb.node.search.model.Decimals;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.IndexDefinition;
@@ -65,7 +66,7 @@ final class DocumentRules {
     double score =
         switch (read(scoreReader, content)) {
           case Value.Numeric(double number) -> number;
-          case Value.Text(Bytes text) -> FieldValues.parseNumber(text.array());
+          case Value.Text(Bytes text) -> Decimals.parse(text);
           default -> Double.NaN;
         };
     return Double.isFinite(score) ? score : definition.score();
@@ -88,7 +89,7 @@ final class DocumentRules {
     }
     Value value = read(property.reader(), content);
     if (property.numeric() && value instanceof Value.Text(Bytes text)) {
-      double number = FieldValues.parseNumber(text.array());
+      double number = Decimals.parse(text);
       return Double.isNaN(number) ? value : new Value.Numeric(number);
     }
     return value;

@@ -1,11 +1,10 @@
 package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.Bytes;
-import io.engramdb.node.base.Excerpt;
-import io.engramdb.node.command.DecimalText;
 import io.engramdb.node.json.Json;
 import io.engramdb.node.json.JsonType;
 import io.engramdb.node.search.model.Content;
+import io.engramdb.node.search.model.Decimals;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,19 +74,6 @@ record FieldValues(@Nullable Bytes hashValue, boolean shared, List<Json> matches
     return "'" + start + (value.length > SHOWN_BYTES ? "...'" : "'");
   }
 
-  /** Parses a decimal number or an infinity; NaN if the text is neither. */
-  static double parseNumber(byte[] text) {
-    double number = DecimalText.parse(text, 0, text.length);
-    if (!Double.isNaN(number)) {
-      return number;
-    }
-    return switch (Excerpt.of(text, 0, text.length).toLowerCase(Locale.ROOT)) {
-      case "inf", "+inf", "infinity", "+infinity" -> Double.POSITIVE_INFINITY;
-      case "-inf", "-infinity" -> Double.NEGATIVE_INFINITY;
-      default -> Double.NaN;
-    };
-  }
-
   long textBytes() {
     long bytes = hashValue == null ? 0 : hashValue.length();
     for (Json match : matches) {
@@ -117,7 +103,7 @@ record FieldValues(@Nullable Bytes hashValue, boolean shared, List<Json> matches
 
   double[] numbers() {
     if (hashValue != null) {
-      double number = parseNumber(hashValue.array());
+      double number = Decimals.parse(hashValue);
       if (Double.isNaN(number)) {
         throw new InvalidValueException("Invalid numeric value: " + quoted(hashValue.array()));
       }

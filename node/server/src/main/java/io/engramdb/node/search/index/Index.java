@@ -251,7 +251,7 @@ public final class Index {
    * @param pause runs every thousand nodes or so, and may put and remove documents
    */
   public void saveGraphs(DataOutput out, Runnable pause) throws IOException {
-    GraphFile.save(fields.vectorFields(), out, pause);
+    SavedGraphs.save(fields.vectorFields(), out, pause);
   }
 
   /**
@@ -259,7 +259,7 @@ public final class Index {
    * It skips the graphs of other fields. {@link #finishLoading} must follow, also after a failure.
    */
   public void loadGraphs(DataInput in) throws IOException {
-    GraphFile.load(fields.vectorFields(), in);
+    SavedGraphs.load(fields.vectorFields(), in);
   }
 
   /** Discards the loaded nodes whose vectors have not been put. */

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.search.model.Decimals;
 import io.engramdb.node.search.model.SearchErrors;
 import java.util.Arrays;
 import java.util.regex.Pattern;
@@ -15,8 +16,6 @@ final class SchemaArguments {
   private static final int MAX_TEXT_BYTES = 64 << 10;
   private static final int MAX_QUOTED_BYTES = 128;
   private static final Pattern INTEGER = Pattern.compile("[+-]?\\d{1,18}(\\.0{0,18})?");
-  private static final Pattern DECIMAL =
-      Pattern.compile("[+-]?(\\d++(\\.\\d*+)?|\\.\\d++)([eE][+-]?\\d++)?");
 
   private final Args args;
   private int position;
@@ -96,7 +95,11 @@ final class SchemaArguments {
   }
 
   long integer(String subject, long min, long max) {
-    long value = Long.parseLong(matching(subject, INTEGER).split("\\.", -1)[0]);
+    String text = bytes(subject).toString();
+    if (!INTEGER.matcher(text).matches()) {
+      throw notConvertible(subject);
+    }
+    long value = Long.parseLong(text.split("\\.", -1)[0]);
     if (value < min || value > max) {
       throw bad(subject, "Value is outside acceptable bounds (" + min + " to " + max + ")");
     }
@@ -114,19 +117,14 @@ final class SchemaArguments {
 
   /** Reads a finite number that is not negative. */
   double number(String subject) {
-    double value = Double.parseDouble(matching(subject, DECIMAL));
+    double value = Decimals.parse(bytes(subject));
+    if (Double.isNaN(value)) {
+      throw notConvertible(subject);
+    }
     if (value < 0 || Double.isInfinite(value)) {
       throw bad(subject, "Value is outside acceptable bounds");
     }
     return Math.abs(value);
-  }
-
-  private String matching(String subject, Pattern pattern) {
-    String text = bytes(subject).toString();
-    if (!pattern.matcher(text).matches()) {
-      throw bad(subject, "Could not convert argument to expected type");
-    }
-    return text;
   }
 
   private void requireMore(String subject) {
@@ -137,6 +135,10 @@ final class SchemaArguments {
 
   private static CommandError missing(String subject) {
     return bad(subject, "Expected an argument, but none provided");
+  }
+
+  private static CommandError notConvertible(String subject) {
+    return bad(subject, "Could not convert argument to expected type");
   }
 
   private static CommandError bad(String subject, String reason) {

@@ -17,7 +17,6 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -168,7 +167,9 @@ public final class SchemaParser {
   private List<String> readStopWords() {
     Set<String> words = new LinkedHashSet<>();
     for (int left = in.count("STOPWORDS", MAX_STOP_WORDS); left > 0; left--) {
-      words.add(in.text("STOPWORDS").toLowerCase(Locale.ROOT));
+      // String.toLowerCase would turn the Turkish dotted I into two characters, unlike the index.
+      int[] lowerCase = in.text("STOPWORDS").codePoints().map(Character::toLowerCase).toArray();
+      words.add(new String(lowerCase, 0, lowerCase.length));
     }
     return List.copyOf(words);
   }

@@ -28,11 +28,11 @@ class SchemaParserTest {
   void readsTheOptionsOfAnIndex() {
     IndexDefinition index =
         SchemaParser.parse(
-            "i stopwords 2 The OF score 0.5 prefix 2 a: b: on json language german nohl"
+            "i stopwords 3 The OF İçin score 0.5 prefix 2 a: b: on json language german nohl"
                 + " score_field $.s schema $.t as t tag");
     assertEquals(IndexDefinition.KeyType.JSON, index.keyType());
     assertEquals(List.of(Bytes.utf8("a:"), Bytes.utf8("b:")), index.prefixes());
-    assertEquals(List.of("the", "of"), index.stopWords());
+    assertEquals(List.of("the", "of", "için"), index.stopWords());
     assertEquals(0.5, index.score());
     assertEquals("$.s", index.scoreField());
     assertEquals(Language.GERMAN, index.language());

@@ -17,10 +17,10 @@ import java.util.List;
  * The saved graphs of an index: their count, then for each a fingerprint of its field and its bytes
  * in chunks. A reader skips the graphs of fields that it does not have.
  */
-final class GraphFile {
+final class SavedGraphs {
   private static final int CHUNK_BYTES = 64 << 10;
 
-  private GraphFile() {}
+  private SavedGraphs() {}
 
   static void save(List<VectorField> fields, DataOutput out, Runnable pause) throws IOException {
     out.writeInt(fields.size());
