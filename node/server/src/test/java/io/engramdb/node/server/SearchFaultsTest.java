@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @Tag("long")
 class SearchFaultsTest {
-  private static final int ROUNDS = Integer.getInteger("engram.test.rounds", 2);
+  private static final int ROUNDS = Integer.getInteger("engram.test.rounds", 4);
   private static final long SEED = Long.getLong("engram.test.seed", 1);
   private static final int KEYS = 200;
   private static final int MOVES_PER_ROUND = 4;
