@@ -7,29 +7,26 @@ import io.engramdb.node.search.model.Value;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The binary operators, with the four levels of RediSearch 2: {@code &&} binds no tighter than
- * {@code ||}, and {@code ^} no tighter than {@code *}. All associate to the left.
- */
+/** The binary operators. A higher level binds tighter, and all associate to the left. */
 enum Operator {
   // The parser takes the first symbol that matches, so "<=" precedes "<".
   OR("||", 0),
-  AND("&&", 0),
-  EQUAL("==", 1),
-  NOT_EQUAL("!=", 1),
-  AT_MOST("<=", 1),
-  AT_LEAST(">=", 1),
-  LESS("<", 1),
-  GREATER(">", 1),
-  PLUS("+", 2),
-  MINUS("-", 2),
-  TIMES("*", 3),
-  DIVIDE("/", 3),
-  MODULO("%", 3),
-  POWER("^", 3);
+  AND("&&", 1),
+  EQUAL("==", 2),
+  NOT_EQUAL("!=", 2),
+  AT_MOST("<=", 2),
+  AT_LEAST(">=", 2),
+  LESS("<", 2),
+  GREATER(">", 2),
+  PLUS("+", 3),
+  MINUS("-", 3),
+  TIMES("*", 4),
+  DIVIDE("/", 4),
+  MODULO("%", 4),
+  POWER("^", 5);
 
-  static final int COMPARISON_LEVEL = 1;
-  static final int LEVELS = 4;
+  static final int COMPARISON_LEVEL = 2;
+  static final int LEVELS = 6;
   private static final int MAX_QUOTED_BYTES = 64;
 
   final String symbol;
