@@ -28,7 +28,7 @@ class ExpressionTest {
           "__key", new Value.Text(Bytes.utf8("user:1")));
 
   @Test
-  void operatorsHaveThePrecedenceOfRediSearch2() {
+  void operatorsHaveTheUsualPrecedence() {
     check(
         """
         1 + 2 * 3 => 7
