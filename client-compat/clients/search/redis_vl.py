@@ -120,8 +120,8 @@ def check(mode: str, url: str) -> None:
     kind: Any = redis.RedisCluster if mode == "cluster" else redis.Redis
     with kind.from_url(url) as client:
         check_index(client, "hash")
+        check_index(client, "json")
         if mode != "cluster":
-            check_index(client, "json")
             check_extensions(client)
 
 
