@@ -3,14 +3,11 @@ package io.engramdb.node.pubsub;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.MemoryBudget;
-import io.engramdb.node.command.Args;
-import io.engramdb.node.command.CommandError;
-import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.PushMessage;
+import io.engramdb.node.shard.CommitWaiter;
 import io.engramdb.node.shard.MessageOutlet;
 import io.engramdb.node.shard.Shard;
-import io.engramdb.node.shard.ShardClient;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 
@@ -24,7 +21,7 @@ import java.util.ArrayList;
  * is lost, the receiver's connection is closed. Messages for other nodes wait here for the same
  * record, and are dropped if it is lost. Shard thread only.
  */
-final class Outbox implements MessageOutlet, ShardClient {
+final class Outbox implements MessageOutlet, CommitWaiter {
 
   private static final int MESSAGE_BYTES = 128;
   private static final int RECEIVER_BYTES = 12;
@@ -199,27 +196,4 @@ final class Outbox implements MessageOutlet, ShardClient {
     relayed.clear();
     loss.run();
   }
-
-  @Override
-  public void endTurn(boolean leaseValid) {}
-
-  @Override
-  public void leaseRegained() {}
-
-  @Override
-  public void resume() {}
-
-  @Override
-  public boolean executeAgain(CommandSpec spec, Args request) {
-    return false;
-  }
-
-  @Override
-  public void waitedInVain() {}
-
-  @Override
-  public void unblockedByDemotion() {}
-
-  @Override
-  public void cancelDeferred(CommandError error) {}
 }

@@ -1,12 +1,10 @@
 package io.engramdb.node.replication;
 
-import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
-import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.engine.ReplicationSource;
+import io.engramdb.node.shard.CommitWaiter;
 import io.engramdb.node.shard.EffectReader.Effect;
 import io.engramdb.node.shard.Shard;
-import io.engramdb.node.shard.ShardClient;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import java.io.IOException;
@@ -18,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
  * Runs on the shard what its source has said, a batch at a time, as long as that source is to be
  * followed and this node is the primary. Shard thread only, but for {@link #appliedOffset}.
  */
-final class BatchRunner implements ShardClient {
+final class BatchRunner implements CommitWaiter {
   /** How long a batch waits for room in the log before it looks again. */
   private static final long LOOK_AGAIN_MS = 5;
 
@@ -197,29 +195,4 @@ final class BatchRunner implements ShardClient {
     ended = true;
     reached.clear();
   }
-
-  // --- what only concerns clients that are answered
-
-  @Override
-  public void endTurn(boolean leaseValid) {}
-
-  @Override
-  public void leaseRegained() {}
-
-  @Override
-  public void resume() {}
-
-  @Override
-  public boolean executeAgain(CommandSpec spec, Args request) {
-    throw new IllegalStateException("a source waits for a key");
-  }
-
-  @Override
-  public void waitedInVain() {}
-
-  @Override
-  public void unblockedByDemotion() {}
-
-  @Override
-  public void cancelDeferred(CommandError error) {}
 }

@@ -1,11 +1,8 @@
 package io.engramdb.node.search.live;
 
-import io.engramdb.node.command.Args;
-import io.engramdb.node.command.CommandError;
-import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ShardControl;
+import io.engramdb.node.shard.CommitWaiter;
 import io.engramdb.node.shard.Shard;
-import io.engramdb.node.shard.ShardClient;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import java.util.ArrayList;
@@ -18,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
  * Holds a primary's results back until what they show has committed and the lease has held after
  * they were read (R10, R11, R16). Shard thread only.
  */
-final class ReadConfirmer implements ShardClient {
+final class ReadConfirmer implements CommitWaiter {
   /** The {@link #role} of a replica. */
   static final long REPLICA = 0;
 
@@ -145,29 +142,4 @@ final class ReadConfirmer implements ShardClient {
     awaitedRecords.clear();
     advanceSoon();
   }
-
-  // The remaining events concern clients that run commands.
-
-  @Override
-  public void endTurn(boolean leaseValid) {}
-
-  @Override
-  public void leaseRegained() {}
-
-  @Override
-  public void resume() {}
-
-  @Override
-  public boolean executeAgain(CommandSpec spec, Args request) {
-    return true;
-  }
-
-  @Override
-  public void waitedInVain() {}
-
-  @Override
-  public void unblockedByDemotion() {}
-
-  @Override
-  public void cancelDeferred(CommandError error) {}
 }
