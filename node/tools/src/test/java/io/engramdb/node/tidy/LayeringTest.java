@@ -275,12 +275,15 @@ class LayeringTest {
                   "node.security",
                   "node.session",
                   "node.shard")),
+          Map.entry("node.search.columns", List.of()),
           Map.entry("node.search.model", List.of("node.command", "node.json")),
           Map.entry(
               "node.search.expression",
               List.of("node.command", "node.engine.value", "node.search.model")),
           Map.entry("node.search.text", List.of("node.command", "node.search.model")),
-          Map.entry("node.search.vector", List.of("node.command", "node.search.model")),
+          Map.entry(
+              "node.search.vector",
+              List.of("node.command", "node.search.columns", "node.search.model")),
           Map.entry(
               "node.search.schema",
               List.of("node.command", "node.json", "node.search.expression", "node.search.model")),
@@ -290,6 +293,7 @@ class LayeringTest {
                   "node.command",
                   "node.engine.value",
                   "node.json",
+                  "node.search.columns",
                   "node.search.expression",
                   "node.search.model",
                   "node.search.text",

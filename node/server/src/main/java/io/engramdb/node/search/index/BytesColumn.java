@@ -1,6 +1,7 @@
 package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.search.columns.ObjectColumn;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

@@ -2,6 +2,7 @@ package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.search.columns.LongColumn;
 import io.engramdb.node.search.model.IndexDefinition;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.search.columns.LongColumn;
 import io.engramdb.node.search.model.Hit;
 import io.engramdb.node.search.model.Value;
 import java.util.AbstractList;

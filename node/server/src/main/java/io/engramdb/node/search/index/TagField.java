@@ -2,6 +2,7 @@ package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.search.columns.IntColumn;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.IndexDefinition.KeyType;

@@ -1,5 +1,6 @@
 package io.engramdb.node.search.index;
 
+import io.engramdb.node.search.columns.ObjectColumn;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,7 @@
 package io.engramdb.node.search.vector;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.search.columns.IntColumn;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,7 @@ final class Nodes {
   private long contentBytes;
 
   /** The first node of each bucket, plus 1. Linear hashing grows it by one bucket at a time. */
-  private final IntPages buckets = new IntPages();
+  private final IntColumn buckets = new IntColumn();
 
   /** Keeps clients from choosing vectors that share a bucket. */
   private final long multiplier = ThreadLocalRandom.current().nextLong() | 1;

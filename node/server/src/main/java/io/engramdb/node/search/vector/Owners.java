@@ -1,6 +1,8 @@
 package io.engramdb.node.search.vector;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.search.columns.IntColumn;
+import io.engramdb.node.search.columns.ObjectColumn;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -17,11 +19,11 @@ final class Owners {
   private static final int BITMAP_MEMBER_BYTES = 2;
 
   // These two hold an id plus 1, 0 for none, or SEVERAL.
-  private final IntPages nodeOfDocument = new IntPages();
-  private final IntPages documentOfNode = new IntPages();
+  private final IntColumn nodeOfDocument = new IntColumn();
+  private final IntColumn documentOfNode = new IntColumn();
 
-  private final ObjectPages<int[]> nodesOfDocument = new ObjectPages<>();
-  private final ObjectPages<RoaringBitmap> documentsOfNode = new ObjectPages<>();
+  private final ObjectColumn<int[]> nodesOfDocument = new ObjectColumn<>();
+  private final ObjectColumn<RoaringBitmap> documentsOfNode = new ObjectColumn<>();
   private int documentCount;
   private long contentBytes;
 

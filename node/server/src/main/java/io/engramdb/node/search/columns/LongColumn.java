@@ -1,15 +1,15 @@
-package io.engramdb.node.search.index;
+package io.engramdb.node.search.columns;
 
 /** A sparse array of longs, which are 0 at first. */
-final class LongColumn {
+public final class LongColumn {
   private final Pages<long[]> pages = new Pages<>(Long.BYTES, () -> new long[Pages.CELLS]);
 
-  long get(int index) {
+  public long get(int index) {
     long[] page = pages.get(index);
     return page == null ? 0 : page[Pages.cell(index)];
   }
 
-  void set(int index, long value) {
+  public void set(int index, long value) {
     long[] page = pages.get(index);
     if (page != null && page[Pages.cell(index)] != 0) {
       page[Pages.cell(index)] = value;
@@ -21,7 +21,7 @@ final class LongColumn {
     }
   }
 
-  long heapBytes() {
+  public long heapBytes() {
     return pages.heapBytes();
   }
 }

@@ -1,19 +1,19 @@
-package io.engramdb.node.search.index;
+package io.engramdb.node.search.columns;
 
 import org.jspecify.annotations.Nullable;
 
 /** A sparse array of references, which are null at first. */
-final class ObjectColumn<T> {
+public final class ObjectColumn<T> {
   private final Pages<@Nullable Object[]> pages =
       new Pages<>(Integer.BYTES, () -> new @Nullable Object[Pages.CELLS]);
 
   @SuppressWarnings("unchecked")
-  @Nullable T get(int index) {
+  public @Nullable T get(int index) {
     @Nullable Object[] page = pages.get(index);
     return page == null ? null : (T) page[Pages.cell(index)];
   }
 
-  void set(int index, @Nullable T value) {
+  public void set(int index, @Nullable T value) {
     @Nullable Object[] page = pages.get(index);
     if (page != null && page[Pages.cell(index)] != null) {
       page[Pages.cell(index)] = value;
@@ -27,7 +27,7 @@ final class ObjectColumn<T> {
   }
 
   /** Without the objects themselves. */
-  long heapBytes() {
+  public long heapBytes() {
     return pages.heapBytes();
   }
 }

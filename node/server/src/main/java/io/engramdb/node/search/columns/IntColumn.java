@@ -1,15 +1,15 @@
-package io.engramdb.node.search.index;
+package io.engramdb.node.search.columns;
 
 /** A sparse array of ints, which are 0 at first. */
-final class IntColumn {
+public final class IntColumn {
   private final Pages<int[]> pages = new Pages<>(Integer.BYTES, () -> new int[Pages.CELLS]);
 
-  int get(int index) {
+  public int get(int index) {
     int[] page = pages.get(index);
     return page == null ? 0 : page[Pages.cell(index)];
   }
 
-  void set(int index, int value) {
+  public void set(int index, int value) {
     int[] page = pages.get(index);
     if (page != null && page[Pages.cell(index)] != 0) {
       page[Pages.cell(index)] = value;
@@ -21,7 +21,7 @@ final class IntColumn {
     }
   }
 
-  long heapBytes() {
+  public long heapBytes() {
     return pages.heapBytes();
   }
 }

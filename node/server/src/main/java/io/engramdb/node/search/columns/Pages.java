@@ -1,4 +1,4 @@
-package io.engramdb.node.search.index;
+package io.engramdb.node.search.columns;
 
 import io.engramdb.node.base.HeapCost;
 import java.util.Arrays;
