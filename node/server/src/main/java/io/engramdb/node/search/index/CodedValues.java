@@ -1,6 +1,7 @@
 package io.engramdb.node.search.index;
 
 import io.engramdb.node.search.columns.LongColumn;
+import io.engramdb.node.search.model.Meter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.LongPredicate;

@@ -1,5 +1,6 @@
 package io.engramdb.node.search.index;
 
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Value;
 import io.engramdb.node.search.vector.Neighbors;
 import java.util.Arrays;

@@ -2,6 +2,7 @@ package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.search.columns.IntColumn;
+import io.engramdb.node.search.model.Meter;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.IntIterator;

@@ -4,6 +4,7 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.search.columns.LongColumn;
 import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.Meter;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,7 @@ package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.search.model.Match;
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.model.Scorer;
 import io.engramdb.node.search.text.TextSearch;

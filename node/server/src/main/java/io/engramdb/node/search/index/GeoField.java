@@ -4,6 +4,7 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.DecimalText;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.IndexDefinition.KeyType;
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Query;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,7 @@
 package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.search.model.Meter;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.ArrayContainer;

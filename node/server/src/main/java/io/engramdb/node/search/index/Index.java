@@ -9,6 +9,7 @@ import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.Hits;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.IndexDefinition.KeyType;
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.Selection;
 import io.engramdb.node.search.text.AnalyzedText;

@@ -1,6 +1,7 @@
 package io.engramdb.node.search.index;
 
 import io.engramdb.node.search.model.Field;
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.model.Value;
 import org.jspecify.annotations.Nullable;

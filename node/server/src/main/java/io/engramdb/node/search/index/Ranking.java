@@ -3,6 +3,7 @@ package io.engramdb.node.search.index;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.search.model.Hit;
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Value;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package io.engramdb.node.search.index;
 
+import io.engramdb.node.search.model.Meter;
 import java.util.List;
 import java.util.function.IntToDoubleFunction;
 import org.roaringbitmap.PeekableIntIterator;

@@ -4,6 +4,7 @@ import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.Hit;
 import io.engramdb.node.search.model.Hits;
 import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Scorer;
 import io.engramdb.node.search.model.Selection;
 import io.engramdb.node.search.text.FinalScore;

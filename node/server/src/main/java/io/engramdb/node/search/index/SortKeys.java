@@ -1,5 +1,6 @@
 package io.engramdb.node.search.index;
 
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Value;
 
 /** The values by which documents are sorted, in ascending order. */

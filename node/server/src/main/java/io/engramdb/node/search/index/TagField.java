@@ -6,6 +6,7 @@ import io.engramdb.node.search.columns.IntColumn;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.IndexDefinition.KeyType;
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.model.Value;
 import io.engramdb.node.search.text.CaseFolding;

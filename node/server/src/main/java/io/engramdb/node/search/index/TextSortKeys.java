@@ -4,6 +4,7 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.IndexDefinition.KeyType;
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Value;
 import io.engramdb.node.search.text.CaseFolding;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package io.engramdb.node.search.index;
 
+import io.engramdb.node.search.model.Meter;
 import java.util.function.IntBinaryOperator;
 
 /** Keeps the first documents of an order in a bounded heap, with the last of them at its root. */

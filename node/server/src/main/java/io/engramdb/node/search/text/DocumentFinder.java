@@ -1,5 +1,6 @@
 package io.engramdb.node.search.text;
 
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.text.Leaf.ScopedTerm;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -21,9 +22,9 @@ final class DocumentFinder {
   private static final int CURSOR_BYTES = 56;
 
   private final DocumentTexts documents;
-  private final WorkMeter meter;
+  private final Meter meter;
 
-  DocumentFinder(DocumentTexts documents, WorkMeter meter) {
+  DocumentFinder(DocumentTexts documents, Meter meter) {
     this.documents = documents;
     this.meter = meter;
   }
@@ -36,7 +37,7 @@ final class DocumentFinder {
         leaf.kind() == Leaf.Kind.PHRASE && leaf.terms().size() > 1
             ? phrase(leaf.terms(), candidates)
             : union(leaf.terms(), candidates);
-    meter.allocate(found.getLongSizeInBytes());
+    meter.reserve(found.getLongSizeInBytes());
     return found;
   }
 
@@ -50,7 +51,7 @@ final class DocumentFinder {
     }
     boolean dense = most > 64 && most * DENSE_RATIO > lastDocument;
     long scratchBytes = dense ? lastDocument / 8 : 4 * most;
-    meter.allocate(scratchBytes);
+    meter.reserve(scratchBytes);
     Collector collector = dense ? new Bits(lastDocument) : new Ids((int) most);
     boolean filtered = true;
     for (ScopedTerm scoped : terms) {
@@ -62,7 +63,7 @@ final class DocumentFinder {
       }
     }
     RoaringBitmap found = collector.toBitmap();
-    meter.free(scratchBytes);
+    meter.release(scratchBytes);
     if (candidates != null && !filtered) {
       found.and(candidates);
     }
@@ -98,7 +99,7 @@ final class DocumentFinder {
 
   /** Intersects the postings, led by the rarest word, and reads the documents that remain. */
   private RoaringBitmap phrase(List<ScopedTerm> terms, @Nullable RoaringBitmap candidates) {
-    meter.allocate((long) CURSOR_BYTES * terms.size());
+    meter.reserve((long) CURSOR_BYTES * terms.size());
     ScopedTerm[] byRarity = terms.toArray(new ScopedTerm[0]);
     Arrays.sort(byRarity, Comparator.comparingInt(scoped -> scoped.term().documentCount()));
     PostingCursor[] cursors = new PostingCursor[byRarity.length];

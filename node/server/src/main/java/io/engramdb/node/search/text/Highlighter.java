@@ -6,6 +6,7 @@ import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.Language;
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.model.QueryBudget;
 import java.io.ByteArrayOutputStream;
@@ -64,14 +65,14 @@ public final class Highlighter {
 
   private final TextFields fields;
   private final StopWords stopWords;
-  private final WorkMeter meter;
+  private final Meter meter;
   private final WantedWords wanted;
 
   public Highlighter(
       IndexDefinition definition, Query query, Language language, QueryBudget budget) {
     fields = new TextFields(definition);
     stopWords = new StopWords(definition);
-    meter = new WorkMeter(budget);
+    meter = new Meter(budget);
     wanted = new WantedWords(query, fields, stopWords, language, meter);
   }
 
@@ -95,7 +96,7 @@ public final class Highlighter {
     } else {
       summarize(text.array(), bestFragments(marks, summary.fragments()), summary, output);
     }
-    meter.free((long) MARK_BYTES * marks.size());
+    meter.release((long) MARK_BYTES * marks.size());
     return output.finish();
   }
 
@@ -109,7 +110,7 @@ public final class Highlighter {
       if (!stopWords.contains(word)) {
         int number = wanted.find(word, ordinal);
         if (number != WantedWords.NONE) {
-          meter.allocate(MARK_BYTES);
+          meter.reserve(MARK_BYTES);
           marks.add(new Mark(tokenizer.start(), tokenizer.end(), position, number));
         }
         position++;
@@ -266,12 +267,12 @@ public final class Highlighter {
         throw CommandError.DOES_NOT_FIT;
       }
       meter.step(1 + (length >> 4));
-      meter.allocate((long) COST_PER_BYTE * length);
+      meter.reserve((long) COST_PER_BYTE * length);
     }
 
     Bytes finish() {
       Bytes result = Bytes.wrap(bytes.toByteArray());
-      meter.free(COST_PER_BYTE * chargedBytes);
+      meter.release(COST_PER_BYTE * chargedBytes);
       return result;
     }
   }

@@ -2,6 +2,7 @@ package io.engramdb.node.search.text;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.search.model.Language;
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.text.Leaf.ScopedTerm;
 import java.util.ArrayList;
@@ -18,10 +19,10 @@ final class LeafResolver {
 
   private final TextIndex index;
   private final Language language;
-  private final WorkMeter meter;
+  private final Meter meter;
   private final IdentityHashMap<Query.TextQuery, Leaf> resolved = new IdentityHashMap<>(4);
 
-  LeafResolver(TextIndex index, Language language, WorkMeter meter) {
+  LeafResolver(TextIndex index, Language language, Meter meter) {
     this.index = index;
     this.language = language;
     this.meter = meter;
@@ -38,7 +39,7 @@ final class LeafResolver {
   Leaf resolve(Query.TextQuery query) {
     Leaf leaf = resolved.get(query);
     if (leaf == null) {
-      meter.allocate(LEAF_BYTES);
+      meter.reserve(LEAF_BYTES);
       BitSet fields = index.fields.select(query.fields());
       leaf =
           switch (query) {
@@ -133,7 +134,7 @@ final class LeafResolver {
   private void add(List<ScopedTerm> terms, @Nullable Term term, @Nullable BitSet fields) {
     meter.step(16);
     if (term != null) {
-      meter.allocate(TERM_BYTES);
+      meter.reserve(TERM_BYTES);
       terms.add(new ScopedTerm(term, fields));
     }
   }

@@ -1,5 +1,6 @@
 package io.engramdb.node.search.text;
 
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.text.Leaf.ScopedTerm;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import java.util.List;
  * which occurs wherever one of its members does.
  */
 final class Occurrences {
-  private final WorkMeter meter;
+  private final Meter meter;
   private final List<Phrase> phrases = new ArrayList<>();
 
   /** The terms outside phrases, ordered by their tokens. */
@@ -26,11 +27,11 @@ final class Occurrences {
 
   private int size;
 
-  private Occurrences(List<Leaf> leaves, WorkMeter meter) {
+  private Occurrences(List<Leaf> leaves, Meter meter) {
     this.meter = meter;
     List<ScopedTerm> single = new ArrayList<>();
     for (Leaf leaf : leaves) {
-      meter.allocate(128 + 16L * leaf.terms().size());
+      meter.reserve(128 + 16L * leaf.terms().size());
       meter.step(leaf.terms().size());
       if (leaf.kind() == Leaf.Kind.PHRASE && leaf.terms().size() > 1) {
         phrases.add(new Phrase(leaf.terms(), meter));
@@ -47,7 +48,7 @@ final class Occurrences {
   }
 
   /** Returns one object for each of the queries that searches text. */
-  static List<Occurrences> of(List<Query> queries, LeafResolver resolver, WorkMeter meter) {
+  static List<Occurrences> of(List<Query> queries, LeafResolver resolver, Meter meter) {
     List<Occurrences> parts = new ArrayList<>();
     for (Query query : queries) {
       List<Leaf> leaves = new ArrayList<>();
@@ -118,7 +119,7 @@ final class Occurrences {
 
   private void add(int start, int end) {
     if (size == spans.length) {
-      meter.allocate(8L * size);
+      meter.reserve(8L * size);
       spans = Arrays.copyOf(spans, 2 * size);
     }
     spans[size++] = ((long) start << 32) | end;

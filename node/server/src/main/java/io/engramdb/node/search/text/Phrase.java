@@ -1,5 +1,6 @@
 package io.engramdb.node.search.text;
 
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.text.Leaf.ScopedTerm;
 import java.util.BitSet;
 import java.util.List;
@@ -14,10 +15,10 @@ final class Phrase {
   private final int[] fallback;
 
   private final @Nullable BitSet fields;
-  private final WorkMeter meter;
+  private final Meter meter;
 
   /** There must be at least one term, and all must have the same fields. */
-  Phrase(List<ScopedTerm> terms, WorkMeter meter) {
+  Phrase(List<ScopedTerm> terms, Meter meter) {
     this.meter = meter;
     fields = terms.getFirst().fields();
     words = new int[terms.size()];

@@ -1,17 +1,18 @@
 package io.engramdb.node.search.text;
 
+import io.engramdb.node.search.model.Meter;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Measures how close to each other the parts of a query occur in a document. */
 final class Proximity {
   private final List<Occurrences> parts;
-  private final WorkMeter meter;
+  private final Meter meter;
 
   /** The parts that occur in the current document. */
   private final List<Occurrences> present = new ArrayList<>();
 
-  Proximity(List<Occurrences> parts, WorkMeter meter) {
+  Proximity(List<Occurrences> parts, Meter meter) {
     this.parts = parts;
     this.meter = meter;
   }

@@ -1,6 +1,7 @@
 package io.engramdb.node.search.text;
 
 import io.engramdb.node.search.model.Match;
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Scorer;
 import io.engramdb.node.search.text.Leaf.ScopedTerm;
 import java.util.List;
@@ -13,7 +14,7 @@ final class TermsMatch implements Match {
   private final RoaringBitmap documents;
   private final Leaf leaf;
   private final Scoring scoring;
-  private final WorkMeter meter;
+  private final Meter meter;
   private final boolean takesBest;
 
   private PostingCursor[] cursors = {};
@@ -26,7 +27,7 @@ final class TermsMatch implements Match {
   private int scoredDocument = -1;
   private double lastScore;
 
-  TermsMatch(RoaringBitmap documents, Leaf leaf, Scoring scoring, WorkMeter meter) {
+  TermsMatch(RoaringBitmap documents, Leaf leaf, Scoring scoring, Meter meter) {
     this.documents = documents;
     this.leaf = leaf;
     this.scoring = scoring;
@@ -78,7 +79,7 @@ final class TermsMatch implements Match {
 
   private void open() {
     List<ScopedTerm> terms = leaf.terms();
-    meter.allocate((long) CURSOR_BYTES * terms.size());
+    meter.reserve((long) CURSOR_BYTES * terms.size());
     heapSize = terms.size();
     cursors = new PostingCursor[heapSize];
     idfs = new double[heapSize];

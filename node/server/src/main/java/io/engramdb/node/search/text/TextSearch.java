@@ -2,6 +2,7 @@ package io.engramdb.node.search.text;
 
 import io.engramdb.node.search.model.Language;
 import io.engramdb.node.search.model.Match;
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.Scorer;
@@ -14,7 +15,7 @@ import org.roaringbitmap.RoaringBitmap;
 /** The text parts of one query on one index, for one thread. It never changes the index. */
 public final class TextSearch {
   private final DocumentTexts documents;
-  private final WorkMeter meter;
+  private final Meter meter;
   private final LeafResolver resolver;
   private final @Nullable Scoring scoring;
 
@@ -32,7 +33,7 @@ public final class TextSearch {
       long documentCount,
       QueryBudget budget) {
     documents = index.documents;
-    meter = new WorkMeter(budget);
+    meter = new Meter(budget);
     resolver = new LeafResolver(index, language, meter);
     scoring = scorer == null ? null : new Scoring(scorer, index, documentCount);
   }
@@ -75,7 +76,7 @@ public final class TextSearch {
     if (proximity.partCount() < 2) {
       return candidates;
     }
-    meter.allocate(candidates.getLongSizeInBytes());
+    meter.reserve(candidates.getLongSizeInBytes());
     RoaringBitmap found = new RoaringBitmap();
     IntIterator iterator = candidates.getIntIterator();
     while (iterator.hasNext()) {

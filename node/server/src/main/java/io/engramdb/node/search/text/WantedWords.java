@@ -2,6 +2,7 @@ package io.engramdb.node.search.text;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.search.model.Language;
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Query;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -19,7 +20,7 @@ final class WantedWords {
   private final TextFields fields;
   private final StopWords stopWords;
   private final Language language;
-  private final WorkMeter meter;
+  private final Meter meter;
   private final Map<Bytes, List<Wanted>> words = new HashMap<>();
   private final Map<Bytes, List<Wanted>> stems = new HashMap<>();
   private final List<WantedPattern> patterns = new ArrayList<>();
@@ -29,8 +30,7 @@ final class WantedWords {
 
   private record WantedPattern(Wanted wanted, Predicate<byte[]> test) {}
 
-  WantedWords(
-      Query query, TextFields fields, StopWords stopWords, Language language, WorkMeter meter) {
+  WantedWords(Query query, TextFields fields, StopWords stopWords, Language language, Meter meter) {
     this.fields = fields;
     this.stopWords = stopWords;
     this.language = language;
@@ -73,7 +73,7 @@ final class WantedWords {
 
   private Wanted next(@Nullable BitSet scope) {
     meter.step(16);
-    meter.allocate(WORD_BYTES);
+    meter.reserve(WORD_BYTES);
     return new Wanted(count++, scope);
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.QueryBudget;
 import java.util.HashMap;
 import java.util.Map;

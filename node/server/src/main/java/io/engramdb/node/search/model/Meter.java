@@ -1,13 +1,13 @@
-package io.engramdb.node.search.index;
+package io.engramdb.node.search.model;
 
-import io.engramdb.node.search.model.QueryBudget;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Charges one thread's work to a query's budget. It reads the clock and reserves memory in batches,
- * so that a small query hardly touches either. Closing it returns the memory.
+ * so that a small query hardly touches either. The memory returns when the meter is closed or the
+ * query ends.
  */
-final class Meter implements AutoCloseable {
+public final class Meter implements AutoCloseable {
   private static final int STEPS_PER_CHECK = 2048;
 
   /** A query may hold this much without a reservation. */
@@ -16,34 +16,39 @@ final class Meter implements AutoCloseable {
   private static final int BYTES_PER_STEP = 64;
   private static final int BITMAP_BYTES = 96;
 
-  final QueryBudget budget;
-  private long stepsUntilCheck = STEPS_PER_CHECK;
+  public final QueryBudget budget;
+  private long steps;
+  private long checkedSteps;
   private long heldBytes;
   private long reservedBytes;
 
-  Meter(QueryBudget budget) {
+  public Meter(QueryBudget budget) {
     this.budget = budget;
   }
 
   /** Counts about the work of visiting one document. */
-  void step() {
+  public void step() {
     step(1);
   }
 
-  void step(long count) {
-    stepsUntilCheck -= count;
-    if (stepsUntilCheck < 0) {
-      stepsUntilCheck = STEPS_PER_CHECK;
+  public void step(long count) {
+    steps += count;
+    if (steps - checkedSteps > STEPS_PER_CHECK) {
+      checkedSteps = steps;
       budget.checkTime();
     }
   }
 
+  public long steps() {
+    return steps;
+  }
+
   /** Counts the work of reading that many bytes. */
-  void scanned(long bytes) {
+  public void scanned(long bytes) {
     step(1 + bytes / BYTES_PER_STEP);
   }
 
-  void reserve(long bytes) {
+  public void reserve(long bytes) {
     heldBytes += bytes;
     if (heldBytes > reservedBytes + SLACK_BYTES) {
       budget.reserve(heldBytes - reservedBytes);
@@ -51,12 +56,16 @@ final class Meter implements AutoCloseable {
     }
   }
 
-  void release(long bytes) {
+  public void release(long bytes) {
     heldBytes -= bytes;
+    if (reservedBytes > heldBytes + SLACK_BYTES) {
+      budget.release(reservedBytes - heldBytes);
+      reservedBytes = heldBytes;
+    }
   }
 
   /** Counts the work and the memory of a new bitmap, and returns it. */
-  RoaringBitmap hold(RoaringBitmap ids) {
+  public RoaringBitmap hold(RoaringBitmap ids) {
     long bytes = BITMAP_BYTES + ids.getLongSizeInBytes();
     scanned(bytes);
     reserve(bytes);
@@ -64,12 +73,12 @@ final class Meter implements AutoCloseable {
   }
 
   /** Returns a mark for {@link #releaseTo}. */
-  long mark() {
+  public long mark() {
     return heldBytes;
   }
 
   /** Releases everything that was reserved after the mark. */
-  void releaseTo(long mark) {
+  public void releaseTo(long mark) {
     heldBytes = mark;
   }
 
