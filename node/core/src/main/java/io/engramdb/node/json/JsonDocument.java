@@ -17,7 +17,7 @@ public final class JsonDocument extends ModuleValue {
   /** RDB readers and RESTORE take 512 MB, which includes a little framing. */
   static final int MAX_TEXT_BYTES = (512 << 20) - 1024;
 
-  static final ModuleType TYPE =
+  public static final ModuleType TYPE =
       new ModuleType("ReJSON-RL", JsonRdb.TEXT, FeatureVersion.EXTENSIONS, JsonRdb::load);
 
   private static final int OBJECT_BYTES = 16;

@@ -2,22 +2,19 @@ package io.engramdb.node.json;
 
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientLibraries;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.engine.value.ValueType;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One running JSON command: its arguments, its budget and the limits that apply to it. */
 final class Request {
-  private static final byte[] GLIDE = "Glide".getBytes(StandardCharsets.US_ASCII);
-
   final ExecutionContext context;
   final Args args;
   final ReplyWriter reply;
@@ -146,9 +143,7 @@ final class Request {
 
   /** Valkey GLIDE expects valkey-json's replies. A script gets the same ones for every client. */
   boolean isFromGlide() {
-    byte[] name = context.client().libraryName.array();
-    return Arrays.equals(name, 0, Math.min(name.length, GLIDE.length), GLIDE, 0, GLIDE.length)
-        && !context.inScript();
+    return ClientLibraries.isGlide(context.client()) && !context.inScript();
   }
 
   /** Whether TYPE and the arithmetic commands give RedisJSON's RESP3 replies. */

@@ -1,5 +1,6 @@
 package io.engramdb.node.search;
 
+import io.engramdb.node.command.ClientLibraries;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.extension.ServerFeature;
@@ -80,7 +81,7 @@ record SearchNode(
     return switch (parameters.resp3Replies()) {
       case MAPS -> ReplyShape.MAPS;
       case ARRAYS -> ReplyShape.ARRAYS;
-      case AUTO -> SearchParameters.isGlide(reader) ? ReplyShape.ARRAYS : ReplyShape.MAPS;
+      case AUTO -> ClientLibraries.isGlide(reader) ? ReplyShape.ARRAYS : ReplyShape.MAPS;
     };
   }
 }

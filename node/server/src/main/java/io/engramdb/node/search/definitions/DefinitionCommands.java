@@ -9,6 +9,7 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.AclCategory;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientLibraries;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandHandler;
@@ -154,7 +155,7 @@ public final class DefinitionCommands implements CommandFamily {
   private static void list(ExecutionContext context, Args args, ReplyWriter reply) {
     List<String> names = sortedNames(context, Definitions.INDEXES);
     // GLIDE's cluster client concatenates the replies of all primaries, and fails on a set.
-    if (SearchParameters.isGlide(context.client())) {
+    if (ClientLibraries.isGlide(context.client())) {
       reply.array(names.size());
     } else {
       reply.set(names.size());

@@ -1,6 +1,5 @@
 package io.engramdb.node.search.definitions;
 
-import io.engramdb.node.command.ClientState;
 import io.engramdb.node.config.Configuration;
 import java.util.Locale;
 
@@ -28,10 +27,5 @@ public record SearchParameters(Configuration configuration) {
   public Resp3Replies resp3Replies() {
     return Resp3Replies.valueOf(
         configuration.text("search-resp3-replies").toUpperCase(Locale.ROOT));
-  }
-
-  /** Whether a client is Valkey GLIDE, which speaks RESP3 but expects valkey-search's arrays. */
-  public static boolean isGlide(ClientState client) {
-    return client.libraryName.toString().startsWith("Glide");
   }
 }

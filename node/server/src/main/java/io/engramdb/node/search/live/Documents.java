@@ -7,6 +7,7 @@ import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.ValueType;
+import io.engramdb.node.json.JsonDocument;
 import io.engramdb.node.search.model.ContentNeeds;
 import io.engramdb.node.search.model.IndexDefinition;
 import java.util.ArrayList;
@@ -23,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Documents {
   static final long NO_HORIZON = Long.MIN_VALUE;
-
-  private static final String JSON_TYPE = "ReJSON-RL";
 
   private final IndexDefinition definition;
   private final Keyspaces keyspaces;
@@ -60,7 +59,7 @@ final class Documents {
   boolean hasType(Entry entry) {
     return switch (definition.keyType()) {
       case HASH -> entry.type() == ValueType.HASH;
-      case JSON -> entry.typeName().equals(JSON_TYPE);
+      case JSON -> entry.typeName().equals(JsonDocument.TYPE.name());
     };
   }
 
