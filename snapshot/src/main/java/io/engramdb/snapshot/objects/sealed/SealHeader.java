@@ -10,7 +10,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.SecretKey;
@@ -28,6 +30,7 @@ final class SealHeader {
 
   private static final byte[] MAGIC = EncryptionMarker.MAGIC.getBytes(StandardCharsets.US_ASCII);
   private static final byte VERSION = 1;
+  private static final byte FILE_VERSION = 2;
   private static final int SALT_SIZE_BYTES = 32;
   private static final int NONCE_SIZE_BYTES = 12;
   private static final int BITS_PER_BYTE = 8;
@@ -52,6 +55,40 @@ final class SealHeader {
     fields.put(MAGIC).put(VERSION).putLong(content.sizeBytes()).putLong(key.id());
     fields.put(salt(name, content, key));
     return new SealHeader(fields.array(), name, key);
+  }
+
+  /** The header for a local file, whose size is not known yet. */
+  static SealHeader ofFile(SealKey key) {
+    byte[] bytes = new byte[SIZE_BYTES];
+    new SecureRandom().nextBytes(bytes);
+    ByteBuffer.wrap(bytes).put(MAGIC).put(FILE_VERSION).putLong(0).putLong(key.id());
+    return new SealHeader(bytes, "", key);
+  }
+
+  static SealHeader readFile(byte[] bytes, KeyRing keys, String what) throws IOException {
+    OptionalLong id = keyId(bytes);
+    if (id.isPresent() && bytes[MAGIC.length] == VERSION) {
+      throw new StoreException(
+          StoreFault.DENIED,
+          what
+              + " is an encrypted object of a store: read it through the store, with"
+              + " key-file=FILE");
+    }
+    if (id.isEmpty() || !isFile(bytes)) {
+      throw new StoreException(StoreFault.DAMAGED, what + " has no valid encryption header");
+    }
+    return new SealHeader(bytes, "", keys.require(id.getAsLong(), what));
+  }
+
+  /** Whether these are the first bytes of an encrypted local file, not of a store's object. */
+  static boolean isFile(byte[] bytes) {
+    return keyId(bytes).isPresent() && bytes[MAGIC.length] == FILE_VERSION;
+  }
+
+  static OptionalLong keyId(byte[] bytes) {
+    return bytes.length >= SIZE_BYTES && startsSealed(bytes)
+        ? OptionalLong.of(ByteBuffer.wrap(bytes).getLong(MAGIC.length + 1 + Long.BYTES))
+        : OptionalLong.empty();
   }
 
   private static byte[] salt(String name, Content content, SealKey key) throws IOException {
@@ -145,6 +182,16 @@ final class SealHeader {
   /** Seals or opens one chunk. */
   byte[] process(boolean seal, long chunk, byte[] input, int length)
       throws GeneralSecurityException {
+    return cipher(seal, chunk).doFinal(input, 0, length);
+  }
+
+  /** As above, into an array of the caller; returns the length. */
+  int process(boolean seal, long chunk, byte[] input, int length, byte[] output)
+      throws GeneralSecurityException {
+    return cipher(seal, chunk).doFinal(input, 0, length, output);
+  }
+
+  private Cipher cipher(boolean seal, long chunk) throws GeneralSecurityException {
     ByteBuffer nonce = ByteBuffer.allocate(NONCE_SIZE_BYTES).putLong(Integer.BYTES, chunk);
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(
@@ -153,6 +200,6 @@ final class SealHeader {
         new GCMParameterSpec(TAG_SIZE_BYTES * BITS_PER_BYTE, nonce.array()));
     cipher.updateAAD(bytes);
     cipher.updateAAD(name.getBytes(StandardCharsets.UTF_8));
-    return cipher.doFinal(input, 0, length);
+    return cipher;
   }
 }

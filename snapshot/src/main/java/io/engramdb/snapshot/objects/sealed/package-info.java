@@ -27,6 +27,13 @@
  * nonce. What this tells a store is that two objects of one name had equal content.
  *
  * <p>Sizes and names of objects, and when they came, are not hidden.
+ *
+ * <h2>An encrypted local file</h2>
+ *
+ * {@link io.engramdb.snapshot.objects.sealed.FileCipher} writes version 2 of the same format. Its
+ * salt is random, its size field is zero and its name is empty, so it can be written as a stream
+ * and renamed. Its last chunk is always shorter than 64 KiB, and empty if necessary, which reveals
+ * a missing end.
  */
 @NullMarked
 package io.engramdb.snapshot.objects.sealed;
