@@ -63,7 +63,8 @@ final class FlashTier implements AutoCloseable {
             directory,
             sizeBytes,
             budget.heapBytes(),
-            () -> configuration.number("log-disk-reserve"));
+            () -> configuration.number("log-disk-reserve"),
+            !configuration.text("data-key-file").isEmpty());
     RocksColdStore store =
         RocksColdStore.open(settings, metrics.flashReadLatency::record, onFailure);
     budget.track(MemoryBudget.Use.TEMPORARY, store::queuedBytes);

@@ -211,7 +211,7 @@ public final class LogOutput extends ContextAwareBase implements Configurator {
   }
 
   private static Encoder<ILoggingEvent> encoder(LoggerContext context, String pattern) {
-    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+    PatternLayoutEncoder encoder = new RedactingEncoder();
     encoder.setContext(context);
     encoder.setPattern(pattern);
     encoder.start();

@@ -32,6 +32,10 @@ final class StartupSecurity {
           "ENGRAM_PASSWORD is ignored by servers; only command-line tools read it. Set"
               + " requirepass or ENGRAM_REQUIREPASS to require a password");
     }
+    if (!configuration.text("data-key-file").isEmpty()) {
+      RedactingEncoder.enable();
+      CoreDumps.disable();
+    }
     // The launcher's umask covers new files. These may come from a restore or an earlier release.
     Path log = Path.of(configuration.text("dir"), LogSettings.LOG_DIRECTORY);
     Path snapshots = log.resolveSibling(StorageNames.SNAPSHOT_DIRECTORY);

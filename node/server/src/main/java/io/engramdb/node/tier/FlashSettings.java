@@ -11,9 +11,14 @@ import java.util.function.LongSupplier;
  * @param capacityBytes the directive {@code flash-size}
  * @param heapBytes the heap of the shard
  * @param reserveBytes the free space that the store must leave on its disk
+ * @param encrypted whether records are encrypted, with a random key, instead of compressed
  */
 public record FlashSettings(
-    Path directory, long capacityBytes, long heapBytes, LongSupplier reserveBytes) {
+    Path directory,
+    long capacityBytes,
+    long heapBytes,
+    LongSupplier reserveBytes,
+    boolean encrypted) {
 
   static final int MEMTABLES = 3;
 

@@ -56,7 +56,8 @@ final class RocksOptions implements AutoCloseable {
         .setErrorIfExists(true)
         .setAvoidFlushDuringShutdown(true)
         .setTableFormatConfig(tables())
-        .setCompressionType(CompressionType.LZ4_COMPRESSION)
+        .setCompressionType(
+            settings.encrypted() ? CompressionType.NO_COMPRESSION : CompressionType.LZ4_COMPRESSION)
         // Only existing keys are read, so the last level needs no filter.
         .setOptimizeFiltersForHits(true)
         .setWriteBufferSize(settings.memtableBytes())

@@ -1,5 +1,6 @@
 package io.engramdb.node.tier;
 
+import io.engramdb.node.base.EphemeralCipher;
 import io.engramdb.node.engine.ColdStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -7,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -22,7 +24,8 @@ import org.rocksdb.Status;
  * wait for the disk. Thread-safe.
  *
  * <p>A record is stored in parts, because RocksDB holds several native copies of a value while it
- * writes or reads it. Every part but the last has the full length; the last may be empty.
+ * writes or reads it. Every part but the last has the full length; the last may be empty. Parts are
+ * encrypted one by one. RocksDB's keys are only numbers, so they need no encryption.
  */
 final class RocksRecords implements AutoCloseable {
 
@@ -39,7 +42,7 @@ final class RocksRecords implements AutoCloseable {
 
   @FunctionalInterface
   private interface NativeCall<T> {
-    T run() throws RocksDBException;
+    T run() throws RocksDBException, IOException;
   }
 
   @FunctionalInterface
@@ -50,14 +53,16 @@ final class RocksRecords implements AutoCloseable {
   private final Path directory;
   private final RocksOptions options;
   private final RocksDB database;
+  private final @Nullable EphemeralCipher cipher;
 
   /** A native call on a closed database would crash the process. */
   private final ReadWriteLock lifetime = new ReentrantReadWriteLock();
 
   private boolean closed;
 
-  private RocksRecords(Path directory, RocksOptions options, RocksDB database) {
-    this.directory = directory;
+  private RocksRecords(FlashSettings settings, RocksOptions options, RocksDB database) {
+    this.directory = settings.directory();
+    this.cipher = settings.encrypted() ? new EphemeralCipher() : null;
     this.options = options;
     this.database = database;
   }
@@ -69,7 +74,7 @@ final class RocksRecords implements AutoCloseable {
     RocksOptions options = new RocksOptions(settings);
     try {
       return new RocksRecords(
-          directory, options, RocksDB.open(options.database, directory.toString()));
+          settings, options, RocksDB.open(options.database, directory.toString()));
     } catch (RocksDBException e) {
       options.close();
       throw new IOException(e.getMessage(), e);
@@ -103,14 +108,14 @@ final class RocksRecords implements AutoCloseable {
     return call(() -> Optional.ofNullable(find(key))).orElse(null);
   }
 
-  private byte @Nullable [] find(ColdStore.Key key) throws RocksDBException {
-    byte[] first = database.get(options.nextRead(), encode(key, 0));
+  private byte @Nullable [] find(ColdStore.Key key) throws RocksDBException, IOException {
+    byte[] first = getPart(encode(key, 0));
     if (first == null || first.length < PART_BYTES) {
       return first;
     }
     List<byte[]> parts = new ArrayList<>(List.of(first));
     while (parts.getLast().length == PART_BYTES) {
-      byte[] next = database.get(options.nextRead(), encode(key, parts.size()));
+      byte[] next = getPart(encode(key, parts.size()));
       if (next == null) {
         return null;
       }
@@ -121,13 +126,26 @@ final class RocksRecords implements AutoCloseable {
     return record;
   }
 
+  private byte @Nullable [] getPart(byte[] key) throws RocksDBException, IOException {
+    byte[] stored = database.get(options.nextRead(), key);
+    return stored == null || cipher == null ? stored : cipher.decrypt(key, stored);
+  }
+
+  private void putPart(byte[] key, byte[] record, int offset, int length) throws RocksDBException {
+    if (cipher == null) {
+      database.put(options.write, key, 0, KEY_BYTES, record, offset, length);
+    } else {
+      database.put(options.write, key, cipher.encrypt(key, record, offset, length));
+    }
+  }
+
   void put(ColdStore.Key key, byte[] record) throws IOException {
     update(
         () -> {
           for (int part = 0; part <= record.length / PART_BYTES; part++) {
             int offset = part * PART_BYTES;
             int length = Math.min(PART_BYTES, record.length - offset);
-            database.put(options.write, encode(key, part), 0, KEY_BYTES, record, offset, length);
+            putPart(encode(key, part), record, offset, length);
           }
         });
   }
@@ -163,10 +181,15 @@ final class RocksRecords implements AutoCloseable {
 
   /** The uncompressed bytes of the records in the files, including the deleted ones. */
   long storedValueBytes() throws IOException {
-    String bytes =
-        call(() -> database.getMapProperty("rocksdb.aggregated-table-properties"))
-            .get("raw_value_size");
-    return Long.parseLong(Objects.requireNonNull(bytes, "raw_value_size"));
+    Map<String, String> tables =
+        call(() -> database.getMapProperty("rocksdb.aggregated-table-properties"));
+    long parts = number(tables, "num_entries") - number(tables, "num_deletions");
+    return number(tables, "raw_value_size")
+        - (cipher == null ? 0 : parts * EphemeralCipher.OVERHEAD_BYTES);
+  }
+
+  private static long number(Map<String, String> properties, String name) {
+    return Long.parseLong(Objects.requireNonNull(properties.get(name), name));
   }
 
   long nativeBytes() throws IOException {

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @NullMarked
 @Timeout(120)
@@ -45,6 +46,7 @@ class RocksColdStoreTest {
 
   private final AtomicLong reserveBytes = new AtomicLong();
   private final AtomicInteger failures = new AtomicInteger();
+  private boolean encrypted;
   private Path directory;
   private RocksColdStore store;
 
@@ -61,7 +63,7 @@ class RocksColdStoreTest {
 
   private RocksColdStore open() throws IOException {
     return RocksColdStore.open(
-        new FlashSettings(directory, 64 << 20, HEAP_BYTES, reserveBytes::get),
+        new FlashSettings(directory, 64 << 20, HEAP_BYTES, reserveBytes::get, encrypted),
         _ -> {},
         failures::incrementAndGet);
   }
@@ -112,8 +114,17 @@ class RocksColdStoreTest {
     }
   }
 
-  @Test
-  void recordsOfEveryLengthAreReadableAtOnceAndUntilTheyAreDeleted() throws Exception {
+  private void reopen(boolean withEncryption) throws IOException {
+    store.close();
+    encrypted = withEncryption;
+    store = open();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void recordsOfEveryLengthAreReadableAtOnceAndUntilTheyAreDeleted(boolean withEncryption)
+      throws Exception {
+    reopen(withEncryption);
     int part = RocksRecords.PART_BYTES;
     int[] lengths = {0, 1, part - 1, part, part + 1, 3 * part, 9 << 20};
     for (int id = 0; id < lengths.length; id++) {
@@ -130,6 +141,20 @@ class RocksColdStoreTest {
       assertNull(readAsync(new ColdStore.Key(1, id)));
     }
     assertEquals(0, failures.get());
+  }
+
+  @Test
+  void theOverheadOfEncryptionDoesNotCountAsGarbage() throws IOException {
+    try (RocksRecords records =
+        RocksRecords.create(
+            new FlashSettings(temp.resolve("c"), 64 << 20, HEAP_BYTES, () -> 0, true))) {
+      for (int id = 0; id < 100; id++) {
+        records.put(new ColdStore.Key(1, id), record(id, 40));
+      }
+      records.delete(new ColdStore.Key(1, 0), 40);
+      records.compact();
+      assertEquals(99 * 40, records.storedValueBytes());
+    }
   }
 
   @Test

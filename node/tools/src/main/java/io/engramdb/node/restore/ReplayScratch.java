@@ -25,7 +25,7 @@ final class ReplayScratch implements AutoCloseable {
   private final @Nullable Path directory;
   private final @Nullable RocksColdStore store;
 
-  /** Creates the tier, if any, in a private directory inside {@code parent}. */
+  /** Creates the tier, if any, encrypted and in a private directory inside {@code parent}. */
   ReplayScratch(RestorePlan plan, Path parent) throws IOException {
     MemoryBudget budget = MemoryBudget.ofHeap();
     if (storedBytes(plan) < budget.heapBytes() / MAX_EXPANSION) {
@@ -37,7 +37,7 @@ final class ReplayScratch implements AutoCloseable {
     store =
         RocksColdStore.open(
             new FlashSettings(
-                directory, UNLIMITED_BYTES, budget.heapBytes(), () -> DISK_RESERVE_BYTES),
+                directory, UNLIMITED_BYTES, budget.heapBytes(), () -> DISK_RESERVE_BYTES, true),
             _ -> {},
             () -> {});
     keyspaces.enableTier(store, budget, false);
