@@ -6,6 +6,9 @@ image:
   # Default: the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
+  # The image's CPU, amd64 or arm64, or "any" for a multi-platform image. Set it if the nodes
+  # differ. Default: the chart's pods run anywhere, and clusters follow the operator's CPU.
+  architecture: ""
 
 # The namespaces whose clusters the operator manages. Empty: all.
 watchNamespaces: []
@@ -20,6 +23,8 @@ rbac:
 operator:
   # One is active; further ones take over when it fails.
   replicas: 1
+  # Default: RELEASE-operator, or engram-operator without rbac.create.
+  leaseName: ""
   resources:
     requests: {cpu: 100m, memory: 512Mi}
     limits: {memory: 512Mi}
@@ -35,6 +40,9 @@ pod:
   # Names of Secrets. Clusters listed below use them too, unless they name their own.
   imagePullSecrets: []
   javaOptions: ""
+  # Fixed runs as user 10001. Platform omits the ids. New clusters follow this value.
+  # Default: Platform on OpenShift, else Fixed.
+  userIds: ""
 
 # Clusters to create in the release's namespace: a name, and the spec of an EngramCluster.
 #   shop: {shards: 2, size: {memory: 4Gi}}

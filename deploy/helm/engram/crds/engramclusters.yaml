@@ -102,6 +102,16 @@ spec:
                     - Retain
                     type: string
                 type: object
+              encryption:
+                description: Encrypts the volumes' data. Can be added, but not removed.
+                properties:
+                  keySecret:
+                    description: A Secret whose entry named key has the data keys,
+                      newest first.
+                    type: string
+                required:
+                - keySecret
+                type: object
               image:
                 description: 'The members'' image. Default: the operator''s.'
                 type: string
@@ -169,6 +179,16 @@ spec:
                   endpointServiceType:
                     description: ClusterIP (default), NodePort or LoadBalancer.
                     type: string
+                  externalTrafficPolicy:
+                    description: 'Local or Cluster. Default: Local if addresses are
+                      restricted.'
+                    type: string
+                  loadBalancerSourceRanges:
+                    description: 'Clients of a LoadBalancer. Default: the ipBlocks
+                      of allowFrom.'
+                    items:
+                      type: string
+                    type: array
                   policy:
                     description: 'Whether to create a NetworkPolicy. Default: true.'
                     type: boolean
@@ -221,6 +241,10 @@ spec:
                           type: string
                       type: object
                     type: array
+                  userIds:
+                    description: 'Fixed (10001), or Platform to omit them. Default:
+                      the operator''s.'
+                    type: string
                 type: object
               replicas:
                 description: 'Replicas per shard. Default: 2.'
@@ -293,6 +317,10 @@ spec:
                 type: object
               tls:
                 properties:
+                  clusterCaSecret:
+                    description: A Secret whose ca.crt is an authority that signs
+                      only members.
+                    type: string
                   enabled:
                     description: 'Default: true. Cannot change.'
                     type: boolean

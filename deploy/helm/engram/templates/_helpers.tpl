@@ -6,6 +6,17 @@
 {{ .Release.Name }}-operator
 {{- end }}
 
+{{/* A role that the user grants may permit only the Lease of earlier versions. */}}
+{{- define "engram.lease" -}}
+{{ .Values.operator.leaseName | default (ternary (include "engram.operator" .) "engram-operator" (not (empty .Values.rbac.create))) }}
+{{- end }}
+
+{{/* Fixed or Platform. OpenShift admits only the ids that it assigns itself. */}}
+{{- define "engram.userIds" -}}
+{{- $detected := ternary "Platform" "Fixed" (.Capabilities.APIVersions.Has "security.openshift.io/v1") -}}
+{{ .Values.pod.userIds | default $detected }}
+{{- end }}
+
 {{- define "engram.selector" -}}
 app.kubernetes.io/name: engram
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
@@ -29,22 +40,32 @@ annotations:
 {{- end }}
 {{- end }}
 
-{{/* The fields of a pod's spec that all of the chart's pods share. */}}
+{{/* The fields of a pod's spec that all of the chart's pods share. Takes (list $ USER_IDS). */}}
 {{- define "engram.podSettings" -}}
+{{- $values := (first .).Values -}}
 enableServiceLinks: false
 securityContext:
   runAsNonRoot: true
+  {{- if eq (last .) "Fixed" }}
   runAsUser: 10001
   runAsGroup: 10001
   fsGroup: 10001
+  {{- end }}
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
-{{- range $field := list "nodeSelector" "tolerations" "affinity" "priorityClassName" }}
-{{- with get $.Values.pod $field }}
+{{- $nodes := deepCopy (default (dict) $values.pod.nodeSelector) }}
+{{- if has $values.image.architecture (list "amd64" "arm64") }}
+{{- $nodes = merge $nodes (dict "kubernetes.io/arch" $values.image.architecture) }}
+{{- end }}
+{{- with $nodes }}
+nodeSelector: {{ toJson . }}
+{{- end }}
+{{- range $field := list "tolerations" "affinity" "priorityClassName" }}
+{{- with get $values.pod $field }}
 {{ $field }}: {{ toJson . }}
 {{- end }}
 {{- end }}
-{{- with .Values.pod.imagePullSecrets }}
+{{- with $values.pod.imagePullSecrets }}
 imagePullSecrets:
   {{- range . }}
   - name: {{ quote . }}

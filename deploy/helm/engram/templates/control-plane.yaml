@@ -7,6 +7,14 @@
 {{- if and .Values.watchNamespaces (not (has .Release.Namespace .Values.watchNamespaces)) }}
 {{- fail "the control plane creates clusters in the release's namespace; add it to watchNamespaces" }}
 {{- end }}
+{{- $userIds := include "engram.userIds" . }}
+{{- if and (eq $userIds "Platform") (not .Values.pod.userIds) }}
+{{- /* A control plane that already runs with the fixed ids keeps them, since they own its files. */}}
+{{- $running := lookup "apps/v1" "Deployment" .Release.Namespace $name }}
+{{- if and (dig "status" "readyReplicas" 0 $running) (dig "spec" "template" "spec" "securityContext" "runAsUser" 0 $running) }}
+{{- $userIds = "Fixed" }}
+{{- end }}
+{{- end }}
 {{- $template := deepCopy $plane.clusterTemplate }}
 {{- with .Values.pod.imagePullSecrets }}
 {{- $template = merge $template (dict "pod" (dict "imagePullSecrets" .)) }}
@@ -128,7 +136,7 @@ spec:
       {{- include "engram.podMetadata" (list . "control-plane") | nindent 6 }}
     spec:
       serviceAccountName: {{ $name }}
-      {{- include "engram.podSettings" . | nindent 6 }}
+      {{- include "engram.podSettings" (list . $userIds) | nindent 6 }}
       containers:
         - name: control-plane
           {{- include "engram.containerSettings" . | nindent 10 }}
@@ -184,6 +192,6 @@ spec:
         - {name: config, configMap: {name: {{ $name }}}}
         - {name: tmp, emptyDir: {}}
         {{- with $plane.tlsSecret }}
-        - {name: tls, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+        - {name: tls, secret: {secretName: {{ quote . }}, defaultMode: {{ ternary "0440" "0444" (eq $userIds "Fixed") }}}}
         {{- end }}
 {{- end }}

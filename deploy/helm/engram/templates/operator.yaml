@@ -24,7 +24,7 @@ spec:
       {{- include "engram.podMetadata" (list . "operator") | nindent 6 }}
     spec:
       serviceAccountName: {{ include "engram.operator" . }}
-      {{- include "engram.podSettings" . | nindent 6 }}
+      {{- include "engram.podSettings" (list . (include "engram.userIds" .)) | nindent 6 }}
       containers:
         - name: operator
           {{- include "engram.containerSettings" . | nindent 10 }}
@@ -34,6 +34,14 @@ spec:
               value: {{ include "engram.literal" (include "engram.image" .) }}
             - name: ENGRAM_OPERATOR_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            - name: ENGRAM_OPERATOR_LEASE
+              value: {{ include "engram.lease" . | quote }}
+            {{- with .Values.image.architecture }}
+            - name: ENGRAM_IMAGE_ARCHITECTURE
+              value: {{ quote . }}
+            {{- end }}
+            - name: ENGRAM_POD_USER_IDS
+              value: {{ include "engram.userIds" . | quote }}
             - name: ENGRAM_WATCH_NAMESPACES
               value: {{ join "," .Values.watchNamespaces | quote }}
             - name: ENGRAM_CLUSTER_DOMAIN

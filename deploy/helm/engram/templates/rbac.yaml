@@ -29,6 +29,7 @@ subjects:
 - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, list, create, patch, delete]}
 - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, create, patch, delete]}
 - {apiGroups: [""], resources: [pods], verbs: [get, list, create, delete]}
+- {apiGroups: [""], resources: [pods/status], verbs: [patch]}
 - {apiGroups: [""], resources: [pods/eviction, events], verbs: [create]}
 - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, list, create, patch, delete]}
 - {apiGroups: [""], resources: [services], verbs: [get, create, patch, delete]}
@@ -38,7 +39,7 @@ subjects:
 
 {{- define "engram.rules.lease" -}}
 - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
-- {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [engram-operator], verbs: [get, update, patch]}
+- {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: {{ list (include "engram.lease" .root) "engram-operator" | uniq | toJson }}, verbs: [get, update, patch]}
 {{- end }}
 
 {{- define "engram.rules.zones" -}}

@@ -72,7 +72,7 @@ public final class OperatorMain implements Callable<Integer> {
                     .withStopOnInformerErrorDuringStartup(false)
                     .withLeaderElectionConfiguration(
                         LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration(
-                                "engram-operator")
+                                settings.lease())
                             .withLeaseNamespace(settings.namespace())
                             .build()));
     operator.register(

@@ -2,6 +2,7 @@ package io.engramdb.operator;
 
 import io.engramdb.node.orchestration.Phase;
 import io.engramdb.operator.api.ClusterSpec;
+import io.engramdb.operator.inventory.Defaults;
 import io.engramdb.operator.inventory.Desired;
 import io.engramdb.operator.inventory.Inventory;
 import io.engramdb.operator.inventory.Site;
@@ -34,6 +35,11 @@ public final class SampleClusters {
 
   public static Inventory planned(String fields) {
     return Inventory.create(new Site("shop", "prod", "cluster.local"), "uid", desired(fields), 1);
+  }
+
+  public static Inventory planned(String fields, Defaults defaults) {
+    Desired plain = desired(fields);
+    return planned(fields).with(new Desired(plain.spec(), plain.image(), plain.zones(), defaults));
   }
 
   public static Inventory running(String fields) {

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The desired state. Constructors supply defaults and reject nothing, because one resource that
- * cannot be parsed would stop the watch for all clusters.
+ * cannot be parsed would stop the watch for all clusters. New fields are omitted while they are
+ * unset, so that an earlier operator can read the inventory after a rollback.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ClusterSpec(
@@ -31,6 +32,8 @@ public record ClusterSpec(
     @JsonPropertyDescription("Zones to spread over. Default: those of the nodes.")
         List<String> zones,
     Tls tls,
+    @JsonPropertyDescription("Encrypts the volumes' data. Can be added, but not removed.")
+        @Nullable Encryption encryption,
     @JsonPropertyDescription("Login of the default user. Default: Password.")
         Authentication authentication,
     List<User> users,
@@ -93,14 +96,27 @@ public record ClusterSpec(
     }
   }
 
+  /** Encryption at rest. */
+  public record Encryption(
+      @JsonPropertyDescription("A Secret whose entry named key has the data keys, newest first.")
+          @Required
+          String keySecret) {
+    public Encryption {
+      keySecret = requireNonNullElse(keySecret, "");
+    }
+  }
+
   /** TLS for clients and between members. */
   public record Tls(
       @JsonPropertyDescription("Default: true. Cannot change.") Boolean enabled,
       @JsonPropertyDescription("Your own tls.crt, tls.key and ca.crt. Cannot change.")
           String secret,
-      @JsonPropertyDescription("More hosts for the generated certificate.")
-          List<String> extraNames) {
+      @JsonPropertyDescription("More hosts for the generated certificate.") List<String> extraNames,
+      @JsonPropertyDescription("A Secret whose ca.crt is an authority that signs only members.")
+          @JsonInclude(JsonInclude.Include.NON_EMPTY)
+          String clusterCaSecret) {
     public Tls {
+      clusterCaSecret = requireNonNullElse(clusterCaSecret, "");
       enabled = requireNonNullElse(enabled, true);
       secret = requireNonNullElse(secret, "");
       extraNames = requireNonNullElse(extraNames, List.of());
@@ -184,8 +200,16 @@ public record ClusterSpec(
           List<NetworkPolicyPeer> allowFrom,
       @JsonPropertyDescription("ClusterIP (default), NodePort or LoadBalancer.")
           String endpointServiceType,
-      Map<String, String> endpointAnnotations) {
+      Map<String, String> endpointAnnotations,
+      @JsonPropertyDescription("Local or Cluster. Default: Local if addresses are restricted.")
+          @JsonInclude(JsonInclude.Include.NON_EMPTY)
+          String externalTrafficPolicy,
+      @JsonPropertyDescription("Clients of a LoadBalancer. Default: the ipBlocks of allowFrom.")
+          @JsonInclude(JsonInclude.Include.NON_EMPTY)
+          List<String> loadBalancerSourceRanges) {
     public Network {
+      externalTrafficPolicy = requireNonNullElse(externalTrafficPolicy, "");
+      loadBalancerSourceRanges = requireNonNullElse(loadBalancerSourceRanges, List.of());
       policy = requireNonNullElse(policy, true);
       allowFrom = requireNonNullElse(allowFrom, List.of());
       endpointServiceType = requireNonNullElse(endpointServiceType, "ClusterIP");
@@ -202,8 +226,15 @@ public record ClusterSpec(
       String serviceAccountName,
       String priorityClassName,
       List<String> imagePullSecrets,
-      String javaOptions) {
+      String javaOptions,
+      @JsonPropertyDescription("Fixed (10001), or Platform to omit them. Default: the operator's.")
+          @JsonInclude(JsonInclude.Include.NON_EMPTY)
+          String userIds) {
+    public static final String FIXED_IDS = "Fixed";
+    public static final String PLATFORM_IDS = "Platform";
+
     public PodOptions {
+      userIds = requireNonNullElse(userIds, "");
       labels = requireNonNullElse(labels, Map.of());
       annotations = requireNonNullElse(annotations, Map.of());
       nodeSelector = requireNonNullElse(nodeSelector, Map.of());

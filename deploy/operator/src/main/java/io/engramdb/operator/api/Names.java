@@ -15,6 +15,7 @@ public record Names(String cluster) {
   public static final String ADMIN_USER = "engram_admin";
   public static final String USERNAME_KEY = "username";
   public static final String PASSWORD_KEY = "password";
+  public static final String DATA_KEY = "key";
   public static final String AUTHORITY_KEY = "ca.crt";
   public static final String CERTIFICATE_KEY = "tls.crt";
   public static final String PRIVATE_KEY = "tls.key";

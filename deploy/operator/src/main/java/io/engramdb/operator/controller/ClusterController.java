@@ -17,10 +17,12 @@ public final class ClusterController implements Reconciler<EngramCluster> {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterController.class);
 
   private final OperatorSettings settings;
+  private final SharedLease sharedLease;
   private final Map<ResourceID, ClusterSession> sessions = new ConcurrentHashMap<>();
 
   public ClusterController(OperatorSettings settings) {
     this.settings = settings;
+    sharedLease = new SharedLease(settings, System.getenv().getOrDefault("HOSTNAME", ""));
   }
 
   @Override
@@ -29,6 +31,10 @@ public final class ClusterController implements Reconciler<EngramCluster> {
     ResourceID id = ResourceID.fromResource(cached);
     UpdateControl<EngramCluster> control = UpdateControl.noUpdate();
     try {
+      if (sharedLease.isHeldBySibling(context.getClient())) {
+        LOG.info("An earlier operator of this release still manages {}", id);
+        return control.rescheduleAfter(ClusterSession.IDLE);
+      }
       EngramCluster resource = context.getClient().resource(cached).get();
       ClusterSession session = sessions.get(id);
       if (session != null && (resource == null || !session.manages(resource))) {

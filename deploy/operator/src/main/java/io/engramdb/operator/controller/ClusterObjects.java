@@ -6,10 +6,15 @@ import io.engramdb.operator.api.EngramCluster;
 import io.engramdb.operator.api.Names;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -126,6 +131,28 @@ record ClusterObjects(KubernetesClient client, EngramCluster owner) {
         .resource(object)
         .patch(
             PatchContext.of(PatchType.JSON_MERGE),
+            client.getKubernetesSerialization().asJson(patch));
+  }
+
+  /** Takes a pod out of its Services, unless it has changed since it was read. */
+  void markUnready(Pod pod) {
+    PodCondition condition =
+        new PodConditionBuilder()
+            .withType("Ready")
+            .withStatus("False")
+            .withReason("Unreachable")
+            .withMessage("The pod's address does not answer the Engram operator.")
+            .withLastTransitionTime(Instant.now().truncatedTo(ChronoUnit.SECONDS).toString())
+            .build();
+    Map<String, ?> patch =
+        Map.of(
+            "metadata", Map.of("resourceVersion", pod.getMetadata().getResourceVersion()),
+            "status", Map.of("conditions", List.of(condition)));
+    client
+        .resource(pod)
+        .subresource("status")
+        .patch(
+            PatchContext.of(PatchType.STRATEGIC_MERGE),
             client.getKubernetesSerialization().asJson(patch));
   }
 

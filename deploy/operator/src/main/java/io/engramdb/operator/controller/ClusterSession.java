@@ -8,7 +8,9 @@ import io.engramdb.operator.api.ClusterState;
 import io.engramdb.operator.api.EngramCluster;
 import io.engramdb.operator.inventory.Inventory;
 import io.engramdb.operator.manifest.StorePod;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import java.time.Duration;
+import java.time.Instant;
 
 /** Manages one resource, a pass at a time. A new session can take over after any write. */
 final class ClusterSession implements AutoCloseable {
@@ -27,6 +29,7 @@ final class ClusterSession implements AutoCloseable {
   private final AccessPolicy policy;
   private final Publisher publisher;
   private final Reconciler reconciler;
+  private final SilentMachines silentMachines;
   private Duration delay = IDLE;
 
   ClusterSession(ClusterObjects objects, OperatorSettings settings) {
@@ -40,6 +43,7 @@ final class ClusterSession implements AutoCloseable {
     provisioner = new KubernetesProvisioner(store, workloads, connections);
     policy = new AccessPolicy(store, secrets, connections);
     publisher = new Publisher(objects);
+    silentMachines = new SilentMachines(SilentMachines::isSilent, publisher::unreachable);
     reconciler =
         new Reconciler(provisioner, connections, publisher, Integer.MAX_VALUE, System::nanoTime);
   }
@@ -77,6 +81,9 @@ final class ClusterSession implements AutoCloseable {
 
   private ClusterState converge(StatusReport report) {
     Problems problems = report.problems;
+    // First, because a query of a member on a dead machine takes long to fail.
+    problems.attempt(() -> silentMachines.withdraw(workloads.all(store.get()), Instant.now()));
+    problems.attempt(() -> diagnoseStorage(report));
     shared.apply(store.get(), problems);
     workloads.all(store.get()).forEach(each -> problems.attempt(() -> workloads.refresh(each)));
     problems.attempt(() -> markRemovedShards(report));
@@ -86,6 +93,12 @@ final class ClusterSession implements AutoCloseable {
       problems.attempt(() -> policy.apply(problems));
     }
     return report.of(store.get(), workloads.all(store.get()), connections.latest());
+  }
+
+  private void diagnoseStorage(StatusReport report) {
+    new StorageDiagnosis(name -> objects.find(PersistentVolumeClaim.class, name), Instant.now())
+        .of(workloads.all(store.get()))
+        .ifPresent(report::unusableStorage);
   }
 
   private void advance(StatusReport report) {

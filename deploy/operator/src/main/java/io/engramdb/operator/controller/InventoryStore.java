@@ -28,7 +28,7 @@ final class InventoryStore {
     inventory = null;
     stored = objects.findOwn(ConfigMap.class, objects.names().inventory()).orElse(null);
     if (stored != null) {
-      Inventory found = Inventory.decode(stored.getData().getOrDefault(Inventory.KEY, ""));
+      Inventory found = Inventory.decode(stored.getData());
       // A copy would connect to the members of the original.
       if (!found.site().namespace().equals(objects.namespace())
           || !found.names().equals(objects.names())) {
@@ -57,7 +57,7 @@ final class InventoryStore {
                   .withName(objects.names().inventory())
                   .endMetadata()
               : stored.edit();
-      stored = objects.save(map.addToData(Inventory.KEY, next.encode()).build());
+      stored = objects.save(map.addToData(next.encode()).build());
       inventory = next;
     }
   }

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,10 +56,26 @@ record PodState(@Nullable Pod pod) {
   }
 
   boolean hasAddress(InetAddress address) {
+    return current().stream()
+        .flatMap(each -> each.getStatus().getPodIPs().stream())
+        .anyMatch(each -> InetAddress.ofLiteral(each.getIp()).equals(address));
+  }
+
+  /** Returns the pod's first address while Services send clients to it. */
+  Optional<InetAddress> readyAddress() {
     return current()
+        .filter(Readiness::isPodReady)
         .map(each -> each.getStatus().getPodIP())
-        .map(InetAddress::ofLiteral)
-        .equals(Optional.of(address));
+        .map(InetAddress::ofLiteral);
+  }
+
+  /** Returns the scheduler's reason for not placing the pod. */
+  Optional<String> unschedulable() {
+    return current().stream()
+        .flatMap(each -> each.getStatus().getConditions().stream())
+        .filter(condition -> "Unschedulable".equals(condition.getReason()))
+        .findFirst()
+        .map(condition -> String.valueOf(condition.getMessage()));
   }
 
   /** Stands in for a process id, which is 1 in every container. */
@@ -91,13 +108,7 @@ record PodState(@Nullable Pod pod) {
             each -> !STARTING.contains(String.valueOf(each.getState().getWaiting().getReason())))
         .findFirst()
         .map(this::describe)
-        .or(
-            () ->
-                current().stream()
-                    .flatMap(each -> each.getStatus().getConditions().stream())
-                    .filter(condition -> "Unschedulable".equals(condition.getReason()))
-                    .findFirst()
-                    .map(condition -> "Unschedulable: " + condition.getMessage()))
+        .or(() -> unschedulable().map(message -> "Unschedulable: " + message))
         .or(
             () ->
                 current()

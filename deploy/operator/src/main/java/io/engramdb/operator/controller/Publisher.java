@@ -6,6 +6,7 @@ import io.engramdb.operator.api.ClusterState;
 import io.engramdb.operator.api.EngramCluster;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.EventBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -30,6 +31,17 @@ record Publisher(ClusterObjects objects) implements Progress {
   @Override
   public void step(Step step, int done, int total) {
     event("Normal", new Finding(step.getClass().getSimpleName(), step.description()));
+  }
+
+  /** Without the permission for this, Kubernetes does the same later. */
+  void unreachable(Pod pod) {
+    String name = pod.getMetadata().getName();
+    try {
+      objects.markUnready(pod);
+      event("Warning", new Finding("Unreachable", name + " is silent and leaves the Services"));
+    } catch (KubernetesClientException e) {
+      message("cannot take " + name + " out of the Services: " + Problems.describe(e));
+    }
   }
 
   void status(EngramCluster resource, ClusterState state) {

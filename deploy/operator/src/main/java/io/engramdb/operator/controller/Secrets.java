@@ -12,6 +12,7 @@ import io.engramdb.operator.api.Names;
 import io.engramdb.operator.inventory.Inventory;
 import io.engramdb.operator.manifest.Certificates;
 import io.engramdb.operator.manifest.MemberConfiguration;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.time.Instant;
@@ -43,6 +44,23 @@ record Secrets(ClusterObjects objects) {
 
   String text(String name, String key) {
     return new String(requireNonNull(read(name, key).get(key)), UTF_8);
+  }
+
+  /** Fails if a Secret that the spec has the members mount would keep them from starting. */
+  void checkMounted(ClusterSpec spec) {
+    if (!spec.tls().clusterCaSecret().isEmpty()) {
+      read(spec.tls().clusterCaSecret(), Names.AUTHORITY_KEY);
+    }
+    ClusterSpec.Encryption encryption = spec.encryption();
+    if (encryption != null) {
+      String name = encryption.keySecret();
+      try {
+        KeyRing.decode(requireNonNull(read(name, Names.DATA_KEY).get(Names.DATA_KEY)));
+      } catch (IllegalArgumentException e) {
+        throw new AdminException(
+            Reason.NOT_FOUND, "the entry key of Secret " + name + " is no data key", e);
+      }
+    }
   }
 
   void generate(Inventory inventory) {

@@ -36,6 +36,8 @@ final class SharedObjects {
       appliedRevisions.clear();
     }
     problems.attempt(() -> whenChanged("secrets", inventory.spec(), () -> applySecrets(inventory)));
+    Runnable checkMounted = () -> new Secrets(objects).checkMounted(inventory.spec());
+    problems.attempt(() -> whenChanged("mounted", inventory.spec(), checkMounted));
     problems.attempt(() -> whenChanged("network", inventory.spec(), () -> applyNetwork(inventory)));
     List<PodDisruptionBudget> budgets = new MemberObjects(inventory).budgets();
     problems.attempt(() -> whenChanged("budgets", budgets, () -> applyBudgets(budgets)));

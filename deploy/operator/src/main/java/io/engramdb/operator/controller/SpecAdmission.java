@@ -4,6 +4,7 @@ import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.orchestration.ClusterAccess;
 import io.engramdb.operator.api.ClusterSpec;
+import io.engramdb.operator.inventory.Defaults;
 import io.engramdb.operator.inventory.Desired;
 import io.engramdb.operator.inventory.Inventory;
 import io.engramdb.operator.inventory.MemberEntry;
@@ -82,9 +83,12 @@ final class SpecAdmission {
       store.put(store.get().ownedBy(objects.uid()));
     }
     SpecCheck.values(spec);
-    Desired desired =
-        new Desired(
-            spec, spec.image().isEmpty() ? settings.image() : spec.image(), zones(spec, continues));
+    String image = spec.image().isEmpty() ? settings.image() : spec.image();
+    Defaults defaults = defaults(spec, image, continues);
+    Desired desired = new Desired(spec, image, zones(spec, defaults, continues), defaults);
+    if (!continues || !desired.equals(store.get().desired())) {
+      new Secrets(objects).checkMounted(spec);
+    }
     if (!continues) {
       create(desired);
     } else if (!desired.equals(store.get().desired())) {
@@ -92,8 +96,23 @@ final class SpecAdmission {
     }
   }
 
+  private Defaults defaults(ClusterSpec spec, String image, boolean continues) {
+    DefaultsChoice choice =
+        new DefaultsChoice(settings, spec, () -> Zones.eligibleNodes(objects.client(), spec.pod()));
+    if (continues && store.get().roster().hasStarted()) {
+      return choice.forRunningCluster(store.get().desired(), image, workloads.machines());
+    }
+    // Other defaults would start the creation over, which a change of the nodes is not worth.
+    boolean unchanged =
+        continues
+            && spec.equals(store.get().spec())
+            && image.equals(store.get().desired().image())
+            && settings.platformUserIds() == store.get().desired().defaults().platformUserIds();
+    return unchanged ? store.get().desired().defaults() : choice.forNewCluster();
+  }
+
   /** Discovered zones are kept, so that members do not move when nodes come and go. */
-  private List<String> zones(ClusterSpec spec, boolean continues) {
+  private List<String> zones(ClusterSpec spec, Defaults defaults, boolean continues) {
     if (!spec.zones().isEmpty()) {
       return spec.zones();
     }
@@ -101,7 +120,7 @@ final class SpecAdmission {
             && (store.get().roster().hasStarted() || store.get().spec().equals(spec))
             && store.get().spec().zones().isEmpty()
         ? store.get().desired().zones()
-        : Zones.discover(objects.client(), spec.pod());
+        : Zones.discover(objects.client(), spec.pod(), defaults.architecture());
   }
 
   private void create(Desired desired) {
@@ -124,11 +143,24 @@ final class SpecAdmission {
     Inventory after = before.with(desired);
     if (before.roster().hasStarted()) {
       SpecCheck.change(before.spec(), desired.spec());
+      if (before.spec().encryption() != null
+          && desired.spec().encryption() == null
+          && mayHaveEncryptedData(before)) {
+        throw new AdminException(
+            Reason.INVALID_ARGUMENT, "encryption cannot be removed: the volumes need their key");
+      }
       after = new Resizing(workloads, access).plan(before, after);
     }
     dryRun(after);
     before.roster().unprepared().forEach(member -> workloads.delete(before, member));
     store.put(after);
+  }
+
+  /** A key with which no data node came up, as with an image that is too old, can be taken back. */
+  private boolean mayHaveEncryptedData(Inventory inventory) {
+    return workloads.all(inventory).stream()
+        .filter(each -> each.member().holdsData())
+        .anyMatch(Workload::mayHaveEncryptedData);
   }
 
   /** Lets the API server validate the fields that are passed on to it. */

@@ -34,6 +34,7 @@ final class StatusReport {
   private Optional<Finding> outage =
       Optional.of(new Finding("NotObserved", "no member was observed"));
   private Optional<Finding> failure = Optional.empty();
+  private Optional<Finding> storage = Optional.empty();
 
   StatusReport(EngramCluster resource) {
     this.resource = resource;
@@ -41,6 +42,10 @@ final class StatusReport {
 
   void refused(Finding finding) {
     refusal = Optional.of(finding);
+  }
+
+  void unusableStorage(Finding finding) {
+    storage = Optional.of(finding);
   }
 
   void progressing(String reason, String message) {
@@ -104,6 +109,7 @@ final class StatusReport {
             || (member.phase() == Phase.ACTIVE && !member.provenRevision().isEmpty());
     return workload
         .failure()
+        .or(() -> SilentMachines.stuckTermination(workload.pod(), Instant.now()))
         .or(
             () ->
                 Optional.ofNullable(answer)
@@ -132,8 +138,12 @@ final class StatusReport {
   private List<Condition> conditions() {
     Optional<Finding> degraded =
         Finding.of(
-            failure.map(Finding::reason).orElse("Error"),
-            Stream.concat(problems.messages().stream(), failure.map(Finding::message).stream())
+            storage.or(() -> failure).map(Finding::reason).orElse("Error"),
+            Stream.of(
+                    storage.map(Finding::message).stream(),
+                    problems.messages().stream(),
+                    failure.map(Finding::message).stream())
+                .flatMap(messages -> messages)
                 .toList());
     Optional<Finding> unready = refusal.or(() -> degraded).or(() -> progress).or(() -> outage);
     return List.of(

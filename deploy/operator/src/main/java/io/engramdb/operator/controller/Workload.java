@@ -96,6 +96,17 @@ record Workload(
         || (set != null && !revision().equals(member.provenRevision()));
   }
 
+  /** False only if the member was last up, or still is, with a template that has no data key. */
+  boolean mayHaveEncryptedData() {
+    if (set == null) {
+      return member.prepared();
+    }
+    boolean hasKey =
+        set.getSpec().getTemplate().getSpec().getVolumes().stream()
+            .anyMatch(volume -> volume.getName().equals(MemberPod.DATA_KEY_VOLUME));
+    return hasKey && (!isOnTrial() || member.provenRevision().isEmpty() || pod.isServerRunning());
+  }
+
   Optional<String> failure() {
     return isLost() ? Optional.of("its volume is lost") : pod.failure();
   }

@@ -15,6 +15,8 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The members' objects as of the start of a pass, and the changes to them. */
@@ -36,6 +38,14 @@ final class Workloads {
 
   boolean hasVolumes() {
     return !claims.values().stream().allMatch(HasMetadata::isMarkedForDeletion);
+  }
+
+  /** Returns the names of the nodes that have members' pods. */
+  Set<String> machines() {
+    return pods.values().stream()
+        .map(pod -> pod.getSpec().getNodeName())
+        .filter(Objects::nonNull)
+        .collect(Collectors.toSet());
   }
 
   Workload of(Inventory inventory, MemberEntry member) {

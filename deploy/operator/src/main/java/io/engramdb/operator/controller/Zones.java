@@ -10,17 +10,34 @@ import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.net.HttpURLConnection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the zones in which a cluster's pods can run. */
 final class Zones {
   private Zones() {}
 
-  /** Returns no zones if the operator may not list nodes. */
-  static List<String> discover(KubernetesClient client, ClusterSpec.PodOptions pod) {
+  /** Returns no zones if the operator may not list nodes. An empty architecture means any. */
+  static List<String> discover(
+      KubernetesClient client, ClusterSpec.PodOptions pod, String architecture) {
+    Map<String, String> labels = new HashMap<>(pod.nodeSelector());
+    if (!architecture.isEmpty()) {
+      labels.put(MemberPod.ARCHITECTURE_LABEL, architecture);
+    }
+    return of(list(client, labels), pod.tolerations());
+  }
+
+  /** Returns the nodes that the pods may use, or none if the operator may not list them. */
+  static List<Node> eligibleNodes(KubernetesClient client, ClusterSpec.PodOptions pod) {
+    return tolerated(list(client, pod.nodeSelector()), pod.tolerations()).toList();
+  }
+
+  private static List<Node> list(KubernetesClient client, Map<String, String> labels) {
     try {
-      return of(client.nodes().withLabels(pod.nodeSelector()).list().getItems(), pod.tolerations());
+      return client.nodes().withLabels(labels).list().getItems();
     } catch (KubernetesClientException e) {
       if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
         throw e;
@@ -29,11 +46,15 @@ final class Zones {
     }
   }
 
-  static List<String> of(List<Node> nodes, List<Toleration> tolerations) {
+  private static Stream<Node> tolerated(List<Node> nodes, List<Toleration> tolerations) {
     return nodes.stream()
         .filter(
             node ->
-                node.getSpec().getTaints().stream().allMatch(taint -> permits(taint, tolerations)))
+                node.getSpec().getTaints().stream().allMatch(taint -> permits(taint, tolerations)));
+  }
+
+  static List<String> of(List<Node> nodes, List<Toleration> tolerations) {
+    return tolerated(nodes, tolerations)
         .map(node -> node.getMetadata().getLabels().getOrDefault(MemberPod.ZONE_LABEL, ""))
         .filter(zone -> !zone.isEmpty())
         .distinct()

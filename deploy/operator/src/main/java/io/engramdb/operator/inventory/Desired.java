@@ -1,5 +1,7 @@
 package io.engramdb.operator.inventory;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.engramdb.node.base.DataCapacity;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.orchestration.Placement;
@@ -12,9 +14,24 @@ import java.util.List;
  *
  * @param zones empty if the nodes have no zone labels
  */
-public record Desired(ClusterSpec spec, String image, List<String> zones) {
+public record Desired(ClusterSpec spec, String image, List<String> zones, Defaults defaults) {
   /** The zone of a member that may run on any node. */
   public static final String ANY_ZONE = "any";
+
+  public Desired {
+    defaults = requireNonNullElse(defaults, Defaults.ORIGINAL);
+  }
+
+  public Desired(ClusterSpec spec, String image, List<String> zones) {
+    this(spec, image, zones, Defaults.ORIGINAL);
+  }
+
+  public boolean hasPlatformUserIds() {
+    String chosen = spec.pod().userIds();
+    return chosen.isEmpty()
+        ? defaults.platformUserIds()
+        : chosen.equals(ClusterSpec.PodOptions.PLATFORM_IDS);
+  }
 
   public NodeSize size() {
     return NodeSize.of(spec);

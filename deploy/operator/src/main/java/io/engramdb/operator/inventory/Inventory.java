@@ -3,12 +3,14 @@ package io.engramdb.operator.inventory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.orchestration.Goal;
 import io.engramdb.node.orchestration.setup.RandomIds;
 import io.engramdb.operator.api.ClusterSpec;
 import io.engramdb.operator.api.Names;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -29,6 +31,9 @@ public record Inventory(
     Managed managed) {
   /** The entry of the ConfigMap that holds the encoded inventory. */
   public static final String KEY = "inventory.json";
+
+  /** A separate entry, because earlier operators refuse unknown fields in the first. */
+  private static final String DEFAULTS_KEY = "defaults.json";
 
   private static final int FORMAT = 1;
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -59,13 +64,21 @@ public record Inventory(
   }
 
   public static Inventory decode(String text) {
+    return decode(Map.of(KEY, text));
+  }
+
+  /** Reads the entries of the ConfigMap. */
+  public static Inventory decode(Map<String, String> entries) {
     try {
-      JsonNode tree = JSON.readTree(text);
+      JsonNode tree = JSON.readTree(entries.getOrDefault(KEY, ""));
       int format = tree.path("format").asInt();
       if (format != FORMAT) {
         throw new AdminException(
             Reason.FAILED_PRECONDITION,
             "the inventory has format " + format + "; this operator reads format " + FORMAT);
+      }
+      if (entries.containsKey(DEFAULTS_KEY) && tree.path("desired") instanceof ObjectNode desired) {
+        desired.set("defaults", JSON.readTree(entries.get(DEFAULTS_KEY)));
       }
       return JSON.treeToValue(tree, Inventory.class);
     } catch (JsonProcessingException e) {
@@ -73,8 +86,11 @@ public record Inventory(
     }
   }
 
-  public String encode() {
-    return JSON.valueToTree(this).toString();
+  /** Returns the entries of the ConfigMap. */
+  public Map<String, String> encode() {
+    ObjectNode tree = JSON.valueToTree(this);
+    JsonNode defaults = tree.withObject("/desired").remove("defaults");
+    return Map.of(KEY, tree.toString(), DEFAULTS_KEY, defaults.toString());
   }
 
   public ClusterSpec spec() {

@@ -41,10 +41,16 @@ public final class SpecCheck {
         .extraNames()
         .forEach(host -> matches("tls.extraNames", host, "(\\*\\.)?[\\w.:-]{1,253}"));
     matches("tls.secret", spec.tls().secret(), "|" + OBJECT_NAME);
-    matches(
-        "network.endpointServiceType",
-        spec.network().endpointServiceType(),
-        "ClusterIP|NodePort|LoadBalancer");
+    matches("tls.clusterCaSecret", spec.tls().clusterCaSecret(), "|" + OBJECT_NAME);
+    require(
+        spec.tls().clusterCaSecret().isEmpty()
+            || (spec.tls().enabled() && !spec.tls().secret().isEmpty()),
+        "tls.clusterCaSecret needs tls.secret; a generated authority signs only members anyway");
+    Optional.ofNullable(spec.encryption())
+        .ifPresent(keys -> matches("encryption.keySecret", keys.keySecret(), OBJECT_NAME));
+    require(
+        spec.pod().userIds().matches("|Fixed|Platform"), "pod.userIds must be Fixed or Platform");
+    network(spec.network());
     Parameters.of(spec).checkTogether();
     users(spec.users());
     ClusterSpec.Backup backup = spec.backup();
@@ -64,6 +70,24 @@ public final class SpecCheck {
     require(
         to.restore() == null || Objects.equals(from.restore(), to.restore()),
         "restore needs a new cluster, but this name has volumes with data; use another name");
+  }
+
+  private static void network(ClusterSpec.Network network) {
+    String type = network.endpointServiceType();
+    matches("network.endpointServiceType", type, "ClusterIP|NodePort|LoadBalancer");
+    require(
+        network.externalTrafficPolicy().matches("|Local|Cluster"),
+        "network.externalTrafficPolicy must be Local or Cluster");
+    require(
+        network.externalTrafficPolicy().isEmpty() || !type.equals("ClusterIP"),
+        "network.externalTrafficPolicy needs endpointServiceType NodePort or LoadBalancer");
+    require(
+        network.loadBalancerSourceRanges().isEmpty() || type.equals("LoadBalancer"),
+        "network.loadBalancerSourceRanges needs endpointServiceType LoadBalancer");
+    network
+        .loadBalancerSourceRanges()
+        .forEach(
+            range -> matches("network.loadBalancerSourceRanges", range, "[\\p{XDigit}.:]+/\\d+"));
   }
 
   private static void window(String text) {

@@ -29,6 +29,8 @@ public record MemberConfiguration(Inventory inventory, MemberEntry member) {
   static final Path FILE = Path.of("/etc/engram/config/engram.conf");
   static final Path ADMIN = Path.of("/etc/engram/admin");
   static final Path TLS = Path.of("/etc/engram/tls");
+  static final Path CLUSTER_CA = Path.of("/etc/engram/cluster-ca", Names.AUTHORITY_KEY);
+  static final Path DATA_KEY = Path.of("/etc/engram/data-key", Names.DATA_KEY);
 
   /** Returns the lines that need no restart when they change, because the log has them too. */
   String topology() {
@@ -74,6 +76,9 @@ public record MemberConfiguration(Inventory inventory, MemberEntry member) {
           TLS.resolve(Names.AUTHORITY_KEY),
           ADMIN.resolve(SECRET_FILE));
     }
+    if (!inventory.spec().tls().clusterCaSecret().isEmpty()) {
+      lines.set("tls-cluster-ca-cert-file", CLUSTER_CA);
+    }
     if (member.holdsData()) {
       dataNode(lines);
     }
@@ -96,6 +101,9 @@ public record MemberConfiguration(Inventory inventory, MemberEntry member) {
         .setAll(new TreeMap<>(Parameters.DEFAULTS));
     if (size.flashBytes() > 0) {
       lines.set("flash-size", size.flashBytes()).set("flash-dir", FLASH);
+    }
+    if (inventory.spec().encryption() != null) {
+      lines.set("data-key-file", DATA_KEY);
     }
     ClusterSpec.Backup backup = inventory.spec().backup();
     if (backup != null) {

@@ -34,7 +34,12 @@ public record MemberPod(Inventory inventory, MemberEntry member) {
   public static final String CONFIG_ANNOTATION = "engramdb.io/config";
   public static final String IMAGE_ANNOTATION = "engramdb.io/image";
   public static final String ZONE_LABEL = "topology.kubernetes.io/zone";
+  public static final String ARCHITECTURE_LABEL = "kubernetes.io/arch";
   public static final int NO_LOG_EXIT_CODE = 66;
+
+  // Volume names.
+  public static final String DATA_KEY_VOLUME = "data-key";
+  public static final String FLASH_VOLUME = "flash";
 
   // Container names.
   public static final String SERVER = "engram";
@@ -104,6 +109,14 @@ public record MemberPod(Inventory inventory, MemberEntry member) {
     if (inventory.spec().tls().enabled()) {
       draft.mountSecret("tls", MemberConfiguration.TLS, inventory.tlsSecret());
     }
+    String memberAuthority = inventory.spec().tls().clusterCaSecret();
+    if (!memberAuthority.isEmpty()) {
+      draft.mountSecretEntry("cluster-ca", MemberConfiguration.CLUSTER_CA, memberAuthority);
+    }
+    ClusterSpec.Encryption encryption = inventory.spec().encryption();
+    if (encryption != null && member.holdsData()) {
+      draft.mountSecretEntry(DATA_KEY_VOLUME, MemberConfiguration.DATA_KEY, encryption.keySecret());
+    }
     long flashBytes = inventory.size(member).flashBytes();
     if (flashBytes > 0) {
       mountFlash(draft, PodDraft.quantity(FlashSizing.diskBytes(flashBytes)));
@@ -124,7 +137,7 @@ public record MemberPod(Inventory inventory, MemberEntry member) {
           .endVolumeClaimTemplate()
           .endEphemeral();
     }
-    draft.mount("flash", MemberConfiguration.FLASH, volume);
+    draft.mount(FLASH_VOLUME, MemberConfiguration.FLASH, volume);
   }
 
   private void serve(PodDraft draft) {

@@ -27,6 +27,7 @@ public record NetworkObjects(Inventory inventory, String operatorNamespace) {
   public List<HasMetadata> all() {
     Names names = inventory.names();
     ClusterSpec.Network network = inventory.spec().network();
+    ExternalTraffic external = new ExternalTraffic(inventory.desired());
     List<HasMetadata> objects = new ArrayList<>();
     if (network.policy()) {
       objects.add(policy());
@@ -49,6 +50,8 @@ public record NetworkObjects(Inventory inventory, String operatorNamespace) {
             .endMetadata()
             .editSpec()
             .withType(network.endpointServiceType())
+            .withExternalTrafficPolicy(external.policy())
+            .withLoadBalancerSourceRanges(external.sourceRanges())
             .editFirstPort()
             .withPort(Ports.CLIENT)
             .endPort()
@@ -104,6 +107,10 @@ public record NetworkObjects(Inventory inventory, String operatorNamespace) {
   private NetworkPolicy policy() {
     List<NetworkPolicyPeer> clients = new ArrayList<>(inventory.spec().network().allowFrom());
     clients.addFirst(pods(Map.of(inventory.names().accessLabel(), "allow")).build());
+    for (String range : inventory.spec().network().loadBalancerSourceRanges()) {
+      clients.add(
+          new NetworkPolicyPeerBuilder().withNewIpBlock().withCidr(range).endIpBlock().build());
+    }
     NetworkPolicyPeer managers =
         pods(Map.of(Names.MANAGER_LABEL, "true"))
             .withNamespaceSelector(

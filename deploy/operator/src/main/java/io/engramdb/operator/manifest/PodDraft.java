@@ -1,5 +1,7 @@
 package io.engramdb.operator.manifest;
 
+import static java.util.Objects.requireNonNull;
+
 import io.engramdb.operator.api.ClusterSpec;
 import io.engramdb.operator.inventory.Inventory;
 import io.engramdb.snapshot.objects.StoreUrl;
@@ -18,14 +20,20 @@ import java.util.List;
 final class PodDraft {
   private static final long USER = 10_001;
   private static final int OWNER_AND_GROUP_READ = 0440;
+  private static final int ALL_READ = 0444;
   private static final Path KEY_DIRECTORY = Path.of("/etc/engram/store");
 
   final PodSpecBuilder pod;
   final ContainerBuilder container;
   final ObjectMetaBuilder metadata;
 
+  private final int secretMode;
+
   PodDraft(Inventory inventory, long memoryBytes, String cpu) {
     ClusterSpec.PodOptions options = inventory.spec().pod();
+    Long user = inventory.desired().hasPlatformUserIds() ? null : USER;
+    // Secrets belong to root, and the platform may assign no group that could read them.
+    secretMode = user == null ? ALL_READ : OWNER_AND_GROUP_READ;
     metadata =
         new ObjectMetaBuilder()
             .addToLabels(options.labels())
@@ -45,14 +53,18 @@ final class PodDraft {
                 options.imagePullSecrets().stream().map(LocalObjectReference::new).toList())
             .withNewSecurityContext()
             .withRunAsNonRoot(true)
-            .withRunAsUser(USER)
-            .withRunAsGroup(USER)
-            .withFsGroup(USER)
+            .withRunAsUser(user)
+            .withRunAsGroup(user)
+            .withFsGroup(user)
             .withFsGroupChangePolicy("OnRootMismatch")
             .withNewSeccompProfile()
             .withType("RuntimeDefault")
             .endSeccompProfile()
             .endSecurityContext();
+    String architecture = inventory.desired().defaults().architecture();
+    if (!architecture.isEmpty()) {
+      pod.addToNodeSelector(MemberPod.ARCHITECTURE_LABEL, architecture);
+    }
     container =
         new ContainerBuilder()
             .withName(MemberPod.SERVER)
@@ -103,7 +115,24 @@ final class PodDraft {
         new VolumeBuilder()
             .withNewSecret()
             .withSecretName(secret)
-            .withDefaultMode(OWNER_AND_GROUP_READ)
+            .withDefaultMode(secretMode)
+            .endSecret());
+  }
+
+  /** Mounts only the entry with the file's name. The Secret may also hold an authority's key. */
+  void mountSecretEntry(String name, Path file, String secret) {
+    String entry = file.getFileName().toString();
+    mount(
+        name,
+        requireNonNull(file.getParent()),
+        new VolumeBuilder()
+            .withNewSecret()
+            .withSecretName(secret)
+            .withDefaultMode(secretMode)
+            .addNewItem()
+            .withKey(entry)
+            .withPath(entry)
+            .endItem()
             .endSecret());
   }
 

@@ -17,6 +17,18 @@ import org.junit.jupiter.api.Test;
 
 class InventoryTest {
   @Test
+  void anEarlierOperatorFindsNoUnknownFields() {
+    Inventory inventory = SampleClusters.planned("", new Defaults("arm64", true, true));
+    assertEquals(inventory, Inventory.decode(inventory.encode()));
+    String text = inventory.encode().getOrDefault(Inventory.KEY, "");
+    assertEquals(Defaults.ORIGINAL, Inventory.decode(text).desired().defaults());
+    for (String field :
+        List.of("defaults", "encryption", "clusterCa", "userIds", "Traffic", "loadBalancer")) {
+      assertEquals(-1, text.indexOf(field), text);
+    }
+  }
+
+  @Test
   void readsFormat1AndRefusesOthers() throws IOException {
     String text = Files.readString(Path.of("src/test/resources/inventory-1.json"));
     Inventory inventory = Inventory.decode(text);

@@ -33,6 +33,11 @@ class SpecCheckTest {
           parameters: {election-timeout-min-ms: 5000}        | must be less
           users: [{name: engram_admin, secret: s}]           | reserved
           users: [{name: app, secret: s, rules: 'on NOPASS'}] | passwords
+          encryption: {}                                     | encryption.keySecret
+          tls: {clusterCaSecret: members}                    | needs tls.secret
+          pod: {userIds: '1000'}                             | Fixed or Platform
+          network: {externalTrafficPolicy: Local}            | NodePort or LoadBalancer
+          network: {loadBalancerSourceRanges: [10.0.0.0/8]}  | endpointServiceType LoadBalancer
           backup: {store: 'file:/tmp/x'}                     | volumeClaim
           backup: {store: 's3://bucket', window: daily}      | backup.window
           restore: {from: ['s3://bucket'], time: yesterday}  | restore.time

@@ -58,13 +58,18 @@ public final class KeyRing {
           StoreFault.DENIED, option + ": can't read " + file + ": " + reason, e);
     }
     try {
-      return bytes.length == SealKey.KEY_SIZE_BYTES ? of(new SealKey(bytes)) : parse(bytes);
+      return decode(bytes);
     } catch (IllegalArgumentException e) {
       throw new StoreException(
           StoreFault.REFUSED, "%s: %s is no key file: %s".formatted(option, file, e.getMessage()));
     } finally {
       Arrays.fill(bytes, (byte) 0);
     }
+  }
+
+  /** Parses the content of a key file, or fails with an IllegalArgumentException. */
+  public static KeyRing decode(byte[] bytes) {
+    return bytes.length == SealKey.KEY_SIZE_BYTES ? of(new SealKey(bytes)) : parse(bytes);
   }
 
   /** No message quotes the file, because a mistyped key is still nearly the key. */

@@ -26,6 +26,7 @@ public final class ClusterTemplate {
           "tls.extraNames",
           "network.endpointServiceType",
           "network.endpointAnnotations",
+          "network.externalTrafficPolicy",
           "pod");
 
   public static final ClusterTemplate EMPTY = new ClusterTemplate(YAML.createObjectNode());

@@ -14,6 +14,9 @@ import org.jspecify.annotations.NullMarked;
 /** Plays the kubelets of three nodes in three zones. It knows nothing about Engram. */
 @NullMarked
 final class Kubelet {
+  private static final String ARCHITECTURE =
+      System.getProperty("os.arch").replace("aarch64", "arm64");
+
   private final Workspace workspace;
   private final ObjectCache cache;
   private final PodNetwork network;
@@ -47,6 +50,7 @@ final class Kubelet {
                   .withNewMetadata()
                   .withName("node-" + letter)
                   .addToLabels("kubernetes.io/hostname", "node-" + letter)
+                  .addToLabels("kubernetes.io/arch", ARCHITECTURE)
                   .addToLabels("topology.kubernetes.io/zone", "zone-" + letter)
                   .endMetadata()
                   .withNewStatus()

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -130,7 +131,8 @@ final class PodLifecycle {
                 initializers.stream().map(ContainerLifecycle::status).toList())
             .withContainerStatuses(containers.stream().map(ContainerLifecycle::status).toList())
             .build();
-    if (!status.equals(reported)) {
+    // Like a real kubelet, it corrects a readiness that a controller has overwritten.
+    if (!status.equals(reported) || Readiness.isPodReady(pod) != ready.equals("True")) {
       cache.client().resource(pod.edit().withStatus(status).build()).updateStatus();
       reported = status;
     }

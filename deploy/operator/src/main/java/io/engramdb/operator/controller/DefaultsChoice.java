@@ -1,0 +1,67 @@
+package io.engramdb.operator.controller;
+
+import io.engramdb.operator.api.ClusterSpec;
+import io.engramdb.operator.inventory.Defaults;
+import io.engramdb.operator.inventory.Desired;
+import io.engramdb.operator.manifest.MemberPod;
+import io.fabric8.kubernetes.api.model.Node;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Chooses a cluster's {@link Defaults}. Those of a running cluster change only together with the
+ * fields that they belong to, so they cause no restart or interruption of their own.
+ *
+ * @param nodes lists the nodes that the spec's pods may use; none if the operator may not list them
+ */
+@NullMarked
+record DefaultsChoice(OperatorSettings settings, ClusterSpec spec, Supplier<List<Node>> nodes) {
+  Defaults forNewCluster() {
+    return new Defaults(
+        canSelectArchitecture(nodes.get()) ? settings.architecture() : "",
+        settings.platformUserIds(),
+        true);
+  }
+
+  /**
+   * The user ids stay, because they own the files.
+   *
+   * @param machines the names of the nodes that the members run on
+   */
+  Defaults forRunningCluster(Desired before, String image, Set<String> machines) {
+    Defaults kept = before.defaults();
+    boolean restarts = !image.equals(before.image()) || !spec.pod().equals(before.spec().pod());
+    return new Defaults(
+        restarts ? architecture(kept.architecture(), machines) : kept.architecture(),
+        kept.platformUserIds(),
+        kept.keepsClientAddresses() || !spec.network().equals(before.spec().network()));
+  }
+
+  /** A member's volume may be tied to its machine, which must therefore remain eligible. */
+  private String architecture(String previous, Set<String> machines) {
+    List<Node> eligible = nodes.get();
+    boolean staysInPlace =
+        previous.equals(settings.architecture())
+            || (!machines.isEmpty()
+                && eligible.stream()
+                    .filter(this::hasArchitecture)
+                    .map(node -> node.getMetadata().getName())
+                    .toList()
+                    .containsAll(machines));
+    return staysInPlace && canSelectArchitecture(eligible) ? settings.architecture() : "";
+  }
+
+  /** A spec that selects only nodes of another CPU must have an image for them. */
+  private boolean canSelectArchitecture(List<Node> eligible) {
+    return !spec.pod().nodeSelector().containsKey(MemberPod.ARCHITECTURE_LABEL)
+        && (eligible.isEmpty() || eligible.stream().anyMatch(this::hasArchitecture));
+  }
+
+  private boolean hasArchitecture(Node node) {
+    return settings
+        .architecture()
+        .equals(node.getMetadata().getLabels().get(MemberPod.ARCHITECTURE_LABEL));
+  }
+}

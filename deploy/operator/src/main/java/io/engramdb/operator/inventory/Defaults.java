@@ -1,0 +1,18 @@
+package io.engramdb.operator.inventory;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What the operator chose for a cluster where its spec is silent. The choices are stored, so that
+ * another version or setting of the operator does not disturb a running cluster.
+ *
+ * @param architecture the CPU that the image needs; empty for any
+ * @param platformUserIds whether pods leave their user and group to the platform
+ * @param keepsClientAddresses whether address ranges in {@code allowFrom} shape the endpoint's
+ *     Service
+ */
+@NullMarked
+public record Defaults(String architecture, boolean platformUserIds, boolean keepsClientAddresses) {
+  /** The behaviour of the operators that stored no defaults. */
+  public static final Defaults ORIGINAL = new Defaults("", false, false);
+}

@@ -1,0 +1,96 @@
+package io.engramdb.operator.controller;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.operator.SampleClusters;
+import io.engramdb.operator.inventory.Defaults;
+import io.engramdb.operator.inventory.Desired;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+/** What an operator with new settings does to new clusters and to those of its predecessor. */
+@NullMarked
+class OperatorUpgradeTest {
+  private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
+  private static final OperatorSettings SETTINGS =
+      OperatorSettings.of(
+          Map.of(
+              "ENGRAM_IMAGE", "engram:2",
+              "ENGRAM_OPERATOR_NAMESPACE", "engram",
+              "ENGRAM_OPERATOR_LEASE", "blue-operator",
+              "ENGRAM_IMAGE_ARCHITECTURE", "amd64",
+              "ENGRAM_POD_USER_IDS", "Platform"));
+
+  private final Desired earlier = SampleClusters.desired("");
+
+  @Test
+  void newClusterSelectsTheImagesCpuUnlessItsSpecChoosesAnother() {
+    assertEquals(new Defaults("amd64", true, true), choice("", "amd64", "arm64").forNewCluster());
+    assertEquals("amd64", choice("").forNewCluster().architecture());
+    assertEquals("", choice("", "arm64").forNewCluster().architecture());
+    assertEquals(
+        "",
+        choice("pod: {nodeSelector: {kubernetes.io/arch: arm64}}").forNewCluster().architecture());
+  }
+
+  @Test
+  void runningClusterChangesOnlyWithARestartThatIsDueAnyway() {
+    DefaultsChoice mixed = choice("", "amd64", "arm64");
+    assertEquals(Defaults.ORIGINAL, mixed.forRunningCluster(earlier, "engram:1", Set.of("amd64")));
+    assertEquals(
+        new Defaults("amd64", false, false),
+        mixed.forRunningCluster(earlier, "engram:2", Set.of("amd64")));
+    assertEquals(
+        new Defaults("", false, true),
+        choice("network: {endpointServiceType: NodePort}")
+            .forRunningCluster(earlier, "engram:1", Set.of("amd64")));
+  }
+
+  @Test
+  void membersAreNeverShutOutOfTheirMachines() {
+    Set<String> machines = Set.of("amd64", "arm64");
+    for (DefaultsChoice choice : List.of(choice("", "amd64", "arm64"), choice(""))) {
+      assertEquals(Defaults.ORIGINAL, choice.forRunningCluster(earlier, "engram:2", machines));
+    }
+  }
+
+  @Test
+  void standsByOnlyForALiveOperatorOfTheSameRelease() {
+    SharedLease shared = new SharedLease(SETTINGS, "blue-operator-5d8f7c9b6d-abcde");
+    Lease sibling = lease("blue-operator-7f6b5c4d9-fghij");
+    assertTrue(shared.isHeldBySibling(sibling, NOW.plusSeconds(10)));
+    assertFalse(shared.isHeldBySibling(sibling, NOW.plusSeconds(16)));
+    assertFalse(shared.isHeldBySibling(lease("green-operator-7f6b5c4d9-fghij"), NOW));
+    assertFalse(shared.isHeldBySibling(lease("blue-operator-2-operator-7f6b5c4d9-fghij"), NOW));
+    assertFalse(shared.isHeldBySibling(null, NOW));
+  }
+
+  private static Lease lease(String holder) {
+    return SampleClusters.parse(
+        "spec: {holderIdentity: %s, leaseDurationSeconds: 15, renewTime: '%s'}"
+            .formatted(holder, "2026-01-01T00:00:00.000000Z"),
+        Lease.class);
+  }
+
+  /** Each node is named after its CPU. */
+  private static DefaultsChoice choice(String fields, String... cpus) {
+    return new DefaultsChoice(
+        SETTINGS,
+        SampleClusters.desired(fields).spec(),
+        () -> Stream.of(cpus).map(OperatorUpgradeTest::node).toList());
+  }
+
+  private static Node node(String cpu) {
+    return SampleClusters.parse(
+        "metadata: {name: %1$s, labels: {kubernetes.io/arch: %1$s}}".formatted(cpu), Node.class);
+  }
+}
