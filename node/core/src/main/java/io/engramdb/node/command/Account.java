@@ -13,4 +13,14 @@ public interface Account {
 
   /** Whether the user may run this request even if it read every key (SORT's BY and GET). */
   boolean readsEveryKey(Args args);
+
+  /** Whether this is an application's user in a managed cluster. */
+  default boolean isRestricted() {
+    return false;
+  }
+
+  /** Whether this is the manager's own login or a slot import, in a managed cluster. */
+  default boolean isProtected() {
+    return false;
+  }
 }

@@ -40,9 +40,10 @@ public interface ClientDirectory {
    *
    * @param untilMs shard time at which everything goes on, Unix milliseconds
    * @param writesOnly only commands that change data wait
+   * @param caller if it is restricted, the pause spares the manager and slot moves
    */
-  void pause(long untilMs, boolean writesOnly);
+  void pause(long untilMs, boolean writesOnly, ClientState caller);
 
-  /** Ends the pause. */
-  void unpause();
+  /** Ends the pause. A restricted caller cannot end the manager's. */
+  void unpause(ClientState caller);
 }

@@ -151,6 +151,16 @@ public final class ClientState {
     return readOnlyAllowed || inLinearizableRead;
   }
 
+  /** Whether this is an application in a managed cluster. */
+  public boolean isRestricted() {
+    return account != null && account.isRestricted();
+  }
+
+  /** Whether neither an application nor a configured limit may end or pause this connection. */
+  public boolean isProtected() {
+    return authenticated && account != null && account.isProtected();
+  }
+
   /** Whether it is connected by a Unix socket, whose address is its path. */
   public boolean overUnixSocket() {
     return address.startsWith("/");

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ public final class CommandSpec {
   private final boolean onlyReads;
   private final Function<Args, DeclaredEffect> declared;
   private final RowTraits traits;
+  private final Restriction restriction;
   private final List<KeySpec> readKeys;
 
   /** Filled by the builder for containers. */
@@ -92,6 +94,10 @@ public final class CommandSpec {
     this.logged = logged;
     this.declared = declared;
     this.traits = traits;
+    this.restriction =
+        Objects.requireNonNullElse(
+            traits.restriction(),
+            flags.contains(CommandFlag.ADMIN) ? Restriction.MANAGER_ONLY : Restriction.NONE);
     this.readKeys = keys.stream().filter(CommandSpec::isRead).toList();
     this.exec = container == null && name.equals("exec");
     this.touch = flags.contains(CommandFlag.ALWAYS_TOUCHES);
@@ -307,6 +313,15 @@ public final class CommandSpec {
 
   public KeyEvents events() {
     return traits.events();
+  }
+
+  public Restriction restriction() {
+    return restriction;
+  }
+
+  /** Whether a managed cluster may refuse the command to an application. */
+  public boolean isRestricted() {
+    return restriction != Restriction.NONE;
   }
 
   public Secrets secrets() {

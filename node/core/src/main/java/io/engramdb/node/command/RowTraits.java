@@ -17,7 +17,8 @@ record RowTraits(
     ColdReads coldReads,
     KeyEvents events,
     @Nullable KeyUse keyUse,
-    Secrets secrets) {
+    Secrets secrets,
+    @Nullable Restriction restriction) {
 
   /**
    * Selects the last stated value of each column.
@@ -34,7 +35,8 @@ record RowTraits(
         required(command, all, ColdReads.class),
         required(command, all, KeyEvents.class),
         last(all, KeyUse.class).orElse(null),
-        last(all, Secrets.class).orElse(Secrets.NONE));
+        last(all, Secrets.class).orElse(Secrets.NONE),
+        last(all, Restriction.class).orElse(null));
   }
 
   private static void flatten(CommandTrait trait, List<CommandTrait> into) {

@@ -23,8 +23,10 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.Management;
 import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Secrets;
 import io.engramdb.node.engine.UserRules;
@@ -166,22 +168,23 @@ public final class AclCommands implements CommandFamily {
     admin(table, "deluser", "6.0.0", -3, this::delUser)
         .logged()
         .flags(CHANGES_CATALOG)
-        .add(ON_ANCHOR);
-    admin(table, "dryrun", "7.0.0", -4, this::dryRun).add(ON_ANCHOR);
+        .add(ON_ANCHOR, Restriction.users(2, Integer.MAX_VALUE));
+    admin(table, "dryrun", "7.0.0", -4, this::dryRun).add(ON_ANCHOR, Restriction.NONE);
     table
         .other("genpass", "6.0.0", -2, this::genPass)
         .flags(NOSCRIPT, LOADING, STALE)
         .add(ON_ANCHOR);
-    admin(table, "getuser", "6.0.0", 3, this::getUser).add(ON_ANCHOR);
-    admin(table, "list", "6.0.0", 2, this::list).add(ON_ANCHOR);
+    admin(table, "getuser", "6.0.0", 3, this::getUser).add(ON_ANCHOR, Restriction.NONE);
+    admin(table, "list", "6.0.0", 2, this::list).add(ON_ANCHOR, Restriction.NONE);
     admin(table, "load", "6.0.0", 2, this::load).logged().flags(CHANGES_CATALOG).add(ON_ANCHOR);
-    admin(table, "log", "6.0.0", -2, this::log).add(KEYLESS, Routing.allShards(ACL_LOG));
+    admin(table, "log", "6.0.0", -2, this::log)
+        .add(KEYLESS, Routing.allShards(ACL_LOG), Restriction.NONE);
     admin(table, "save", "6.0.0", 2, this::save).add(ON_ANCHOR);
     admin(table, "setuser", "6.0.0", -3, this::setUser)
         .logged()
         .flags(CHANGES_CATALOG)
-        .add(ON_ANCHOR, MemoryCost.COMPILED, Secrets.from(2));
-    admin(table, "users", "6.0.0", 2, this::names).add(ON_ANCHOR);
+        .add(ON_ANCHOR, MemoryCost.COMPILED, Secrets.from(2), Restriction.users(2, 1));
+    admin(table, "users", "6.0.0", 2, this::names).add(ON_ANCHOR, Restriction.NONE);
     table.other("whoami", "6.0.0", 2, this::whoAmI).flags(NOSCRIPT, LOADING, STALE).add(ON_ANCHOR);
     table
         .other("help", "6.0.0", 2, (context, args, reply) -> HelpReply.write(reply, "ACL", HELP))
@@ -465,8 +468,18 @@ public final class AclCommands implements CommandFamily {
     reply.array(all.size());
     for (User user : all) {
       requireToPrint(context, user);
-      bulk(reply, "user " + user.name() + ' ' + user.rules());
+      bulk(reply, "user " + user.name() + ' ' + shown(context, user).rules());
     }
+  }
+
+  /** Hides the hash of the manager's password from applications, which could search for it. */
+  private User shown(ExecutionContext context, User user) {
+    Management management = users.settings().management;
+    boolean hides =
+        management != null && management.isManager(user.name()) && context.client().isRestricted();
+    return hides && !user.passwords().isEmpty()
+        ? changed(user, user.name(), List.of("resetpass"))
+        : user;
   }
 
   private static void requireToPrint(ExecutionContext context, User user) {
@@ -489,8 +502,9 @@ public final class AclCommands implements CommandFamily {
     reply.set(flags.size());
     flags.forEach(reply::bulk);
     reply.bulk("passwords");
-    reply.array(user.passwords().size());
-    for (PasswordHash password : user.passwords()) {
+    var passwords = shown(context, user).passwords();
+    reply.array(passwords.size());
+    for (PasswordHash password : passwords) {
       reply.bulk(password.hex());
     }
     List<List<String>> selectors = user.selectorTexts();

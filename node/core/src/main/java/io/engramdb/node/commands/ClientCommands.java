@@ -27,6 +27,7 @@ import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.pubsub.MessageHub;
@@ -119,14 +120,16 @@ public final class ClientCommands implements CommandFamily {
     plain(table, "getname", "2.6.9", 2, ClientCommands::getName).add(KEYLESS, Routing.ANY_NODE);
     plain(table, "id", "5.0.0", 2, ClientCommands::id).add(KEYLESS, Routing.of(Policy.LISTEN));
     plain(table, "info", "6.2.0", 2, this::info).add(ON_ANCHOR);
-    admin(table, "kill", "2.4.0", -3, this::kill).add(KEYLESS, Routing.ANCHOR.forWholeCluster());
+    admin(table, "kill", "2.4.0", -3, this::kill)
+        .add(KEYLESS, Routing.ANCHOR.forWholeCluster(), Restriction.NONE);
     admin(table, "list", "2.4.0", -2, this::list)
-        .add(KEYLESS, Routing.ANCHOR.forWholeCluster(), MemoryCost.COPIED);
+        .add(KEYLESS, Routing.ANCHOR.forWholeCluster(), MemoryCost.COPIED, Restriction.NONE);
     admin(table, "no-evict", "7.0.0", 3, ClientCommands::noEvict)
-        .add(KEYLESS, Routing.of(Policy.SETTING));
+        .add(KEYLESS, Routing.of(Policy.SETTING), Restriction.NONE);
     plain(table, "no-touch", "7.2.0", 3, ClientCommands::noTouch)
         .add(KEYLESS, Routing.of(Policy.SETTING));
-    admin(table, "pause", "2.9.50", -3, this::pause).add(KEYLESS, Routing.allShards(FIRST));
+    admin(table, "pause", "2.9.50", -3, this::pause)
+        .add(KEYLESS, Routing.allShards(FIRST), Restriction.NONE);
     plain(table, "reply", "3.2.0", 3, ClientCommands::reply)
         .add(KEYLESS, Routing.of(Policy.REPLY_MODE));
     plain(table, "setinfo", "7.2.0", 4, ClientCommands::setInfo)
@@ -134,10 +137,11 @@ public final class ClientCommands implements CommandFamily {
     plain(table, "setname", "2.6.9", 3, ClientCommands::setName)
         .add(KEYLESS, Routing.of(Policy.SETTING), MemoryCost.COPIED_TWICE);
     tracking.register(table);
-    admin(table, "unblock", "5.0.0", -3, this::unblock).add(KEYLESS, Routing.allShards(SUM));
+    admin(table, "unblock", "5.0.0", -3, this::unblock)
+        .add(KEYLESS, Routing.allShards(SUM), Restriction.NONE);
     admin(table, "unpause", "6.2.0", 2, this::unpause)
         .flags(WHILE_PAUSED)
-        .add(KEYLESS, Routing.allShards(FIRST));
+        .add(KEYLESS, Routing.allShards(FIRST), Restriction.NONE);
     table
         .other("help", "5.0.0", 2, (context, args, out) -> HelpReply.write(out, "CLIENT", HELP))
         .flags(LOADING, STALE)
@@ -265,13 +269,21 @@ public final class ClientCommands implements CommandFamily {
   private int kill(
       ExecutionContext context, Predicate<ConnectedClient> filter, boolean skipsAsker) {
     ClientState asker = context.client();
-    int killed = clients.get().kill(client -> client.state() != asker && filter.test(client));
+    int killed =
+        clients
+            .get()
+            .kill(
+                client -> client.state() != asker && filter.test(client) && mayEnd(asker, client));
     ConnectedClient self = clients.get().find(asker.id);
     if (!skipsAsker && self != null && filter.test(self)) {
       asker.closeAfterReply = true;
       killed++;
     }
     return killed;
+  }
+
+  private static boolean mayEnd(ClientState asker, ConnectedClient client) {
+    return !asker.isRestricted() || !client.state().isProtected();
   }
 
   /** {@code CLIENT NO-EVICT ON|OFF}; reply: OK; no effects; O(1). */
@@ -312,13 +324,13 @@ public final class ClientCommands implements CommandFamily {
     if (timeoutMs > Long.MAX_VALUE - context.nowMs()) {
       throw CommandError.err("timeout is out of range");
     }
-    clients.get().pause(context.nowMs() + timeoutMs, writesOnly);
+    clients.get().pause(context.nowMs() + timeoutMs, writesOnly, context.client());
     out.ok();
   }
 
   /** {@code CLIENT UNPAUSE}; reply: OK; no effects; O(connections that waited). */
   private void unpause(ExecutionContext context, Args args, ReplyWriter out) {
-    clients.get().unpause();
+    clients.get().unpause(context.client());
     out.ok();
   }
 
@@ -370,7 +382,10 @@ public final class ClientCommands implements CommandFamily {
       throw CommandError.err("CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
     }
     ConnectedClient client = clients.get().find(args.longAt(2));
-    boolean unblocked = client != null && clients.get().unblock(client, withError);
+    boolean unblocked =
+        client != null
+            && mayEnd(context.client(), client)
+            && clients.get().unblock(client, withError);
     out.integer(unblocked ? 1 : 0);
   }
 }

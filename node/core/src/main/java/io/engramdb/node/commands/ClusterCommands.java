@@ -26,6 +26,7 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.PeerPosition;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.engine.ShardSlots;
 import java.nio.charset.StandardCharsets;
@@ -110,7 +111,7 @@ public final class ClusterCommands implements CommandFamily {
     table
         .other("count-failure-reports", "3.0.0", 3, inCluster(this::countFailureReports))
         .flags(ADMIN, STALE)
-        .add(ON_ANCHOR);
+        .add(ON_ANCHOR, Restriction.NONE);
     table
         .other("countkeysinslot", "3.0.0", 3, inCluster(this::countKeysInSlot))
         .flags(STALE, LISTS_KEYS)
@@ -131,8 +132,11 @@ public final class ClusterCommands implements CommandFamily {
     table
         .other("replicas", "5.0.0", 3, inCluster(this::replicas))
         .flags(ADMIN, STALE)
-        .add(ON_ANCHOR);
-    table.other("slaves", "3.0.0", 3, inCluster(this::replicas)).flags(ADMIN, STALE).add(ON_ANCHOR);
+        .add(ON_ANCHOR, Restriction.NONE);
+    table
+        .other("slaves", "3.0.0", 3, inCluster(this::replicas))
+        .flags(ADMIN, STALE)
+        .add(ON_ANCHOR, Restriction.NONE);
     table.other("shards", "7.0.0", 2, inCluster(this::shards)).flags(STALE).add(ON_ANCHOR);
     table.other("slots", "3.0.0", 2, this::slots).flags(STALE, ENGRAM_ONLY).add(ON_ANCHOR);
     table

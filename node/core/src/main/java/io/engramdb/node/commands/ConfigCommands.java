@@ -20,6 +20,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.GlobPattern;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.Secrets;
@@ -29,7 +30,9 @@ import io.engramdb.node.config.ConfigFile;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.Configuration.Assignment;
 import io.engramdb.node.config.Configuration.RefusedChange;
+import io.engramdb.node.config.ManagerLocks;
 import io.engramdb.node.config.Parameter;
+import io.engramdb.node.security.UserRegistry;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -89,15 +93,15 @@ public final class ConfigCommands implements CommandFamily {
     table
         .other("get", "2.0.0", -3, this::get)
         .flags(ADMIN, NOSCRIPT, LOADING, STALE)
-        .add(ON_ANCHOR, PASSWORDS);
+        .add(ON_ANCHOR, PASSWORDS, Restriction.NONE);
     table
         .other("set", "2.0.0", -4, this::set)
         .flags(ADMIN, NOSCRIPT, LOADING, STALE, CHANGES_CATALOG)
-        .add(KEYLESS, Routing.of(Policy.CONFIGURE), PASSWORDS);
+        .add(KEYLESS, Routing.of(Policy.CONFIGURE), PASSWORDS, Restriction.parameters(2));
     table
         .other("resetstat", "2.0.0", 2, this::resetStat)
         .flags(ADMIN, NOSCRIPT, LOADING, STALE)
-        .add(KEYLESS, Routing.allShards(FIRST));
+        .add(KEYLESS, Routing.allShards(FIRST), Restriction.NONE);
     table
         .other("rewrite", "2.8.0", 2, this::rewrite)
         .flags(ADMIN, NOSCRIPT, LOADING, STALE)
@@ -128,10 +132,13 @@ public final class ConfigCommands implements CommandFamily {
         }
       }
     }
+    boolean restricted = context.client().isRestricted();
     reply.map(names.size());
     for (String name : names) {
       reply.bulk(name);
-      reply.bulk(configuration.shown(name));
+      Parameter parameter = Objects.requireNonNull(configuration.table().find(name));
+      boolean hides = restricted && parameter.access() == Parameter.Access.SECRET;
+      reply.bulk(hides ? "" : configuration.shown(name));
     }
   }
 
@@ -163,6 +170,9 @@ public final class ConfigCommands implements CommandFamily {
         throw failed(
             args.textToZero(i), "storing it needs a cluster-secret-file, as with engram up --tls");
       }
+      if (ManagerLocks.DIRECTIVES.contains(parameter.name())) {
+        requireOwnLogin(context, args, i);
+      }
       assignments.add(new Assignment(parameter, value(args, i)));
     }
     try {
@@ -175,6 +185,14 @@ public final class ConfigCommands implements CommandFamily {
       context.changeCatalog(new CatalogChange.SetParameters("config|set", shared), reply);
     } else {
       reply.ok();
+    }
+  }
+
+  /** Naming another manager would take away the permission to undo the change. */
+  private static void requireOwnLogin(ExecutionContext context, Args args, int name) {
+    ManagerLocks locks = ManagerLocks.parse(value(args, name));
+    if (locks != null && !UserRegistry.bytesAsText(locks.login()).equals(context.client().user)) {
+      throw failed(args.textToZero(name), "its first word must be the user of this connection");
     }
   }
 

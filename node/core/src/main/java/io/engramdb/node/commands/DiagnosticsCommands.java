@@ -25,6 +25,7 @@ import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.metrics.SlowLog;
@@ -80,15 +81,15 @@ public final class DiagnosticsCommands implements CommandFamily {
     table
         .other("get", "2.2.12", -2, this::slowLogGet)
         .flags(ADMIN, LOADING, STALE)
-        .add(KEYLESS, Routing.allShards(SLOW_LOG));
+        .add(KEYLESS, Routing.allShards(SLOW_LOG), Restriction.NONE);
     table
         .other("len", "2.2.12", 2, this::slowLogLen)
         .flags(ADMIN, LOADING, STALE)
-        .add(KEYLESS, Routing.allShards(SUM));
+        .add(KEYLESS, Routing.allShards(SUM), Restriction.NONE);
     table
         .other("reset", "2.2.12", 2, this::slowLogReset)
         .flags(ADMIN, LOADING, STALE)
-        .add(KEYLESS, Routing.allShards(FIRST));
+        .add(KEYLESS, Routing.allShards(FIRST), Restriction.NONE);
     HelpReply.row(table, "6.2.0", "SLOWLOG", SLOWLOG_HELP);
     table.topLevel();
     table.within(table.container("memory", "4.0.0", -2).add(ON_ANCHOR));

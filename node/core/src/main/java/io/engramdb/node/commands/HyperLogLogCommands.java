@@ -26,6 +26,7 @@ import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Restriction;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.value.HyperLogLog;
@@ -92,11 +93,11 @@ public final class HyperLogLogCommands implements CommandFamily {
     table
         .write("pfdebug", "2.8.9", 3, shown, EFFECTS, HyperLogLogCommands::pfDebug)
         .flags(DENYOOM, ADMIN)
-        .add(STORES, KeyEvents.NONE);
+        .add(STORES, KeyEvents.NONE, Restriction.NONE);
     table
         .other("pfselftest", "2.8.9", 1, HyperLogLogCommands::pfSelfTest)
         .flags(ADMIN)
-        .add(ON_ANCHOR);
+        .add(ON_ANCHOR, Restriction.NONE);
   }
 
   private static @Nullable StringValue valueOf(@Nullable Entry entry) {

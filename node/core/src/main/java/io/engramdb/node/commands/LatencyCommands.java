@@ -19,6 +19,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.CommandTable.Builder.Row;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.metrics.LatencyEvents;
 import io.engramdb.node.metrics.LatencyHistogram;
@@ -68,12 +69,13 @@ public final class LatencyCommands implements CommandFamily {
   public void register(CommandTable.Builder table) {
     table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
     table.within(table.container("latency", "2.8.13", -2).add(ON_ANCHOR));
-    row(table, "doctor", "2.8.13", 2, this::doctor).add(ON_ANCHOR);
-    row(table, "graph", "2.8.13", 3, this::graph).add(ON_ANCHOR);
-    row(table, "histogram", "7.0.0", -2, this::histogram).add(ON_ANCHOR);
-    row(table, "history", "2.8.13", 3, this::history).add(ON_ANCHOR);
-    row(table, "latest", "2.8.13", 2, this::latest).add(ON_ANCHOR);
-    row(table, "reset", "2.8.13", -2, this::reset).add(KEYLESS, Routing.allShards(SUM));
+    row(table, "doctor", "2.8.13", 2, this::doctor).add(ON_ANCHOR, Restriction.NONE);
+    row(table, "graph", "2.8.13", 3, this::graph).add(ON_ANCHOR, Restriction.NONE);
+    row(table, "histogram", "7.0.0", -2, this::histogram).add(ON_ANCHOR, Restriction.NONE);
+    row(table, "history", "2.8.13", 3, this::history).add(ON_ANCHOR, Restriction.NONE);
+    row(table, "latest", "2.8.13", 2, this::latest).add(ON_ANCHOR, Restriction.NONE);
+    row(table, "reset", "2.8.13", -2, this::reset)
+        .add(KEYLESS, Routing.allShards(SUM), Restriction.NONE);
     HelpReply.row(table, "2.8.13", "LATENCY", HELP);
     table.topLevel();
   }

@@ -20,6 +20,7 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.MembershipPort;
 import io.engramdb.node.command.PeerPosition;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.command.ShardMember;
 import io.engramdb.node.command.ShardStatus;
@@ -75,7 +76,7 @@ final class MemberCommands implements CommandFamily {
     table
         .other("members", SINCE, 2, this::members)
         .flags(ADMIN, NOSCRIPT, LOADING, STALE, WHILE_REPLAYING)
-        .add(ON_ANCHOR);
+        .add(ON_ANCHOR, Restriction.NONE);
     table
         .other("add", SINCE, 3, change(MembershipPort::add))
         .flags(ADMIN, NOSCRIPT, NO_MULTI)
@@ -91,13 +92,16 @@ final class MemberCommands implements CommandFamily {
     table
         .other("config", SINCE, 2, this::config)
         .flags(ADMIN, NOSCRIPT, LOADING, STALE)
-        .add(ON_ANCHOR);
+        .add(ON_ANCHOR, Restriction.NONE);
     table.other("replace", SINCE, 4, this::replace).flags(ADMIN, NOSCRIPT, NO_MULTI).add(ON_ANCHOR);
-    table.other("archive", SINCE, 2, this::archive).flags(ADMIN, NOSCRIPT, NO_MULTI).add(ON_ANCHOR);
+    table
+        .other("archive", SINCE, 2, this::archive)
+        .flags(ADMIN, NOSCRIPT, NO_MULTI)
+        .add(ON_ANCHOR, Restriction.NONE);
     table
         .other("admin", SINCE, 2, this::admin)
         .flags(ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE, WHILE_REPLAYING)
-        .add(ON_ANCHOR);
+        .add(ON_ANCHOR, Restriction.NONE);
     HelpReply.row(table, SINCE, "ENGRAM", HELP);
     table.topLevel();
   }

@@ -34,6 +34,7 @@ import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.Subscriptions.Kind;
@@ -113,7 +114,7 @@ public final class PubSubCommands implements CommandFamily {
     table
         .other("monitor", "1.0.0", 1, this::monitor)
         .flags(ADMIN, NOSCRIPT, LOADING, STALE)
-        .add(KEYLESS, Routing.of(Policy.LISTEN));
+        .add(KEYLESS, Routing.of(Policy.LISTEN), Restriction.NONE);
   }
 
   private void subscription(

@@ -22,6 +22,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplicaState;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.ShardControl;
@@ -89,15 +90,15 @@ final class ReplicationCommands implements CommandFamily {
     table
         .other("sync", "1.0.0", 1, this::sync)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI)
-        .add(KEYLESS, Routing.of(Policy.REPLICATE));
+        .add(KEYLESS, Routing.of(Policy.REPLICATE), Restriction.NONE);
     table
         .other("psync", "2.8.0", -3, this::psync)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI)
-        .add(KEYLESS, Routing.of(Policy.REPLICATE));
+        .add(KEYLESS, Routing.of(Policy.REPLICATE), Restriction.NONE);
     table
         .other("replconf", "3.0.0", -1, this::configure)
         .flags(ADMIN, NOSCRIPT, LOADING, STALE, ALLOW_BUSY)
-        .add(ON_ANCHOR);
+        .add(ON_ANCHOR, Restriction.NONE);
     for (String[] name : new String[][] {{"replicaof", "5.0.0"}, {"slaveof", "1.0.0"}}) {
       table
           .other(name[0], name[1], REPLICAOF_WORDS, this::replicaOf)

@@ -25,6 +25,7 @@ import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.PeerPosition;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.ShardControl;
@@ -94,13 +95,16 @@ public final class ServerCommands implements CommandFamily {
     table
         .other("failover", "6.2.0", -1, this::failover)
         .flags(ADMIN, NOSCRIPT, STALE)
-        .add(ON_ANCHOR);
+        .add(ON_ANCHOR, Restriction.NONE);
     table
         .other("shutdown", "1.0.0", -1, this::shutdown)
         .flags(ADMIN, NOSCRIPT, LOADING, STALE, NO_MULTI, ALLOW_BUSY)
         .add(ON_ANCHOR);
     table.within(table.container("module", "4.0.0", -2).add(ON_ANCHOR));
-    table.other("list", "4.0.0", 2, this::moduleList).flags(ADMIN, NOSCRIPT).add(ON_ANCHOR);
+    table
+        .other("list", "4.0.0", 2, this::moduleList)
+        .flags(ADMIN, NOSCRIPT)
+        .add(ON_ANCHOR, Restriction.NONE);
     for (String change : List.of("load", "loadex", "unload")) {
       table
           .other(

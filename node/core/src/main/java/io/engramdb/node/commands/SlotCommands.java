@@ -14,6 +14,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.SlotMoves;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.ShardSlots.Move;
@@ -52,7 +53,7 @@ final class SlotCommands {
         .other("migration", "8.4.0", -4, this::migrate)
         .flags(ADMIN, NOSCRIPT, NO_MULTI)
         .logged()
-        .add(ON_ANCHOR);
+        .add(ON_ANCHOR, Restriction.managerOnlyExcept(2, "STATUS"));
   }
 
   private void migrate(ExecutionContext context, Args args, ReplyWriter reply) {

@@ -21,6 +21,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.command.ShardStatus;
@@ -53,15 +54,15 @@ final class SnapshotCommands implements CommandFamily {
     table
         .other("bgsave", "1.0.0", -1, this::backgroundSave)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
-        .add(KEYLESS, Routing.allShards(FIRST));
+        .add(KEYLESS, Routing.allShards(FIRST), Restriction.NONE);
     table
         .other("bgrewriteaof", "1.0.0", 1, this::rewriteLog)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
-        .add(KEYLESS, Routing.allShards(FIRST));
+        .add(KEYLESS, Routing.allShards(FIRST), Restriction.NONE);
     table
         .other("save", "1.0.0", 1, this::save)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI)
-        .add(KEYLESS, Routing.allShards(FIRST));
+        .add(KEYLESS, Routing.allShards(FIRST), Restriction.NONE);
     table
         .other("lastsave", "1.0.0", 1, this::lastSave)
         .flags(LOADING, STALE, FAST)

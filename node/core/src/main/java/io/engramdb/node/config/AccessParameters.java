@@ -23,8 +23,10 @@ final class AccessParameters {
     t.bool("sentinel-auth", false);
     t.bool("sentinel-use-endpoint", false);
     t.row("linearizable-read-users", new WordList("user names"), "");
-    t.integer("linearizable-read-timeout-ms", 2000, 100, 60_000);
+    t.integer("linearizable-read-timeout-ms", 2000, 100, 60_000).tunable();
     t.row("client-allow-list", new IpRanges(), "");
+    t.row("managed-by-control-plane", new WordList("a login and its locks"), "");
+    t.row("managed-by-operator", new WordList("a login and its locks"), "");
     t.row("iam-users", new WordList("user names"), "");
     t.row(
         "iam-cluster-name",

@@ -32,6 +32,8 @@ public final class ClusterParameters {
           "linearizable-read-timeout-ms",
           "linearizable-read-users",
           "list-max-listpack-size",
+          ManagerLocks.CONTROL_PLANE,
+          ManagerLocks.OPERATOR,
           "maxmemory-eviction-tenacity",
           "maxmemory-policy",
           "maxmemory-samples",

@@ -112,6 +112,7 @@ public final class ConfigTable {
     private Use use = Use.LIVE;
     private String reason = "";
     private boolean hidden;
+    private Parameter.@Nullable Access access;
 
     Row(String name, ParameterType type, String initial) {
       this.name = name;
@@ -156,10 +157,32 @@ public final class ConfigTable {
       return this;
     }
 
+    /**
+     * The applications of a managed cluster may set it, because it concerns neither access nor
+     * safety. Any other row that is live is reserved for the manager.
+     */
+    public Row tunable() {
+      access = Parameter.Access.APPLICATIONS;
+      return this;
+    }
+
+    /** The applications of a managed cluster may neither set nor read it. */
+    public Row secret() {
+      access = Parameter.Access.SECRET;
+      return this;
+    }
+
+    private Parameter.Access access() {
+      if (access != null) {
+        return access;
+      }
+      return use == Use.LIVE ? Parameter.Access.MANAGER : Parameter.Access.APPLICATIONS;
+    }
+
     private Parameter toParameter() {
       try {
         String canonical = type.canonical(initial);
-        return new Parameter(name, alias, type, canonical, use, reason, hidden);
+        return new Parameter(name, alias, type, canonical, use, reason, hidden, access());
       } catch (ConfigException wrong) {
         throw new IllegalArgumentException(name + ": " + wrong.getMessage(), wrong);
       }

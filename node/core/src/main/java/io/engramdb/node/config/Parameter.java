@@ -18,7 +18,18 @@ public record Parameter(
     String initial,
     Use use,
     String reason,
-    boolean hidden) {
+    boolean hidden,
+    Access access) {
+
+  /** Who may set the parameter in a managed cluster. */
+  public enum Access {
+    /** Any user, unless the manager has set it. */
+    APPLICATIONS,
+    /** Only the manager, because it concerns access or safety. */
+    MANAGER,
+    /** Only the manager, and only the manager may read it. */
+    SECRET
+  }
 
   /** What setting the parameter does. */
   public enum Use {

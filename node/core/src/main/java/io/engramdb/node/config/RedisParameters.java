@@ -43,8 +43,8 @@ final class RedisParameters {
     t.text("unixsocket", "").atStart();
     t.row("unixsocketperm", ParameterType.octal(), "0").atStart();
     t.integer("tcp-backlog", 511, 0, INT).atStart();
-    t.integer("tcp-keepalive", 300, 0, INT);
-    t.integer("timeout", 0, 0, INT);
+    t.integer("tcp-keepalive", 300, 0, INT).tunable();
+    t.integer("timeout", 0, 0, INT).tunable();
     t.integer("socket-mark-id", 0, 0, 4294967295L).withoutEffect();
     t.integer("io-threads", 1, 1, 128)
         .fixed("one thread serves a shard and its connections; run more shards to use more cores");
@@ -56,7 +56,7 @@ final class RedisParameters {
     t.integer("tls-port", 0, 0, 65535);
     t.text("tls-cert-file", "");
     t.text("tls-key-file", "");
-    t.text("tls-key-file-pass", "");
+    t.text("tls-key-file-pass", "").secret();
     t.text("tls-ca-cert-file", "");
     t.text("tls-ca-cert-dir", "").fixed("name the certificates in one file: tls-ca-cert-file");
     t.oneOf("tls-auth-clients", "yes", "yes", "no", "optional");
@@ -65,7 +65,7 @@ final class RedisParameters {
     t.text("tls-ciphersuites", "");
     t.text("tls-client-cert-file", "");
     t.text("tls-client-key-file", "");
-    t.text("tls-client-key-file-pass", "");
+    t.text("tls-client-key-file-pass", "").secret();
     t.text("tls-dh-params-file", "").withoutEffect();
     t.bool("tls-prefer-server-ciphers", false).withoutEffect();
     t.bool("tls-session-caching", true).withoutEffect();
@@ -81,7 +81,7 @@ final class RedisParameters {
     t.bool("daemonize", false).atStart();
     t.oneOf("supervised", "no", "no", "systemd", "upstart", "auto").withoutEffect();
     t.text("pidfile", "").withoutEffect();
-    t.oneOf("loglevel", "notice", "debug", "verbose", "notice", "warning", "nothing");
+    t.oneOf("loglevel", "notice", "debug", "verbose", "notice", "warning", "nothing").tunable();
     t.text("logfile", "").atStart();
     t.bool("syslog-enabled", false).withoutEffect();
     t.text("syslog-ident", "redis").withoutEffect();
@@ -113,20 +113,20 @@ final class RedisParameters {
   }
 
   private static void security(ConfigTable.Builder t) {
-    t.row("user", SpecialTypes.users(), "").atStart();
+    t.row("user", SpecialTypes.users(), "").atStart().secret();
     // Rights of users do this better; what clients can't call is still in the log under its name.
     t.row("rename-command", SpecialTypes.newNames(), "").atStart().hidden();
-    t.text("requirepass", "");
-    t.text("masterauth", "").alias("primaryauth");
+    t.text("requirepass", "").secret();
+    t.text("masterauth", "").alias("primaryauth").secret();
     t.text("masteruser", "").alias("primaryuser");
     t.text("aclfile", "").atStart();
-    t.integer("acllog-max-len", 128, 0, LONG);
+    t.integer("acllog-max-len", 128, 0, LONG).tunable();
     t.oneOf("acl-pubsub-default", "resetchannels", "allchannels", "resetchannels");
     t.oneOf("enable-protected-configs", "no", "no", "yes", "local").atStart();
     t.oneOf("enable-debug-command", "no", "no", "yes", "local").atStart();
     t.oneOf("enable-module-command", "no", "no", "yes", "local")
         .fixed("modules can't be loaded into this server");
-    t.integer("tracking-table-max-keys", 1_000_000, 0, LONG);
+    t.integer("tracking-table-max-keys", 1_000_000, 0, LONG).tunable();
   }
 
   private static void persistence(ConfigTable.Builder t) {
@@ -200,21 +200,22 @@ final class RedisParameters {
   private static void memory(ConfigTable.Builder t) {
     t.memory("maxmemory", 0, 0, LONG);
     t.oneOf(
-        "maxmemory-policy",
-        "noeviction",
-        "volatile-lru",
-        "volatile-lfu",
-        "volatile-random",
-        "volatile-ttl",
-        "allkeys-lru",
-        "allkeys-lfu",
-        "allkeys-random",
-        "noeviction");
+            "maxmemory-policy",
+            "noeviction",
+            "volatile-lru",
+            "volatile-lfu",
+            "volatile-random",
+            "volatile-ttl",
+            "allkeys-lru",
+            "allkeys-lfu",
+            "allkeys-random",
+            "noeviction")
+        .tunable();
     t.row("maxmemory-clients", ParameterType.memoryOrPercent(), "0");
-    t.integer("maxmemory-samples", 5, 1, 64);
-    t.integer("maxmemory-eviction-tenacity", 10, 0, 100);
-    t.integer("lfu-log-factor", 10, 0, INT);
-    t.integer("lfu-decay-time", 1, 0, INT);
+    t.integer("maxmemory-samples", 5, 1, 64).tunable();
+    t.integer("maxmemory-eviction-tenacity", 10, 0, 100).tunable();
+    t.integer("lfu-log-factor", 10, 0, INT).tunable();
+    t.integer("lfu-decay-time", 1, 0, INT).tunable();
     t.integer("active-expire-effort", 1, 1, 10).withoutEffect();
     t.bool("lazyfree-lazy-eviction", false).withoutEffect();
     t.bool("lazyfree-lazy-expire", false).withoutEffect();
@@ -233,44 +234,53 @@ final class RedisParameters {
   }
 
   private static void encodings(ConfigTable.Builder t) {
-    t.integer("hash-max-listpack-entries", 512, 0, LONG).alias("hash-max-ziplist-entries");
-    t.integer("hash-max-listpack-value", 64, 0, LONG).alias("hash-max-ziplist-value");
-    t.integer("list-max-listpack-size", -2, -INT - 1, INT).alias("list-max-ziplist-size");
+    t.integer("hash-max-listpack-entries", 512, 0, LONG)
+        .alias("hash-max-ziplist-entries")
+        .tunable();
+    t.integer("hash-max-listpack-value", 64, 0, LONG).alias("hash-max-ziplist-value").tunable();
+    t.integer("list-max-listpack-size", -2, -INT - 1, INT).alias("list-max-ziplist-size").tunable();
     t.integer("list-compress-depth", 0, 0, INT).withoutEffect();
-    t.integer("set-max-intset-entries", 512, 0, LONG);
-    t.integer("set-max-listpack-entries", 128, 0, LONG);
-    t.integer("set-max-listpack-value", 64, 0, LONG);
-    t.integer("zset-max-listpack-entries", 128, 0, LONG).alias("zset-max-ziplist-entries");
-    t.integer("zset-max-listpack-value", 64, 0, LONG).alias("zset-max-ziplist-value");
-    t.memory("bf.bloom-memory-usage-limit", 128L << 20, 0, 500L << 20);
-    t.memory("hll-sparse-max-bytes", 3000, 0, LONG);
-    t.integer("stream-idmp-duration", 100, 1, 86_400);
-    t.integer("stream-idmp-maxsize", 100, 1, 10_000);
-    t.memory("stream-node-max-bytes", 4096, 0, LONG);
-    t.integer("stream-node-max-entries", 100, 0, LONG);
-    t.memory("json.max-document-size", 64L << 20, 0, LONG);
-    t.integer("json.max-path-limit", 128, 1, 512);
+    t.integer("set-max-intset-entries", 512, 0, LONG).tunable();
+    t.integer("set-max-listpack-entries", 128, 0, LONG).tunable();
+    t.integer("set-max-listpack-value", 64, 0, LONG).tunable();
+    t.integer("zset-max-listpack-entries", 128, 0, LONG)
+        .alias("zset-max-ziplist-entries")
+        .tunable();
+    t.integer("zset-max-listpack-value", 64, 0, LONG).alias("zset-max-ziplist-value").tunable();
+    t.memory("bf.bloom-memory-usage-limit", 128L << 20, 0, 500L << 20).tunable();
+    t.memory("hll-sparse-max-bytes", 3000, 0, LONG).tunable();
+    t.integer("stream-idmp-duration", 100, 1, 86_400).tunable();
+    t.integer("stream-idmp-maxsize", 100, 1, 10_000).tunable();
+    t.memory("stream-node-max-bytes", 4096, 0, LONG).tunable();
+    t.integer("stream-node-max-entries", 100, 0, LONG).tunable();
+    t.memory("json.max-document-size", 64L << 20, 0, LONG).tunable();
+    t.integer("json.max-path-limit", 128, 1, 512).tunable();
   }
 
   private static void limits(ConfigTable.Builder t) {
     t.integer("maxclients", 10000, 1, 4294967295L);
     // A string value can't be longer than a gibibyte.
-    t.memory("proto-max-bulk-len", 536870912, 1048576, (1 << 30) - 1);
-    t.memory("client-query-buffer-limit", 1073741824, 1048576, LONG);
-    t.row("client-output-buffer-limit", SpecialTypes.outputBufferLimits(), "");
-    t.integer("busy-reply-threshold", 5000, 0, LONG).alias("lua-time-limit");
+    t.memory("proto-max-bulk-len", 536870912, 1048576, (1 << 30) - 1).tunable();
+    t.memory("client-query-buffer-limit", 1073741824, 1048576, LONG).tunable();
+    t.row("client-output-buffer-limit", SpecialTypes.outputBufferLimits(), "").tunable();
+    t.integer("busy-reply-threshold", 5000, 0, LONG).alias("lua-time-limit").tunable();
   }
 
   private static void observation(ConfigTable.Builder t) {
-    t.integer("slowlog-log-slower-than", 10000, -1, LONG).alias("commandlog-execution-slower-than");
-    t.integer("slowlog-max-len", 128, 0, 1_000_000).alias("commandlog-slow-execution-max-len");
-    t.integer("latency-monitor-threshold", 0, 0, LONG);
-    t.bool("latency-tracking", true);
+    t.integer("slowlog-log-slower-than", 10000, -1, LONG)
+        .alias("commandlog-execution-slower-than")
+        .tunable();
+    t.integer("slowlog-max-len", 128, 0, 1_000_000)
+        .alias("commandlog-slow-execution-max-len")
+        .tunable();
+    t.integer("latency-monitor-threshold", 0, 0, LONG).tunable();
+    t.bool("latency-tracking", true).tunable();
     t.row(
-        "latency-tracking-info-percentiles",
-        SpecialTypes.percentiles("latency-tracking-info-percentiles"),
-        "50 99 99.9");
-    t.row("notify-keyspace-events", SpecialTypes.keyspaceEvents(), "");
+            "latency-tracking-info-percentiles",
+            SpecialTypes.percentiles("latency-tracking-info-percentiles"),
+            "50 99 99.9")
+        .tunable();
+    t.row("notify-keyspace-events", SpecialTypes.keyspaceEvents(), "").tunable();
   }
 
   private static void cluster(ConfigTable.Builder t) {

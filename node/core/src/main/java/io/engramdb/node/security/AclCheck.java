@@ -89,7 +89,7 @@ public final class AclCheck implements AdmissionCheck {
   public @Nullable String explain(User user, CommandSpec spec, Args args) {
     String who = "User " + user.name() + " has no permissions to ";
     return switch (judge.judge(user, spec, args)) {
-      case ALLOWED -> null;
+      case ALLOWED -> ManagementCheck.explain(users, user.name(), spec, args);
       case KEY -> who + "access the '" + args.text(judge.deniedPlace()) + "' key";
       case CHANNEL -> who + "access the '" + args.text(judge.deniedPlace()) + "' channel";
       default -> commandDenied(user.name(), spec);

@@ -1,6 +1,8 @@
 package io.engramdb.node.security;
 
+import io.engramdb.node.command.Management;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** What the configuration says about users and their rights. Any thread. */
 public final class AclSettings {
@@ -16,6 +18,9 @@ public final class AclSettings {
 
   /** The directive {@code sentinel-auth}. */
   public volatile boolean sentinelAuth;
+
+  /** The directives {@code managed-by-*}; null unless the cluster is managed. */
+  public volatile @Nullable Management management;
 
   /** Whether CONFIG SET requirepass changes the default user through the catalog. */
   public volatile BooleanSupplier catalogSetsPassword = () -> false;

@@ -41,7 +41,7 @@ public final class ImporterLogin {
       throw new CommandError(UNKNOWN_TOKEN, "No node of this cluster has announced the token");
     }
     client.user = LISTED_NAME;
-    client.account = new UserAccount(users, users.rules().parseLogged(LISTED_NAME, RULES));
+    client.account = new UserAccount(users, users.rules().parseLogged(LISTED_NAME, RULES), true);
     client.authenticated = true;
     return true;
   }

@@ -3,17 +3,27 @@ package io.engramdb.node.security;
 import io.engramdb.node.command.Account;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.Management;
 import org.jspecify.annotations.Nullable;
 
 /** A user as its connections see it: always the newest rules. Shard thread only. */
 public final class UserAccount implements Account {
 
   private final UserRegistry registry;
+
+  /** Whether another member of the cluster uses it, and so no user of the ACL. */
+  private final boolean ofMember;
+
   private User user;
   private boolean unlimited;
 
   UserAccount(UserRegistry registry, User user) {
+    this(registry, user, false);
+  }
+
+  UserAccount(UserRegistry registry, User user, boolean ofMember) {
     this.registry = registry;
+    this.ofMember = ofMember;
     set(user);
   }
 
@@ -38,6 +48,18 @@ public final class UserAccount implements Account {
   @Override
   public boolean unlimited() {
     return unlimited;
+  }
+
+  @Override
+  public boolean isRestricted() {
+    Management management = registry.settings().management;
+    return management != null && !ofMember && !management.isManager(name());
+  }
+
+  @Override
+  public boolean isProtected() {
+    Management management = registry.settings().management;
+    return management != null && (ofMember || management.isDedicatedManager(name()));
   }
 
   @Override

@@ -2,6 +2,8 @@ package io.engramdb.node.session;
 
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.MemoryBudget.Use;
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.metrics.NodeMetrics;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,6 +31,11 @@ public final class ClientMemory {
 
   /** The budget disconnects no client that holds less. */
   private static final long MODEST_BYTES = 16 << 10;
+
+  /**
+   * As in Redis, a lower limit counts as this one, which leaves room for the client that undoes it.
+   */
+  private static final long MIN_LIMIT_BYTES = 128 << 10;
 
   /** One session's part of the sums, as last counted. */
   static final class Share {
@@ -65,7 +72,7 @@ public final class ClientMemory {
 
   /** Sets the limit, bytes; 0 for none. */
   public void limit(long newLimitBytes) {
-    limitBytes = newLimitBytes;
+    limitBytes = newLimitBytes == 0 ? 0 : Math.max(newLimitBytes, MIN_LIMIT_BYTES);
     enforce();
   }
 
@@ -96,7 +103,7 @@ public final class ClientMemory {
     if (limitBytes > 0 && countedBytes > limitBytes) {
       evict(
           () -> countedBytes > limitBytes,
-          session -> session.state().noEvict ? 0 : session.memoryShare.allBytes,
+          session -> isSpared(session) ? 0 : session.memoryShare.allBytes,
           "maxmemory-clients");
     }
     if (socketBytes > budget.socketLimitBytes()) {
@@ -111,6 +118,13 @@ public final class ClientMemory {
         budget.reclaim(0);
       }
     }
+  }
+
+  /** A new connection may be about to log in as the manager, or to raise the limit. */
+  private static boolean isSpared(Session session) {
+    ClientState client = session.state();
+    boolean isNew = client.lastCommand == null || client.lastCommand.has(CommandFlag.NO_AUTH);
+    return client.noEvict || client.isProtected() || (isNew && reclaimableBytes(session) == 0);
   }
 
   private static long reclaimableBytes(Session session) {

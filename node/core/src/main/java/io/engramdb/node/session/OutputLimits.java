@@ -1,6 +1,7 @@
 package io.engramdb.node.session;
 
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.ConnectedClient.Kind;
 import io.engramdb.node.metrics.NodeMetrics;
 import java.util.List;
@@ -45,8 +46,8 @@ public final class OutputLimits {
     for (int i = 0; i + 3 < words.size(); i += 4) {
       Limit limit =
           new Limit(
-              Long.parseLong(words.get(i + 1)),
-              Long.parseLong(words.get(i + 2)),
+              bytes(words.get(i + 1)),
+              bytes(words.get(i + 2)),
               Long.parseLong(words.get(i + 3)) * MS_PER_SECOND);
       switch (words.get(i)) {
         case "normal" -> normal = limit;
@@ -54,6 +55,12 @@ public final class OutputLimits {
         default -> replica = limit;
       }
     }
+  }
+
+  /** Redis does not count its fixed reply buffer, so short replies pass under any limit. */
+  private static long bytes(String word) {
+    long bytes = Long.parseLong(word);
+    return bytes == 0 ? 0 : Math.max(bytes, ConnectedClient.ON_ITS_WAY_BYTES);
   }
 
   /** Whether replies, and not only messages, are limited. */
@@ -65,11 +72,12 @@ public final class OutputLimits {
    * What the reply of a command may take at most while it runs, bytes. Only of one that reads: what
    * has changed something must not fail any more.
    */
-  long replyBytes(@Nullable CommandSpec spec, Kind kind) {
+  long replyBytes(@Nullable CommandSpec spec, Session session) {
     if (spec == null || !spec.onlyReads()) {
       return Long.MAX_VALUE;
     }
-    boolean limited = kind == Kind.NORMAL && normal.hardBytes > 0;
+    boolean limited =
+        normal.hardBytes > 0 && session.kind() == Kind.NORMAL && !session.state().isProtected();
     return limited ? normal.hardBytes : Long.MAX_VALUE;
   }
 
@@ -114,6 +122,7 @@ public final class OutputLimits {
     }
     boolean tooLong = overSoft && nowMs - session.overSoftLimitSinceMs > limit.softMs;
     boolean exceeded = (hardBytes > 0 && outputBytes > hardBytes) || tooLong;
+    exceeded = exceeded && (outputBytes > UNLIMITED_BYTES || !session.state().isProtected());
     if (exceeded) {
       metrics.outputLimitDisconnections++;
       LOG.warn(

@@ -165,6 +165,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
         || client.settling
         || isParked()
         || client.monitoring
+        || client.isProtected()
         || kind() != Kind.NORMAL;
   }
 
@@ -404,7 +405,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     int mark = writer.mark();
     // What a transaction queues reads nothing yet.
     boolean reads = !client.transaction.open;
-    long limitBytes = reads ? registry.limits().replyBytes(spec, kind()) : Long.MAX_VALUE;
+    long limitBytes = reads ? registry.limits().replyBytes(spec, this) : Long.MAX_VALUE;
     client.mayWaitForMemory = memoryWait == null || !memoryWait.isOver();
     beginExecution(limitBytes);
     if (barrier == null) {
@@ -625,7 +626,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     long start = replies.endPosition();
     ReplyWriter writer = writers.writer(client.protocol, replies.buffer());
     int mark = writer.mark();
-    beginExecution(registry.limits().replyBytes(client.lastCommand, kind()));
+    beginExecution(registry.limits().replyBytes(client.lastCommand, this));
     executor.finish(result, client, writer);
     endExecution();
     pending = null;

@@ -41,8 +41,9 @@ public final class SessionRegistry implements ClientDirectory {
   private Relay.Handshake handshake = (_, _, _) -> false;
   private long nextId = 1;
   private long acceptedCount;
-  private long pausedUntilMs;
-  private boolean pausesWritesOnly;
+  private final ClientPause generalPause = new ClientPause();
+  private final ClientPause applicationPause = new ClientPause();
+  private boolean anyPause;
 
   /**
    * @param greeting prepares the state of a new client: user, rights
@@ -242,38 +243,44 @@ public final class SessionRegistry implements ClientDirectory {
   }
 
   @Override
-  public void pause(long untilMs, boolean writesOnly) {
-    boolean running = pausedUntilMs > shard.nowMs();
-    pausesWritesOnly = writesOnly && (!running || pausesWritesOnly);
-    pausedUntilMs = running ? Math.max(pausedUntilMs, untilMs) : untilMs;
-    shard.limits().dataStill = true;
-    scheduler.schedule(this::resumeAfterPause, Math.max(1, untilMs - shard.nowMs()));
+  public void pause(long untilMs, boolean writesOnly, ClientState caller) {
+    ClientPause pause = caller.isRestricted() ? applicationPause : generalPause;
+    pause.extend(untilMs, writesOnly, shard.nowMs());
+    pausesChanged();
+    scheduler.schedule(() -> resumeAfter(pause), Math.max(1, untilMs - shard.nowMs()));
   }
 
   @Override
-  public void unpause() {
-    endPause();
+  public void unpause(ClientState caller) {
+    // The manager pauses writes for a final snapshot.
+    if (!caller.isRestricted()) {
+      generalPause.end();
+    }
+    applicationPause.end();
+    pausesChanged();
     scheduler.execute(shard::resumeStalled);
   }
 
-  private void resumeAfterPause() {
+  private void resumeAfter(ClientPause pause) {
     shard.beginTurn();
-    if (shard.nowMs() >= pausedUntilMs) {
-      endPause();
-      shard.resumeStalled();
+    if (pause.lasts(shard.nowMs())) {
+      scheduler.schedule(() -> resumeAfter(pause), pause.untilMs() - shard.nowMs());
     } else {
-      scheduler.schedule(this::resumeAfterPause, Math.max(1, pausedUntilMs - shard.nowMs()));
+      pause.end();
+      pausesChanged();
+      shard.resumeStalled();
     }
   }
 
-  private void endPause() {
-    pausedUntilMs = 0;
-    shard.limits().dataStill = false;
+  private void pausesChanged() {
+    anyPause = generalPause.untilMs() != 0 || applicationPause.untilMs() != 0;
+    shard.limits().dataStill = anyPause;
+    shard.limits().slotImportsPaused = generalPause.untilMs() != 0;
   }
 
   /** Whether CLIENT PAUSE holds this request back. CLIENT UNPAUSE and replicas are exempt. */
   boolean isPaused(@Nullable CommandSpec spec, Args args, ClientState client) {
-    if (pausedUntilMs == 0 || spec == null || shard.nowMs() >= pausedUntilMs) {
+    if (!anyPause || spec == null) {
       return false;
     }
     if (spec.has(CommandFlag.WHILE_PAUSED) || client.isReplica() || client.onSentinelPort) {
@@ -283,15 +290,10 @@ public final class SessionRegistry implements ClientDirectory {
       // It is told at once that it is wrong.
       return false;
     }
-    if (!pausesWritesOnly) {
-      return true;
-    }
-    return spec.mayReplicate(args) || (spec.isExec() && anyMayReplicate(client));
-  }
-
-  /** Whether the client's transaction holds what the pause holds back. */
-  private static boolean anyMayReplicate(ClientState client) {
-    return client.transaction.queue().stream()
-        .anyMatch(queued -> queued.spec().mayReplicate(queued.args()));
+    // The manager is not recognized before its login has run.
+    return generalPause.holds(spec, args, client, shard.nowMs())
+        || (applicationPause.holds(spec, args, client, shard.nowMs())
+            && !spec.has(CommandFlag.NO_AUTH)
+            && !client.isProtected());
   }
 }

@@ -36,6 +36,9 @@ public final class ShardLimits {
   /** CLIENT PAUSE lasts: nothing is given up, and only expired keys that somebody meets go. */
   public boolean dataStill;
 
+  /** CLIENT PAUSE lasts, and not only that of an application in a managed cluster. */
+  public boolean slotImportsPaused;
+
   /** Slots are being imported: commands without key arguments do not delete expired keys. */
   public boolean slotsArrive;
 

@@ -5,6 +5,7 @@ import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.Management;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.security.AclCheck;
 import io.engramdb.node.security.AclLog;
@@ -64,6 +65,12 @@ public final class AccessPolicy {
         log(Verdict.COMMAND, spec.fullName(), user.name());
         throw new AdminException(Reason.PERMISSION_DENIED, refusal);
       }
+    }
+    Management management = users.settings().management;
+    if (permission == Permission.RECORD_BACKUP
+        && management != null
+        && !management.isManager(user.name())) {
+      throw new AdminException(Reason.PERMISSION_DENIED, management.refuseCommand());
     }
   }
 

@@ -34,8 +34,9 @@ final class AdminLocator {
         return direct;
       }
       // No password is sent before the protocol is known. An HTTP/2 server starts with a SETTINGS
-      // frame, whose first byte is zero.
-      socket.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
+      // frame, whose first byte is zero. Unlike PING, RESET needs no login, so a managed cluster
+      // answers it while it is full or an application has paused it.
+      socket.getOutputStream().write("RESET\r\n".getBytes(StandardCharsets.US_ASCII));
       int first = socket.getInputStream().read();
       if (first == 0) {
         return direct;

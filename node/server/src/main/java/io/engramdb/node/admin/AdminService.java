@@ -108,7 +108,8 @@ final class AdminService extends AdminGrpc.AdminImplBase {
   @Override
   public void recordBackup(RecordBackupRequest request, StreamObserver<OperationResult> reply) {
     change(
-        reply, () -> shard(Permission.SNAPSHOT).snapshots().recordBackup(request.getTakenUnixMs()));
+        reply,
+        () -> shard(Permission.RECORD_BACKUP).snapshots().recordBackup(request.getTakenUnixMs()));
   }
 
   @Override

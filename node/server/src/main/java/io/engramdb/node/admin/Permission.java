@@ -8,6 +8,8 @@ public enum Permission {
   FAILOVER("FAILOVER"),
   /** The caller receives all data, as with SYNC. */
   SNAPSHOT("BGSAVE,SYNC"),
+  /** As {@link #SNAPSHOT}, but in a managed cluster the last backup is the manager's record. */
+  RECORD_BACKUP("BGSAVE,SYNC"),
   MOVE_SLOTS("CLUSTER MIGRATION"),
   REPLACE("ENGRAM REPLACE"),
   ADD_MEMBER("ENGRAM ADD"),

@@ -100,7 +100,7 @@ public record SlotOperations(
 
     if (shard.state() != ShardState.LEADING
         || slots.owned() == null
-        || shard.limits().dataStill
+        || shard.limits().slotImportsPaused
         || shard.limits().logDiskLow) {
       throw new AdminException(Reason.BUSY, "the primary does not accept writes now");
     }

@@ -5,6 +5,7 @@ import io.engramdb.node.catalog.CatalogMessage.Proposal;
 import io.engramdb.node.catalog.CatalogMessage.Report;
 import io.engramdb.node.catalog.CatalogMessage.ShardProgress;
 import io.engramdb.node.catalog.CatalogMessage.Update;
+import io.engramdb.node.command.Management;
 import io.engramdb.node.security.UserRegistry;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -139,7 +140,7 @@ final class CatalogHome {
         // The sender evaluates its request again when it has the newer version.
         continue;
       }
-      if (proposal.caller().isAuthorizedBy(users)) {
+      if (proposal.caller().isAuthorizedBy(users) && respectsLocks(proposal)) {
         write(
             store.head().next(proposal.request(), announcement().commonVersion()),
             proposal.base(),
@@ -148,6 +149,22 @@ final class CatalogHome {
         deniedRequest = proposal.request();
       }
     }
+  }
+
+  /** The proposing node may not have the newest locks yet, or be of a release without them. */
+  private boolean respectsLocks(Proposal proposal) {
+    Management management = users.settings().management;
+    if (management == null || management.isManager(proposal.caller().name())) {
+      return true;
+    }
+    for (CatalogWrite write : proposal.writes()) {
+      CatalogKey key = write.key();
+      if ((key.isUser() && management.refuseUser(key.name()) != null)
+          || (key.isParameter() && management.refuseParameter(key.name(), write.value()) != null)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Logs writes that no client has proposed, unless a version is in flight. */

@@ -1,5 +1,6 @@
 package io.engramdb.node.net;
 
+import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ReplyPages;
 import io.engramdb.node.session.Connection;
@@ -76,6 +77,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   private boolean reading = true;
   private boolean inputEnded;
 
+  /** False while it is in the {@link ManagerReserve}. */
+  private boolean admitted;
+
   /** Closes once everything has been given to the channel. */
   private boolean closeWhenSent;
 
@@ -111,7 +115,16 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   public void handlerAdded(ChannelHandlerContext added) {
     context = added;
     output = new ReplyOutput(added);
-    server.joined(this);
+    admitted = server.joined(this);
+  }
+
+  void admit() {
+    admitted = true;
+  }
+
+  /** Whether {@code maxclients} lets this request run. */
+  boolean serves(RequestHandler current, Args request) {
+    return admitted || server.servesBeyondLimit(this, current.state(), request);
   }
 
   @Override
@@ -507,7 +520,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
     boolean exempt =
         refused
             ? unsentBytes() == 0
-            : pump.waitsForServer()
+            : stage == Stage.OPENING
+                || pump.waitsForServer()
                 || (current != null
                     && (current.exemptFromTimeout() || current.state().viaEndpoint));
     long traffic = (refused ? 0 : receivedBytes) + flushedBytes - unsentBytes();

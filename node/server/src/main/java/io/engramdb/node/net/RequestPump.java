@@ -1,5 +1,6 @@
 package io.engramdb.node.net;
 
+import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.resp.RespRequestDecoder;
 import io.engramdb.node.resp.RespRequestDecoder.Outcome;
@@ -155,7 +156,8 @@ final class RequestPump {
   private boolean submit(RequestHandler session, Outcome outcome) {
     switch (outcome) {
       case REQUEST -> {
-        return session.submit(decoder.args());
+        Args request = decoder.args();
+        return connection.serves(session, request) ? session.submit(request) : reject(session);
       }
       case SKIPPED, ERROR -> {
         if (!session.readyForError()) {
@@ -177,6 +179,16 @@ final class RequestPump {
       }
       case INCOMPLETE -> {}
     }
+    return true;
+  }
+
+  private boolean reject(RequestHandler session) {
+    if (!session.readyForError()) {
+      return false;
+    }
+    server.metrics().connectionsRejected++;
+    connection.discardInput();
+    session.refused(CommandError.err("max number of clients reached"));
     return true;
   }
 

@@ -1,6 +1,8 @@
 package io.engramdb.node.net;
 
 import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientState;
 import io.engramdb.node.metrics.NodeMetrics;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -77,6 +79,7 @@ public final class RespServer {
 
   private final Set<ConnectionHandler> connections = new LinkedHashSet<>();
   private final ClientSockets sockets = new ClientSockets();
+  private final ManagerReserve reserve = new ManagerReserve();
   private volatile ConnectionLimits limits;
   private volatile Predicate<InetAddress> allowed = _ -> true;
 
@@ -203,22 +206,48 @@ public final class RespServer {
     if (!admits(channel)) {
       return NOT_ALLOWED;
     }
-    if (connections.size() >= limits.maxClients()) {
+    if (isFull() && !reserve.isOpen()) {
       return TOO_MANY;
     }
     boolean refused = isLocalOnly() && !SocketAddresses.isLocal(channel);
     return refused ? PROTECTED : null;
   }
 
-  void joined(ConnectionHandler connection) {
+  private boolean isFull() {
+    return connections.size() - reserve.size() >= limits.maxClients();
+  }
+
+  /** Admits these logins beyond {@code maxclients}; call before the first client connects. */
+  public void reserveFor(ManagerReserve.Logins logins) {
+    reserve.admit(logins);
+  }
+
+  /** Decides about a request of a connection that came when the server was full. */
+  boolean servesBeyondLimit(ConnectionHandler connection, ClientState client, Args request) {
+    if (client.isProtected() || !isFull()) {
+      reserve.remove(connection);
+      connection.admit();
+      return true;
+    }
+    return reserve.isLogin(request);
+  }
+
+  /** Returns false if the connection is beyond {@code maxclients}. */
+  boolean joined(ConnectionHandler connection) {
+    boolean full = isFull() && reserve.isOpen();
+    if (full) {
+      reserve.add(connection);
+    }
     connections.add(connection);
     NodeMetrics metrics = parts.metrics();
     metrics.connectionsReceived++;
     metrics.connectedClients = connections.size();
     metrics.maxConnectedClients = Math.max(metrics.maxConnectedClients, connections.size());
+    return !full;
   }
 
   void left(ConnectionHandler connection) {
+    reserve.remove(connection);
     connections.remove(connection);
     parts.metrics().connectedClients = connections.size();
   }
@@ -276,6 +305,7 @@ public final class RespServer {
   }
 
   private void sweepIdle() {
+    reserve.closeOverdue();
     parts.metrics().clientInput.nextSecond();
     parts.metrics().clientOutput.nextSecond();
     for (ConnectionHandler connection : List.copyOf(connections)) {

@@ -42,6 +42,9 @@ public enum TransportChoice {
   /** Keep-alive probes without an answer after which a peer counts as dead. */
   private static final int PROBES = 3;
 
+  /** Linux refuses a longer time, which would close every new connection. */
+  private static final int MAX_KEEPALIVE_SECONDS = 32_767;
+
   /** The best one that works here. */
   public static TransportChoice best() {
     for (TransportChoice choice : values()) {
@@ -110,7 +113,8 @@ public enum TransportChoice {
   }
 
   /** Lets the kernel find dead peers; 0 seconds: does not. Three probes within the interval. */
-  void keepAlive(Channel channel, int seconds) {
+  void keepAlive(Channel channel, int wantedSeconds) {
+    int seconds = Math.min(wantedSeconds, MAX_KEEPALIVE_SECONDS);
     if (seconds == 0 || SocketAddresses.isOfFile(channel)) {
       return;
     }

@@ -381,7 +381,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     if (!isWanted(task)) {
       settled.completeExceptionally(new EndedException());
     } else if (shard.pipeline().committedSequence() < sequence
-        || shard.limits().dataStill
+        || shard.limits().slotImportsPaused
         || shard.limits().logDiskLow) {
       scheduler.schedule(() -> settled(task, sequence, settled), COMMIT_POLL_MS);
     } else {
@@ -404,7 +404,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
       return;
     }
     boolean room = shard.hasRoomForWrites() && !shard.limits().logDiskLow;
-    if (shard.state() != ShardState.LEADING || !room || shard.limits().dataStill) {
+    if (shard.state() != ShardState.LEADING || !room || shard.limits().slotImportsPaused) {
       scheduler.schedule(() -> runHere(task, commands, done), LOOK_AGAIN_MS);
       return;
     }

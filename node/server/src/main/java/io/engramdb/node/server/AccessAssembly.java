@@ -58,6 +58,7 @@ final class AccessAssembly {
                     userNames(configuration, "iam-users"),
                     configuration.words("iam-access-keys"));
     context.scope().follow(configure, "iam-cluster-name", "iam-users", "iam-access-keys");
+    ConfiguredManagement.follow(context.scope(), users.settings());
     context.scope().followFlag("sentinel-auth", on -> users.settings().sentinelAuth = on);
   }
 

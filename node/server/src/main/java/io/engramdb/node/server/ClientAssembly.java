@@ -69,16 +69,19 @@ record ClientAssembly(
 
   /** Creates the server for these sessions. It starts using the event loop at once. */
   RespServer newServer(ShardContext context) {
-    return new RespServer(
-        new RespServer.Parts(
-            context.threads().transport(),
-            context.threads().loop(),
-            sessions::open,
-            context.metrics().node(),
-            () -> context.configuration().flag("protected-mode") && users.isOpen(),
-            error -> ProcessEnd.fatal("the shard's thread failed", error),
-            context.budget()),
-        ClientPorts.limits(context.configuration(), context.budget()));
+    RespServer server =
+        new RespServer(
+            new RespServer.Parts(
+                context.threads().transport(),
+                context.threads().loop(),
+                sessions::open,
+                context.metrics().node(),
+                () -> context.configuration().flag("protected-mode") && users.isOpen(),
+                error -> ProcessEnd.fatal("the shard's thread failed", error),
+                context.budget()),
+            ClientPorts.limits(context.configuration(), context.budget()));
+    server.reserveFor(new ReservedLogins(users));
+    return server;
   }
 
   private static void countRefusal(NodeMetrics counts, Verdict reason) {

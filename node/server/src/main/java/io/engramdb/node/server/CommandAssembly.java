@@ -8,8 +8,8 @@ import io.engramdb.node.commands.ShardServices;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.replication.RestoreSockets;
-import io.engramdb.node.security.AclCheck;
 import io.engramdb.node.security.AuthCheck;
+import io.engramdb.node.security.ManagementCheck;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.sentinel.EventPublisher;
 import io.engramdb.node.sentinel.SentinelPort;
@@ -105,7 +105,7 @@ record CommandAssembly(ShardServices services, CommandSet commands) {
     UserRegistry users = clients.users();
     List<AdmissionCheck> checks = new ArrayList<>();
     checks.add(new AuthCheck(users));
-    checks.add(new AclCheck(users));
+    checks.add(new ManagementCheck(users));
     checks.add(replayGuard(context, shard, clients));
     if (context.clusterEnabled()) {
       checks.add(new SlotCheck(status::view, status::serves));

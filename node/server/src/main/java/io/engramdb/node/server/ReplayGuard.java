@@ -35,6 +35,9 @@ final class ReplayGuard implements AdmissionCheck {
   private static final Logger LOG = LoggerFactory.getLogger(ReplayGuard.class);
   private static final String FILE = "users.digest";
 
+  /** Stands in the file like the digest of a name, if the cluster is managed. */
+  private static final String MANAGED = "managed";
+
   private final Shard shard;
   private final UserRules logged;
   private final UserRegistry users;
@@ -44,6 +47,7 @@ final class ReplayGuard implements AdmissionCheck {
   private final Map<String, String> expected = new HashMap<>();
 
   private String savedDigest = "";
+  private boolean savedAsManaged;
   private boolean replayed;
   private boolean changed = true;
 
@@ -65,10 +69,18 @@ final class ReplayGuard implements AdmissionCheck {
         || spec.has(CommandFlag.WHILE_REPLAYING)) {
       return null;
     }
+    // The managers' locks are those of an earlier time too.
+    if (spec.isRestricted() && expected.containsKey(MANAGED) && !isManaged()) {
+      return CommandError.LOADING;
+    }
     String name = Objects.requireNonNullElse(client.user, User.DEFAULT_NAME);
     return Objects.equals(digestOfRules(name), expected.get(Sha256.hex(name)))
         ? null
         : CommandError.LOADING;
+  }
+
+  private boolean isManaged() {
+    return users.settings().management != null;
   }
 
   /** A node that is elected early replays the rest in CATCHING_UP, so LOADING alone is no guide. */
@@ -121,11 +133,13 @@ final class ReplayGuard implements AdmissionCheck {
 
   /** Call periodically. */
   void saveIfChanged() {
+    changed |= savedAsManaged != isManaged();
     if (isReplaying() || !changed || !shard.state().showsData()) {
       return;
     }
     changed = false;
-    StringBuilder lines = new StringBuilder();
+    savedAsManaged = isManaged();
+    StringBuilder lines = new StringBuilder(savedAsManaged ? MANAGED + " yes\n" : "");
     for (String name : logged.names()) {
       String rules = digestOfRules(name);
       if (rules != null) {

@@ -155,7 +155,7 @@ class ClientMemoryTest {
   /** More replies than the limit, whose commands come in one piece and may have a number each. */
   private void cutOff(String before, String line) throws Exception {
     StringBuilder commands = new StringBuilder(before);
-    for (int i = 0; i < 500; i++) {
+    for (int i = 0; i < 2000; i++) {
       commands.append(line.formatted(i)).append("\r\n");
     }
     try (RespSocket client = local.connect()) {
@@ -166,7 +166,6 @@ class ClientMemoryTest {
 
   @Test
   void whatChangesSomethingDoesNotFailForItsReply() throws Exception {
-    // As large as the first array of a reply: what overflows it is beyond the limit.
     limitReplies("normal", "1024", "0", "0");
     cutOff("", "script load \"return %d\"");
     assertEquals("*1|:1|", control.ask("script exists e0e1f9fabfc9d4800c877a703b823ac0578ff8db"));

@@ -16,6 +16,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.GlobPattern;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Restriction;
 import io.engramdb.node.config.ClusterParameters;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
@@ -38,6 +39,15 @@ public final class ParameterCommands implements CommandFamily {
           "MINSTEMLEN", "4",
           "ON_TIMEOUT", "fail");
 
+  private static final Restriction AS_ITS_DIRECTIVE =
+      (management, args) -> {
+        String directive =
+            args.count() < 4 ? null : DIRECTIVES.get(args.briefToZero(2).toUpperCase(Locale.ROOT));
+        return directive == null
+            ? null
+            : management.refuseParameter(directive, args.briefToZero(3));
+      };
+
   private final Configuration configuration;
 
   public ParameterCommands(Configuration configuration) {
@@ -49,7 +59,10 @@ public final class ParameterCommands implements CommandFamily {
     table.group(CommandGroup.SEARCH, FeatureVersion.EXTENSIONS);
     table.within(table.container("ft.config", SINCE, -2).add(ANYWHERE));
     table.other("get", SINCE, 3, this::get).add(ANYWHERE);
-    table.other("set", SINCE, 4, this::set).flags(ADMIN, NOSCRIPT, CHANGES_CATALOG).add(ANYWHERE);
+    table
+        .other("set", SINCE, 4, this::set)
+        .flags(ADMIN, NOSCRIPT, CHANGES_CATALOG)
+        .add(ANYWHERE, AS_ITS_DIRECTIVE);
     table.topLevel();
   }
 
