@@ -2,6 +2,8 @@ package io.engramdb.operator.controller;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.engramdb.node.admin.AdminException;
+import io.engramdb.node.config.ManagerLocks;
 import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.ObservedCluster;
 import io.engramdb.node.orchestration.ObservedMember;
@@ -32,6 +34,8 @@ final class AccessPolicy {
   /** The last confirmed command for each user and parameter. */
   private final Map<String, List<String>> confirmed = new HashMap<>();
 
+  private boolean supportsLocks;
+
   AccessPolicy(InventoryStore store, Secrets secrets, MemberConnections connections) {
     this.store = store;
     this.secrets = secrets;
@@ -58,7 +62,8 @@ final class AccessPolicy {
             union(inventory.managed().parameters(), parameters.clusterWide().keySet()));
     // Recorded first, so that a crash cannot leave a user that is never revoked.
     store.put(inventory.with(all));
-    boolean complete = true;
+    // Locked first, so that no application can change a value after the operator has written it.
+    boolean complete = problems.attempt(() -> lock(primary, all, parameters));
     for (String name : all.parameters()) {
       complete &=
           problems.attempt(
@@ -73,8 +78,35 @@ final class AccessPolicy {
                       users.getOrDefault(name, () -> MemberClient.revocation(name)).get()));
     }
     if (complete) {
-      store.put(
-          inventory.with(new Inventory.Managed(users.keySet(), parameters.clusterWide().keySet())));
+      Inventory.Managed current =
+          new Inventory.Managed(users.keySet(), parameters.clusterWide().keySet());
+      store.put(inventory.with(current));
+      if (!current.equals(all)) {
+        problems.attempt(() -> lock(primary, current, parameters));
+      }
+    }
+  }
+
+  /** Reserves users and parameters for the operator, once the primary's release can do that. */
+  private void lock(ObservedMember primary, Inventory.Managed managed, Parameters parameters) {
+    if (!supportsLocks) {
+      connections.onClientPort(
+          primary, client -> supportsLocks = client.hasDirective(ManagerLocks.OPERATOR));
+      if (!supportsLocks) {
+        return;
+      }
+      // Applications may have changed anything until now.
+      confirmed.clear();
+    }
+    Set<String> directives = union(managed.parameters(), parameters.perNode().keySet());
+    ManagerLocks locks =
+        new ManagerLocks(Names.ADMIN_USER, false, false, managed.users(), directives);
+    try {
+      send(primary, List.of("CONFIG", "SET", ManagerLocks.OPERATOR, locks.text()));
+    } catch (AdminException e) {
+      // During an upgrade, the next primary may be of the earlier release again.
+      supportsLocks = false;
+      throw e;
     }
   }
 

@@ -32,7 +32,8 @@ public record Parameters(Map<String, String> clusterWide, Map<String, String> pe
               + "|cluster-(id|enabled|slots|peers)|shard-(id|member)|node-name|availability-zone"
               + "|log-(create|join|bootstrap)|snapshot-(store|window|retention-days)|flash-size"
               + "|user|aclfile|requirepass|master(user|auth)|iam-access-keys|client-allow-list"
-              + "|protected-mode|rename-command|replicaof|logfile|unixsocket|databases");
+              + "|protected-mode|rename-command|replicaof|logfile|unixsocket|databases"
+              + "|managed-by-.*");
 
   static Parameters of(ClusterSpec spec) {
     Parameters result = new Parameters(new TreeMap<>(), new TreeMap<>());

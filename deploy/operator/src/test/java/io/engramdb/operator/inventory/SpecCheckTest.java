@@ -27,6 +27,7 @@ class SpecCheckTest {
           zones: ['a role=log-voter']                        | zones
           parameters: {LOG-CREATE: 'yes'}                    | manages log-create
           parameters: {log-bootstrap: 'yes'}                 | manages log-bootstrap
+          parameters: {managed-by-operator: x}               | manages managed-by-operator
           parameters: {primaryauth: x}                       | manages masterauth
           parameters: {include: /x}                          | no directive
           parameters: {syslog-ident: "a\\nport 1"}           | control character
