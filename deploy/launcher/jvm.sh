@@ -135,7 +135,7 @@ launch() {
   # The node's jar comes first: LuaJIT and the S3 client are found beside it.
   local class_path=$node_jar:${extra_jars:-} main
   case ${1:-} in
-    serve | api) main=io.engramdb.control.cli.ControlMain ;;
+    serve | api | token | audit) main=io.engramdb.control.cli.ControlMain ;;
     operator) main=io.engramdb.operator.OperatorMain ;;
     package) main=io.engramdb.distribution.PackageCommand ;;
     *) main=io.engramdb.node.cli.EngramMain class_path=$node_jar ;;

@@ -99,8 +99,8 @@ class RestartTest {
 
   @Test
   void aNewerFormatIsRefused() throws SQLException {
-    execute("PRAGMA user_version = 2");
-    assertTrue(openFailure().contains("format version 2"));
+    execute("PRAGMA user_version = 3");
+    assertTrue(openFailure().contains("format version 3"));
   }
 
   @Test

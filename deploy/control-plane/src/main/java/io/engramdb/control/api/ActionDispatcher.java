@@ -68,6 +68,12 @@ public final class ActionDispatcher {
     if (action == null) {
       throw new ApiException("UnknownOperationException", "There is no action " + name + ".");
     }
+    if (caller.role() == Role.LOGIN) {
+      // Not audited, so that an application cannot push entries out of the audit log.
+      throw ApiException.denied(
+          "Access key %s can only log in to clusters and cannot call %s."
+              .formatted(caller.accessKeyId(), name));
+    }
     JsonNode request = RequestParser.parse(body);
     JsonNode response =
         Json.MAPPER.valueToTree(

@@ -1,5 +1,7 @@
 package io.engramdb.control.audit;
 
+import static io.engramdb.control.api.ApiException.require;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.engramdb.control.api.ActionDispatcher;
@@ -7,8 +9,11 @@ import io.engramdb.control.api.Caller;
 import io.engramdb.control.api.Json;
 import io.engramdb.control.api.Names;
 import io.engramdb.control.api.Paged;
+import io.engramdb.control.api.Role;
 import io.engramdb.control.event.Topics;
-import io.engramdb.control.store.Journal;
+import io.engramdb.control.store.HashChain;
+import io.engramdb.control.store.HashChain.Head;
+import io.engramdb.control.store.HashChain.Link;
 import io.engramdb.control.store.Store;
 import java.time.Clock;
 import java.time.Duration;
@@ -16,11 +21,18 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Records who changed what. A change and its entry commit together. */
+/** Records who changed what, in a hash chain. A change and its entry commit together. */
 public final class AuditLog implements ActionDispatcher.Auditor {
   private static final Duration RETENTION = Duration.ofDays(400);
   private static final int MAX_ENTRIES = 1_000_000;
+
+  /** Each pruning adds an entry, so it waits for a day or for this many further entries. */
+  private static final int PRUNING_SLACK = 10_000;
+
+  private static final Duration PRUNING_INTERVAL = Duration.ofDays(1);
+  private static final Caller RETENTION_JOB = new Caller("", Role.ADMINISTRATOR, "", "retention");
   private static final int MAX_REQUEST_CHARS = 128 << 10;
   private static final int MAX_NAME_CHARS = 400;
   private static final String REDACTED = "(redacted)";
@@ -50,23 +62,58 @@ public final class AuditLog implements ActionDispatcher.Auditor {
       JsonNode request,
       String outcome) {}
 
+  /** The request of {@code VerifyAuditLog}. */
+  public record Verify(@Nullable String expectedHead) {}
+
   private final Store store;
-  private final Journal<Entry> entries;
+  private final HashChain chain;
   private final Clock clock;
 
   public AuditLog(Store store, Clock clock) {
     this.store = store;
-    this.entries = new Journal<>(store, "audit", Entry.class);
+    this.chain = new HashChain(store);
     this.clock = clock;
   }
 
   public void register(ActionDispatcher api) {
-    api.read(
-        "DescribeAuditLog",
-        Paged.All.class,
-        request ->
-            entries.page(
-                request, "Entries", "%", Instant.EPOCH, Instant.ofEpochMilli(Long.MAX_VALUE)));
+    api.read("DescribeAuditLog", Paged.All.class, this::describe);
+    api.read("VerifyAuditLog", Verify.class, this::verify);
+  }
+
+  private Object describe(Paged request) {
+    String last = request.lastKey();
+    require(last.matches("\\d{0,18}"), "NextToken is from another action.");
+    List<Link> links =
+        chain.newestBefore(
+            last.isEmpty() ? Long.MAX_VALUE : Long.parseLong(last), request.pageSize() + 1);
+    return request.firstPage(
+        "Entries", links, link -> Long.toString(link.sequence()), AuditLog::view);
+  }
+
+  private static JsonNode view(Link link) {
+    ObjectNode entry =
+        ChainVerifier.parse(link) instanceof ObjectNode readable
+            ? readable
+            : Json.MAPPER.valueToTree(
+                new Entry(
+                    Instant.EPOCH,
+                    "",
+                    "",
+                    "",
+                    "",
+                    "",
+                    Json.MAPPER.createObjectNode(),
+                    "unreadable"));
+    return entry.put("Sequence", link.sequence()).put("Hash", link.hash());
+  }
+
+  /** Excludes a pruning, but not new entries. */
+  private synchronized Verification verify(Verify request) {
+    Optional<Head> expected = Optional.ofNullable(request.expectedHead()).flatMap(Head::parse);
+    require(
+        request.expectedHead() == null || expected.isPresent(),
+        "ExpectedHead must be the Head of an earlier response.");
+    return ChainVerifier.verify(store, expected.orElse(null));
   }
 
   @Override
@@ -93,18 +140,35 @@ public final class AuditLog implements ActionDispatcher.Auditor {
     append(caller, action, resource, Json.MAPPER.createObjectNode(), outcome);
   }
 
-  public void trim() {
-    entries.trim(clock.instant().minus(RETENTION), MAX_ENTRIES);
+  /** Removes the oldest entries. A chained entry records where the log then starts. */
+  public synchronized void trim() {
+    Instant now = clock.instant();
+    long surplus = chain.head().sequence() - MAX_ENTRIES;
+    long lastPruned =
+        chain.find(chain.prunedBy()).map(ChainVerifier::parse).stream()
+            .mapToLong(entry -> entry.path("Time").asLong())
+            .sum();
+    if (lastPruned > now.minus(PRUNING_INTERVAL).getEpochSecond()
+        && chain.oldest(1, surplus - PRUNING_SLACK).isEmpty()) {
+      return;
+    }
+    long through = Math.max(surplus, chain.lastBefore(now.minus(RETENTION)));
+    if (!chain.oldest(1, through).isEmpty()) {
+      JsonNode request = Json.MAPPER.valueToTree(ChainVerifier.planPruning(store, through));
+      chain.prune(through, entry(RETENTION_JOB, ChainVerifier.PRUNE_ACTION, "", request, "ok"));
+    }
   }
 
   private void append(
       Caller caller, String action, String resource, JsonNode request, String outcome) {
-    Instant now = clock.instant();
-    entries.append(
-        action,
-        now,
+    chain.append(entry(caller, action, resource, request, outcome));
+  }
+
+  private String entry(
+      Caller caller, String action, String resource, JsonNode request, String outcome) {
+    return Json.write(
         new Entry(
-            now,
+            clock.instant(),
             Names.abbreviate(caller.accessKeyId(), MAX_NAME_CHARS),
             caller.address(),
             caller.via(),

@@ -11,6 +11,7 @@ import java.time.Clock;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Creates, looks up and expires access keys. */
 public final class AccessKeys {
@@ -61,13 +62,20 @@ public final class AccessKeys {
         .filter(key -> key.name().equals(id) && key.isValidAt(clock.instant()));
   }
 
-  AccessKey create(Role role, String description, boolean inFile) {
+  AccessKey create(
+      Role role, String description, boolean inFile, AccessKey.@Nullable Logins logins) {
     String id = "ENGR" + randomSecret(8).toUpperCase(Locale.ROOT);
     AccessKey key =
-        new AccessKey(id, randomSecret(20), role, description, clock.instant(), null, inFile);
+        new AccessKey(
+            id, randomSecret(20), role, description, clock.instant(), null, inFile, logins);
     resources.accessKeys().insert(key, QUOTA);
     updateTokenLogins();
     return key;
+  }
+
+  void update(AccessKey key) {
+    resources.accessKeys().put(key);
+    updateTokenLogins();
   }
 
   void delete(String id) {

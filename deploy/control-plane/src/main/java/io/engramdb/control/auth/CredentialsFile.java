@@ -27,7 +27,9 @@ public final class CredentialsFile {
     CredentialsFile credentials = new CredentialsFile(file, resources);
     if (credentials.key().isEmpty()
         && (Files.notExists(file) || resources.accessKeys().all().isEmpty())) {
-      resources.store().atomically(() -> keys.create(Role.ADMINISTRATOR, "Credentials file", true));
+      resources
+          .store()
+          .atomically(() -> keys.create(Role.ADMINISTRATOR, "Credentials file", true, null));
     }
     credentials.update();
     return credentials;

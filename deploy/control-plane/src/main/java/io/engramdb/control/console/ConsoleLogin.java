@@ -33,6 +33,9 @@ final class ConsoleLogin {
         accessKeys
             .authenticate(id, request.text("SecretAccessKey").strip())
             .orElseThrow(() -> unauthenticated("The access key ID or the secret is wrong."));
+    if (role == Role.LOGIN) {
+      throw unauthenticated("This access key can only log in to clusters.");
+    }
     api.audit(caller(context, id, role), "SignIn", "", "ok");
     Sessions.Session session = sessions.open(id);
     setCookie(context, session.cookie(), Sessions.LIFETIME);

@@ -19,7 +19,20 @@ import org.sqlite.SQLiteErrorCode;
  * return. The file stays locked, which keeps a second control plane out of the directory.
  */
 public final class Store implements AutoCloseable {
-  private static final int FORMAT_VERSION = 1;
+  private static final int FORMAT_VERSION = 2;
+
+  /** Another process has the store open. */
+  public static final class InUseException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    InUseException(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
+
+  private interface Preparation {
+    void run(Store store, Statement sql, int version) throws SQLException;
+  }
 
   interface RowReader<T> {
     T read(ResultSet row) throws SQLException;
@@ -36,52 +49,80 @@ public final class Store implements AutoCloseable {
     if (Files.notExists(file)) {
       PrivateFiles.write(file, "");
     }
+    return connect(file, Store::initialize);
+  }
+
+  /** Opens the store of a stopped control plane for reading. */
+  public static Store inspect(Path file) throws IOException {
+    if (!Files.isRegularFile(file)) {
+      throw new IOException("there is no " + file + "; give the --dir of engram serve");
+    }
+    return connect(
+        file,
+        (_, sql, version) -> {
+          if (version < FORMAT_VERSION) {
+            throw new SQLException(
+                "it has format version %d; start engram serve once to migrate it"
+                    .formatted(version));
+          }
+          sql.execute("PRAGMA query_only = ON");
+        });
+  }
+
+  private static Store connect(Path file, Preparation preparation) throws IOException {
     try {
       Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file.toUri());
-      try {
-        initialize(connection);
-      } catch (SQLException e) {
+      Store store = new Store(connection);
+      try (Statement sql = connection.createStatement()) {
+        preparation.run(store, sql, lockAndReadVersion(sql));
+      } catch (SQLException | IllegalStateException e) {
         connection.close();
         throw e;
       }
-      return new Store(connection);
-    } catch (SQLException e) {
-      boolean locked = e.getErrorCode() == SQLiteErrorCode.SQLITE_BUSY.code;
-      throw new IOException(
-          "cannot open "
-              + file
-              + ": "
-              + (locked ? "another control plane uses it" : e.getMessage()),
-          e);
+      return store;
+    } catch (SQLException | IllegalStateException e) {
+      if (e instanceof SQLException sql && sql.getErrorCode() == SQLiteErrorCode.SQLITE_BUSY.code) {
+        throw new InUseException("cannot open " + file + ": another control plane uses it", e);
+      }
+      throw new IOException("cannot open " + file + ": " + e.getMessage(), e);
     }
   }
 
-  private static void initialize(Connection connection) throws SQLException {
-    try (Statement sql = connection.createStatement()) {
-      sql.execute("PRAGMA busy_timeout = 500");
-      sql.execute("PRAGMA locking_mode = EXCLUSIVE");
-      int version = sql.executeQuery("PRAGMA user_version").getInt(1);
-      if (version > FORMAT_VERSION) {
-        throw new SQLException(
-            "it has format version %d, and this build reads up to %d"
-                .formatted(version, FORMAT_VERSION));
-      }
-      sql.execute("PRAGMA journal_mode = WAL");
-      sql.execute("PRAGMA synchronous = FULL");
-      sql.executeUpdate(
-          """
-          BEGIN EXCLUSIVE;
-          CREATE TABLE IF NOT EXISTS documents (
-            kind TEXT, name TEXT COLLATE NOCASE, json TEXT NOT NULL, PRIMARY KEY (kind, name));
-          CREATE TABLE IF NOT EXISTS entries (
-            id INTEGER PRIMARY KEY AUTOINCREMENT, journal TEXT, topic TEXT, time_ms INTEGER,
-            json TEXT NOT NULL);
-          CREATE INDEX IF NOT EXISTS entries_in_order ON entries (journal, id, time_ms);
-          PRAGMA user_version = %d;
-          COMMIT
-          """
-              .formatted(FORMAT_VERSION));
+  private static int lockAndReadVersion(Statement sql) throws SQLException {
+    sql.execute("PRAGMA busy_timeout = 500");
+    sql.execute("PRAGMA locking_mode = EXCLUSIVE");
+    int version = sql.executeQuery("PRAGMA user_version").getInt(1);
+    if (version > FORMAT_VERSION) {
+      throw new SQLException(
+          "it has format version %d, and this build reads up to %d"
+              .formatted(version, FORMAT_VERSION));
     }
+    return version;
+  }
+
+  private void initialize(Statement sql, int version) throws SQLException {
+    sql.execute("PRAGMA journal_mode = WAL");
+    sql.execute("PRAGMA synchronous = FULL");
+    sql.executeUpdate(
+        """
+        BEGIN EXCLUSIVE;
+        CREATE TABLE IF NOT EXISTS documents (
+          kind TEXT, name TEXT COLLATE NOCASE, json TEXT NOT NULL, PRIMARY KEY (kind, name));
+        CREATE TABLE IF NOT EXISTS entries (
+          id INTEGER PRIMARY KEY AUTOINCREMENT, journal TEXT, topic TEXT, time_ms INTEGER,
+          json TEXT NOT NULL);
+        CREATE INDEX IF NOT EXISTS entries_in_order ON entries (journal, id, time_ms);
+        %s
+        COMMIT
+        """
+            .formatted(HashChain.SCHEMA));
+    atomically(
+        () -> {
+          if (version < 2) {
+            new HashChain(this).migrate();
+          }
+          execute("PRAGMA user_version = " + FORMAT_VERSION);
+        });
   }
 
   /** Runs the work atomically. A nested call joins the running transaction. */
