@@ -31,6 +31,11 @@ public record BundleFiles(Path directory) {
     return directory.resolve("node.key");
   }
 
+  /** Exists only if the cluster encrypts its data with a key that the bundles carry. */
+  public Path dataKey() {
+    return directory.resolve("data.key");
+  }
+
   /** Returns the configuration files of the members. */
   public List<Path> members() throws ConfigException {
     List<Path> members =
@@ -42,15 +47,23 @@ public record BundleFiles(Path directory) {
     return members;
   }
 
-  /** Returns the flags that locate a member's data and certificates. */
-  public List<String> flags(Path member, Path data) {
+  /** Returns the flags that locate a member's data and keys. */
+  public List<String> flags(Path member, Path data) throws ConfigException {
     String shard = member.getFileName().toString().replaceFirst("\\.conf$", "");
-    return List.of(
-        "--dir=" + data.resolve(shard).toAbsolutePath(),
-        "--tls-cert-file=" + certificate(),
-        "--tls-key-file=" + key(),
-        "--tls-ca-cert-file=" + authority(),
-        "--tls-cluster-ca-cert-file=" + authority());
+    List<String> flags =
+        new ArrayList<>(
+            List.of(
+                "--dir=" + data.resolve(shard).toAbsolutePath(),
+                "--tls-cert-file=" + certificate(),
+                "--tls-key-file=" + key(),
+                "--tls-ca-cert-file=" + authority(),
+                "--tls-cluster-ca-cert-file=" + authority()));
+    // The member's file names the key without a directory, so a bundle that lost it is refused.
+    Configuration written = ConfigSources.load(ConfigTable.standard(), member, Map.of(), flags);
+    if (Path.of(written.text("data-key-file")).equals(dataKey().getFileName())) {
+      flags.add("--data-key-file=" + dataKey().toAbsolutePath());
+    }
+    return flags;
   }
 
   /** Returns the configuration of each member. */

@@ -16,6 +16,8 @@ class RedactingEncoderTest {
     assertEquals(
         "the key <hidden>: <hidden> (3)\n",
         redact("the key " + LogText.of("a\"b\nc\\") + ": " + LogText.of("é") + " (3)\n"));
+    assertEquals(
+        "with args beginning with: <hidden>\n", redact("with args beginning with: 'k' 'v' \n"));
     assertEquals("key <hidden> of <hidden>.", redact("key \"a\\\"b\" of \"c\\\\\"."));
     assertEquals("input: <hidden>\n\tat C:\\x 'é'", redact("input: \"open\\\n\tat C:\\x 'é'"));
   }

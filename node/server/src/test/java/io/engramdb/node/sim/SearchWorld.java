@@ -33,6 +33,7 @@ import io.engramdb.node.search.model.Selection;
 import io.engramdb.node.search.schema.SchemaParser;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.txlog.sim.SimOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -196,7 +197,9 @@ final class SearchWorld implements AutoCloseable {
     Path directory = root.resolve(node.name());
     assertTrue(directory.toFile().isDirectory() || directory.toFile().mkdir());
     indexes.put(
-        node, new ShardIndexes(node.shard(), new Loop(node.scheduler()), directory, new Disk()));
+        node,
+        new ShardIndexes(
+            node.shard(), new Loop(node.scheduler()), directory, new Disk(), () -> KeyRing.EMPTY));
   }
 
   /** Restarts a node, which learns the definition while it loads. */

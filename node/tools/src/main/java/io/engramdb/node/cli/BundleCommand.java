@@ -98,6 +98,12 @@ final class BundleCommand implements Runnable {
   @Nullable String snapshotStore;
 
   @Option(
+      names = "--data-key-file",
+      paramLabel = "FILE",
+      description = "encrypt the hosts' data with the keys in FILE, which the bundles then carry")
+  @Nullable Path dataKeyFile;
+
+  @Option(
       names = "--set",
       paramLabel = "NAME=VALUE",
       description = "any other directive; repeatable")
@@ -125,7 +131,8 @@ final class BundleCommand implements Runnable {
       print(
           directory,
           directory.write(
-              new BundleDirectory.Request(hosts, replacements, this::apply, password, clusterId),
+              new BundleDirectory.Request(
+                  hosts, replacements, this::apply, password, clusterId, dataKeyFile),
               Instant.now()));
     } catch (AdminException e) {
       throw e.reason() == Reason.INVALID_ARGUMENT

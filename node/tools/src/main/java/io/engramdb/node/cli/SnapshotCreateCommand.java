@@ -31,7 +31,8 @@ final class SnapshotCreateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    StoreUrl store = SnapshotOptions.url(options.spec, options.store);
+    StoreUrl given = SnapshotOptions.url(options.spec, options.store);
+    StoreUrl store = remote.isRemote() ? given : directory.cluster(output).backupTarget(given);
     try (ClusterAccess cluster = remote.open(directory, output)) {
       for (ClusterBackup.Stored each :
           new ClusterBackup(cluster, remote.timeout(waitSeconds), output).run(store)) {

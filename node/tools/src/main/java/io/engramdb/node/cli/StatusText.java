@@ -129,6 +129,8 @@ final class StatusText {
         + "\nLast verified backup: "
         + (age == null ? "none known" : format(Duration.ofSeconds(age)) + " ago")
         + featureVersion(status)
+        + "\nEncryption at rest: "
+        + status.encryption().text()
         + optionalLine("Endpoints: ", status.endpoints())
         + optionalLine("Sentinels: ", status.sentinels())
         + optionalLine("Catalog conflicts: ", status.catalogConflicts())

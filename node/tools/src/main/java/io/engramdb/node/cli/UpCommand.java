@@ -2,6 +2,7 @@ package io.engramdb.node.cli;
 
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.orchestration.ClusterReport;
+import io.engramdb.node.orchestration.EncryptionProgress;
 import io.engramdb.node.orchestration.Poll;
 import io.engramdb.node.orchestration.local.ClusterDirectory;
 import io.engramdb.node.orchestration.local.ClusterSettings;
@@ -119,16 +120,20 @@ final class UpCommand implements Callable<Integer> {
               + " already; --from-rdb and --restore are for a new one, in another --dir");
     }
     options.requireAgreement(directory.open(), cluster.settings());
+    ClusterSettings desired = options.withChangeable(cluster.settings());
+    boolean changed = !desired.equals(cluster.settings());
+    if (changed) {
+      // A refused change must not leave new shards behind.
+      cluster.plan(desired);
+    }
     if (options.shards != null && options.shards > cluster.settings().shards()) {
       cluster.addEmptyShards(options.shards);
       output.progress("new shards have no slots yet: engram rebalance gives them their part");
     }
-    ClusterSettings desired = options.withOptionalPorts(cluster.settings());
-    if (desired.equals(cluster.settings())) {
-      return false;
+    if (changed) {
+      cluster.update(options.withChangeable(cluster.settings()));
     }
-    cluster.update(desired);
-    return true;
+    return changed;
   }
 
   private void start(LocalCluster cluster, boolean changed) {
@@ -140,6 +145,14 @@ final class UpCommand implements Callable<Integer> {
       report = ClusterReport.of(cluster.access().observe());
     } else if (started.names().isEmpty()) {
       output.progress("every member runs already");
+    }
+    if (options.dataKeyFile != null) {
+      EncryptionProgress encryption =
+          Poll.value(
+              limit,
+              () -> cluster.status().encryption(),
+              progress -> progress.state() == EncryptionProgress.State.ON);
+      output.progress("Encryption at rest: " + encryption.text());
     }
     if (cluster.operation() != null && !supervise) {
       output.progress("an operation is unfinished; to resume it: engram " + cluster.operation());

@@ -159,6 +159,16 @@ final class UpOptions {
   @Nullable Long flashBytes;
 
   @Option(
+      names = "--data-key-file",
+      paramLabel = "FILE",
+      description = {
+        "encrypt the members' files, and a file: store, with the key in FILE; make one with:"
+            + " openssl rand -hex 32",
+        "FILE is not copied and must stay. An existing cluster is encrypted while it serves"
+      })
+  @Nullable Path dataKeyFile;
+
+  @Option(
       names = "--snapshot-store",
       paramLabel = "URL",
       description = {
@@ -225,7 +235,7 @@ final class UpOptions {
     Optional.ofNullable(flashBytes).ifPresent(builder::flashBytes);
 
     try {
-      return withOptionalPorts(builder.directives(allDirectives()).build());
+      return withChangeable(builder.directives(allDirectives()).build());
     } catch (AdminException wrong) {
       throw usage(wrong.getMessage());
     } catch (IllegalArgumentException wrong) {
@@ -245,11 +255,13 @@ final class UpOptions {
   }
 
   /** Applies the options that may differ from those of an existing cluster. */
-  ClusterSettings withOptionalPorts(ClusterSettings settings) {
-    if (endpointPort == null && sentinelPort == null) {
+  ClusterSettings withChangeable(ClusterSettings settings) {
+    if (endpointPort == null && sentinelPort == null && dataKeyFile == null) {
       return settings;
     }
-    return settings.toBuilder()
+    SettingsBuilder builder = settings.toBuilder();
+    Optional.ofNullable(dataKeyFile).map(Path::normalize).ifPresent(builder::dataKeyFile);
+    return builder
         .endpointPort(Objects.requireNonNullElse(endpointPort, settings.endpointPort()))
         .sentinelPort(Objects.requireNonNullElse(sentinelPort, settings.sentinelPort()))
         .build();

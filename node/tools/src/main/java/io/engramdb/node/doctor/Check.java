@@ -12,6 +12,7 @@ public enum Check {
   AUTHENTICATION,
   TLS,
   CERTIFICATES,
+  ENCRYPTION,
   DEBUG,
   BACKUPS,
   ARCHIVE,
@@ -36,6 +37,7 @@ public enum Check {
       case AUTHENTICATION -> observation.eachServer(SecurityRules::authentication);
       case TLS -> observation.eachMember(SecurityRules::tls);
       case CERTIFICATES -> observation.eachMember(SecurityRules::certificates);
+      case ENCRYPTION -> EncryptionRules.check(observation);
       case DEBUG -> observation.eachServer(SecurityRules::debug);
       case BACKUPS ->
           Stream.concat(

@@ -29,7 +29,8 @@ public record ClusterStatus(
     List<String> endpoints,
     List<String> sentinels,
     @Nullable Long featureVersion,
-    List<String> featureVersionHeldBy) {
+    List<String> featureVersionHeldBy,
+    EncryptionProgress encryption) {
 
   public static ClusterStatus of(ObservedCluster cluster, Instant now) {
     ClusterReport report = ClusterReport.of(cluster);
@@ -56,7 +57,8 @@ public record ClusterStatus(
         List.of(),
         List.of(),
         features.version(),
-        features.heldBy());
+        features.heldBy(),
+        EncryptionProgress.of(cluster));
   }
 
   /** Adds what the provisioner knows. */
@@ -73,7 +75,8 @@ public record ClusterStatus(
         endpoints,
         sentinels,
         featureVersion,
-        featureVersionHeldBy);
+        featureVersionHeldBy,
+        encryption);
   }
 
   private static int tolerance(ClusterReport.Shard shard) {

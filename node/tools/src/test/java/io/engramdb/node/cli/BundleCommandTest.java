@@ -85,12 +85,40 @@ class BundleCommandTest {
   }
 
   @Test
+  void theDataKeyReachesEveryHostAndIsNeverLost(@TempDir Path keys) throws Exception {
+    Path key = keys.resolve("key");
+    refuse(HOSTS + "--data-key-file " + key, "there is no key file");
+    assertFalse(Files.exists(root));
+    String first = "a".repeat(64) + "\n";
+    Files.writeString(key, first);
+    succeed(HOSTS + "--shards 2 --data-key-file " + key);
+    succeed("--replace db3=db4");
+    Path carried = root.resolve("db4/data.key");
+    assertEquals(first, Files.readString(carried));
+    assertEquals(
+        "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(carried)));
+    assertEquals(carried.toString(), values("db4", "data-key-file").getLast());
+
+    String second = "b".repeat(64) + "\n";
+    Files.writeString(key, second);
+    refuse("--data-key-file " + key, "holds none of the keys");
+    refuse("--set data-key-file=/etc/key", "excludes");
+    Files.writeString(key, second + first);
+    succeed("--data-key-file " + key);
+    assertEquals(second + first, Files.readString(carried));
+    Files.delete(root.resolve("data.key"));
+    refuse("", "is missing");
+  }
+
+  @Test
   void renewalExtendsAnAuthorityThatWouldExpireFirst() throws IOException {
     succeed(HOSTS);
     String key = Files.readString(root.resolve("ca.key"));
     Instant later = Instant.now().plus(Duration.ofDays(9 * 365));
     new BundleDirectory(root)
-        .write(new BundleDirectory.Request(List.of(), Map.of(), same -> same, null, null), later);
+        .write(
+            new BundleDirectory.Request(List.of(), Map.of(), same -> same, null, null, null),
+            later);
     for (String file : List.of("ca.crt", "db1/ca.crt", "db3/node.crt")) {
       assertTrue(
           CertificateAuthority.expiry(Files.readString(root.resolve(file)))

@@ -50,6 +50,18 @@ class DoctorTest {
   }
 
   @Test
+  void encryption() {
+    expect(Check.ENCRYPTION, FAIL, MemberStatus.Builder::clearEncryption);
+    expect(Check.ENCRYPTION, FAIL, status -> status.getEncryptionBuilder().addMissingKeys("k"));
+    expect(Check.ENCRYPTION, WARN, status -> status.getEncryptionBuilder().setState("pending"));
+    expect(Check.ENCRYPTION, WARN, status -> status.getEncryptionBuilder().setState("rotating"));
+    List<ObservedMember> members = healthy();
+    members.set(0, member("a", MemberRole.DATA, MemberStatus.Builder::clearEncryption));
+    members.set(1, member("b", MemberRole.DATA, MemberStatus.Builder::clearEncryption));
+    assertEquals(Map.of(Check.ENCRYPTION, Outcome.SKIPPED), problems(members));
+  }
+
+  @Test
   void backups() {
     expectOfFacts(Check.BACKUPS, WARN, facts -> facts.setDailyBackupEnabled(false));
     expectOfFacts(Check.BACKUPS, WARN, facts -> facts.setDailyBackupFailing(true));
@@ -185,6 +197,7 @@ class DoctorTest {
         .setLogTls(true)
         .setCertificateExpiryUnixMs(NOW + 1000 * HOUR);
     if (role == MemberRole.DATA) {
+      status.getEncryptionBuilder().setActiveKey("k").setState("on");
       status
           .setHeapBytes(200)
           .setMaxMemoryBytes(100)

@@ -322,6 +322,7 @@ class LayeringTest {
           Map.entry(
               "node.search.live",
               List.of(
+                  "snapshot.objects.sealed",
                   "node.checkpoint",
                   "node.command",
                   "node.engine",
@@ -403,10 +404,16 @@ class LayeringTest {
                   "txlog.voter")),
           Map.entry(
               "node.orchestration.setup",
-              List.of("node.admin", "node.admin.v1", "node.config", "snapshot.objects")),
+              List.of(
+                  "node.admin",
+                  "node.admin.v1",
+                  "node.config",
+                  "snapshot.objects",
+                  "snapshot.objects.sealed")),
           Map.entry(
               "node.orchestration.hosts",
               List.of(
+                  "snapshot.objects.sealed",
                   "node.admin",
                   "node.admin.v1",
                   "node.config",
@@ -417,6 +424,7 @@ class LayeringTest {
           Map.entry(
               "node.orchestration.local",
               List.of(
+                  "snapshot.objects.sealed",
                   "node.admin",
                   "node.admin.v1",
                   "node.restore",
@@ -523,7 +531,7 @@ class LayeringTest {
           Map.entry(
               "node.orchestration",
               List.of("com.google.protobuf.", "com.fasterxml.jackson.annotation.")),
-          Map.entry("node.doctor", List.of("com.fasterxml.jackson.annotation.")),
+          Map.entry("node.doctor", with(PROTOBUF, "com.fasterxml.jackson.annotation.")),
           Map.entry("node.orchestration.local", List.of("com.fasterxml.jackson.")),
           Map.entry("node.orchestration.hosts", List.of("com.fasterxml.jackson.")),
           Map.entry("node.orchestration.setup", List.of("org.bouncycastle.")),

@@ -2,6 +2,9 @@ package io.engramdb.node.search.live;
 
 import io.engramdb.node.checkpoint.DiskSpace;
 import io.engramdb.node.search.index.Index;
+import io.engramdb.snapshot.objects.sealed.FileCipher;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
+import io.engramdb.snapshot.objects.sealed.SealKey;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -10,11 +13,14 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
@@ -23,10 +29,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The saved vector graphs of a member: one file per index, which ends with its checksum. A missing,
- * outdated or damaged file costs only time, so nothing is synced. Index thread, except where noted.
+ * outdated or damaged file costs only time, so nothing is synced. With a data key, the files are
+ * encrypted. Index thread, except where noted.
  */
 final class GraphFiles {
   private static final Logger LOG = LoggerFactory.getLogger(GraphFiles.class);
+  private static final String TEMPORARY = "saving.tmp";
   private static final int BUFFER_BYTES = 64 << 10;
 
   /** The disk is measured once per this many bytes. */
@@ -34,9 +42,11 @@ final class GraphFiles {
 
   private final Path directory;
   private final DiskSpace disk;
+  private final Supplier<KeyRing> keys;
   private volatile long snapshotBytes;
 
-  GraphFiles(Path directory, DiskSpace disk) {
+  GraphFiles(Path directory, DiskSpace disk, Supplier<KeyRing> keys) {
+    this.keys = keys;
     this.directory = directory;
     this.disk = disk;
   }
@@ -67,21 +77,60 @@ final class GraphFiles {
           directory,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
-    Path temporary = directory.resolve("saving.tmp");
-    try {
-      CRC32C checksum = new CRC32C();
-      try (OutputStream file = new GuardedOutput(Files.newOutputStream(temporary));
+    replace(
+        fileOf(index.definition().id()),
+        file -> {
+          CRC32C checksum = new CRC32C();
           DataOutputStream out =
               new DataOutputStream(
-                  new BufferedOutputStream(
-                      new CheckedOutputStream(file, checksum), BUFFER_BYTES))) {
-        index.saveGraphs(out, pause);
-        out.flush();
-        out.writeInt((int) checksum.getValue());
+                  new BufferedOutputStream(new CheckedOutputStream(file, checksum), BUFFER_BYTES));
+          index.saveGraphs(out, pause);
+          out.flush();
+          out.writeInt((int) checksum.getValue());
+          out.flush();
+        });
+  }
+
+  private interface Content {
+    void writeTo(OutputStream file) throws IOException;
+  }
+
+  private void replace(Path target, Content content) throws IOException {
+    Path temporary = directory.resolve(TEMPORARY);
+    try {
+      try (OutputStream raw = new GuardedOutput(Files.newOutputStream(temporary));
+          OutputStream file = FileCipher.encrypt(raw, keys.get().first())) {
+        content.writeTo(file);
       }
-      Files.move(temporary, fileOf(index.definition().id()), StandardCopyOption.ATOMIC_MOVE);
+      Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
     } finally {
       Files.deleteIfExists(temporary);
+    }
+  }
+
+  /** The id of the key for new files; empty without one. Any thread. */
+  OptionalLong keyId() {
+    SealKey key = keys.get().first();
+    return key == null ? OptionalLong.empty() : OptionalLong.of(key.id());
+  }
+
+  /** Rewrites the files that are plain or have an older key, and deletes those that it cannot. */
+  void encryptAll() {
+    if (keyId().isEmpty()) {
+      return;
+    }
+    delete(directory.resolve(TEMPORARY));
+    for (Path file : list()) {
+      try {
+        if (!FileCipher.keyId(file).equals(keyId())) {
+          try (DataInputStream in = open(file)) {
+            replace(file, in::transferTo);
+          }
+        }
+      } catch (IOException e) {
+        LOG.warn("Deleting {}, which cannot get the current data key: {}", file, e.toString());
+        delete(file);
+      }
     }
   }
 
@@ -100,11 +149,15 @@ final class GraphFiles {
     }
   }
 
-  private static void verify(Path file) throws IOException {
+  private void verify(Path file) throws IOException {
     CRC32C checksum = new CRC32C();
     byte[] buffer = new byte[BUFFER_BYTES];
+    long sizeBytes;
+    try (SeekableByteChannel plain = FileCipher.open(file, keys.get())) {
+      sizeBytes = plain.size();
+    }
     try (DataInputStream in = open(file)) {
-      for (long left = Files.size(file) - Integer.BYTES; left > 0; left -= buffer.length) {
+      for (long left = sizeBytes - Integer.BYTES; left > 0; left -= buffer.length) {
         int length = (int) Math.min(left, buffer.length);
         in.readFully(buffer, 0, length);
         checksum.update(buffer, 0, length);
@@ -115,8 +168,9 @@ final class GraphFiles {
     }
   }
 
-  private static DataInputStream open(Path file) throws IOException {
-    return new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES));
+  private DataInputStream open(Path file) throws IOException {
+    return new DataInputStream(
+        new BufferedInputStream(FileCipher.openStream(file, keys.get()), BUFFER_BYTES));
   }
 
   void delete(long id) {
@@ -134,13 +188,18 @@ final class GraphFiles {
   /** Deletes all files but those of these indexes. */
   void retainOnly(List<Long> ids) {
     List<Path> kept = ids.stream().map(this::fileOf).toList();
+    list().stream().filter(file -> !kept.contains(file)).forEach(GraphFiles::delete);
+  }
+
+  private List<Path> list() {
     if (exist()) {
       try (Stream<Path> files = Files.list(directory)) {
-        files.filter(file -> !kept.contains(file)).forEach(GraphFiles::delete);
+        return files.toList();
       } catch (IOException | UncheckedIOException e) {
         LOG.warn("Cannot list {}: {}", directory, e.toString());
       }
     }
+    return List.of();
   }
 
   /** Fails before the file takes space that the log or a snapshot needs. */

@@ -61,6 +61,11 @@ final class IndexThread {
     execute(() -> files.retainOnly(ids));
   }
 
+  /** Brings all files under the current data key. */
+  void encryptGraphs() {
+    execute(files::encryptAll);
+  }
+
   /** Deletes all files; they are written again when the disk has room. */
   void freeDisk() {
     execute(

@@ -13,15 +13,18 @@ import io.engramdb.node.search.model.QueryMemory;
 import io.engramdb.node.search.model.SearchJob;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,14 +63,23 @@ public final class ShardIndexes {
   private boolean builds = true;
   private boolean ticking;
   private boolean diskWasLow;
+  private OptionalLong graphKey;
 
   /** Whether the directory may hold the graphs of indexes that were dropped before the start. */
   private boolean mayHaveOrphans;
 
   /** Connects to a shard that has not started. Graphs are saved below the member's directory. */
-  public ShardIndexes(Shard shard, ShardScheduler scheduler, Path directory, DiskSpace disk) {
+  public ShardIndexes(
+      Shard shard,
+      ShardScheduler scheduler,
+      Path directory,
+      DiskSpace disk,
+      Supplier<KeyRing> keys) {
     this.shard = shard;
-    GraphFiles files = new GraphFiles(directory.resolve(GRAPH_DIRECTORY), disk);
+    GraphFiles files = new GraphFiles(directory.resolve(GRAPH_DIRECTORY), disk, keys);
+    graphKey = files.keyId();
+    // Before the member serves, so that it cannot report encryption while a graph is still plain.
+    files.encryptAll();
     context =
         new LiveContext(
             shard,
@@ -85,7 +97,8 @@ public final class ShardIndexes {
   /** Creates the indexes of a server's shard. A snapshotter builds none. */
   public static ShardIndexes install(ServerFeature.Host host) {
     ShardIndexes indexes =
-        new ShardIndexes(host.shard(), host.scheduler(), host.directory(), host.disk());
+        new ShardIndexes(
+            host.shard(), host.scheduler(), host.directory(), host.disk(), () -> KeyRing.EMPTY);
     indexes.builds = !host.isSnapshotter();
     host.onStop(indexes::stop);
     return indexes;
@@ -290,6 +303,11 @@ public final class ShardIndexes {
       thread.freeDisk();
     }
     diskWasLow = shard.limits().logDiskLow;
+    OptionalLong key = thread.files.keyId();
+    if (!key.equals(graphKey)) {
+      graphKey = key;
+      thread.encryptGraphs();
+    }
     if (mayHaveOrphans && shard.state().showsData()) {
       mayHaveOrphans = false;
       thread.retainGraphs(indexes.values().stream().map(index -> index.definition.id()).toList());

@@ -8,6 +8,7 @@ import io.engramdb.node.config.MemberSetting.HostPort;
 import io.engramdb.node.orchestration.local.ClusterFile;
 import io.engramdb.node.orchestration.local.HeapSize;
 import io.engramdb.node.orchestration.setup.CertificateAuthority;
+import io.engramdb.node.orchestration.setup.DataKeyRules;
 import io.engramdb.node.orchestration.setup.MemberDirectives;
 import io.engramdb.snapshot.objects.StoreUrl;
 import java.nio.file.Path;
@@ -27,11 +28,13 @@ final class BundleConfig {
   private final HostCluster cluster;
   private final BundleSettings settings;
   private final String password;
+  private final boolean carriesDataKey;
   private final List<List<MemberSetting>> seats;
 
-  BundleConfig(HostCluster cluster, String password) {
+  BundleConfig(HostCluster cluster, String password, boolean carriesDataKey) {
     this.cluster = cluster;
     this.password = password;
+    this.carriesDataKey = carriesDataKey;
     settings = cluster.settings();
     seats = IntStream.range(0, settings.shards()).mapToObj(cluster::seats).toList();
   }
@@ -42,7 +45,7 @@ final class BundleConfig {
     StringBuilder hostFile = new StringBuilder("shards " + host.shards().size() + "\n");
     for (int shard : host.shards()) {
       String name = ClusterFile.shardName(shard) + ".conf";
-      files.put(bundle.directory().resolve(name), member(host, shard));
+      files.put(bundle.directory().resolve(name), member(host, shard, bundle));
       hostFile.append("member ").append(name).append('\n');
     }
     long heapMb = (HeapSize.bytes(settings.heap()) >> 20) * host.shards().size();
@@ -51,7 +54,7 @@ final class BundleConfig {
     return files;
   }
 
-  private String member(Host host, int shard) {
+  private String member(Host host, int shard, BundleFiles bundle) {
     String name = ClusterFile.shardName(shard);
     MemberDirectives lines =
         new MemberDirectives(
@@ -76,6 +79,9 @@ final class BundleConfig {
           .set("primary-spreading", "yes");
     }
     Map<String, String> overrides = new TreeMap<>(settings.directives());
+    if (carriesDataKey) {
+      overrides.put(DataKeyRules.DIRECTIVE, bundle.dataKey().getFileName().toString());
+    }
     if (!cluster.isUnnumbered(shard)) {
       overrides.computeIfPresent("snapshot-store", (_, store) -> StoreUrl.within(store, name));
     }

@@ -40,7 +40,8 @@ public record BundleDirectory(Path root) {
       Map<String, String> replacements,
       UnaryOperator<BundleSettings> settings,
       @Nullable String password,
-      @Nullable String clusterId) {}
+      @Nullable String clusterId,
+      @Nullable Path dataKeyFile) {}
 
   public Path authority() {
     return CertificateMaker.authorityFile(root);
@@ -78,7 +79,9 @@ public record BundleDirectory(Path root) {
         ClusterDirectory.writePrivate(
             planFile(),
             new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(cluster) + "\n");
-        writeBundles(cluster, password(request), now);
+        BundleKey key = new BundleKey(root, request.dataKeyFile());
+        key.keep();
+        writeBundles(cluster, password(request), key, now);
         return cluster;
       }
     } catch (IOException e) {
@@ -100,6 +103,12 @@ public record BundleDirectory(Path root) {
         request.settings().apply(stored.map(HostCluster::settings).orElse(BundleSettings.DEFAULT));
     SettingRules.login(
         settings.user(), Objects.requireNonNullElseGet(request.password(), RandomIds::secret));
+    new BundleKey(root, request.dataKeyFile())
+        .check(
+            settings,
+            stored.map(HostCluster::hosts).orElse(List.of()).stream()
+                .map(host -> new BundleFiles(bundle(host)))
+                .toList());
     String id = request.clusterId();
     HostCluster cluster =
         stored.orElseGet(() -> HostCluster.create(id == null ? RandomIds.id() : id, settings));
@@ -142,10 +151,11 @@ public record BundleDirectory(Path root) {
     return password;
   }
 
-  private void writeBundles(HostCluster cluster, String password, Instant now) throws IOException {
+  private void writeBundles(HostCluster cluster, String password, BundleKey key, Instant now)
+      throws IOException {
     CertificateMaker certificates = new CertificateMaker(root, now);
     CertificateAuthority authority = certificates.authority();
-    BundleConfig config = new BundleConfig(cluster, password);
+    BundleConfig config = new BundleConfig(cluster, password, key.exists());
     for (Host host : cluster.hosts()) {
       CertificateAuthority.Pem pem = authority.issue("Engram host", List.of(host.address()), now);
       if (CertificateAuthority.expiry(pem.certificate())
@@ -157,6 +167,7 @@ public record BundleDirectory(Path root) {
       ClusterDirectory.writePrivate(bundle.authority(), authority.pem().certificate());
       ClusterDirectory.writePrivate(bundle.key(), pem.key());
       ClusterDirectory.writePrivate(bundle.certificate(), pem.certificate());
+      key.addTo(bundle);
       for (Map.Entry<Path, String> file : config.files(host, bundle).entrySet()) {
         ClusterDirectory.writePrivate(file.getKey(), file.getValue());
       }

@@ -8,6 +8,8 @@ import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.orchestration.local.HeapSize;
 import io.engramdb.node.orchestration.setup.CertificateAuthority;
+import io.engramdb.node.orchestration.setup.DataKeyRules;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -42,6 +44,12 @@ final class InstallCheck {
         "the bundle needs a heap of %d MB, but this machine has %d MB; lower engram bundle --heap"
             .formatted(heap >> 20, memory >> 20));
     require(Files.notExists(data.resolve("log")), data + " holds a member that was set up by hand");
+    for (Configuration member : members) {
+      String key = member.text(DataKeyRules.DIRECTIVE);
+      DataKeyRules.requireOpens(
+          Path.of(member.text("dir")),
+          key.isEmpty() ? KeyRing.EMPTY : DataKeyRules.read(Path.of(key)));
+    }
     if (Files.exists(installed.hostFile())) {
       for (Configuration old : installed.load(data)) {
         require(

@@ -8,6 +8,7 @@ import io.engramdb.node.admin.v1.MemberInfo;
 import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.orchestration.EncryptionProgress;
 import io.engramdb.node.orchestration.ObservedCluster;
 import io.engramdb.node.orchestration.ObservedMember;
 import io.engramdb.node.orchestration.ObservedShard;
@@ -130,7 +131,8 @@ final class ClusterProbe {
         RespClient.connect(directory.address(member, cluster.settings()), TIMEOUT_MS)) {
       Map<String, String> facts =
           RespClient.infoFields(
-              client.call("INFO", "raft", "persistence", "memory", "catalog", "flash"));
+              client.call(
+                  "INFO", "raft", "persistence", "memory", "catalog", "flash", "encryption"));
       String state = facts.getOrDefault("raft_state", "unknown");
       status
           .setState(state)
@@ -147,6 +149,7 @@ final class ClusterProbe {
           .setUsedMemoryBytes(number(facts, "used_memory"))
           .setSupportedFeatureVersion(number(facts, "feature_version_supported"))
           .setCatalog(catalog(facts));
+      EncryptionProgress.parse(facts).ifPresent(status::setEncryption);
       if (facts.containsKey("flash_size")) {
         status
             .getFlashBuilder()

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.orchestration.Placement;
 import io.engramdb.node.orchestration.Placement.Position;
+import io.engramdb.node.orchestration.setup.DataKeyRules;
 import io.engramdb.snapshot.objects.StoreUrl;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -119,8 +121,21 @@ public record ClusterSettings(
     return positions;
   }
 
-  @Nullable StoreUrl store() {
+  /** The key file of the data nodes; null without encryption at rest. */
+  public @Nullable Path dataKeyFile() {
+    String file = directives.get(DataKeyRules.DIRECTIVE);
+    return file == null ? null : Path.of(file);
+  }
+
+  /** The snapshot store as tools open it. Members add the data key themselves. */
+  public @Nullable String storeUrl() {
     String url = directives.get(SNAPSHOT_STORE);
+    Path key = dataKeyFile();
+    return url == null || key == null ? url : DataKeyRules.encrypting(url, key);
+  }
+
+  @Nullable StoreUrl store() {
+    String url = storeUrl();
     return url == null ? null : StoreUrl.parse(url);
   }
 

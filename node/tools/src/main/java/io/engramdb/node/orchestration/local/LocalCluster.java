@@ -134,6 +134,7 @@ public final class LocalCluster {
     SettingsCheck.creation(settings);
     files.requireUsable();
     ClusterFile cluster = ClusterPlan.create(settings);
+    new ClusterKeys(files, cluster).requireUsable();
     Ports.requireFree(cluster, cluster.members(), List.of());
     try {
       DurableDirectories.create(files.root());
@@ -158,7 +159,7 @@ public final class LocalCluster {
 
   /** Starts the stopped members and waits until the cluster serves. */
   public Started start(Duration limit) {
-    try (DirectoryLock _ = lock()) {
+    try (DirectoryLock _ = lockToStart()) {
       return startMembers(limit);
     }
   }
@@ -214,7 +215,7 @@ public final class LocalCluster {
 
   /** Records shards without slots, up to this number. {@link #start} starts them. */
   public void addEmptyShards(int total) {
-    try (DirectoryLock _ = lock()) {
+    try (DirectoryLock _ = lockToStart()) {
       requireNoScaling();
       ClusterSettings desired = settings().toBuilder().shards(total).build();
       SettingsCheck.change(settings(), desired);
@@ -239,7 +240,7 @@ public final class LocalCluster {
 
   /** Stores the request for a rolling restart, like {@link #update}. */
   public void requestRestart() {
-    try (DirectoryLock _ = lock()) {
+    try (DirectoryLock _ = lockToStart()) {
       processes().requireNoNewerRelease();
       files.write(files.operation().upgrading().scaling(false));
       files.write(files.read().withRestart());
@@ -248,7 +249,7 @@ public final class LocalCluster {
 
   /** Heals the cluster and completes the stored operation. Returns the steps that it took. */
   public List<Step> reconcile(Duration stepLimit) {
-    try (DirectoryLock _ = lock()) {
+    try (DirectoryLock _ = lockToStart()) {
       if (!files.operation().equals(Operation.NONE)) {
         processes().requireNoNewerRelease();
       }
@@ -267,7 +268,7 @@ public final class LocalCluster {
 
   /** Restarts the processes of other builds, then waits for the new feature version. */
   public List<Step> upgrade(Duration stepLimit) {
-    try (DirectoryLock _ = lock()) {
+    try (DirectoryLock _ = lockToStart()) {
       processes().requireNoNewerRelease();
       files.write(files.operation().upgrading());
       return runOperation(stepLimit);
@@ -337,7 +338,7 @@ public final class LocalCluster {
 
   /** Replaces a member that has lost its disk, or any voter if forced. Returns the successor. */
   public String replace(String member, boolean force, Duration limit) {
-    try (DirectoryLock _ = lock()) {
+    try (DirectoryLock _ = lockToStart()) {
       String successor = new ManualReplacement(files, files.read(), progress).begin(member, force);
       startMembers(limit);
       return successor;
@@ -348,10 +349,15 @@ public final class LocalCluster {
     return Failover.run(access, shard, target, limit);
   }
 
+  /** Adds the data key to a store that is the cluster's own or lies in its directory. */
+  public StoreUrl backupTarget(StoreUrl store) {
+    return keys().forBackup(store);
+  }
+
   /** Publishes one snapshot per shard. */
   public List<StoredSnapshot> backup(StoreUrl store, Duration limit) {
     return new ClusterBackup(access, limit, progress)
-        .run(store).stream().map(ClusterBackup.Stored::snapshot).toList();
+        .run(backupTarget(store)).stream().map(ClusterBackup.Stored::snapshot).toList();
   }
 
   /** Archives every write that was acknowledged before the call. */
@@ -371,7 +377,7 @@ public final class LocalCluster {
       @Nullable StoreUrl store, Duration snapshotLimit, Duration limit) {
     try (DirectoryLock _ = lock()) {
       return new ClusterStop(files, files.read(), progress)
-          .withSnapshot(store, snapshotLimit, limit);
+          .withSnapshot(store == null ? null : backupTarget(store), snapshotLimit, limit);
     }
   }
 
@@ -380,6 +386,16 @@ public final class LocalCluster {
       throw new AdminException(
           Reason.FAILED_PRECONDITION, "a scaling is unfinished; complete it first: engram scale");
     }
+  }
+
+  private ClusterKeys keys() {
+    return new ClusterKeys(files, files.read());
+  }
+
+  /** For commands that start members. */
+  private DirectoryLock lockToStart() {
+    keys().requireUsable();
+    return lock();
   }
 
   private DirectoryLock lock() {

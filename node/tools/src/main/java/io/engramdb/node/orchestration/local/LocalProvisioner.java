@@ -120,6 +120,7 @@ record LocalProvisioner(ClusterDirectory files, Progress progress) implements Pr
   @Override
   public void restart(String node) {
     ClusterFile cluster = files.read();
+    new ClusterKeys(files, cluster).requireOpens(cluster.membersIn(node));
     processes(cluster).stopProcess(cluster.membersIn(node).getFirst());
     processes(cluster).start(cluster.membersIn(node));
   }

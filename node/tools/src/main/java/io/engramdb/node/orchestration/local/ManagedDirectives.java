@@ -19,6 +19,7 @@ public final class ManagedDirectives {
           "cluster-enabled",
           "databases",
           "flash-size",
+          "data-key-file",
           "snapshot-store" ->
           "use --" + name;
       case "bind" -> "use --host";

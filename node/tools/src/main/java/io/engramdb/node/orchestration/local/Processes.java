@@ -175,6 +175,12 @@ record Processes(ClusterDirectory files, ClusterFile cluster, Progress progress)
     String buildFlag = BUILD_FLAG + Launcher.build();
     String releaseFlag = Launcher.release().flag();
     for (ClusterMember member : members) {
+      List<String> jvmFlags =
+          new ArrayList<>(List.of(buildFlag, releaseFlag, settingsFlag(member)));
+      if (cluster.settings().dataKeyFile() != null) {
+        // The JVM's crash report shows memory. Its summary still goes to the member's log.
+        jvmFlags.add("-XX:ErrorFile=/dev/null");
+      }
       if (member.sharesProcess()) {
         writeHostFile(member, cluster.membersIn(member.process()));
       }
@@ -186,7 +192,7 @@ record Processes(ClusterDirectory files, ClusterFile cluster, Progress progress)
                       process(member)
                           .start(
                               (heapBytes(member) >> 20) + "m",
-                              List.of(buildFlag, releaseFlag, settingsFlag(member)),
+                              jvmFlags,
                               member.sharesProcess() ? List.of() : logFlags(member)));
       progress.message(
           "%-8s zone %s  %s:%d  %-9s starting, process %d"

@@ -1,5 +1,7 @@
 package io.engramdb.node.orchestration.local;
 
+import io.engramdb.node.orchestration.setup.DataKeyRules;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,7 @@ public final class SettingsBuilder {
   private @Nullable String heap;
   private Map<String, String> directives = Map.of();
   private @Nullable Long flashBytes;
+  private @Nullable Path dataKeyFile;
   private boolean snapshotter;
   private int shardsPerNode = 1;
   private List<String> zones = ClusterSettings.DEFAULT_ZONES;
@@ -104,6 +107,12 @@ public final class SettingsBuilder {
     return this;
   }
 
+  /** Sets the key file of the data nodes, whatever the directives say. */
+  public SettingsBuilder dataKeyFile(Path value) {
+    dataKeyFile = value.toAbsolutePath();
+    return this;
+  }
+
   public SettingsBuilder snapshotter(boolean value) {
     snapshotter = value;
     return this;
@@ -152,6 +161,9 @@ public final class SettingsBuilder {
       if (flashBytes != 0) {
         all.put(ClusterSettings.FLASH_SIZE, flashBytes.toString());
       }
+    }
+    if (dataKeyFile != null) {
+      all.put(DataKeyRules.DIRECTIVE, dataKeyFile.toString());
     }
     return all;
   }

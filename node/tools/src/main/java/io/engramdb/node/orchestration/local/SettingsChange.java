@@ -31,6 +31,7 @@ record SettingsChange(
     }
     processes.requireNoNewerRelease();
     ClusterFile after = before.withSettings(desired);
+    new ClusterKeys(files, after).requireUsable();
     requireFreePorts(before, after);
     DataCapacity capacity = MemberConfig.capacity(desired);
     boolean losesFlash = desired.flashBytes() < before.settings().flashBytes();

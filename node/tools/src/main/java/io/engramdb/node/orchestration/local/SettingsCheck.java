@@ -7,6 +7,7 @@ import static io.engramdb.node.orchestration.setup.SettingRules.reserve;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.base.FlashSizing;
+import io.engramdb.node.orchestration.setup.DataKeyRules;
 import io.engramdb.node.orchestration.setup.SettingRules;
 import java.util.HashMap;
 import java.util.Locale;
@@ -42,6 +43,7 @@ public final class SettingsCheck {
         .forEach((name, value) -> directive(name.toLowerCase(Locale.ROOT), value, user != null));
     heap(settings.heap());
     flash(settings.directives());
+    settings.store();
   }
 
   private static void flash(Map<String, String> directives) {
@@ -70,6 +72,7 @@ public final class SettingsCheck {
     require(
         refusal == null
             || store
+            || name.equals(DataKeyRules.DIRECTIVE)
             || name.equals(ClusterSettings.DATABASES)
             || name.equals(ClusterSettings.FLASH_SIZE),
         "--set " + name + ": " + refusal);
@@ -110,6 +113,9 @@ public final class SettingsCheck {
   /** Refuses changes that a rolling restart cannot apply. */
   static void change(ClusterSettings from, ClusterSettings to) {
     combination(to);
+    require(
+        from.dataKeyFile() == null || to.dataKeyFile() != null,
+        "encryption at rest cannot be switched off");
     ClusterSettings allowed =
         from.toBuilder()
             .shards(to.shards())
