@@ -33,6 +33,7 @@ export interface Cluster extends Named {
   SubnetGroupName?: string;
   SecurityGroups?: { SecurityGroupId: string }[];
   KmsKeyId?: string;
+  DiskEncryption?: string;
   SnsTopicArn?: string;
   SnapshotRetentionLimit: number;
   SnapshotWindow: string;

@@ -22,7 +22,7 @@ export function BackupKeySelect({ blank, value }: { blank: string; value?: strin
       blank={blank}
       options={keys.map((key) => key.KeyId)}
       defaultValue={value?.split("/").at(-1)}
-      hint="Encrypts backups. Manage keys under Credentials."
+      hint="Encrypts backups, and a new cluster's disks. Manage keys under Credentials."
     />
   );
 }

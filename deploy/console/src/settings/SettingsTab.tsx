@@ -34,6 +34,7 @@ export function SettingsTab() {
             Retention: plural(cluster.SnapshotRetentionLimit, "day"),
             "Snapshot window (UTC)": cluster.SnapshotWindow,
             "Backup key": cluster.KmsKeyId,
+            "Disk encryption": cluster.DiskEncryption,
             "Maintenance window (UTC)": cluster.MaintenanceWindow,
             "Service updates": cluster.AutoMinorVersionUpgrade ? "Automatic" : "Manual",
             "Events go to": cluster.SnsTopicArn,

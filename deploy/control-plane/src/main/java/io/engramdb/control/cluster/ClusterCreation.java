@@ -149,7 +149,7 @@ public record ClusterCreation(
             found.tls(),
             null,
             null,
-            requireNonNullElse(found.backupStore(), stores.forCluster(name, null)),
+            requireNonNullElse(found.backupStore(), stores.forAdopted(name, found.dataKeyFile())),
             found.location());
     EngineVersion version = EngineVersion.resolve(null, null);
     Cluster.Options options =

@@ -52,6 +52,7 @@ final class ClusterController {
   private void configureNodes(Cluster cluster) throws IOException, InterruptedException {
     watcher.observe(cluster.name());
     policy.apply(cluster.name());
+    handle.encryption().observe();
   }
 
   /**
@@ -109,6 +110,7 @@ final class ClusterController {
                     .with(actual, current.options())
                     .settle(current.phase(), services.clock().instant()));
       }
+      handle.encryption().apply();
     }
   }
 
@@ -210,6 +212,8 @@ final class ClusterController {
       throws IOException, InterruptedException {
     try {
       driver.upgrade();
+      handle.observe();
+      handle.encryption().apply();
     } catch (AdminException e) {
       Failures.rethrowIfStopped();
       if (e.reason() != Reason.FAILED_PRECONDITION) {

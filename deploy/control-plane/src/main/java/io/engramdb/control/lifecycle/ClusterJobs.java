@@ -70,6 +70,11 @@ public final class ClusterJobs {
         CONTROL_INTERVAL,
         Cluster::isRunning,
         () -> cluster -> controller(cluster).applyPolicy(cluster));
+    schedule(
+        "encryption",
+        CONTROL_INTERVAL,
+        cluster -> cluster.isRunning() && cluster.site().kmsKeyId() != null,
+        () -> cluster -> services.handles().of(cluster).encryption().observe());
     schedule("service-updates", REVIEW_INTERVAL, Cluster::isIdle, () -> services.updates()::review);
     schedule(
         "daily-snapshots",

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.engramdb.control.api.ApiException;
 import io.engramdb.control.store.Named;
+import io.engramdb.snapshot.objects.StoreUrl;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -79,7 +81,13 @@ public record Cluster(
       @Nullable String subnetGroup,
       @Nullable String kmsKeyId,
       String backupStore,
-      @Nullable String adoptedFrom) {}
+      @Nullable String adoptedFrom) {
+    /** Returns the file that {@code kmsKeyId} names, which encrypts the disks and the store. */
+    public @Nullable Path dataKeyFile() {
+      String file = StoreUrl.parse(backupStore).option(StoreUrl.KEY_FILE);
+      return kmsKeyId == null || file == null ? null : Path.of(file);
+    }
+  }
 
   /**
    * What the reconciler changes by adding, removing or restarting members.

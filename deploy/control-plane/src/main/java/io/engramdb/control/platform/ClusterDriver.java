@@ -5,6 +5,7 @@ import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.node.restore.RestoreRequest;
 import io.engramdb.snapshot.objects.StoreUrl;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,12 @@ public interface ClusterDriver {
   boolean isOutdated();
 
   void upgrade();
+
+  /**
+   * Stores the key file as the members' data key. Returns whether they have to restart for it, in
+   * which case {@link #reconcile} must follow.
+   */
+  boolean useDataKey(Path file);
 
   Topology observe();
 

@@ -20,6 +20,7 @@ public final class ClusterHandle {
   }
 
   private final ClusterDriver driver;
+  private final DiskEncryption encryption;
   private volatile Topology topology = Topology.UNKNOWN;
   private volatile CurrentStep current = CurrentStep.NONE;
 
@@ -43,6 +44,11 @@ public final class ClusterHandle {
                 message(step.description());
               }
             });
+    encryption = new DiskEncryption(cluster, this);
+  }
+
+  public DiskEncryption encryption() {
+    return encryption;
   }
 
   public ClusterDriver driver() {

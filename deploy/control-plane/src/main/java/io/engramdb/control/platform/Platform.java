@@ -2,6 +2,7 @@ package io.engramdb.control.platform;
 
 import io.engramdb.control.model.Cluster;
 import io.engramdb.node.orchestration.Progress;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** Where clusters run. Nothing else in the control plane knows of processes, ports or pods. */
@@ -10,13 +11,15 @@ public interface Platform {
    * A cluster that was created elsewhere.
    *
    * @param backupStore null if it has none
+   * @param dataKeyFile null unless its disks are encrypted with a file of this machine
    */
   record Found(
       String location,
       Cluster.Address address,
       boolean tls,
       Cluster.Shape shape,
-      @Nullable String backupStore) {}
+      @Nullable String backupStore,
+      @Nullable Path dataKeyFile) {}
 
   /** Chooses the address of a new cluster. */
   Cluster.Address place(String name, @Nullable Integer port, Cluster.Shape shape);

@@ -11,7 +11,7 @@ import io.engramdb.control.store.PrivateFiles;
 import io.engramdb.control.tag.Tags;
 import io.engramdb.control.worker.Failures;
 import io.engramdb.snapshot.objects.StoreUrl;
-import io.engramdb.snapshot.objects.sealed.SealKey;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +66,7 @@ public record BackupKeys(Resources resources, Path directory, String region) {
       if (Files.notExists(file(key))) {
         PrivateFiles.write(file(key), AccessKeys.randomSecret(KEY_BYTES) + "\n");
       }
-      SealKey.read(file(key));
+      KeyRing.read(file(key), StoreUrl.KEY_FILE);
     } catch (IOException e) {
       throw new ApiException("InvalidKMSKeyFault", Failures.describe(e));
     }

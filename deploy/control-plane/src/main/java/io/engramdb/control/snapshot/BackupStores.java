@@ -6,6 +6,7 @@ import io.engramdb.control.auth.AccessKeys;
 import io.engramdb.snapshot.objects.ObjectNames;
 import io.engramdb.snapshot.objects.StoreUrl;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -17,6 +18,11 @@ public record BackupStores(String root, BackupKeys keys, @Nullable URI s3Endpoin
 
   public String forCluster(String name, @Nullable String kmsKeyId) {
     return allocate("clusters", name, kmsKeyId == null ? null : keys.resolve(kmsKeyId).toString());
+  }
+
+  /** For an adopted cluster without a store. Its backups are encrypted if its disks are. */
+  public String forAdopted(String name, @Nullable Path dataKeyFile) {
+    return allocate("clusters", name, dataKeyFile == null ? null : dataKeyFile.toString());
   }
 
   /** Without a key id, a snapshot has the key of the store that it is made from. */

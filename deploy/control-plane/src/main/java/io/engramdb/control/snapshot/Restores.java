@@ -5,12 +5,14 @@ import static io.engramdb.control.api.ApiException.require;
 import io.engramdb.control.api.ActionDispatcher;
 import io.engramdb.control.api.ApiException;
 import io.engramdb.control.model.Cluster;
+import io.engramdb.control.model.Operation;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.RestoreSource;
 import io.engramdb.control.platform.ClusterHandles;
 import io.engramdb.node.restore.RestoreRequest;
 import io.engramdb.snapshot.objects.StoreUrl;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -105,9 +107,30 @@ public record Restores(
     }
   }
 
-  /** Deletes the copies that were made for a restore. */
+  /** Deletes the copies that were made for a restore, and the uploads of an encrypted cluster. */
   public void release(Cluster cluster) throws IOException {
     staging(cluster).clear();
+    if (cluster.site().kmsKeyId() == null) {
+      return;
+    }
+    List<String> needed =
+        resources.clusters().all().stream()
+            .filter(other -> !other.id().equals(cluster.id()))
+            .flatMap(other -> sourceFiles(other).stream())
+            .toList();
+    for (String arn : sourceFiles(cluster)) {
+      Optional<Path> upload = uploads.find(arn);
+      if (upload.isPresent() && !needed.contains(arn)) {
+        Files.deleteIfExists(upload.get());
+      }
+    }
+  }
+
+  private static List<String> sourceFiles(Cluster cluster) {
+    return cluster.operation() instanceof Operation.Create create
+            && create.source() instanceof RestoreSource.RdbFiles files
+        ? files.locations()
+        : List.of();
   }
 
   /** Copies in the cluster's own store go with the cluster, also after a failed restore. */
@@ -115,7 +138,8 @@ public record Restores(
     return new Staging(
         handles.platform().sharesFiles()
             ? fileUrl(scratch.resolve(cluster.name()))
-            : StoreUrl.parse(cluster.site().backupStore()).child("seed"));
+            : StoreUrl.parse(cluster.site().backupStore()).child("seed"),
+        cluster.site().dataKeyFile());
   }
 
   private RestoreRequest fromArchive(RestoreSource.PointInTime point) {

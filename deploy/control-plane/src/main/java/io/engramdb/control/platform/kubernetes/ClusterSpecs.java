@@ -46,10 +46,19 @@ record ClusterSpecs(
     spec.withObject("/pod/annotations").put(ID_ANNOTATION, cluster.id());
     writeLayout(spec, template, cluster);
     writeSize(spec, template, cluster.shape());
+    if (cluster.site().dataKeyFile() != null) {
+      encrypted(spec);
+    }
     if (seed != null) {
       writeRestore(spec.putObject("restore"), seed);
     }
     return JSON.convertValue(spec, ClusterSpec.class);
+  }
+
+  /** Makes the Secret of the cluster's backup key its data key too. */
+  ObjectNode encrypted(ObjectNode spec) {
+    spec.putObject("encryption").put("keySecret", stores.secretName(PodStores.Use.BACKUP));
+    return spec;
   }
 
   /** Returns the merge patch that gives a spec the cluster's shape. */

@@ -25,6 +25,7 @@ import io.engramdb.operator.inventory.SpecCheck;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -210,6 +211,20 @@ final class KubernetesDriver implements ClusterDriver {
       resource.merge(ClusterSpecs.noFields().put("image", image));
     }
     reconcile();
+  }
+
+  @Override
+  public boolean useDataKey(Path file) {
+    ClusterSpec current = spec();
+    if (current.encryption() == null && isOutdated()) {
+      return false;
+    }
+    stores.refreshKey(file);
+    if (current.encryption() != null) {
+      return false;
+    }
+    resource.merge(specs.encrypted(ClusterSpecs.noFields()));
+    return true;
   }
 
   @Override

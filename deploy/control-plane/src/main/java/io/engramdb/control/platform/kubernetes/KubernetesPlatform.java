@@ -132,7 +132,8 @@ public final class KubernetesPlatform implements Platform {
         address(name),
         spec.tls().enabled(),
         ClusterSpecs.shape(spec, null),
-        spec.backup() == null ? null : backupStore(spec.backup(), found.getMetadata().getUid()));
+        spec.backup() == null ? null : backupStore(spec.backup(), found.getMetadata().getUid()),
+        null);
   }
 
   /** Copies the key, which the cluster's snapshots need also after its deletion. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.engramdb.control.model.Cluster;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.orchestration.setup.DataKeyRules;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -54,16 +55,33 @@ record PodStores(KubernetesApi api, String credentialsSecret, Cluster cluster) {
     if (file == null || api.find(Secret.class, secretName(use)).isPresent()) {
       return;
     }
+    api.create(secret(use, Path.of(file)));
+  }
+
+  /**
+   * Passes a rotation of the cluster's key on to its pods. The Secret is created anew, because
+   * earlier releases made it immutable, and pods do not follow such a one.
+   */
+  void refreshKey(Path file) {
+    DataKeyRules.read(file);
+    Secret wanted = secret(Use.BACKUP, file);
+    if (api.find(Secret.class, secretName(Use.BACKUP))
+        .filter(found -> !Boolean.TRUE.equals(found.getImmutable()))
+        .filter(found -> found.getData().equals(wanted.getData()))
+        .isEmpty()) {
+      api.delete(Secret.class, secretName(Use.BACKUP));
+      api.create(wanted);
+    }
+  }
+
+  private Secret secret(Use use, Path file) {
     try {
-      api.create(
-          new SecretBuilder()
-              .withNewMetadata()
-              .withName(secretName(use))
-              .endMetadata()
-              .withImmutable(true)
-              .addToData(
-                  KEY_ENTRY, Base64.getEncoder().encodeToString(Files.readAllBytes(Path.of(file))))
-              .build());
+      return new SecretBuilder()
+          .withNewMetadata()
+          .withName(secretName(use))
+          .endMetadata()
+          .addToData(KEY_ENTRY, Base64.getEncoder().encodeToString(Files.readAllBytes(file)))
+          .build();
     } catch (IOException e) {
       throw new AdminException(Reason.FAILED_PRECONDITION, "cannot read the backup key", e);
     }
@@ -75,7 +93,7 @@ record PodStores(KubernetesApi api, String credentialsSecret, Cluster cluster) {
     }
   }
 
-  private String secretName(Use use) {
+  String secretName(Use use) {
     return "%s-%s-key-%.8s"
         .formatted(cluster.name(), use.name().toLowerCase(Locale.ROOT), cluster.id());
   }

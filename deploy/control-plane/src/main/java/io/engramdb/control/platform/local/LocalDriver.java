@@ -121,6 +121,16 @@ final class LocalDriver implements ClusterDriver {
   }
 
   @Override
+  public boolean useDataKey(Path file) {
+    ClusterSettings current = local.settings();
+    if (current.dataKeyFile() != null || isOutdated()) {
+      return false;
+    }
+    local.update(current.toBuilder().dataKeyFile(file).build());
+    return true;
+  }
+
+  @Override
   public Topology observe() {
     Map<String, Integer> numbers = new HashMap<>();
     local.describe().shards().forEach(shard -> numbers.put(shard.id(), shard.number()));

@@ -90,7 +90,8 @@ public final class LocalPlatform implements Platform {
               settings.sentinelPort()),
           settings.tls(),
           LocalSettings.shape(settings, null),
-          LocalSettings.backupStore(settings));
+          LocalSettings.backupStore(settings),
+          settings.dataKeyFile());
     } catch (IOException | InvalidPathException | AdminException e) {
       throw ApiException.invalid(
           "Directory " + location + " has no readable cluster of engram up.");

@@ -9,7 +9,9 @@ import io.engramdb.control.store.Table;
 import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.orchestration.local.HeapSize;
+import io.engramdb.node.orchestration.local.SettingsBuilder;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +27,10 @@ record LocalSettings(Table<SubnetGroup> subnetGroups) {
 
   ClusterSettings initial(Cluster cluster) {
     Cluster.Address address = cluster.site().address();
+    SettingsBuilder builder = ClusterSettings.builder();
+    Optional.ofNullable(cluster.site().dataKeyFile()).ifPresent(builder::dataKeyFile);
     return updated(
-        ClusterSettings.builder()
+        builder
             .host(address.host())
             .port(address.port())
             .logPort(address.logPort())
@@ -53,7 +57,8 @@ record LocalSettings(Table<SubnetGroup> subnetGroups) {
               Integer.toString(shape.retentionDays()))
           .forEach(
               (name, value) -> {
-                if (!value.equals(directive(current, name))) {
+                if (!value.equals(
+                    name.equals(STORE) ? backupStore(current) : directive(current, name))) {
                   directives.put(name, value);
                 }
               });
@@ -91,7 +96,7 @@ record LocalSettings(Table<SubnetGroup> subnetGroups) {
   }
 
   static @Nullable String backupStore(ClusterSettings settings) {
-    return settings.directives().get(STORE);
+    return settings.storeUrl();
   }
 
   private static String directive(ClusterSettings settings, String name) {
