@@ -7,6 +7,8 @@ from ..context import Context
 from ..lines import Line
 from . import absence, complexity, growth, latency, lifecycle, memory, replicated, single, snapshot
 from .documents import documents
+from .encryption import one_node as encrypted_node
+from .encryption import three_zones as encrypted_zones
 from .endpoint import endpoint
 from .flash import flash
 from .hashes import hashes
@@ -32,6 +34,8 @@ ROWS = [
     Row("tls", "one node over TLS vs Valkey", tls, (*VALKEY, "openssl")),
     Row("quorum", "three zones vs one node of the faster peer", three_zones, VALKEY),
     Row("distance", "the same with a round trip of 1 ms between zones", distant_zones, VALKEY),
+    Row("encryption", "one node with a data key vs without", encrypted_node),
+    Row("encrypted", "three zones with a data key vs without", encrypted_zones),
     Row("single", "one data node, log on tmpfs, vs Redis without persistence", single.volatile),
     Row("types", "the same, other commands at pipeline 16", single.types),
     Row("json", "JSON commands vs our own GET and SET: CPU time; memory", documents),

@@ -30,7 +30,7 @@ final class Host {
 
   private final int number;
   private final Path directory;
-  private final boolean flash;
+  private final String directives;
   private final Disk disk = new Disk();
   private final ProcessBuilder launcher;
   private Process process;
@@ -38,9 +38,9 @@ final class Host {
   private boolean exitExpected;
 
   /** Sets the host up without starting a node. */
-  Host(int index, Path parent, Network network, String javaOptions, boolean flash)
+  Host(int index, Path parent, Network network, String javaOptions, String directives)
       throws IOException {
-    this.flash = flash;
+    this.directives = directives;
     number = FIRST_NUMBER + index;
     directory = parent.resolve(name(number));
     FuseServer.mount(disk, Files.createDirectories(directory.resolve("disk")));
@@ -132,9 +132,7 @@ final class Host {
                     Network.address(number),
                     CLIENT_PORT,
                     ENDPOINT_PORT));
-    if (flash) {
-      text.append("flash-size 64mb\nflash-spill-all yes\n");
-    }
+    text.append(directives);
     members.forEach(member -> text.append(member.memberLine()));
     for (int i = 0; i < PER_SHARD; i++) {
       String peer = Network.address(FIRST_NUMBER + (1 - shard()) * PER_SHARD + i);

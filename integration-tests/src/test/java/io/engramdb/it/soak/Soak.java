@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Runs rounds of load, one fault, recovery and checks, until the time is over or a check fails. */
 final class Soak {
@@ -23,11 +24,13 @@ final class Soak {
 
   private final Testbed testbed;
   private final Report report;
+  private final @Nullable KeyRotation rotation;
   private final TreeMap<Integer, List<Operation>> appendsByRound = new TreeMap<>();
 
-  Soak(Testbed testbed, Report report) {
+  Soak(Testbed testbed, Report report, @Nullable KeyRotation rotation) {
     this.testbed = testbed;
     this.report = report;
+    this.rotation = rotation;
   }
 
   void run(SoakOptions options) throws IOException {
@@ -49,6 +52,9 @@ final class Soak {
     appendsByRound.keySet().forEach(this::checkList);
     if (options.flash()) {
       requireAllOnFlash();
+    }
+    if (rotation != null) {
+      rotation.finish(testbed);
     }
   }
 
@@ -72,6 +78,9 @@ final class Soak {
         "%s %4d %-26s",
         Instant.now().truncatedTo(ChronoUnit.SECONDS), round, SoakOptions.label(fault));
     Load load = new Load(testbed, round, random);
+    if (rotation != null) {
+      rotation.advance(testbed);
+    }
     new FaultInjector(testbed, load, random).inject(fault);
     testbed.heal();
     load.awaitWrite();

@@ -43,12 +43,15 @@ public final class SoakMain {
     Path directory = Files.createTempDirectory(Settings.target(), "seed-" + options.seed() + "-");
     System.out.printf("seed %d; the nodes' logs are in %s%n", options.seed(), directory);
     Mutation mutation = options.mutation();
+    KeyRotation rotation = options.encryption() ? new KeyRotation(directory) : null;
+    String directives =
+        (options.flash() ? "flash-size 64mb\nflash-spill-all yes\n" : "")
+            + (rotation == null ? "" : rotation.directive());
     Testbed testbed =
-        new Testbed(
-            directory, mutation == null ? "" : mutation.install(directory), options.flash());
+        new Testbed(directory, mutation == null ? "" : mutation.install(directory), directives);
     Report report = new Report();
     try {
-      new Soak(testbed, report).run(options);
+      new Soak(testbed, report, rotation).run(options);
     } catch (AssertionError | IOException failure) {
       report.print();
       System.out.println("FAILED: " + failure.getMessage());

@@ -10,11 +10,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The command line of the soak test. */
 record SoakOptions(
-    int minutes, long seed, List<Fault> faults, @Nullable Mutation mutation, boolean flash) {
+    int minutes,
+    long seed,
+    List<Fault> faults,
+    @Nullable Mutation mutation,
+    boolean flash,
+    boolean encryption) {
   static final String USAGE =
       """
       Usage: integration-tests/soak [--minutes N] [--seed S] [--faults KIND,...] [--mutation NAME]
-                                    [--flash]
+                                    [--flash] [--encryption]
       Checks that two shards lose no write and serve no stale read under faults.
 
         --minutes N        begin new rounds for this long (default: 10)
@@ -22,6 +27,7 @@ record SoakOptions(
         --faults KIND,...  only these kinds (default: all)
         --mutation NAME    remove a safeguard, so that the test must fail: %s
         --flash            move every value to a flash tier after each command
+        --encryption       give the nodes a data key, and rotate it during the faults
 
       Kinds: %s
       Exit codes: 0 passed, 1 failed, 2 wrong usage, 3 could not run.
@@ -34,12 +40,14 @@ record SoakOptions(
     List<Fault> faults = List.of(Fault.values());
     Mutation mutation = null;
     boolean flash = false;
+    boolean encryption = false;
     Iterator<String> words =
         arguments.stream().flatMap(each -> Stream.of(each.split("=", 2))).iterator();
     while (words.hasNext()) {
       String name = words.next();
-      if (name.equals("--flash")) {
-        flash = true;
+      if (name.equals("--flash") || name.equals("--encryption")) {
+        flash |= name.equals("--flash");
+        encryption |= name.equals("--encryption");
         continue;
       }
       String value = words.hasNext() ? words.next() : "";
@@ -57,7 +65,7 @@ record SoakOptions(
         default -> throw new IllegalArgumentException("unknown option '" + name + "'");
       }
     }
-    return new SoakOptions(minutes, seed, faults, mutation, flash);
+    return new SoakOptions(minutes, seed, faults, mutation, flash, encryption);
   }
 
   static String label(Enum<?> constant) {

@@ -26,10 +26,10 @@ final class Testbed {
   private final List<Host> hosts = new ArrayList<>();
   private final List<Host> members = new ArrayList<>();
 
-  Testbed(Path directory, String javaOptions, boolean flash) throws IOException {
+  Testbed(Path directory, String javaOptions, String directives) throws IOException {
     network.attach(Network.CLIENTS);
     for (int i = 0; i < 2 * Host.PER_SHARD; i++) {
-      hosts.add(new Host(i, directory, network, javaOptions, flash));
+      hosts.add(new Host(i, directory, network, javaOptions, directives));
       if ((i + 1) % Host.PER_SHARD != 0) {
         members.add(hosts.get(i));
       }
