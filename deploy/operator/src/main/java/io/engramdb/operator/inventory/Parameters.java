@@ -31,7 +31,7 @@ public record Parameters(Map<String, String> clusterWide, Map<String, String> pe
           "(.*-)?(port|bind|dir|file|file-pass)|.*-announce-.*|tls-(cluster|auth-clients)"
               + "|cluster-(id|enabled|slots|peers)|shard-(id|member)|node-name|availability-zone"
               + "|log-(create|join|bootstrap)|snapshot-(store|window|retention-days)|flash-size"
-              + "|user|aclfile|requirepass|master(user|auth)|iam-access-keys|client-allow-list"
+              + "|user|aclfile|requirepass|master(user|auth)|iam-.*-keys|client-allow-list"
               + "|protected-mode|rename-command|replicaof|logfile|unixsocket|databases"
               + "|managed-by-.*");
 

@@ -77,6 +77,7 @@ public final class ConfigCommands implements CommandFamily {
                   "MASTERAUTH",
                   "PRIMARYAUTH",
                   "IAM-ACCESS-KEYS",
+                  "IAM-LOGIN-KEYS",
                   "TLS-KEY-FILE-PASS")
               .collect(Collectors.toMap(name -> name, _ -> 1)));
 

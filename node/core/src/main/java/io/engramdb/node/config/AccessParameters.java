@@ -13,10 +13,12 @@ final class AccessParameters {
   private static final int MAX_RANGES = 1024;
   private static final int MAX_ACCESS_KEYS = 256;
   private static final int MAX_QUOTED_CHARS = 64;
+  private static final String USERS = ":[^,]++(?:,[^,]++)*+";
 
   private AccessParameters() {}
 
   static void declare(ConfigTable.Builder t) {
+    t.integer("shared-port", 0, 0, 65_535).atStart();
     t.integer("sentinel-port", 0, 0, 65_535).atStart();
     t.integer("sentinel-announce-port", 0, 0, 65_535);
     t.row("sentinel-master-name", new MasterName(), "mymaster");
@@ -32,7 +34,8 @@ final class AccessParameters {
         "iam-cluster-name",
         ParameterType.pattern("[A-Za-z0-9_.-]{1,255}", "name", "argument must be a cluster name"),
         "");
-    t.row("iam-access-keys", new AccessKeys(), "");
+    t.row("iam-access-keys", new AccessKeys("ID:SECRET pairs", ""), "");
+    t.row("iam-login-keys", new AccessKeys("ID:SECRET:USER[,USER...] entries", USERS), "");
   }
 
   private static final class MasterName implements ParameterType {
@@ -96,16 +99,19 @@ final class AccessParameters {
   }
 
   private static final class AccessKeys extends WordList {
-    AccessKeys() {
-      super("ID:SECRET pairs with distinct ids");
+    private final String suffix;
+
+    AccessKeys(String form, String suffix) {
+      super(form + " with distinct ids");
+      this.suffix = suffix;
     }
 
     @Override
     public String canonical(String value) throws ConfigException {
       Set<String> ids = new HashSet<>();
       for (String key : words(value)) {
-        if (!key.matches("[\\w-]{1,128}:[!-~&&[^:]]{1,256}")
-            || !ids.add(shown(key))
+        if (!key.matches("[\\w-]{1,128}:[!-~&&[^:]]{1,256}" + suffix)
+            || !ids.add(key.substring(0, key.indexOf(':')))
             || ids.size() > MAX_ACCESS_KEYS) {
           throw new ConfigException("argument must be up to " + MAX_ACCESS_KEYS + " " + describe());
         }
@@ -115,7 +121,7 @@ final class AccessParameters {
 
     @Override
     public String shown(String canonical) {
-      return canonical.replaceAll(":\\S+", "");
+      return canonical.replaceAll("(?<=^| )([^: ]+):[^: ]+", "$1");
     }
 
     @Override

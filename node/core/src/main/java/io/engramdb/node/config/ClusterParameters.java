@@ -24,6 +24,7 @@ public final class ClusterParameters {
           "hll-sparse-max-bytes",
           "iam-access-keys",
           "iam-cluster-name",
+          "iam-login-keys",
           "iam-users",
           "json.max-document-size",
           "json.max-path-limit",

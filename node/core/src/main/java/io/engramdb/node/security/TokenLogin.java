@@ -3,10 +3,11 @@ package io.engramdb.node.security;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /** Verifies the short-lived tokens of {@code iam} users against the access keys. Thread-safe. */
@@ -19,7 +20,9 @@ public final class TokenLogin {
   /** How far a client's clock may be ahead. */
   private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
-  private record Settings(String cluster, Set<String> users, Map<String, String> secrets) {}
+  private record Key(String secret, Predicate<String> admitsUser) {}
+
+  private record Settings(String cluster, Set<String> users, Map<String, Key> keys) {}
 
   private final InstantSource clock;
   private volatile Settings settings = new Settings("", Set.of(), Map.of());
@@ -28,13 +31,20 @@ public final class TokenLogin {
     this.clock = clock;
   }
 
-  /** Replaces the settings; each access key is {@code ID:SECRET}. */
+  /** Replaces the settings. A key is {@code ID:SECRET}, or {@code ID:SECRET:USER,...} for some. */
   public void configure(String cluster, Set<String> users, List<String> accessKeys) {
-    Map<String, String> secrets =
-        accessKeys.stream()
-            .map(key -> key.split(":", 2))
-            .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
-    settings = new Settings(cluster, users, secrets);
+    Map<String, Key> keys = new HashMap<>();
+    for (String key : accessKeys) {
+      String[] parts = key.split(":", 3);
+      if (parts.length == 2) {
+        // An id that is listed twice keeps its restriction.
+        keys.putIfAbsent(parts[0], new Key(parts[1], _ -> true));
+      } else {
+        List<String> names = List.of(UserRegistry.bytesAsText(parts[2]).split(",", -1));
+        keys.put(parts[0], new Key(parts[1], names::contains));
+      }
+    }
+    settings = new Settings(cluster, users, keys);
   }
 
   /** Whether the user logs in with tokens. One that has a password or needs none does not. */
@@ -51,13 +61,14 @@ public final class TokenLogin {
       return false;
     }
     Settings current = settings;
-    String secret = current.secrets().get(token.accessKeyId());
+    Key key = current.keys().get(token.accessKeyId());
     Instant now = clock.instant();
-    return secret != null
+    return key != null
+        && key.admitsUser().test(user)
         && token.user().equals(user)
         && token.host().equalsIgnoreCase(current.cluster())
         && !token.signedAt().isAfter(now.plus(CLOCK_SKEW))
         && token.signedAt().isAfter(now.minus(token.lifetime()))
-        && token.isSignedWith(secret);
+        && token.isSignedWith(key.secret());
   }
 }

@@ -10,6 +10,8 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoEventLoopGroup;
@@ -110,12 +112,37 @@ public final class RespServer {
   public ListeningSocket bind(
       String host, int port, int backlog, @Nullable TlsContexts tls, SessionFactory sessions)
       throws IOException {
+    return opened(tcpBootstrap(backlog, tls, sessions), new InetSocketAddress(host, port));
+  }
+
+  /** Binds a {@link SharedPort}, and reports each connection that it accepts. */
+  ListeningSocket bindShared(
+      InetSocketAddress address,
+      int backlog,
+      @Nullable TlsContexts tls,
+      boolean reusePort,
+      Consumer<Channel> accepted)
+      throws IOException {
     ServerBootstrap bootstrap =
-        bootstrap(backlog, tls, sessions)
-            .channel(parts.transport().serverChannel())
-            .option(ChannelOption.SO_REUSEADDR, true)
-            .childOption(ChannelOption.TCP_NODELAY, true);
-    return opened(bootstrap, new InetSocketAddress(host, port));
+        tcpBootstrap(backlog, tls, parts.sessions())
+            .option(parts.transport().reusePort(), reusePort)
+            .handler(
+                new ChannelInboundHandlerAdapter() {
+                  @Override
+                  public void channelRead(ChannelHandlerContext context, Object client) {
+                    context.fireChannelRead(client);
+                    accepted.accept((Channel) client);
+                  }
+                });
+    return opened(bootstrap, address);
+  }
+
+  private ServerBootstrap tcpBootstrap(
+      int backlog, @Nullable TlsContexts tls, SessionFactory sessions) {
+    return bootstrap(backlog, tls, sessions)
+        .channel(parts.transport().serverChannel())
+        .option(ChannelOption.SO_REUSEADDR, true)
+        .childOption(ChannelOption.TCP_NODELAY, true);
   }
 
   /**

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Connects the allow list, token login and linearizable replica reads to their directives. */
@@ -56,8 +57,12 @@ final class AccessAssembly {
                 .configure(
                     configuration.text("iam-cluster-name"),
                     userNames(configuration, "iam-users"),
-                    configuration.words("iam-access-keys"));
-    context.scope().follow(configure, "iam-cluster-name", "iam-users", "iam-access-keys");
+                    Stream.of("iam-access-keys", "iam-login-keys")
+                        .flatMap(name -> configuration.words(name).stream())
+                        .toList());
+    context
+        .scope()
+        .follow(configure, "iam-cluster-name", "iam-users", "iam-access-keys", "iam-login-keys");
     ConfiguredManagement.follow(context.scope(), users.settings());
     context.scope().followFlag("sentinel-auth", on -> users.settings().sentinelAuth = on);
   }

@@ -36,6 +36,7 @@ final class ShardRuntime {
   private final SlotAssembly slots;
   private final CommandAssembly commands;
   private final ClientPorts ports;
+  private final SharedPortService sharedPort;
   private final MonitoringAssembly monitoring;
   private final AdminAssembly admin;
   private volatile boolean hasServed;
@@ -101,6 +102,7 @@ final class ShardRuntime {
     SessionFactory endpoint =
         EndpointAssembly.install(context, storage, peers, clients, status, server, tls);
     ports = new ClientPorts(context.scope(), context.budget(), server, tls, endpoint);
+    sharedPort = new SharedPortService(context, status, storage.log()::isCurrent, server, tls);
     monitoring =
         MonitoringAssembly.create(
             context, storage, peers, status, commands.services(), server, tls);
@@ -112,6 +114,7 @@ final class ShardRuntime {
     ConfigBindings.bind(context, storage, clients);
     context.tasks().start();
     ports.bind();
+    sharedPort.start();
   }
 
   /** Loads the newest snapshot, then starts the log and the background services. */
@@ -162,6 +165,7 @@ final class ShardRuntime {
     }
     stopped = true;
     admin.invoker().close();
+    sharedPort.close();
     ports.close();
     monitoring.close();
     backups.close(archiveTail);

@@ -57,6 +57,14 @@ class TokenLoginTest {
         accepted, login.accepts("app", SdkTokens.token(cluster, service, user, key, NOW, 900)));
   }
 
+  @ParameterizedTest
+  @CsvSource({"app,true", "zoë,true", "admin,false", "ap,false", "'app,zoë',false"})
+  void loginKeySignsOnlyForItsUsers(String user, boolean accepted) {
+    login.configure("shop", Set.of("app", "admin"), List.of(KEY + ":app,zoë", KEY));
+    String token = SdkTokens.token("shop", "memorydb", user, KEY, NOW, 900);
+    assertEquals(accepted, login.accepts(UserRegistry.bytesAsText(user), token));
+  }
+
   @Test
   void userNamesMayNeedEscaping() {
     String user = "zoë+*~&=%/@x";

@@ -21,6 +21,18 @@ abstract class ControlPlaneCommands implements Callable<Integer> {
   static final class Api extends ControlPlaneCommands {}
 
   @Command(
+      name = "token",
+      description = "Print the login token of an iam user.",
+      footer = "Options: engram token --help")
+  static final class Token extends ControlPlaneCommands {}
+
+  @Command(
+      name = "audit",
+      description = "Verify the audit log of the control plane.",
+      footer = "Options: engram audit verify --help")
+  static final class Audit extends ControlPlaneCommands {}
+
+  @Command(
       name = "operator",
       description = "Run the Kubernetes operator.",
       footer = "Options: engram operator --help")

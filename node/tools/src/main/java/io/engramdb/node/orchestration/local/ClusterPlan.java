@@ -56,6 +56,7 @@ public final class ClusterPlan {
       ClusterFile cluster, ShardEntry shard, Position position, IntPredicate free) {
     ClusterSettings settings = cluster.settings();
     Set<Integer> taken = new HashSet<>(Ports.of(cluster, cluster.members()));
+    taken.add(settings.sharedPort());
     IntPredicate usable = port -> !taken.contains(port) && free.test(port);
     int logPort = settings.logPort() + Ports.firstOffset(_ -> true, usable, settings.logPort());
     taken.add(logPort);

@@ -57,6 +57,9 @@ public record ClusterSettings(
   /** The directive, as a number of bytes; absent without a flash tier. */
   public static final String FLASH_SIZE = "flash-size";
 
+  /** The directive; absent if the data nodes share no port. */
+  public static final String SHARED_PORT = "shared-port";
+
   static final List<String> DEFAULT_ZONES = List.of("a", "b", "c");
 
   /** The directive; in cluster mode there is one database whatever it says. */
@@ -82,6 +85,12 @@ public record ClusterSettings(
   @JsonIgnore
   public long flashBytes() {
     return Long.parseLong(directives.getOrDefault(FLASH_SIZE, "0"));
+  }
+
+  /** The port that the data nodes share; 0 if there is none. */
+  @JsonIgnore
+  public int sharedPort() {
+    return Integer.parseInt(directives.getOrDefault(SHARED_PORT, "0"));
   }
 
   public static SettingsBuilder builder() {

@@ -33,7 +33,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -136,6 +138,7 @@ public final class LocalCluster {
     ClusterFile cluster = ClusterPlan.create(settings);
     new ClusterKeys(files, cluster).requireUsable();
     Ports.requireFree(cluster, cluster.members(), List.of());
+    Ports.requireFreeSharedPort(settings);
     try {
       DurableDirectories.create(files.root());
     } catch (IOException e) {
@@ -168,6 +171,9 @@ public final class LocalCluster {
     files.setStopped(false);
     ClusterFile cluster = files.read();
     Ports.requireFree(cluster, new Processes(files, cluster, progress).stopped(), List.of());
+    if (cluster.settings().sharedPort() != 0 && processes().running().isEmpty()) {
+      Ports.requireFreeSharedPort(cluster.settings());
+    }
     List<String> names =
         new Reconciler(provisioner, access, progress::message, 1, System::nanoTime)
             .run(Goal.START, limit).stream()
@@ -245,6 +251,23 @@ public final class LocalCluster {
       files.write(files.operation().upgrading().scaling(false));
       files.write(files.read().withRestart());
     }
+  }
+
+  /** Stores an upgrade that also makes the data nodes share the first client port. */
+  public void requestSharedPort() {
+    try (DirectoryLock _ = lock()) {
+      processes().requireNoNewerRelease();
+      ClusterSettings current = settings();
+      Map<String, String> directives = new HashMap<>(current.directives());
+      directives.put(ClusterSettings.SHARED_PORT, Integer.toString(current.port()));
+      files.write(files.operation().upgrading().scaling(false));
+      files.write(files.read().withSettings(current.toBuilder().directives(directives).build()));
+    }
+  }
+
+  /** Returns whether a process runs a newer release than the installed one. */
+  public boolean runsNewerRelease() {
+    return processes().newerRelease().isPresent();
   }
 
   /** Heals the cluster and completes the stored operation. Returns the steps that it took. */

@@ -113,7 +113,7 @@ record LocalProvisioner(ClusterDirectory files, Progress progress) implements Pr
         activateShard(shard.name());
       }
     }
-    ClusterFile cluster = files.read();
+    ClusterFile cluster = vacateSharedPort(members);
     processes(cluster).start(members.stream().map(cluster::requireMember).toList());
   }
 
@@ -122,7 +122,17 @@ record LocalProvisioner(ClusterDirectory files, Progress progress) implements Pr
     ClusterFile cluster = files.read();
     new ClusterKeys(files, cluster).requireOpens(cluster.membersIn(node));
     processes(cluster).stopProcess(cluster.membersIn(node).getFirst());
+    cluster = vacateSharedPort(cluster.membersIn(node).stream().map(ClusterMember::name).toList());
     processes(cluster).start(cluster.membersIn(node));
+  }
+
+  private ClusterFile vacateSharedPort(List<String> stopped) {
+    ClusterFile before = files.read();
+    ClusterFile after = SharedPorts.vacate(before, stopped, freePorts(before));
+    if (!after.equals(before)) {
+      files.write(after);
+    }
+    return after;
   }
 
   @Override

@@ -61,11 +61,15 @@ final class Ports {
   /** Checks the ports of members that are about to start, except those that they already hold. */
   static void requireFree(ClusterFile cluster, List<ClusterMember> members, List<Integer> held) {
     List<Integer> all = of(cluster, cluster.members());
+    int shared = cluster.settings().sharedPort();
     for (ClusterMember member : members) {
       for (int port : of(cluster, List.of(member))) {
+        if (port == shared && port == member.port()) {
+          continue; // The member gets another one when it starts.
+        }
         Optional<String> refusal =
             held.contains(port) ? Optional.empty() : refusal(member.host(), port);
-        if (refusal.isPresent() || Collections.frequency(all, port) > 1) {
+        if (refusal.isPresent() || Collections.frequency(all, port) > 1 || port == shared) {
           throw new AdminException(
               Reason.FAILED_PRECONDITION,
               "port %d of %s, which %s needs, can't be used: %s; free it or choose other ports"
@@ -73,6 +77,18 @@ final class Ports {
                       port, member.host(), member.name(), refusal.orElse("two ranges overlap")));
         }
       }
+    }
+  }
+
+  /** Checks the shared port of a cluster that has no running member. */
+  static void requireFreeSharedPort(ClusterSettings settings) {
+    int port = settings.sharedPort();
+    Optional<String> refusal = port == 0 ? Optional.empty() : refusal(settings.host(), port);
+    if (refusal.isPresent()) {
+      throw new AdminException(
+          Reason.FAILED_PRECONDITION,
+          "port %d of %s, which the data nodes share, can't be used: %s; free it"
+              .formatted(port, settings.host(), refusal.get()));
     }
   }
 
