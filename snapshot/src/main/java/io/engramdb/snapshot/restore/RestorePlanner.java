@@ -101,6 +101,49 @@ public final class RestorePlanner {
     return plan(line, target, target.text());
   }
 
+  /**
+   * The times for which the archive has every write of one history.
+   *
+   * @param fromMs 0 if the archive has the history from its start; {@link Long#MAX_VALUE} if no
+   *     snapshot precedes any of it
+   * @param gapFreeFromMs the same for the part after the newest gap
+   */
+  public record Coverage(LogArchive.History history, long fromMs, long gapFreeFromMs, long toMs) {}
+
+  /** Returns what the archive covers of each history. Later plans use the same listing. */
+  public List<Coverage> coverage() throws IOException {
+    pinListing();
+    return lines().stream()
+        .map(
+            line ->
+                new Coverage(
+                    line.history(),
+                    writesKnownFromMs(line, 0),
+                    writesKnownFromMs(line, line.last().lastGapIndex()),
+                    line.last().coveredMs()))
+        .toList();
+  }
+
+  private static long writesKnownFromMs(Line line, long gapIndex) {
+    if (line.beganEmpty() && gapIndex <= 0) {
+      return 0;
+    }
+    return line.snapshots().stream()
+        .filter(each -> firstBehind(each) >= gapIndex)
+        .mapToLong(each -> momentMs(each) + 1)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /** Plans to read all writes of a period that lies within the history's {@link Coverage}. */
+  public RestorePlan period(LogArchive.History history, long fromMs, long toMs) throws IOException {
+    List<Line> all = lines();
+    RestoreTarget end = new RestoreTarget.Time(toMs);
+    Line line =
+        only(all, all.stream().filter(each -> each.history().equals(history)).toList(), end.text());
+    return plan(line, new RestoreTarget.Time(fromMs - 1), end, end.text());
+  }
+
   private static boolean has(Line line, RestoreTarget target) {
     return switch (target) {
       case RestoreTarget.Time time ->
@@ -348,10 +391,15 @@ public final class RestorePlanner {
   // --- the plan
 
   private RestorePlan plan(Line line, RestoreTarget target, String words) throws IOException {
+    return plan(line, target, target, words);
+  }
+
+  private RestorePlan plan(Line line, RestoreTarget start, RestoreTarget target, String words)
+      throws IOException {
     StoredSnapshot base = null;
     for (StoredSnapshot each : line.snapshots()) {
       boolean before =
-          switch (target) {
+          switch (start) {
             case RestoreTarget.Time time -> momentMs(each) <= time.ms();
             case RestoreTarget.Index index -> each.manifest().index() <= index.index();
             case RestoreTarget.Newest newest -> true;

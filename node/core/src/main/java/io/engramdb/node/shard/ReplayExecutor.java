@@ -36,6 +36,13 @@ public final class ReplayExecutor extends HandlerContext {
   private long appliedRecords;
   private @Nullable OpenRun openRun;
   private long openRunEpoch;
+  private @Nullable EffectFilter filter;
+
+  /** Chooses what a partial replay applies. */
+  public interface EffectFilter {
+    /** Returns the effect, a part of it, or null to skip it. */
+    @Nullable Args select(Args effect);
+  }
 
   public ReplayExecutor(CommandTable table, Keyspaces keyspaces) {
     this(table, keyspaces, CommandMemory.detached(), new KeyChanges());
@@ -53,6 +60,11 @@ public final class ReplayExecutor extends HandlerContext {
 
   void install(CommandSet commands) {
     table = commands.table();
+  }
+
+  /** Applies only some effects from now on. Records are still verified whole. */
+  public void filter(EffectFilter newFilter) {
+    filter = newFilter;
   }
 
   /** Running checksum of the newest DATA record applied. */
@@ -167,7 +179,10 @@ public final class ReplayExecutor extends HandlerContext {
     keyspaces.beginCommand(lastStampMs, ExpiryMode.REPLAY, keyspaces.tier() != null);
     EffectScanner scanner = new EffectScanner(body, from);
     while (scanner.nextCommand()) {
-      applyEffect(scanner.database(), scanner.args());
+      Args effect = filter == null ? scanner.args() : filter.select(scanner.args());
+      if (effect != null) {
+        applyEffect(scanner.database(), effect);
+      }
     }
     int effects = scanner.effectCount();
     Invariant.check(effects == effectCount, "%d effects, expected %d", effects, effectCount);

@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslProvider;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,11 @@ public record AdminCredentials(
               + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)));
     }
     return headers;
+  }
+
+  /** Returns the same trust and client certificate for a connection to a client port. */
+  public SSLContext sslContext() {
+    return tlsContext().context();
   }
 
   JdkSslContext tlsContext() {

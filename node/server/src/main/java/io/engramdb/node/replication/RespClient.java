@@ -47,6 +47,9 @@ public final class RespClient implements AutoCloseable {
   /** Below TLS; the same as {@link #socket} without. */
   private final Socket plain;
 
+  private int maxReplyBytes = MAX_REPLY_BYTES;
+  private int maxElements = MAX_ELEMENTS;
+
   private RespClient(Socket plain, Socket socket) throws IOException {
     this(plain, socket, socket.getOutputStream());
   }
@@ -82,6 +85,13 @@ public final class RespClient implements AutoCloseable {
       client.close();
       throw e;
     }
+  }
+
+  /** Accepts replies of any size from now on, for a tool that reads users' values. */
+  public void allowLargeReplies(int timeoutMs) throws IOException {
+    socket.setSoTimeout(timeoutMs);
+    maxReplyBytes = Integer.MAX_VALUE - 8;
+    maxElements = Integer.MAX_VALUE - 8;
   }
 
   /** Logs in if the address has a password. */
@@ -263,11 +273,11 @@ public final class RespClient implements AutoCloseable {
       case '-' -> new ErrorReply(rest);
       case ':' -> number(rest, Long.MAX_VALUE);
       case '$' -> {
-        int length = (int) number(rest, MAX_REPLY_BYTES);
+        int length = (int) number(rest, maxReplyBytes);
         yield length < 0 ? null : in.bulk(length);
       }
       case '*' -> {
-        int count = (int) number(rest, depth < MAX_DEPTH ? MAX_ELEMENTS : 0);
+        int count = (int) number(rest, depth < MAX_DEPTH ? maxElements : 0);
         yield count < 0 ? null : elements(count, depth);
       }
       default -> throw new IOException("unexpected reply '" + line + "'");

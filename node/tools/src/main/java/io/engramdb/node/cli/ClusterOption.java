@@ -68,15 +68,22 @@ final class ClusterOption {
   }
 
   ClusterConnection connect() {
+    AdminCredentials credentials = credentials();
+    return new ClusterConnection(seeds(), credentials);
+  }
+
+  List<HostPort> seeds() {
+    return Stream.of(Objects.requireNonNull(addresses).split(",", -1)).map(this::address).toList();
+  }
+
+  AdminCredentials credentials() {
     if (key != null && certificate == null) {
       throw usage("--key needs --cert");
     }
     String secret =
         password == null ? System.getenv().getOrDefault("ENGRAM_PASSWORD", "") : password;
-    return new ClusterConnection(
-        Stream.of(Objects.requireNonNull(addresses).split(",", -1)).map(this::address).toList(),
-        new AdminCredentials(
-            user, secret.isEmpty() ? null : secret, tls, authority, certificate, key));
+    return new AdminCredentials(
+        user, secret.isEmpty() ? null : secret, tls, authority, certificate, key);
   }
 
   /** Returns the remote cluster, or else the one in the directory. */

@@ -53,6 +53,8 @@ public final class EngramMain implements Runnable {
           RdbCommand.class,
           SnapshotCommand.class,
           ImportCommand.class,
+          HistoryCommand.class,
+          GetCommand.class,
           ControlPlaneCommands.Serve.class,
           ControlPlaneCommands.Api.class,
           ControlPlaneCommands.Operator.class,
@@ -126,6 +128,8 @@ public final class EngramMain implements Runnable {
         served.setStopAtPositional(true).setUnmatchedOptionsArePositionalParams(true);
       }
     }
+    // A key or a pattern may start with "@".
+    commandLine.setExpandAtFiles(!Set.of("changes", "history", "get").contains(command));
     return commandLine
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setParameterExceptionHandler(EngramMain::wrongUse)

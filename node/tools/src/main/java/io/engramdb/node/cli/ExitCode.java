@@ -19,6 +19,18 @@ final class ExitCode {
   /** Used by the launcher script: no Java 25, no Maven, or the build failed. */
   static final int LAUNCHER = 3;
 
+  /** {@code get}: the key did not exist. */
+  static final int NO_KEY = 2;
+
+  /** {@code changes}: the cursor is damaged. */
+  static final int CURSOR_INVALID = 4;
+
+  /** {@code changes}: the cursor belongs to another cluster. */
+  static final int CURSOR_FOREIGN = 5;
+
+  /** {@code changes}: the changes after the cursor are no longer kept. */
+  static final int CURSOR_EXPIRED = 6;
+
   /** The command line itself is wrong. */
   static final int USAGE = 64;
 

@@ -162,7 +162,7 @@ public final class PointInTime {
   }
 
   /** Every command that may stand in a log. */
-  private static CommandTable table(ValueLimits limits, Features features) {
+  public static CommandTable table(ValueLimits limits, Features features) {
     UserRegistry users = UserRegistry.open();
     List<CommandFamily> families = new ArrayList<>(AllCommands.dataFamilies(limits, features));
     families.addAll(AllCommands.scriptFamilies(new ScriptHost()));

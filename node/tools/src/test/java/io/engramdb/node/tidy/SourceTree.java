@@ -18,6 +18,7 @@ final class SourceTree {
           "txlog",
           "snapshot",
           "client-compat",
+          "deploy/kafka-connect",
           "integration-tests");
 
   private SourceTree() {}
