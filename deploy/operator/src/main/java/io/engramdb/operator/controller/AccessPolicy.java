@@ -3,10 +3,13 @@ package io.engramdb.operator.controller;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.engramdb.node.admin.AdminException;
+import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.config.ManagerLocks;
 import io.engramdb.node.orchestration.MemberClient;
+import io.engramdb.node.orchestration.MemberSettings;
 import io.engramdb.node.orchestration.ObservedCluster;
 import io.engramdb.node.orchestration.ObservedMember;
+import io.engramdb.node.orchestration.ObservedShard;
 import io.engramdb.node.security.PasswordHash;
 import io.engramdb.operator.api.ClusterSpec;
 import io.engramdb.operator.api.Names;
@@ -23,7 +26,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes users and cluster-wide parameters to the catalog when the spec or a Secret changes. */
+/** Writes users and parameters when the spec or a Secret changes, and when they have drifted. */
 final class AccessPolicy {
   static final String DEFAULT_USER = "default";
 
@@ -34,9 +37,13 @@ final class AccessPolicy {
   /** The last confirmed command for each user and parameter. */
   private final Map<String, List<String>> confirmed = new HashMap<>();
 
+  private final CatalogDrift drift = new CatalogDrift();
+  private final Publisher publisher;
   private boolean supportsLocks;
 
-  AccessPolicy(InventoryStore store, Secrets secrets, MemberConnections connections) {
+  AccessPolicy(
+      InventoryStore store, Secrets secrets, MemberConnections connections, Publisher publisher) {
+    this.publisher = publisher;
     this.store = store;
     this.secrets = secrets;
     this.connections = connections;
@@ -49,7 +56,50 @@ final class AccessPolicy {
     cluster.shards().stream()
         .filter(shard -> shard.id().equals(home) && shard.primaryStatus().getCatalog().getActive())
         .findFirst()
-        .ifPresent(shard -> apply(shard.requirePrimary(), problems));
+        .ifPresent(shard -> repair(shard.requirePrimary(), problems));
+  }
+
+  /** Only for a converged cluster, because a rolling restart applies changed values. */
+  void restoreNodeParameters() {
+    Map<String, String> wanted =
+        NodeParameters.changeable(store.get().desired().parameters().perNode());
+    for (ObservedShard shard : connections.latest().shards()) {
+      for (ObservedMember member : shard.members()) {
+        if (!wanted.isEmpty() && member.up() && member.info().getRole() == MemberRole.DATA) {
+          connections.onClientPort(
+              member,
+              client ->
+                  NodeParameters.restore(client, wanted)
+                      .forEach(
+                          name ->
+                              publisher.driftRepaired(
+                                  "parameter " + name + " on " + member.name())));
+        }
+      }
+    }
+  }
+
+  private void repair(ObservedMember primary, Problems problems) {
+    Inventory inventory = store.get();
+    Set<String> users = users(inventory).keySet();
+    Set<String> directives =
+        union(
+            inventory.desired().parameters().clusterWide().keySet(), Set.of(ManagerLocks.OPERATOR));
+    Set<String> known = new TreeSet<>();
+    inventory.managed().users().forEach(name -> known.add("ACL " + name));
+    inventory.managed().parameters().forEach(name -> known.add("CONFIG " + name));
+    Supplier<MemberSettings> read =
+        () -> {
+          List<MemberSettings> reading = new ArrayList<>();
+          connections.onClientPort(
+              primary,
+              client -> reading.add(MemberSettings.read(client, users::contains, directives)));
+          return reading.getFirst();
+        };
+    for (String subject : drift.repair(read, confirmed, known, () -> apply(primary, problems))) {
+      publisher.driftRepaired(
+          subject.replaceFirst("^ACL", "user").replaceFirst("^CONFIG", "parameter"));
+    }
   }
 
   private void apply(ObservedMember primary, Problems problems) {

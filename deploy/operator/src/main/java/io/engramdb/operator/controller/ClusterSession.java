@@ -41,8 +41,8 @@ final class ClusterSession implements AutoCloseable {
     admission = new SpecAdmission(objects, settings, store, workloads, connections);
     shared = new SharedObjects(objects, settings.namespace());
     provisioner = new KubernetesProvisioner(store, workloads, connections);
-    policy = new AccessPolicy(store, secrets, connections);
     publisher = new Publisher(objects);
+    policy = new AccessPolicy(store, secrets, connections, publisher);
     silentMachines = new SilentMachines(SilentMachines::isSilent, publisher::unreachable);
     reconciler =
         new Reconciler(provisioner, connections, publisher, Integer.MAX_VALUE, System::nanoTime);
@@ -107,6 +107,7 @@ final class ClusterSession implements AutoCloseable {
     Step step = round.completed();
     if (round.converged()) {
       store.put(store.get().converged());
+      report.problems.attempt(policy::restoreNodeParameters);
     } else {
       report.progressing("Reconciling", step == null ? reconciler.obstacle() : step.description());
       delay = step == null ? WAITING : NEXT_STEP;

@@ -44,6 +44,12 @@ record Publisher(ClusterObjects objects) implements Progress {
     }
   }
 
+  void driftRepaired(String setting) {
+    event(
+        "Warning",
+        new Finding("DriftRepaired", setting + " differed from the spec and was restored"));
+  }
+
   void status(EngramCluster resource, ClusterState state) {
     if (state.equals(resource.getStatus())) {
       return;

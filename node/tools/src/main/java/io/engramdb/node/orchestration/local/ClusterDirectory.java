@@ -174,7 +174,7 @@ public final class ClusterDirectory {
   }
 
   /** Whether the cluster was stopped on purpose, so that no supervisor may start it. */
-  boolean isStopped() {
+  public boolean isStopped() {
     return Files.exists(root.resolve(STOPPED_FILE));
   }
 
