@@ -16,6 +16,7 @@ export interface Endpoint {
 export interface Cluster extends Named {
   Status: string;
   StatusReason?: string;
+  PendingUpdates?: { ACLs?: { ACLToApply: string }; Settings?: Partial<Cluster> };
   Operation?: { Description: string; Step?: string; Percent?: number; StartTime: number };
   NodeType: string;
   DataTiering: "true" | "false";
@@ -31,7 +32,7 @@ export interface Cluster extends Named {
   ACLName?: string;
   ParameterGroupName?: string;
   SubnetGroupName?: string;
-  SecurityGroups?: { SecurityGroupId: string }[];
+  SecurityGroups?: { SecurityGroupId: string; Status?: string }[];
   KmsKeyId?: string;
   DiskEncryption?: string;
   SnsTopicArn?: string;
@@ -87,6 +88,7 @@ export interface User extends Named {
 export interface Acl extends Named {
   Status: string;
   UserNames: string[];
+  PendingChanges?: { UserNamesToAdd?: string[]; UserNamesToRemove?: string[] };
   Clusters: string[];
 }
 

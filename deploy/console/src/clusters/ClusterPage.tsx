@@ -13,7 +13,7 @@ import { Page } from "../ui/Page";
 import { DeleteClusterDialog } from "./DeleteClusterDialog";
 import { OperationProgress } from "./OperationProgress";
 import { ScaleDialog } from "./ScaleDialog";
-import { clusterPath, describeShape, hasFailed, isRunning } from "./cluster";
+import { asRequested, clusterPath, describeShape, hasFailed, isRunning } from "./cluster";
 
 const TABS = {
   Overview: "",
@@ -38,7 +38,7 @@ export function ClusterPage() {
       description={`${describeShape(cluster)} · ${cluster.NodeType} · ${cluster.Engine} ${cluster.EngineVersion}`}
       actions={
         <>
-          <ScaleDialog cluster={cluster} />
+          <ScaleDialog cluster={asRequested(cluster)} />
           <TakeSnapshotDialog cluster={cluster} />
           <DeleteClusterDialog cluster={cluster} />
         </>

@@ -25,6 +25,14 @@ export const busyReason = (cluster: Cluster) =>
   cluster.Status !== "available" &&
   `Not possible while the cluster's status is “${cluster.Status}”.`;
 
+/** Returns the cluster as it will be once its pending updates are in force. Forms start from it. */
+export const asRequested = (cluster: Cluster): Cluster => ({
+  ...cluster,
+  ...cluster.PendingUpdates?.Settings,
+  ...(cluster.PendingUpdates?.ACLs && { ACLName: cluster.PendingUpdates.ACLs.ACLToApply }),
+  SecurityGroups: cluster.SecurityGroups?.filter((group) => group.Status !== "removing") ?? [],
+});
+
 export const describeShape = (cluster: Cluster) =>
   `${plural(cluster.NumberOfShards, "shard")} × ${plural(cluster.NumReplicasPerShard + 1, "node")}`;
 

@@ -1,5 +1,5 @@
 import { Link } from "react-router";
-import { allowListsOf, isAdopted, isTiered, useCluster } from "../clusters/cluster";
+import { allowListsOf, asRequested, isAdopted, isTiered, useCluster } from "../clusters/cluster";
 import { plural } from "../text/format";
 import { Card } from "../ui/Card";
 import { Facts } from "../ui/Facts";
@@ -10,7 +10,7 @@ export function SettingsTab() {
   const cluster = useCluster();
   return (
     <>
-      <Card title="Settings" actions={<EditSettingsDialog cluster={cluster} />}>
+      <Card title="Settings" actions={<EditSettingsDialog cluster={asRequested(cluster)} />}>
         <Facts
           items={{
             Description: cluster.Description,

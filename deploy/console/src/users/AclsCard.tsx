@@ -43,7 +43,7 @@ export function AclsCard() {
                 done="ACL saved"
                 onSubmit={(values) => update(acl, values.all("UserNames"))}
               >
-                <UserChoice selected={acl.UserNames} />
+                <UserChoice selected={requestedUsers(acl)} />
               </ActionDialog>
               <DeleteDialog
                 name={acl.Name}
@@ -83,6 +83,11 @@ const create = (values: FormValues) =>
 const update = (acl: Acl, names: string[]) =>
   perform("UpdateACL", {
     ACLName: acl.Name,
-    UserNamesToAdd: nonEmpty(names.filter((name) => !acl.UserNames.includes(name))),
-    UserNamesToRemove: nonEmpty(acl.UserNames.filter((name) => !names.includes(name))),
+    UserNamesToAdd: nonEmpty(names.filter((name) => !requestedUsers(acl).includes(name))),
+    UserNamesToRemove: nonEmpty(requestedUsers(acl).filter((name) => !names.includes(name))),
   });
+
+function requestedUsers({ UserNames, PendingChanges }: Acl) {
+  const kept = UserNames.filter((name) => !PendingChanges?.UserNamesToRemove?.includes(name));
+  return [...kept, ...(PendingChanges?.UserNamesToAdd ?? [])];
+}

@@ -25,6 +25,7 @@ import io.engramdb.control.network.SecurityGroupActions;
 import io.engramdb.control.network.SubnetGroupActions;
 import io.engramdb.control.parameter.EngineVersion;
 import io.engramdb.control.parameter.ParameterGroupActions;
+import io.engramdb.control.platform.CallerText;
 import io.engramdb.control.platform.ClusterHandles;
 import io.engramdb.control.platform.Platform;
 import io.engramdb.control.platform.kubernetes.KubernetesPlatform;
@@ -89,7 +90,9 @@ public final class ControlPlane implements AutoCloseable {
     events = new Events(resources, outbox, clock);
     tags = new Tags(resources, settings.region());
     uploads = new Uploads(directory.resolve("uploads"), clock);
-    handles = new ClusterHandles(platform(settings, directory, resources, clock));
+    handles =
+        new ClusterHandles(
+            platform(settings, directory, resources, clock), resources, new CallerText(directory));
     BackupStores stores =
         new BackupStores(
             requireNonNullElse(settings.backupStore(), "file:" + directory.resolve("backups")),
@@ -107,6 +110,7 @@ public final class ControlPlane implements AutoCloseable {
             tags,
             clock);
     store.atomically(this::registerResourceActions);
+    store.atomically(() -> ClusterJobs.recordSettledPolicies(resources));
     registerClusterActions(
         stores,
         new NodeTypes(
@@ -151,7 +155,7 @@ public final class ControlPlane implements AutoCloseable {
   private void registerClusterActions(BackupStores stores, NodeTypes nodeTypes) {
     ClusterValidator validator = new ClusterValidator(resources, nodeTypes);
     ClusterViews views = new ClusterViews(resources, handles, services.updates(), tags);
-    SnapshotActions snapshots = new SnapshotActions(resources, stores, tags, clock);
+    SnapshotActions snapshots = new SnapshotActions(resources, stores, events, tags, clock);
     snapshots.register(api);
     stores.keys().register(api);
     services.restores().register(api);

@@ -3,6 +3,7 @@ package io.engramdb.control.api;
 import static io.engramdb.control.api.ApiException.require;
 import static java.util.Objects.requireNonNullElse;
 
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,11 @@ public final class Names {
         "%s must start with a letter and have at most %d letters, digits and hyphens."
             .formatted(field, maxLength));
     return value;
+  }
+
+  /** As {@link #name}, for the kinds whose names MemoryDB stores in lower case. */
+  public static String lowerCase(String field, String value, int maxLength) {
+    return name(field, value, maxLength).toLowerCase(Locale.ROOT);
   }
 
   /** Validates the id of something that belongs to another service on AWS, such as a subnet. */

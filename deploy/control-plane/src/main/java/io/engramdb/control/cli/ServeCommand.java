@@ -5,6 +5,7 @@ import ch.qos.logback.classic.LoggerContext;
 import io.engramdb.control.ControlPlane;
 import io.engramdb.control.PlaneSettings;
 import io.engramdb.control.http.HttpServer;
+import io.engramdb.control.platform.kubernetes.KubernetesSettings;
 import io.engramdb.snapshot.objects.StoreUrl;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -122,6 +123,7 @@ final class ServeCommand implements Callable<Integer> {
           "engram: warning: without --tls-cert, passwords and keys cross the network unencrypted");
     }
     printUsage(server.url(), settings.credentialsFile());
+    printConnecting(settings);
     plane.start();
     Thread.currentThread().join();
     return 0;
@@ -183,5 +185,30 @@ final class ServeCommand implements Callable<Integer> {
 
         """
             .formatted(url, credentials, credentials.toString().replace("'", "'\\''"), region));
+  }
+
+  private static void printConnecting(PlaneSettings settings) {
+    KubernetesSettings kubernetes = settings.kubernetes();
+    String authority = settings.directory().resolve("clusters/demo/tls/ca.crt").toString();
+    System.out.println(
+        "\nWhen describe-clusters shows it as available, connect. TLS is on by default:\n");
+    if (kubernetes != null) {
+      authority = "ca.crt";
+      System.out.printf(
+          "  kubectl -n %s get configmap demo-ca -o 'jsonpath={.data.ca\\.crt}' > ca.crt%n",
+          kubernetes.namespace());
+    }
+    System.out.print(
+        """
+          redis-cli -c --tls --cacert '%s' \\
+              -h %s -p "$(aws memorydb describe-clusters --cluster-name demo \\
+              --query 'Clusters[0].ClusterEndpoint.Port' --output text)"
+        """
+            .formatted(
+                authority.replace("'", "'\\''"),
+                kubernetes == null
+                    ? settings.clusterHost()
+                    : "demo-cluster.%s.svc.%s"
+                        .formatted(kubernetes.namespace(), kubernetes.domain())));
   }
 }

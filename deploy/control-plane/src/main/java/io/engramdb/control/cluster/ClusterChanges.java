@@ -8,8 +8,10 @@ import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.Operation;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.RestoreSource;
+import io.engramdb.control.model.Snapshot;
 import io.engramdb.control.platform.ClusterDriver;
 import io.engramdb.control.platform.ClusterHandles;
+import io.engramdb.control.platform.Outage;
 import io.engramdb.control.platform.Topology;
 import io.engramdb.control.snapshot.SnapshotActions;
 import io.engramdb.control.worker.Failures;
@@ -94,10 +96,21 @@ public record ClusterChanges(
         driver.check(cluster);
       }
     } catch (AdminException e) {
+      Outage outage = handles.topology(old).outage();
+      if (outage != null && outage.isLasting()) {
+        throw unmanageable(old, outage);
+      }
+      String cause = handles.explain(old, e.getMessage());
       throw Failures.isTransient(e)
-          ? old.invalidState("is not ready: " + e.getMessage())
-          : ApiException.invalid(e.getMessage());
+          ? old.invalidState("is not ready: " + cause)
+          : ApiException.invalid(cause);
     }
+  }
+
+  private static ApiException unmanageable(Cluster cluster, Outage outage) {
+    return new ApiException(
+        "InvalidClusterStateFault",
+        "Cluster " + cluster.name() + " is not available. " + outage.message());
   }
 
   private Cluster updated(Cluster old, Update request) {
@@ -113,7 +126,12 @@ public record ClusterChanges(
       resources.idleCluster(old.name());
     }
     handles.platform().requireCapacity(cluster);
-    return cluster.begin(new Operation.Reshape(clock.instant(), old.shape()));
+    return cluster.begin(
+        new Operation.Reshape(
+            clock.instant(),
+            old.shape(),
+            old.operation() instanceof Operation.Reshape replaced ? replaced.inForce() : null,
+            false));
   }
 
   private Object update(Update request) {
@@ -136,6 +154,10 @@ public record ClusterChanges(
 
   private Object failover(Failover request) {
     Cluster cluster = resources.idleCluster(request.clusterName());
+    Outage outage = handles.topology(cluster).outage();
+    if (outage != null && outage.isLasting()) {
+      throw unmanageable(cluster, outage);
+    }
     Topology.Shard shard =
         handles.topology(cluster).shards().stream()
             .filter(each -> each.name().equals(request.shardName()))
@@ -163,8 +185,10 @@ public record ClusterChanges(
     if (cluster.phase() == Cluster.Phase.DELETING) {
       throw cluster.invalidState("is being deleted already");
     }
+    snapshots.cancelFailing(cluster, handles.of(cluster).topology());
     if (resources.isSnapshotting(cluster)
-        || resources.automatedSnapshots(cluster).stream().anyMatch(resources::isInUse)
+        || resources.automatedSnapshots(cluster).stream()
+            .anyMatch(each -> !(each.task() instanceof Snapshot.Delete) && resources.isInUse(each))
         || resources.restores().stream()
             .anyMatch(
                 source ->
@@ -174,7 +198,7 @@ public record ClusterChanges(
     }
     String finalSnapshot = request.finalSnapshotName();
     if (finalSnapshot != null) {
-      snapshots.requestFinal(cluster.name(), finalSnapshot);
+      finalSnapshot = snapshots.requestFinal(cluster.name(), finalSnapshot);
     }
     return begin(cluster, new Operation.Delete(clock.instant(), finalSnapshot));
   }

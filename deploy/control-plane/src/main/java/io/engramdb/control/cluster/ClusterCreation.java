@@ -7,7 +7,9 @@ import io.engramdb.control.api.ActionDispatcher;
 import io.engramdb.control.api.ApiException;
 import io.engramdb.control.api.Names;
 import io.engramdb.control.api.UnsupportedActions;
+import io.engramdb.control.model.AppliedPolicy;
 import io.engramdb.control.model.Cluster;
+import io.engramdb.control.model.NodeNames;
 import io.engramdb.control.model.Operation;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.RestoreSource;
@@ -22,6 +24,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -118,6 +121,7 @@ public record ClusterCreation(
             null);
     platform.requireCapacity(cluster);
     resources.clusters().put(cluster);
+    resources.nodeNames().put(new NodeNames(name, Map.of()));
     resources.policyChanged(List.of(name));
     tags.add(cluster, request.tags());
     return views.response(cluster);
@@ -130,7 +134,7 @@ public record ClusterCreation(
     SubnetGroup subnets =
         resources
             .subnetGroups()
-            .get(requireNonNullElse(request.subnetGroupName(), SubnetGroup.DEFAULT.name()));
+            .referenced(requireNonNullElse(request.subnetGroupName(), SubnetGroup.DEFAULT.name()));
     return new Cluster.Site(
         address,
         requireNonNullElse(request.tlsEnabled(), true),
@@ -177,6 +181,7 @@ public record ClusterCreation(
             null,
             new Operation.Adopt(now),
             null);
+    resources.appliedPolicies().put(AppliedPolicy.none(name));
     resources.clusters().put(cluster);
     return views.response(cluster);
   }

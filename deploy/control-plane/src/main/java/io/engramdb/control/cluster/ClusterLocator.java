@@ -17,7 +17,7 @@ public record ClusterLocator(Resources resources, ClusterHandles handles) {
       for (Topology.Member node : shard.dataNodes()) {
         nodes.add(
             new ClusterAccess.Node(
-                node.name(),
+                handles.of(cluster).names().of(node.name()),
                 shard.name(),
                 node.address(),
                 node.port(),

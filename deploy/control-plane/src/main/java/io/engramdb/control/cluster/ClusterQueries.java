@@ -7,6 +7,8 @@ import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.Snapshot;
 import io.engramdb.control.platform.BackupStatus;
 import io.engramdb.control.platform.ClusterHandles;
+import io.engramdb.control.platform.NodeNaming;
+import io.engramdb.control.platform.Outage;
 import io.engramdb.control.platform.Topology;
 import io.engramdb.node.orchestration.ZoneTolerance;
 import java.io.IOException;
@@ -45,7 +47,18 @@ public record ClusterQueries(
       @Nullable Instant archiveCoveredTime,
       @Nullable Long archiveLagSeconds,
       @Nullable String backupError,
-      List<Topology.Member> members) {}
+      List<MemberHealth> members) {}
+
+  /** The member name is that of its directory or pod, and the one that the command line takes. */
+  record MemberHealth(
+      String name,
+      String memberName,
+      String zone,
+      Topology.MemberRole role,
+      boolean online,
+      String address,
+      int port,
+      @Nullable Long processId) {}
 
   record Health(
       @Nullable Instant observedTime,
@@ -97,17 +110,19 @@ public record ClusterQueries(
             .orElse(null);
     List<ShardHealth> shards =
         topology.shards().stream().map(shard -> health(cluster, shard, snapshot)).toList();
+    // Without a time, the console reports the state as unknown rather than as an outage.
+    Instant time = topology.has(Outage.Kind.LOGIN_REFUSED) ? null : topology.time();
     Path authority = cluster.site().tls() ? handles.of(cluster).driver().login().authority() : null;
     try {
       return authority == null
-          ? new Health(topology.time(), null, null, shards)
+          ? new Health(time, null, null, shards)
           : new Health(
-              topology.time(),
+              time,
               handles.platform().sharesFiles() ? authority.toString() : null,
               Files.readString(authority),
               shards);
     } catch (IOException e) {
-      throw cluster.invalidState("has no readable " + authority);
+      throw cluster.invalidState("has no readable CA certificate");
     }
   }
 
@@ -123,6 +138,8 @@ public record ClusterQueries(
         cluster.shape().retentionDays() == 0
             ? BackupStatus.NONE
             : BackupStatus.read(handles.of(cluster), shard);
+    String error = backup.snapshotError() != null ? backup.snapshotError() : backup.archiveError();
+    NodeNaming names = handles.of(cluster).names();
     return new ShardHealth(
         shard.name(),
         shard.slots(),
@@ -134,8 +151,20 @@ public record ClusterQueries(
         later(snapshot, backup.lastVerified()),
         backup.archivedUntil(),
         backup.archiveLagSeconds(),
-        backup.snapshotError() != null ? backup.snapshotError() : backup.archiveError(),
-        shard.members());
+        error == null ? null : handles.explain(cluster, error),
+        shard.members().stream()
+            .map(
+                each ->
+                    new MemberHealth(
+                        names.of(each.name()),
+                        each.name(),
+                        each.zone(),
+                        each.role(),
+                        each.online(),
+                        each.address(),
+                        each.port(),
+                        each.processId()))
+            .toList());
   }
 
   private static @Nullable Instant later(@Nullable Instant a, @Nullable Instant b) {

@@ -79,10 +79,12 @@ public record ClusterValidator(Resources resources, NodeTypes nodeTypes) {
     EngineVersion version = version(old, request);
     return new Cluster.Options(
         Names.description(request.description(), old.description()),
-        request.aclName() == null ? old.acl() : resources.acls().get(request.aclName()).name(),
+        request.aclName() == null
+            ? old.acl()
+            : resources.acls().referenced(request.aclName()).name(),
         request.parameterGroupName() == null
             ? old.parameterGroup()
-            : resources.parameterGroups().get(request.parameterGroupName()).name(),
+            : resources.parameterGroups().referenced(request.parameterGroupName()).name(),
         request.securityGroupIds() == null
             ? old.securityGroups()
             : securityGroups(request.securityGroupIds()),
@@ -137,7 +139,9 @@ public record ClusterValidator(Resources resources, NodeTypes nodeTypes) {
         .orElseThrow(
             () ->
                 ApiException.invalid(
-                    "Security group " + id + " does not exist. See: engram api --help"))
+                    "Security group "
+                        + id
+                        + " does not exist. Create it with: engram api CreateSecurityGroup"))
         .name();
   }
 

@@ -3,18 +3,23 @@ package io.engramdb.control.cluster;
 import static java.util.Objects.requireNonNullElse;
 
 import io.engramdb.control.maintenance.ServiceUpdates;
+import io.engramdb.control.model.AppliedPolicy;
 import io.engramdb.control.model.Cluster;
+import io.engramdb.control.model.InForce;
 import io.engramdb.control.model.Operation;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.parameter.EngineVersion;
 import io.engramdb.control.platform.ClusterHandle;
 import io.engramdb.control.platform.ClusterHandles;
+import io.engramdb.control.platform.Outage;
 import io.engramdb.control.platform.Topology;
 import io.engramdb.control.tag.Tags;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Renders a cluster as the API's {@code Cluster} shape. */
@@ -26,11 +31,6 @@ public record ClusterViews(
       return port == 0 ? null : new Endpoint(address, port);
     }
   }
-
-  record Node(
-      String name, String status, String availabilityZone, Instant createTime, Endpoint endpoint) {}
-
-  record Shard(String name, String status, String slots, List<Node> nodes, int numberOfNodes) {}
 
   record Membership(String securityGroupId, String status) {}
 
@@ -46,7 +46,7 @@ public record ClusterViews(
       int numberOfShards,
       int numReplicasPerShard,
       boolean singleNode,
-      @Nullable List<Shard> shards,
+      @Nullable List<ShardViews.Shard> shards,
       String availabilityMode,
       Endpoint clusterEndpoint,
       @Nullable Endpoint proxyEndpoint,
@@ -78,29 +78,43 @@ public record ClusterViews(
     return Map.of("Cluster", summary(cluster));
   }
 
+  /** Repeats the requested settings, because controllers copy a response into their specs. */
   public Object summary(Cluster cluster) {
-    return view(cluster, false);
+    return view(cluster, cluster.shape(), Optional.empty(), false);
   }
 
+  /** Shows the settings that are in force. */
   View view(Cluster cluster, boolean withShards) {
+    return view(
+        cluster,
+        shapeInForce(cluster),
+        new InForce(resources).superseded(cluster.name()),
+        withShards);
+  }
+
+  private View view(
+      Cluster cluster,
+      Cluster.Shape shape,
+      Optional<AppliedPolicy> superseded,
+      boolean withShards) {
     Topology topology = handles.topology(cluster);
     Cluster.Site site = cluster.site();
     Cluster.Address address = site.address();
-    Cluster.Shape shape = cluster.shape();
+
     Cluster.Options options = cluster.options();
     boolean pending = resources.isPolicyPending(cluster.name());
     String topicStatus = options.topicActive() ? "ACTIVE" : "INACTIVE";
     return new View(
         cluster.name(),
         options.description(),
-        status(cluster, pending || !topology.isServing()),
-        cluster.isIdle() && !topology.isServing() ? "A shard has no primary." : cluster.failure(),
+        status(cluster, topology, pending),
+        reason(cluster, topology, pending),
         operation(cluster),
         pendingUpdates(cluster),
         shape.shards(),
         shape.replicas(),
         shape.singleNode(),
-        withShards ? topology.shards().stream().map(shard -> shard(cluster, shard)).toList() : null,
+        withShards ? shards(cluster) : null,
         spansZones(cluster, topology) ? "multiaz" : "singleaz",
         new Endpoint(address.host(), address.port()),
         Endpoint.ifOpen(
@@ -113,9 +127,7 @@ public record ClusterViews(
         EngineVersion.resolve(options.engine(), options.engineVersion()).enginePatchVersion(),
         options.parameterGroup(),
         pending ? "applying" : "in-sync",
-        cluster.securityGroups().stream()
-            .map(id -> new Membership(id, pending ? "modifying" : "active"))
-            .toList(),
+        memberships(cluster, superseded, pending),
         site.subnetGroup(),
         site.tls(),
         site.kmsKeyId(),
@@ -126,18 +138,68 @@ public record ClusterViews(
         shape.retentionDays(),
         options.maintenanceWindow(),
         shape.snapshotWindow(),
-        options.acl(),
+        superseded.isPresent() ? superseded.get().acl() : options.acl(),
         options.autoUpgrade(),
         Boolean.toString(shape.isTiered()),
         address.family(),
         address.family());
   }
 
-  private String status(Cluster cluster, boolean converging) {
+  private Cluster.Shape shapeInForce(Cluster cluster) {
+    return cluster.operation() instanceof Operation.Reshape reshape
+        ? reshape.inForce()
+        : requireNonNullElse(handles.of(cluster).outgoingShape(), cluster.shape());
+  }
+
+  /** A cluster that is being deleted keeps the shards that were last observed. */
+  private List<ShardViews.Shard> shards(Cluster cluster) {
+    ClusterHandle handle = handles.of(cluster);
+    boolean started = cluster.isRunning() || cluster.phase() == Cluster.Phase.DELETING;
+    return new ShardViews(
+            cluster,
+            started ? handle.topology() : Topology.UNKNOWN,
+            handle.names(),
+            resources.nodeNames().find(cluster.name()).isPresent())
+        .render();
+  }
+
+  private static List<Membership> memberships(
+      Cluster cluster, Optional<AppliedPolicy> superseded, boolean pending) {
+    return Stream.concat(
+            cluster.securityGroups().stream()
+                .map(id -> new Membership(id, pending ? "modifying" : "active")),
+            superseded.map(AppliedPolicy::securityGroups).orElse(List.of()).stream()
+                .filter(id -> !cluster.securityGroups().contains(id))
+                .map(id -> new Membership(id, "removing")))
+        .toList();
+  }
+
+  private @Nullable String reason(Cluster cluster, Topology topology, boolean pending) {
+    ClusterHandle handle = handles.of(cluster);
+    Outage outage = cluster.isRunning() ? topology.outage() : null;
+    if (outage != null && outage.isLasting()) {
+      return outage.message();
+    }
+    if (outage != null && cluster.isIdle()) {
+      return handle.explain(outage.message());
+    }
+    String policyFailure = pending ? handle.policyFailure() : null;
+    return policyFailure != null && (cluster.isIdle() || cluster.failure() == null)
+        ? policyFailure
+        : cluster.failure();
+  }
+
+  private String status(Cluster cluster, Topology topology, boolean pending) {
     if (!cluster.isRunning()) {
       return cluster.phase().label();
     }
-    if (converging || !cluster.isIdle()) {
+    if (cluster.isIdle() && topology.has(Outage.Kind.STOPPED)) {
+      return "stopped";
+    }
+    if (pending
+        || !topology.isServing()
+        || !cluster.isIdle()
+        || handles.of(cluster).outgoingShape() != null) {
       return "updating";
     }
     return resources.isSnapshotting(cluster) ? "snapshotting" : "available";
@@ -158,19 +220,38 @@ public record ClusterViews(
           case Operation.Create create -> create.source() == null ? "Creating" : "Restoring";
           case Operation.Adopt _ -> "Adopting";
           case Operation.Reshape _ -> "Changing to " + cluster.shape().describe();
-          case Operation.Failover failover -> "Failing over from " + failover.primary();
+          case Operation.Failover failover ->
+              "Failing over from " + handles.of(cluster).names().of(failover.primary());
           case Operation.Upgrade upgrade -> "Upgrading to " + upgrade.serviceUpdate();
           case Operation.Delete _ -> "Deleting";
         };
     ClusterHandle.CurrentStep step = handles.of(cluster).currentStep();
     return new OperationView(
-        description, step.description(), step.percent(), operation.startTime());
+        description,
+        handles.explain(cluster, step.description()),
+        step.percent(),
+        operation.startTime());
   }
 
   private @Nullable Map<String, Object> pendingUpdates(Cluster cluster) {
     Map<String, Object> pending = new TreeMap<>();
-    if (cluster.operation() instanceof Operation.Reshape reshape
-        && reshape.previous().shards() != cluster.shape().shards()) {
+    Cluster.Shape inForce = shapeInForce(cluster);
+    Map<String, Object> settings = settings(cluster.shape());
+    settings.entrySet().removeAll(settings(inForce).entrySet());
+    if (!settings.isEmpty()) {
+      pending.put("Settings", settings);
+    }
+    String acl = cluster.options().acl();
+    if (acl != null
+        && resources.isPolicyPending(cluster.name())
+        && resources
+            .appliedPolicies()
+            .find(cluster.name())
+            .filter(applied -> acl.equals(applied.acl()))
+            .isEmpty()) {
+      pending.put("ACLs", Map.of("ACLToApply", acl));
+    }
+    if (inForce.shards() != cluster.shape().shards()) {
       pending.put(
           "Resharding",
           Map.of(
@@ -181,28 +262,23 @@ public record ClusterViews(
     return pending.isEmpty() ? null : pending;
   }
 
-  /** Omits log voters: clients derive the number of replicas from the number of nodes. */
-  private static Shard shard(Cluster cluster, Topology.Shard shard) {
-    List<Node> nodes =
-        shard.dataNodes().stream()
-            .map(
-                node ->
-                    new Node(
-                        node.name(),
-                        availability(node.online()),
-                        node.zone(),
-                        cluster.createTime(),
-                        new Endpoint(node.address(), node.port())))
-            .toList();
-    return new Shard(
-        shard.name(),
-        availability(shard.primary().isPresent()),
-        shard.slots(),
-        nodes,
-        nodes.size());
-  }
-
-  private static String availability(boolean available) {
-    return available ? "available" : "unavailable";
+  /** Returns the members of the view that a shape determines. */
+  private static Map<String, Object> settings(Cluster.Shape shape) {
+    return new TreeMap<>(
+        Map.of(
+            "NodeType",
+            shape.nodeType(),
+            "NumberOfShards",
+            shape.shards(),
+            "NumReplicasPerShard",
+            shape.replicas(),
+            "SingleNode",
+            shape.singleNode(),
+            "DataTiering",
+            Boolean.toString(shape.isTiered()),
+            "SnapshotWindow",
+            shape.snapshotWindow(),
+            "SnapshotRetentionLimit",
+            shape.retentionDays()));
   }
 }

@@ -73,7 +73,14 @@ public final class NodeTypes {
     return all().stream()
         .filter(type -> type.name().equalsIgnoreCase(name))
         .findFirst()
-        .orElseThrow(() -> ApiException.invalid("Node type " + name + " is not in " + file + "."));
+        .orElseThrow(
+            () ->
+                ApiException.invalid(
+                    "Node type "
+                        + name
+                        + " is not in "
+                        + file.getFileName()
+                        + ". DescribeNodeTypes lists the types."));
   }
 
   private static NodeType parse(String line, String place) {

@@ -6,6 +6,9 @@ import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.Snapshot;
 import io.engramdb.control.platform.ClusterDriver;
 import io.engramdb.control.platform.ClusterHandle;
+import io.engramdb.control.platform.Outage;
+import io.engramdb.control.platform.Topology;
+import io.engramdb.control.snapshot.RestoreErrors;
 import io.engramdb.control.worker.Failures;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
@@ -34,7 +37,7 @@ final class ClusterController {
     this.handle = services.handles().of(cluster);
     this.driver = handle.driver();
     this.watcher = new TopologyWatcher(resources, handle, services.events());
-    this.policy = new PolicyWriter(resources, handle);
+    this.policy = new PolicyWriter(resources, handle, services.events(), services.clock());
   }
 
   /** Runs beside {@link #advance}, so that a long operation delays no event. */
@@ -43,8 +46,11 @@ final class ClusterController {
   }
 
   /** Separate from {@link #observe}, which must not back off when a node refuses the policy. */
-  void applyPolicy(Cluster cluster) throws IOException {
-    if (!handle.topology().shards().isEmpty()) {
+  void applyPolicy(Cluster cluster) throws IOException, InterruptedException {
+    Topology topology = handle.topology();
+    if (topology.has(Outage.Kind.LOGIN_REFUSED)) {
+      policy.restoreLogin(cluster);
+    } else if (topology.members().stream().anyMatch(each -> each.isDataNode() && each.online())) {
       policy.apply(cluster.name());
     }
   }
@@ -72,7 +78,7 @@ final class ClusterController {
     } catch (IOException | RuntimeException e) {
       Failures.rethrowIfStopped();
       if (cluster.operation() != null) {
-        reportDelay(cluster, Failures.describe(e));
+        reportDelay(cluster, handle.explain(Failures.describe(e)));
       }
       throw e;
     }
@@ -103,15 +109,33 @@ final class ClusterController {
       handle.resetProgress();
       Cluster.Shape actual = driver.shape(cluster.shape());
       if (!actual.equals(cluster.shape())) {
-        change(
-            cluster,
-            current ->
-                current
-                    .with(actual, current.options())
-                    .settle(current.phase(), services.clock().instant()));
+        follow(cluster, actual);
+      }
+      if (handle.outgoingShape() != null && driver.isConverged()) {
+        handle.setOutgoingShape(null);
       }
       handle.encryption().apply();
     }
+  }
+
+  /** Takes over a shape that was set with the provisioner's own tools. */
+  private void follow(Cluster cluster, Cluster.Shape actual) {
+    change(
+        cluster,
+        current -> {
+          handle.setOutgoingShape(
+              Objects.requireNonNullElse(handle.outgoingShape(), current.shape()));
+          services
+              .events()
+              .publish(
+                  current,
+                  "ClusterChangedExternally",
+                  "The cluster was changed outside the API to %s, in the window %s."
+                      .formatted(actual.describe(), actual.snapshotWindow()));
+          return current
+              .with(actual, current.options())
+              .settle(current.phase(), services.clock().instant());
+        });
   }
 
   private void create(Cluster cluster, Operation.Create create)
@@ -120,6 +144,7 @@ final class ClusterController {
       if (!driver.exists()) {
         services.restores().create(cluster, create.source());
       }
+      services.handles().refresh(cluster); // Names the nodes for the progress.
       driver.start();
     } catch (IOException | RuntimeException | OutOfMemoryError e) {
       Failures.rethrowIfStopped();
@@ -138,7 +163,7 @@ final class ClusterController {
             cluster,
             Cluster.Phase.RESTORE_FAILED,
             "ClusterRestoreFailed",
-            "The restore failed: " + Failures.describe(e));
+            RestoreErrors.describe(create.source(), Failures.describe(e)));
       }
       return;
     }
@@ -164,6 +189,9 @@ final class ClusterController {
       throws IOException, InterruptedException {
     try {
       driver.update(cluster);
+      if (reshape.restart()) {
+        driver.requestRestart();
+      }
     } catch (AdminException e) {
       Failures.rethrowIfStopped();
       if (Failures.isTransient(e)) {
@@ -184,6 +212,7 @@ final class ClusterController {
     }
     driver.reconcile();
     configureNodes(cluster);
+    handle.setOutgoingShape(null);
     succeed(
         cluster,
         "ClusterScalingComplete",
@@ -264,6 +293,8 @@ final class ClusterController {
               services.tags().removeAll(cluster);
               resources.serviceUpdates().delete(cluster.name());
               resources.policyChanges().delete(cluster.name());
+              resources.appliedPolicies().delete(cluster.name());
+              resources.nodeNames().delete(cluster.name());
               resources.clusters().delete(cluster.name());
               services.handles().forget(cluster);
             });
@@ -272,7 +303,8 @@ final class ClusterController {
   private void keep(Cluster cluster, Snapshot failed) throws InterruptedException {
     String message = "The cluster was kept because its final snapshot failed: " + failed.failure();
     try {
-      if (!handle.observe().isServing()) {
+      Topology topology = handle.observe();
+      if (!topology.isServing() && !topology.has(Outage.Kind.LOGIN_REFUSED)) {
         driver.start();
       }
     } catch (AdminException e) {
@@ -290,7 +322,8 @@ final class ClusterController {
         () -> services.events().publish(cluster, event, message));
   }
 
-  private void fail(Cluster cluster, Cluster.Phase phase, String event, String message) {
+  private void fail(Cluster cluster, Cluster.Phase phase, String event, String cause) {
+    String message = handle.explain(cause);
     settle(cluster, phase, message, () -> services.events().publish(cluster, event, message));
   }
 

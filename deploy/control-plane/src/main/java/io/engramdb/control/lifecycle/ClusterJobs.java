@@ -58,6 +58,17 @@ public final class ClusterJobs {
     this.workers = workers;
   }
 
+  /** Earlier releases did not record what is in force. Without a pending change, everything is. */
+  public static void recordSettledPolicies(Resources resources) {
+    for (Cluster cluster : resources.clusters().all()) {
+      if (cluster.isRunning()
+          && !resources.isPolicyPending(cluster.name())
+          && resources.appliedPolicies().find(cluster.name()).isEmpty()) {
+        resources.appliedPolicies().put(PolicyPlan.of(cluster, resources).goal());
+      }
+    }
+  }
+
   public void start() {
     schedule("operate", CONTROL_INTERVAL, _ -> true, () -> this::operate);
     schedule(
@@ -75,6 +86,11 @@ public final class ClusterJobs {
         CONTROL_INTERVAL,
         cluster -> cluster.isRunning() && cluster.site().kmsKeyId() != null,
         () -> cluster -> services.handles().of(cluster).encryption().observe());
+    schedule(
+        "backup-settings",
+        REVIEW_INTERVAL,
+        Cluster::isRunning,
+        () -> new BackupDrift(services)::check);
     schedule("service-updates", REVIEW_INTERVAL, Cluster::isIdle, () -> services.updates()::review);
     schedule(
         "daily-snapshots",

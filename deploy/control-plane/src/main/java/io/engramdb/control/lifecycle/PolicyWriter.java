@@ -1,140 +1,264 @@
 package io.engramdb.control.lifecycle;
 
+import io.engramdb.control.event.Events;
+import io.engramdb.control.model.AppliedPolicy;
+import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.PolicyChange;
 import io.engramdb.control.model.Resources;
-import io.engramdb.control.model.User;
-import io.engramdb.control.parameter.Parameters;
+import io.engramdb.control.platform.ClusterDriver.ClientFilter;
 import io.engramdb.control.platform.ClusterHandle;
 import io.engramdb.control.platform.Topology;
-import io.engramdb.control.user.AccessStrings;
+import io.engramdb.control.worker.Failures;
+import io.engramdb.node.admin.AdminException;
+import io.engramdb.node.config.ClusterParameters;
 import io.engramdb.node.orchestration.MemberClient;
+import io.engramdb.node.orchestration.MemberSettings;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a cluster's policy to its nodes. The catalog keeps users and most directives. The others
- * belong to one process, so each new process gets the directives too.
+ * Keeps a cluster's policy in force. It writes the policy to each new process, because some
+ * directives are not in the catalog, and keeps what that process then prints as its baseline. A
+ * node that departs from its baseline gets the policy again; whatever that changes was drift.
  */
 final class PolicyWriter {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
+
+  /** Shorter failures are part of any failover or restart. */
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private final Resources resources;
   private final ClusterHandle handle;
-  private final Set<String> configured = new HashSet<>();
-  private boolean usersWritten;
+  private final Events events;
+  private final Clock clock;
+  private final Map<String, MemberSettings> baselines = new HashMap<>();
 
-  PolicyWriter(Resources resources, ClusterHandle handle) {
+  /** The policy that the baselines belong to. */
+  private @Nullable Policy written;
+
+  /** What the running pass has repaired. */
+  private final Set<String> drift = new TreeSet<>();
+
+  private boolean repairing;
+  private long nextCheckNanos = System.nanoTime();
+  private @Nullable Instant failingSince;
+  private boolean failureReported;
+
+  PolicyWriter(Resources resources, ClusterHandle handle, Events events, Clock clock) {
     this.resources = resources;
     this.handle = handle;
+    this.events = events;
+    this.clock = clock;
   }
 
-  synchronized void apply(String clusterName) throws IOException {
-    Optional<PolicyChange> change = resources.policyChanges().find(clusterName);
-    if (change.isPresent()) {
-      configured.clear();
-      usersWritten = false;
-    }
-    List<Topology.Member> members = handle.topology().members();
-    configured.retainAll(members.stream().map(PolicyWriter::process).toList());
-    List<Topology.Member> fresh =
-        members.stream()
-            .filter(
-                member ->
-                    member.isDataNode() && member.online() && !configured.contains(process(member)))
-            .toList();
-    if (usersWritten && fresh.isEmpty()) {
+  synchronized void apply(String clusterName) throws IOException, InterruptedException {
+    List<Topology.Member> all =
+        handle.topology().members().stream().filter(Topology.Member::isDataNode).toList();
+    baselines.keySet().retainAll(all.stream().map(PolicyWriter::process).toList());
+    if (System.nanoTime() - nextCheckNanos < 0
+        && resources.policyChanges().find(clusterName).isEmpty()
+        && all.stream().allMatch(node -> !node.online() || baselines.containsKey(process(node)))) {
       return;
     }
-    Policy policy =
-        resources
-            .store()
-            .transaction(() -> Policy.of(resources.clusters().get(clusterName), resources));
-    List<List<String>> settings = new ArrayList<>();
-    if (policy.allowList() != null && !handle.driver().filterClients(policy.allowList())) {
-      // A command of its own, so that a refused directive cannot leave open access without it.
-      settings.add(configSet(Map.of("client-allow-list", String.join(" ", policy.allowList()))));
+    PolicyPlan plan = resources.store().transaction(() -> begin(clusterName));
+    drift.clear();
+    repairing = false;
+    try {
+      converge(plan, all);
+      nextCheckNanos = System.nanoTime() + CHECK_INTERVAL.toNanos();
+      failingSince = null;
+      failureReported = false;
+      handle.setPolicyFailure(null);
+    } catch (IOException | AdminException e) {
+      Failures.rethrowIfStopped();
+      reportFailure(plan.cluster(), handle.explain(Failures.describe(e)));
+      throw e;
+    } finally {
+      if (!drift.isEmpty()) {
+        reportDrift(plan.cluster(), String.join(", ", drift));
+      }
     }
-    if (!settings.isEmpty() || !policy.directives().isEmpty()) {
-      write(settings, policy, fresh);
+  }
+
+  /** Lets the control plane back into an open cluster from which its user was removed. */
+  synchronized void restoreLogin(Cluster cluster) {
+    ManagementUser manager = ManagementUser.of(handle.driver());
+    if (manager.isOwned()
+        && handle.topology().members().stream()
+            .filter(Topology.Member::isDataNode)
+            .anyMatch(manager::restoreAsDefaultUser)) {
+      reportDrift(cluster, "user " + manager.login().user());
     }
-    fresh.forEach(member -> configured.add(process(member)));
-    usersWritten = true;
+  }
+
+  /** Records the directives before they are written, so that a crash cannot leave one behind. */
+  private PolicyPlan begin(String clusterName) {
+    PolicyPlan plan = PolicyPlan.of(resources.clusters().get(clusterName), resources);
+    resources
+        .appliedPolicies()
+        .find(clusterName)
+        .ifPresent(applied -> save(applied.withDirectives(plan.directivesInDoubt())));
+    return plan;
+  }
+
+  private void converge(PolicyPlan plan, List<Topology.Member> all) throws IOException {
+    // What a requested change alters is no drift.
+    boolean unchanged = written == null ? plan.change() == null : written.equals(plan.policy());
+    boolean firstPass = written == null;
+    if (!unchanged) {
+      baselines.clear();
+    }
+    written = plan.policy();
+    ClientFilter filter = applyFilter(plan, unchanged);
+    NodePolicy policy =
+        new NodePolicy(
+            plan,
+            filter == ClientFilter.ON_NODES ? plan.policy().allowList() : null,
+            ManagementUser.of(handle.driver()));
+    // The first write repairs the whole catalog, so it goes to a node that can tell drift.
+    List<Topology.Member> online =
+        all.stream()
+            .filter(Topology.Member::online)
+            .sorted(
+                Comparator.comparing(
+                        (Topology.Member node) -> !baselines.containsKey(process(node)))
+                    .thenComparing(node -> !node.isPrimary()))
+            .toList();
+    if (!policy.isEmpty()) {
+      if (online.isEmpty()) {
+        throw new IOException("no data node is online");
+      }
+      for (Topology.Member node : online) {
+        converge(node, policy, firstPass);
+      }
+    }
+    boolean filtered = filter == ClientFilter.ON_NODES || filter == ClientFilter.IN_FORCE;
+    AppliedPolicy reached =
+        online.size() == all.size()
+            ? plan.goal()
+            : plan.goal().withDirectives(plan.directivesOfMissedNodes());
+    resources.store().atomically(() -> confirm(plan, reached, filtered));
+    if (!filtered) {
+      throw new IOException("the operator has not applied the security groups yet");
+    }
+  }
+
+  private ClientFilter applyFilter(PolicyPlan plan, boolean unchanged) {
+    List<String> ranges = plan.policy().allowList();
+    ClientFilter filter =
+        ranges == null ? ClientFilter.IN_FORCE : handle.driver().clientFilter(ranges);
+    if (ranges == null || filter != ClientFilter.DIFFERENT) {
+      return filter;
+    }
+    handle.driver().filterClients(ranges);
+    if (unchanged && plan.change() == null) {
+      repairing = true;
+      drift.add("the allow list");
+    }
+    return handle.driver().clientFilter(ranges);
+  }
+
+  private void converge(Topology.Member node, NodePolicy policy, boolean firstPass)
+      throws IOException {
+    try (MemberClient client = handle.connect(node, TIMEOUT)) {
+      MemberSettings baseline = baselines.get(process(node));
+      MemberSettings before = policy.read(client);
+      if (before.equals(baseline)) {
+        return;
+      }
+      repairing |= baseline != null;
+      policy.write(client, before);
+      MemberSettings after = policy.read(client);
+      // Otherwise a change that follows the repair at once would become the baseline.
+      if (baseline == null || after.equals(before)) {
+        baselines.put(process(node), after);
+      }
+      PolicyPlan plan = policy.plan();
+      Set<String> directives = before.directivesThatDiffer(after);
+      if (baseline == null) {
+        // A new replica may lag, and a new process or release lacks directives anyway.
+        if (plan.change() != null || !plan.cluster().isIdle() || !node.isPrimary()) {
+          return;
+        }
+        List<String> fromGroup = Objects.requireNonNullElse(plan.goal().directives(), List.of());
+        directives.removeIf(
+            name ->
+                !(fromGroup.contains(name) || name.equals(NodePolicy.ALLOW_LIST))
+                    || !(firstPass || ClusterParameters.contains(name)));
+      }
+      before.usersThatDiffer(after).forEach(name -> drift.add("user " + name));
+      for (String name : directives) {
+        drift.add(name.equals(NodePolicy.ALLOW_LIST) ? "the allow list" : "parameter " + name);
+      }
+    }
+  }
+
+  private void confirm(PolicyPlan plan, AppliedPolicy reached, boolean filtered) {
+    String name = plan.cluster().name();
+    if (current(plan.cluster()).isEmpty()) {
+      return;
+    }
+    AppliedPolicy before = resources.appliedPolicies().find(name).orElse(AppliedPolicy.none(name));
+    save(filtered ? reached : reached.withSecurityGroups(before.securityGroups()));
+    if (filtered && plan.change() != null) {
+      resources
+          .policyChanges()
+          .find(name)
+          .filter(plan.change()::equals)
+          .ifPresent(_ -> resources.policyChanges().delete(name));
+    }
+  }
+
+  private void save(AppliedPolicy applied) {
+    if (!resources.appliedPolicies().find(applied.name()).equals(Optional.of(applied))) {
+      resources.appliedPolicies().put(applied);
+    }
+  }
+
+  /** Marks the policy as pending, so that the API stops reporting it as in force. */
+  private void reportFailure(Cluster cluster, String cause) {
+    String message =
+        "Users, parameters or security groups are not in force on every node: " + cause;
+    handle.setPolicyFailure(message);
+    Instant since = Objects.requireNonNullElse(failingSince, clock.instant());
+    failingSince = since;
+    if (failureReported || (!repairing && clock.instant().isBefore(since.plus(PATIENCE)))) {
+      return;
+    }
     resources
         .store()
         .atomically(
             () -> {
-              if (resources.policyChanges().find(clusterName).equals(change)) {
-                resources.policyChanges().delete(clusterName);
+              if (current(cluster).filter(Cluster::isRunning).isPresent()) {
+                failureReported = true;
+                resources.policyChanges().put(new PolicyChange(cluster.name(), UUID.randomUUID()));
+                events.publish(cluster, "SettingsDelayed", message);
               }
             });
   }
 
-  private static List<String> configSet(Map<String, String> directives) {
-    List<String> command = new ArrayList<>(List.of("CONFIG", "SET"));
-    directives.forEach((name, value) -> Collections.addAll(command, name, value));
-    return command;
+  private void reportDrift(Cluster cluster, String settings) {
+    events.publish(
+        cluster,
+        "DriftRepaired",
+        "Settings had been changed outside the API, and were restored: " + settings + ".");
   }
 
-  private void write(List<List<String>> settings, Policy policy, List<Topology.Member> nodes)
-      throws IOException {
-    List<User> users = policy.users();
-    if (nodes.isEmpty()) {
-      throw new IOException("no data node is online");
-    }
-    for (Topology.Member node : nodes) {
-      try (MemberClient client = handle.connect(node, TIMEOUT)) {
-        if (!"active".equals(client.info("catalog").get("catalog_state"))) {
-          throw new IOException("the catalog is not active yet");
-        }
-        List<List<String>> commands = new ArrayList<>(settings);
-        Map<String, String> directives = new TreeMap<>(policy.directives());
-        directives
-            .keySet()
-            .removeIf(
-                name -> Parameters.NEWER_DIRECTIVES.contains(name) && !client.hasDirective(name));
-        if (!directives.isEmpty()) {
-          commands.add(configSet(directives));
-        }
-        if (!usersWritten && users != null) {
-          commands.addAll(userCommands(client, users));
-        }
-        client.changeCatalog(commands);
-        usersWritten = true;
-      }
-    }
-  }
-
-  private List<List<String>> userCommands(MemberClient client, List<User> users) {
-    String manager = handle.driver().login().user();
-    List<List<String>> commands = new ArrayList<>();
-    for (String name : client.userNames()) {
-      if (!name.equals(manager) && users.stream().noneMatch(user -> user.name().equals(name))) {
-        commands.add(MemberClient.revocation(name));
-      }
-    }
-    users.stream()
-        .filter(user -> !user.name().equals(manager))
-        .map(PolicyWriter::setUser)
-        .forEach(commands::add);
-    return commands;
-  }
-
-  private static List<String> setUser(User user) {
-    List<String> command = new ArrayList<>(List.of("ACL", "SETUSER", user.name(), "reset"));
-    command.addAll(AccessStrings.rules(user.accessString()));
-    user.passwordHashes().forEach(hash -> command.add("#" + hash));
-    if (user.authentication() == User.Authentication.NO_PASSWORD) {
-      command.add("nopass");
-    }
-    return command;
+  private Optional<Cluster> current(Cluster cluster) {
+    return resources.clusters().find(cluster.name()).filter(each -> each.id().equals(cluster.id()));
   }
 
   private static String process(Topology.Member member) {

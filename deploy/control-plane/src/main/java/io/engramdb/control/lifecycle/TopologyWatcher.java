@@ -4,13 +4,16 @@ import io.engramdb.control.event.Events;
 import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.platform.ClusterHandle;
+import io.engramdb.control.platform.Outage;
 import io.engramdb.control.platform.Topology;
 import io.engramdb.control.worker.Failures;
+import io.engramdb.node.admin.AdminException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Observes a cluster and publishes the differences between observations as events. */
 final class TopologyWatcher {
@@ -23,6 +26,7 @@ final class TopologyWatcher {
   private final Map<String, String> replacing = new HashMap<>();
 
   private Map<String, Topology.Member> members = Map.of();
+  private Outage.@Nullable Kind lastingOutage;
 
   TopologyWatcher(Resources resources, ClusterHandle handle, Events events) {
     this.resources = resources;
@@ -31,9 +35,20 @@ final class TopologyWatcher {
   }
 
   synchronized Topology observe(String clusterName) throws InterruptedException {
-    Topology topology = handle.observe();
+    Topology topology;
+    try {
+      topology = handle.observe();
+    } catch (AdminException e) {
+      Failures.rethrowIfStopped();
+      compareOutage(resources.clusters().get(clusterName), handle.topology());
+      throw e;
+    }
     Failures.rethrowIfStopped();
     Cluster cluster = resources.clusters().get(clusterName);
+    compareOutage(cluster, topology);
+    if (topology.has(Outage.Kind.LOGIN_REFUSED)) {
+      return topology; // The state of the nodes is unknown.
+    }
     for (Topology.Shard shard : topology.shards()) {
       shard.primary().ifPresent(primary -> comparePrimary(cluster, shard, primary.name()));
     }
@@ -49,6 +64,19 @@ final class TopologyWatcher {
     return topology;
   }
 
+  private void compareOutage(Cluster cluster, Topology topology) {
+    Outage outage = topology.outage();
+    if (outage == null) {
+      lastingOutage = null;
+    } else if (outage.isLasting() && outage.kind() != lastingOutage && cluster.isRunning()) {
+      lastingOutage = outage.kind();
+      events.publish(
+          cluster,
+          outage.kind() == Outage.Kind.STOPPED ? "ClusterStopped" : "LoginRefused",
+          outage.message());
+    }
+  }
+
   private void comparePrimary(Cluster cluster, Topology.Shard shard, String primary) {
     String previous = primaries.put(shard.id(), primary);
     if (previous != null && !previous.equals(primary) && cluster.isRunning()) {
@@ -56,12 +84,13 @@ final class TopologyWatcher {
           cluster,
           "FailoverComplete",
           "Failover of shard %s from %s to %s is complete."
-              .formatted(shard.name(), previous, primary));
+              .formatted(shard.name(), handle.names().of(previous), handle.names().of(primary)));
     }
   }
 
   private void compareMember(Cluster cluster, Topology.Member member, Set<String> current) {
     String name = member.name();
+    String shown = handle.names().of(name);
     Topology.Member before = members.get(name);
     if (before == null) {
       members.values().stream()
@@ -77,19 +106,25 @@ final class TopologyWatcher {
                 events.publish(
                     cluster,
                     "NodeReplaceStarted",
-                    "Node " + lost.name() + " is being replaced by " + name + ".");
+                    replacement(lost.name(), "is being replaced", shown));
               });
     } else if (!member.online()) {
       if (before.online()) {
-        events.publish(cluster, "NodeUnavailable", "Node " + name + " is unavailable.");
+        events.publish(cluster, "NodeUnavailable", "Node " + shown + " is unavailable.");
       }
     } else if (replacing.containsKey(name)) {
       events.publish(
           cluster,
           "NodeReplaceComplete",
-          "Node " + replacing.remove(name) + " was replaced by " + name + ".");
+          replacement(replacing.remove(name), "was replaced", shown));
     } else if (!before.online() || !Objects.equals(before.processId(), member.processId())) {
-      events.publish(cluster, "NodeRecovered", "Node " + name + " is available.");
+      events.publish(cluster, "NodeRecovered", "Node " + shown + " is available.");
     }
+  }
+
+  /** A successor usually inherits the lost node's name. */
+  private String replacement(String lost, String verb, String successor) {
+    String shown = handle.names().of(lost);
+    return "Node " + shown + " " + verb + (shown.equals(successor) ? "" : " by " + successor) + ".";
   }
 }

@@ -125,6 +125,10 @@ public record Cluster(
       return flashBytes > 0;
     }
 
+    public Shape withBackups(String window, int days) {
+      return new Shape(nodeType, heapBytes, flashBytes, shards, replicas, singleNode, window, days);
+    }
+
     public int dataNodes() {
       return shards * (replicas + 1);
     }

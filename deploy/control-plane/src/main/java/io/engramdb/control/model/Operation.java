@@ -24,8 +24,19 @@ public sealed interface Operation {
   /** Takes over a cluster, and starts it if it is stopped. */
   record Adopt(Instant startTime) implements Operation {}
 
-  /** Converges on the cluster's shape, or returns to the previous one if it is refused. */
-  record Reshape(Instant startTime, Cluster.Shape previous) implements Operation {}
+  /**
+   * Converges on the cluster's shape, or returns to the previous one if it is refused.
+   *
+   * @param running what the nodes have, if they have never reached the previous shape
+   * @param restart whether members restart although their stored settings do not change
+   */
+  record Reshape(
+      Instant startTime, Cluster.Shape previous, Cluster.@Nullable Shape running, boolean restart)
+      implements Operation {
+    public Cluster.Shape inForce() {
+      return running == null ? previous : running;
+    }
+  }
 
   /** Has no effect once the shard has another primary, so that a repetition does not fail back. */
   record Failover(Instant startTime, String primary) implements Operation {}

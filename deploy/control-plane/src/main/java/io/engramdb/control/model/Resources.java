@@ -38,8 +38,21 @@ public record Resources(
         new Table<>(store, "PolicyChange", PolicyChange.class));
   }
 
+  public Table<AppliedPolicy> appliedPolicies() {
+    return new Table<>(store, "AppliedPolicy", AppliedPolicy.class);
+  }
+
+  public Table<NodeNames> nodeNames() {
+    return new Table<>(store, "NodeNames", NodeNames.class);
+  }
+
+  /** Users that were deleted while nodes still knew them. */
+  public Table<User> deletedUsers() {
+    return new Table<>(store, "DeletedUser", User.class);
+  }
+
   public Cluster runningCluster(String name) {
-    Cluster cluster = clusters.get(name);
+    Cluster cluster = clusters.referenced(name);
     if (!cluster.isRunning()) {
       throw cluster.invalidState("has status " + cluster.phase().label());
     }
@@ -57,7 +70,7 @@ public record Resources(
   }
 
   public Snapshot readableSnapshot(String name) {
-    Snapshot snapshot = snapshots.get(name);
+    Snapshot snapshot = snapshots.referenced(name);
     if (!snapshot.isReadable()) {
       throw snapshot.invalidState(snapshot.status());
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param store a URL: the cluster's backup store if automated, else a store of its own
  * @param parts empty until the snapshot is complete
  * @param task what the controller has yet to finish
- * @param failure why the last task failed
+ * @param failure why the last task, or the last attempt of the running one, failed
  */
 public record Snapshot(
     String name,
@@ -83,5 +83,9 @@ public record Snapshot(
 
   public Snapshot fail(String reason) {
     return new Snapshot(name, automated, createTime, cluster, kmsKeyId, store, parts, null, reason);
+  }
+
+  public Snapshot delayed(String reason) {
+    return new Snapshot(name, automated, createTime, cluster, kmsKeyId, store, parts, task, reason);
   }
 }

@@ -31,7 +31,11 @@ public final class SecurityGroupActions {
       implements Paged {}
 
   record View(
-      String securityGroupId, String description, List<String> cidrs, List<String> clusters) {}
+      String securityGroupId,
+      String status,
+      String description,
+      List<String> cidrs,
+      List<String> clusters) {}
 
   record Response(View securityGroup) {}
 
@@ -100,6 +104,12 @@ public final class SecurityGroupActions {
   }
 
   private View view(SecurityGroup group) {
-    return new View(group.name(), group.description(), group.cidrs(), clusters(group));
+    List<String> clusters = clusters(group);
+    return new View(
+        group.name(),
+        resources.policyStatus(clusters),
+        group.description(),
+        group.cidrs(),
+        clusters);
   }
 }

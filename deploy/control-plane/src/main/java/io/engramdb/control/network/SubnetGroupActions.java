@@ -44,7 +44,7 @@ public final class SubnetGroupActions {
 
   record Subnet(String identifier, Zone availabilityZone) {}
 
-  record View(String name, String description, List<Subnet> subnets, String arn) {}
+  record View(String name, String description, String vpcId, List<Subnet> subnets, String arn) {}
 
   record Response(View subnetGroup) {}
 
@@ -80,7 +80,7 @@ public final class SubnetGroupActions {
   private Response create(Create request) {
     SubnetGroup group =
         new SubnetGroup(
-            Names.name("SubnetGroupName", request.subnetGroupName(), MAX_NAME_CHARS),
+            Names.lowerCase("SubnetGroupName", request.subnetGroupName(), MAX_NAME_CHARS),
             Names.description(request.description(), ""),
             zones(request.subnetIds()));
     resources.subnetGroups().insert(group, QUOTA);
@@ -158,6 +158,7 @@ public final class SubnetGroupActions {
     return new View(
         group.name(),
         group.description(),
+        SubnetGroup.VPC_ID,
         group.zones().stream().map(zone -> new Subnet(zone, new Zone(zone))).toList(),
         tags.arn(group));
   }

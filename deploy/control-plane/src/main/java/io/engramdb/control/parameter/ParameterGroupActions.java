@@ -108,7 +108,7 @@ public final class ParameterGroupActions {
     require(families.contains(request.family()), "Family must be one of " + families + ".");
     ParameterGroup group =
         new ParameterGroup(
-            Names.name("ParameterGroupName", request.parameterGroupName(), MAX_NAME_CHARS),
+            Names.lowerCase("ParameterGroupName", request.parameterGroupName(), MAX_NAME_CHARS),
             request.family(),
             Names.description(request.description(), ""),
             Map.of());

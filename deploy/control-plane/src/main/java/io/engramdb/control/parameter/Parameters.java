@@ -124,6 +124,18 @@ public final class Parameters {
     return directives;
   }
 
+  /** Returns the directives that the group does not set, with their defaults. */
+  public static Map<String, String> leftToApplications(ParameterGroup group) {
+    // The newest family has every directive, also those that a previous group may have set.
+    Map<String, String> defaults = directives(new ParameterGroup("", "", "", Map.of()));
+    for (Definition each : definitions(group)) {
+      if (group.values().containsKey(each.name())) {
+        defaults.remove(each.directive().name());
+      }
+    }
+    return defaults;
+  }
+
   static Definition definition(ParameterGroup group, String name) {
     return definitions(group).stream()
         .filter(each -> each.name().equals(name))

@@ -14,6 +14,15 @@ import org.jspecify.annotations.Nullable;
  * after a crash.
  */
 public interface ClusterDriver {
+  /** The state of an allow list. */
+  enum ClientFilter {
+    /** The platform leaves it to the nodes. */
+    ON_NODES,
+    DIFFERENT,
+    PENDING,
+    IN_FORCE
+  }
+
   boolean exists();
 
   /** Stores the desired state. The seed must stay readable until the cluster has started. */
@@ -28,17 +37,25 @@ public interface ClusterDriver {
   /** Refuses, with an {@code ApiException}, an ACL or parameter group that cannot take effect. */
   void checkPolicy(Cluster.Options options);
 
-  /**
-   * Admits clients from these ranges only, or from anywhere if there are none. Returns false if the
-   * platform leaves that to the nodes.
-   */
-  boolean filterClients(List<String> ranges);
+  /** Compares the platform's own filter with these ranges. None means anywhere. */
+  default ClientFilter clientFilter(List<String> ranges) {
+    return ClientFilter.ON_NODES;
+  }
+
+  /** Replaces a filter that is {@link ClientFilter#DIFFERENT}. */
+  default void filterClients(List<String> ranges) {}
 
   /** Stores the cluster's shape as the desired state. */
   void update(Cluster cluster);
 
   /** Works until the cluster has the desired state. */
   void reconcile();
+
+  /** Returns whether no change of the desired state, by whichever tool, is unfinished. */
+  boolean isConverged();
+
+  /** Makes the next {@link #reconcile} restart every member, where it would not notice the need. */
+  default void requestRestart() {}
 
   /**
    * Returns the desired shape, which other tools can change too, in place of the one last known.
@@ -78,4 +95,9 @@ public interface ClusterDriver {
 
   /** Returns the cluster's endpoint with the management user. */
   ServerAddress login();
+
+  /** Returns whether the control plane itself has defined the management user. */
+  default boolean ownsLogin() {
+    return false;
+  }
 }

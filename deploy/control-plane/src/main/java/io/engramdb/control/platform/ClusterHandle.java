@@ -7,6 +7,9 @@ import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.Progress;
 import io.engramdb.node.orchestration.Step;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,10 +24,18 @@ public final class ClusterHandle {
 
   private final ClusterDriver driver;
   private final DiskEncryption encryption;
+  private final NodeNaming names;
+  private final CallerText callerText;
+  private long observations;
+  private long published;
+  private volatile @Nullable String policyFailure;
+  private volatile Cluster.@Nullable Shape outgoingShape;
   private volatile Topology topology = Topology.UNKNOWN;
   private volatile CurrentStep current = CurrentStep.NONE;
 
-  ClusterHandle(Cluster cluster, Platform platform) {
+  ClusterHandle(Cluster cluster, Platform platform, NodeNaming names, CallerText callerText) {
+    this.names = names;
+    this.callerText = callerText;
     driver =
         platform.open(
             cluster,
@@ -60,14 +71,56 @@ public final class ClusterHandle {
     return topology;
   }
 
-  public synchronized Topology observe() {
-    try {
-      topology = driver.observe();
-      return topology;
-    } catch (AdminException e) {
-      topology = Topology.UNKNOWN;
-      throw e;
+  public Topology observe() {
+    Topology observed;
+    long number;
+    synchronized (this) {
+      number = ++observations;
+      try {
+        observed = driver.observe();
+      } catch (AdminException e) {
+        publish(number, new Topology(Instant.EPOCH, List.of(), Outage.of(e)));
+        throw e;
+      }
     }
+    // Outside the monitor, because requests hold the store while they wait for it.
+    names.learn(observed);
+    publish(number, observed);
+    return observed;
+  }
+
+  private synchronized void publish(long number, Topology observed) {
+    if (number > published) {
+      published = number;
+      topology = observed;
+    }
+  }
+
+  public NodeNaming names() {
+    return names;
+  }
+
+  /** Words a message of the reconciler or a node for callers of the API. */
+  public String explain(String message) {
+    return names.translate(callerText.rewrite(message));
+  }
+
+  /** Returns why the last attempt to apply the policy failed. */
+  public @Nullable String policyFailure() {
+    return policyFailure;
+  }
+
+  public void setPolicyFailure(@Nullable String message) {
+    policyFailure = message;
+  }
+
+  /** Returns the shape from which another tool is still moving the cluster. */
+  public Cluster.@Nullable Shape outgoingShape() {
+    return outgoingShape;
+  }
+
+  public void setOutgoingShape(Cluster.@Nullable Shape shape) {
+    outgoingShape = shape;
   }
 
   public CurrentStep currentStep() {

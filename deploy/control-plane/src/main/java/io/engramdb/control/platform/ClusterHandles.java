@@ -1,6 +1,7 @@
 package io.engramdb.control.platform;
 
 import io.engramdb.control.model.Cluster;
+import io.engramdb.control.model.Resources;
 import io.engramdb.node.admin.AdminException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,9 +9,13 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Keeps one handle for each cluster. */
 public final class ClusterHandles {
   private final Platform platform;
+  private final Resources resources;
+  private final CallerText callerText;
   private final Map<String, ClusterHandle> byId = new ConcurrentHashMap<>();
 
-  public ClusterHandles(Platform platform) {
+  public ClusterHandles(Platform platform, Resources resources, CallerText callerText) {
+    this.resources = resources;
+    this.callerText = callerText;
     this.platform = platform;
   }
 
@@ -19,7 +24,11 @@ public final class ClusterHandles {
   }
 
   public ClusterHandle of(Cluster cluster) {
-    return byId.computeIfAbsent(cluster.id(), _ -> new ClusterHandle(cluster, platform));
+    return byId.computeIfAbsent(
+        cluster.id(),
+        _ ->
+            new ClusterHandle(
+                cluster, platform, new NodeNaming(resources, cluster.name()), callerText));
   }
 
   /** Returns the last observation of a running cluster, and makes one if there is none yet. */
@@ -35,7 +44,7 @@ public final class ClusterHandles {
     try {
       return of(cluster).observe();
     } catch (AdminException unreadable) {
-      return Topology.UNKNOWN;
+      return of(cluster).topology();
     }
   }
 
@@ -43,6 +52,12 @@ public final class ClusterHandles {
   public boolean occupiesZone(Cluster cluster, String zone) {
     return cluster.operation() != null
         || topology(cluster).members().stream().anyMatch(member -> member.zone().equals(zone));
+  }
+
+  /** As {@link ClusterHandle#explain}, also for a cluster that was deleted. */
+  public String explain(Cluster cluster, String message) {
+    ClusterHandle handle = byId.get(cluster.id());
+    return handle == null ? callerText.rewrite(message) : handle.explain(message);
   }
 
   public void forget(Cluster cluster) {

@@ -7,9 +7,17 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster's shards and members at one moment. */
-public record Topology(Instant time, List<Topology.Shard> shards) {
+/**
+ * A cluster's shards and members at one moment.
+ *
+ * @param outage null while every shard has a primary
+ */
+public record Topology(Instant time, List<Topology.Shard> shards, @Nullable Outage outage) {
   public static final Topology UNKNOWN = new Topology(Instant.EPOCH, List.of());
+
+  public Topology(Instant time, List<Shard> shards) {
+    this(time, shards, Outage.of(shards));
+  }
 
   /** What a member does. */
   public enum MemberRole {
@@ -19,7 +27,11 @@ public record Topology(Instant time, List<Topology.Shard> shards) {
     SNAPSHOTTER
   }
 
-  /** A member. Its process id changes when it restarts. */
+  /**
+   * A member. Its process id changes when it restarts.
+   *
+   * @param detail why it is not online, or empty
+   */
   public record Member(
       String name,
       String zone,
@@ -27,7 +39,8 @@ public record Topology(Instant time, List<Topology.Shard> shards) {
       boolean online,
       String address,
       int port,
-      @Nullable Long processId) {
+      @Nullable Long processId,
+      String detail) {
     public boolean isPrimary() {
       return role == MemberRole.PRIMARY;
     }
@@ -68,5 +81,14 @@ public record Topology(Instant time, List<Topology.Shard> shards) {
 
   public boolean isServing() {
     return !shards.isEmpty() && shards.stream().allMatch(shard -> shard.primary().isPresent());
+  }
+
+  public boolean has(Outage.Kind kind) {
+    return outage != null && outage.kind() == kind;
+  }
+
+  /** Marks a cluster that was stopped on purpose. */
+  public Topology stopped(String message) {
+    return new Topology(time, shards, new Outage(Outage.Kind.STOPPED, message));
   }
 }

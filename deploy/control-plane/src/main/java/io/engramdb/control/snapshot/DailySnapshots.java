@@ -86,7 +86,7 @@ public final class DailySnapshots {
     if (error == null) {
       reportedFailures.remove(subject);
     } else if (reportedFailures.add(subject)) {
-      events.publish(cluster, event, subject + " failed: " + error);
+      events.publish(cluster, event, subject + " failed: " + handles.explain(cluster, error));
     }
   }
 

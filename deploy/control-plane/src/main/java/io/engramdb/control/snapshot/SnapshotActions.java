@@ -7,9 +7,12 @@ import io.engramdb.control.api.ActionDispatcher;
 import io.engramdb.control.api.ApiException;
 import io.engramdb.control.api.Names;
 import io.engramdb.control.api.Paged;
+import io.engramdb.control.event.Events;
 import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.Resources;
+import io.engramdb.control.model.RestoreSource;
 import io.engramdb.control.model.Snapshot;
+import io.engramdb.control.platform.Topology;
 import io.engramdb.control.tag.Tag;
 import io.engramdb.control.tag.Tags;
 import io.engramdb.snapshot.objects.ObjectNames;
@@ -21,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The actions on snapshots. They store a task, which the {@link SnapshotController} carries out.
  */
-public record SnapshotActions(Resources resources, BackupStores stores, Tags tags, Clock clock) {
+public record SnapshotActions(
+    Resources resources, BackupStores stores, Events events, Tags tags, Clock clock) {
   private static final int QUOTA = 10_000;
   private static final int MAX_NAME_CHARS = 255;
 
@@ -58,9 +62,22 @@ public record SnapshotActions(Resources resources, BackupStores stores, Tags tag
     api.read("DescribeSnapshots", Describe.class, this::describe);
   }
 
-  /** Reserves the name of a snapshot that the cluster's deletion will take. */
-  public void requestFinal(String clusterName, String snapshotName) {
-    take(new Create(clusterName, snapshotName, null, null), true);
+  /** Reserves and returns the name of a snapshot that the cluster's deletion will take. */
+  public String requestFinal(String clusterName, String snapshotName) {
+    return take(new Create(clusterName, snapshotName, null, null), true).snapshot().name();
+  }
+
+  /** Ends the snapshots that are waiting for a cluster to recover, so that it can be deleted. */
+  public void cancelFailing(Cluster cluster, Topology topology) {
+    for (Snapshot each : resources.snapshotsWithTask()) {
+      if (each.task() instanceof Snapshot.Take
+          && each.cluster().id().equals(cluster.id())
+          && (each.failure() != null || !topology.isServing())) {
+        String cause = "the cluster was deleted while the snapshot was waiting for it";
+        resources.snapshots().put(each.fail(cause));
+        events.publish(cluster, "SnapshotFailed", "Snapshot " + each.name() + " failed: " + cause);
+      }
+    }
   }
 
   private Response take(Create request, boolean beforeDeletion) {
@@ -147,15 +164,27 @@ public record SnapshotActions(Resources resources, BackupStores stores, Tags tag
                     request.clusterName() == null
                         || each.cluster().name().equalsIgnoreCase(request.clusterName()))
             .toList();
+    if (snapshots.isEmpty() && request.snapshotName() != null) {
+      throw new ApiException(
+          "SnapshotNotFoundFault",
+          "Snapshot " + request.snapshotName() + " has another cluster or source.");
+    }
+    List<RestoreSource> restores = resources.restores();
     return request.page(
         "Snapshots",
         snapshots,
         Snapshot::name,
-        each -> SnapshotView.of(each, tags.arn(each), request.showDetail()));
+        each ->
+            SnapshotView.of(
+                each,
+                tags.arn(each),
+                restores.contains(new RestoreSource.NamedSnapshot(each.name())),
+                request.showDetail()));
   }
 
-  private String newName(String name) {
-    resources.snapshots().requireAbsent(Names.name("A snapshot's name", name, MAX_NAME_CHARS));
+  private String newName(String requested) {
+    String name = Names.lowerCase("A snapshot's name", requested, MAX_NAME_CHARS);
+    resources.snapshots().requireAbsent(name);
     return name;
   }
 
@@ -172,6 +201,6 @@ public record SnapshotActions(Resources resources, BackupStores stores, Tags tag
   }
 
   private Response response(Snapshot snapshot) {
-    return new Response(SnapshotView.of(snapshot, tags.arn(snapshot), false));
+    return new Response(SnapshotView.of(snapshot, tags.arn(snapshot), false, false));
   }
 }

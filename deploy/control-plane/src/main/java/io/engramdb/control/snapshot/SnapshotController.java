@@ -6,10 +6,13 @@ import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.Snapshot;
 import io.engramdb.control.platform.ClusterHandle;
 import io.engramdb.control.platform.ClusterHandles;
+import io.engramdb.control.platform.Outage;
 import io.engramdb.control.platform.Topology;
 import io.engramdb.control.tag.Tags;
 import io.engramdb.control.worker.Failures;
 import io.engramdb.control.worker.Workers;
+import io.engramdb.node.admin.AdminException;
+import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.restore.SnapshotFiles;
 import io.engramdb.snapshot.objects.ObjectStore;
 import io.engramdb.snapshot.objects.StoreUrl;
@@ -29,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** Carries out the tasks of snapshots. */
 public record SnapshotController(
@@ -45,6 +49,15 @@ public record SnapshotController(
 
   /** An export uses the oldest of these versions that can hold the data. */
   private static final List<Integer> RDB_VERSIONS = List.of(RdbVersion.REDIS_7_2, 12, 14);
+
+  /** Fails a snapshot at once, with a message that is already worded for the API. */
+  private static final class LastingOutage extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    LastingOutage(Outage outage) {
+      super(outage.message());
+    }
+  }
 
   private interface Work {
     List<Snapshot.Part> run() throws IOException;
@@ -84,7 +97,8 @@ public record SnapshotController(
           "Final snapshot " + name,
           firstAttempt.plus(PATIENCE),
           () -> {
-            if (!handle.observe().isServing()) {
+            Topology topology = handles.refresh(snapshot.cluster());
+            if (!topology.isServing() && !topology.has(Outage.Kind.LOGIN_REFUSED)) {
               handle.driver().start(); // An attempt that was killed may have stopped it.
             }
             return take(snapshot, handle.driver()::stopWithSnapshot);
@@ -136,7 +150,13 @@ public record SnapshotController(
               deadline,
               () -> export(snapshot, export));
       case Snapshot.Delete _ -> {
-        SnapshotParts.delete(snapshot);
+        try {
+          SnapshotParts.delete(snapshot);
+        } catch (IOException e) {
+          Failures.rethrowIfStopped();
+          update(snapshot, current -> current.delayed(explain(snapshot, e)));
+          throw e;
+        }
         forget(snapshot);
       }
       case null, default -> {}
@@ -146,21 +166,36 @@ public record SnapshotController(
   private void finish(Snapshot snapshot, String event, String subject, Instant deadline, Work work)
       throws IOException, InterruptedException {
     try {
-      save(snapshot.complete(work.run()), event + "Complete", subject + " is complete.");
+      List<Snapshot.Part> parts = work.run();
+      save(snapshot, snapshot.complete(parts), event + "Complete", subject + " is complete.");
     } catch (IOException | RuntimeException e) {
       Failures.rethrowIfStopped();
+      String cause = explain(snapshot, e);
       if (Failures.isTransient(e) && clock.instant().isBefore(deadline)) {
+        update(snapshot, current -> current.delayed(cause));
         throw e;
       }
-      String cause = Failures.describe(e);
-      save(snapshot.fail(cause), event + "Failed", subject + " failed: " + cause);
+      save(snapshot, snapshot.fail(cause), event + "Failed", subject + " failed: " + cause);
     }
+  }
+
+  private String explain(Snapshot snapshot, Exception failure) {
+    return failure instanceof LastingOutage
+        ? Failures.describe(failure)
+        : handles.explain(snapshot.cluster(), Failures.describe(failure));
   }
 
   private List<Snapshot.Part> take(Snapshot snapshot, Consumer<StoreUrl> backup)
       throws IOException {
     StoreUrl store = StoreUrl.parse(snapshot.store());
-    Topology topology = handles.of(snapshot.cluster()).observe();
+    Topology topology = handles.refresh(snapshot.cluster());
+    Outage outage = topology.outage();
+    if (outage != null && outage.isLasting()) {
+      throw new LastingOutage(outage);
+    }
+    if (outage != null && outage.hidesState()) {
+      throw new AdminException(Reason.UNAVAILABLE, outage.message());
+    }
     SnapshotParts.clear(store);
     backup.accept(store);
     List<Snapshot.Part> parts =
@@ -210,14 +245,30 @@ public record SnapshotController(
     }
   }
 
-  private void save(Snapshot snapshot, String event, String message) {
+  private void save(Snapshot snapshot, Snapshot result, String event, String message) {
+    update(
+        snapshot,
+        _ -> {
+          events.publish(snapshot.cluster(), event, message);
+          return result;
+        });
+  }
+
+  /** Changes the stored snapshot, unless its cluster's deletion has ended the task meanwhile. */
+  private void update(Snapshot snapshot, UnaryOperator<Snapshot> change) {
     resources
         .store()
         .atomically(
-            () -> {
-              resources.snapshots().put(snapshot);
-              events.publish(snapshot.cluster(), event, message);
-            });
+            () ->
+                resources
+                    .snapshots()
+                    .find(snapshot.name())
+                    .filter(
+                        current ->
+                            current.store().equals(snapshot.store())
+                                && current.status().equals(snapshot.status()))
+                    .map(change)
+                    .ifPresent(resources.snapshots()::put));
   }
 
   private void forget(Snapshot snapshot) {

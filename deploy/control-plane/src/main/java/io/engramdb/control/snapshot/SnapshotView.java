@@ -2,6 +2,7 @@ package io.engramdb.control.snapshot;
 
 import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.Snapshot;
+import io.engramdb.control.model.SubnetGroup;
 import io.engramdb.control.platform.Topology;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,7 +24,11 @@ record SnapshotView(
 
   record Layout(@Nullable String slots, int replicaCount) {}
 
-  record Shard(String name, Layout configuration, String size, Instant snapshotCreationTime) {}
+  record Shard(
+      String name,
+      Layout configuration,
+      @Nullable String size,
+      @Nullable Instant snapshotCreationTime) {}
 
   record Configuration(
       String name,
@@ -36,6 +41,7 @@ record SnapshotView(
       int port,
       @Nullable String parameterGroupName,
       @Nullable String subnetGroupName,
+      String vpcId,
       int snapshotRetentionLimit,
       String snapshotWindow,
       @Nullable String aclName,
@@ -44,7 +50,7 @@ record SnapshotView(
       int numShards,
       @Nullable List<Shard> shards) {}
 
-  static SnapshotView of(Snapshot snapshot, String arn, boolean withShards) {
+  static SnapshotView of(Snapshot snapshot, String arn, boolean restoring, boolean withShards) {
     Cluster cluster = snapshot.cluster();
     Cluster.Shape shape = cluster.shape();
     Cluster.Options options = cluster.options();
@@ -56,6 +62,12 @@ record SnapshotView(
               new Layout(part.slots(), shape.replicas()),
               Math.ceilDiv(part.sizeBytes(), 1 << 20) + " MB",
               part.time()));
+    }
+    // Until it has its parts, a snapshot shows the shards that it will have.
+    while (snapshot.parts().isEmpty() && shards.size() < shape.shards()) {
+      shards.add(
+          new Shard(
+              Topology.shardName(shards.size()), new Layout(null, shape.replicas()), null, null));
     }
     Configuration configuration =
         new Configuration(
@@ -69,16 +81,17 @@ record SnapshotView(
             cluster.site().address().port(),
             options.parameterGroup(),
             cluster.site().subnetGroup(),
+            SubnetGroup.VPC_ID,
             shape.retentionDays(),
             shape.snapshotWindow(),
             options.acl(),
             cluster.site().kmsKeyId(),
             cluster.securityGroups().stream().map(id -> Map.of("SecurityGroupId", id)).toList(),
-            shape.shards(),
+            shards.size(),
             withShards ? shards : null);
     return new SnapshotView(
         snapshot.name(),
-        snapshot.status(),
+        restoring && snapshot.task() == null ? "restoring" : snapshot.status(),
         snapshot.failure(),
         snapshot.automated() ? "automated" : "manual",
         snapshot.createTime(),

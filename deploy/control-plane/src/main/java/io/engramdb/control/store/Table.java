@@ -7,10 +7,14 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The documents of one kind, by case-insensitive name. The kind also names the API's faults. */
 public final class Table<T extends Named> {
+  private static final Pattern POSSIBLE_NAME =
+      Pattern.compile("(?i)(default|automatic)\\.[a-z0-9.-]+|[a-z][a-z0-9-]*");
+
   private final Store store;
   private final String kind;
   private final Class<T> type;
@@ -32,6 +36,16 @@ public final class Table<T extends Named> {
     return find(name)
         .orElseThrow(
             () -> new ApiException(kind + "NotFoundFault", kind + " " + name + " does not exist."));
+  }
+
+  /**
+   * As {@link #get}, for a name that a request refers to. Controllers wait for a missing resource,
+   * so a name that none can have is an invalid value instead.
+   */
+  public T referenced(String name) {
+    ApiException.require(
+        POSSIBLE_NAME.matcher(name).matches(), "'" + name + "' is not a valid " + kind + " name.");
+    return get(name);
   }
 
   public List<T> all() {

@@ -2,6 +2,7 @@ package io.engramdb.control.user;
 
 import static io.engramdb.control.api.ApiException.require;
 import static java.util.Objects.requireNonNullElse;
+import static java.util.function.Predicate.not;
 
 import io.engramdb.control.api.ActionDispatcher;
 import io.engramdb.control.api.ApiException;
@@ -10,6 +11,8 @@ import io.engramdb.control.api.Paged;
 import io.engramdb.control.event.Event;
 import io.engramdb.control.event.Events;
 import io.engramdb.control.model.Acl;
+import io.engramdb.control.model.AppliedPolicy;
+import io.engramdb.control.model.InForce;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.User;
 import io.engramdb.control.parameter.EngineVersion;
@@ -19,6 +22,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The actions on ACLs. */
@@ -40,10 +45,14 @@ public final class AclActions {
       @Nullable String aclName, @Nullable Integer maxResults, @Nullable String nextToken)
       implements Paged {}
 
+  record PendingChanges(
+      @Nullable List<String> userNamesToAdd, @Nullable List<String> userNamesToRemove) {}
+
   record View(
       String name,
       String status,
       List<String> userNames,
+      @Nullable PendingChanges pendingChanges,
       String minimumEngineVersion,
       List<String> clusters,
       String arn) {}
@@ -75,7 +84,9 @@ public final class AclActions {
 
   private Response create(Create request) {
     Acl acl =
-        acl(Names.name("ACLName", request.aclName(), MAX_NAME_CHARS), users(request.userNames()));
+        acl(
+            Names.lowerCase("ACLName", request.aclName(), MAX_NAME_CHARS),
+            users(request.userNames()));
     resources.acls().insert(acl, QUOTA);
     tags.add(acl, request.tags());
     events.add(Event.SourceType.ACL, acl.name(), "ACLCreated", "The ACL was created.");
@@ -126,7 +137,7 @@ public final class AclActions {
   private List<String> users(@Nullable List<String> names) {
     List<String> given = requireNonNullElse(names, List.of());
     requireWithinQuota(given);
-    return given.stream().map(name -> resources.users().get(name).name()).toList();
+    return given.stream().map(name -> resources.users().referenced(name).name()).toList();
   }
 
   private Acl editable(String name) {
@@ -135,16 +146,44 @@ public final class AclActions {
     return acl;
   }
 
+  /** Includes the clusters that are still changing to another ACL. */
   private List<String> clusters(Acl acl) {
-    return resources.clusters().names(cluster -> acl.name().equals(cluster.options().acl()));
+    Set<String> names =
+        new TreeSet<>(
+            resources.clusters().names(cluster -> acl.name().equals(cluster.options().acl())));
+    versionsInForce(acl).forEach(policy -> names.add(policy.name()));
+    return List.copyOf(names);
+  }
+
+  private List<AppliedPolicy> versionsInForce(Acl acl) {
+    return new InForce(resources)
+        .superseded().stream().filter(policy -> acl.name().equals(policy.acl())).toList();
   }
 
   private View view(Acl acl) {
     return view(acl, resources.policyStatus(clusters(acl)));
   }
 
+  /** A user is listed once every cluster has it, and until none has it. */
   private View view(Acl acl, String status) {
+    Set<String> toAdd = new TreeSet<>();
+    Set<String> toRemove = new TreeSet<>();
+    for (AppliedPolicy policy : versionsInForce(acl)) {
+      acl.userNames().stream().filter(not(policy.userNames()::contains)).forEach(toAdd::add);
+      policy.userNames().stream().filter(not(acl.userNames()::contains)).forEach(toRemove::add);
+    }
+    List<String> users = new ArrayList<>(acl.userNames());
+    users.removeAll(toAdd);
+    users.addAll(toRemove);
+    PendingChanges pending =
+        toAdd.isEmpty() && toRemove.isEmpty()
+            ? null
+            : new PendingChanges(ifAny(toAdd), ifAny(toRemove));
     return new View(
-        acl.name(), status, acl.userNames(), EngineVersion.OLDEST, clusters(acl), tags.arn(acl));
+        acl.name(), status, users, pending, EngineVersion.OLDEST, clusters(acl), tags.arn(acl));
+  }
+
+  private static @Nullable List<String> ifAny(Set<String> names) {
+    return names.isEmpty() ? null : List.copyOf(names);
   }
 }

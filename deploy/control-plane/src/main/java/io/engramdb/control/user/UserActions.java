@@ -10,6 +10,7 @@ import io.engramdb.control.api.Paged;
 import io.engramdb.control.event.Event;
 import io.engramdb.control.event.Events;
 import io.engramdb.control.model.Acl;
+import io.engramdb.control.model.InForce;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.User;
 import io.engramdb.control.parameter.EngineVersion;
@@ -17,7 +18,6 @@ import io.engramdb.control.tag.Tag;
 import io.engramdb.control.tag.Tags;
 import io.engramdb.node.security.PasswordHash;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -47,7 +47,7 @@ public final class UserActions {
       @Nullable String nextToken)
       implements Paged {}
 
-  record AuthenticationView(User.Authentication type, int passwordCount) {}
+  record AuthenticationView(User.Authentication type, @Nullable Integer passwordCount) {}
 
   record View(
       String name,
@@ -85,6 +85,7 @@ public final class UserActions {
             AccessStrings.validate(request.accessString()),
             request.authenticationMode());
     resources.users().insert(user, QUOTA);
+    resources.deletedUsers().delete(user.name());
     tags.add(user, request.tags());
     events.add(Event.SourceType.USER, user.name(), "UserCreated", "The user was created.");
     return new Response(view(user));
@@ -107,6 +108,7 @@ public final class UserActions {
 
   private Response delete(Delete request) {
     User user = editable(request.userName());
+    View last = view(user, "deleting");
     resources.policyChanged(clusters(user));
     for (String name : acls(user)) {
       List<String> others = new ArrayList<>(resources.acls().get(name).userNames());
@@ -114,13 +116,28 @@ public final class UserActions {
       resources.acls().put(new Acl(name, others));
     }
     resources.users().delete(user.name());
+    resources.deletedUsers().put(user);
+    resources
+        .deletedUsers()
+        .names(each -> !canStillLogIn(each))
+        .forEach(resources.deletedUsers()::delete);
     tags.removeAll(user);
     events.add(Event.SourceType.USER, user.name(), "UserDeleted", "The user was deleted.");
-    return new Response(view(user, "deleting"));
+    return new Response(last);
   }
 
   private Object describe(Describe request) {
-    List<User> users = new ArrayList<>(resources.users().select(request.userName()));
+    String wanted = request.userName();
+    List<User> deleted =
+        resources.deletedUsers().all().stream()
+            .filter(
+                user ->
+                    (wanted == null || user.name().equalsIgnoreCase(wanted)) && canStillLogIn(user))
+            .toList();
+    List<User> users = new ArrayList<>(deleted);
+    if (wanted == null || deleted.isEmpty()) {
+      users.addAll(resources.users().select(wanted));
+    }
     for (Filter filter : requireNonNullElse(request.filters(), List.<Filter>of())) {
       Function<User, List<String>> values =
           switch (filter.name().toLowerCase(Locale.ROOT).replace("-", "")) {
@@ -128,9 +145,20 @@ public final class UserActions {
             case "aclname" -> this::acls;
             default -> throw ApiException.invalid("A filter's name is user-name or acl-name.");
           };
-      users.removeIf(user -> Collections.disjoint(values.apply(user), filter.values()));
+      users.removeIf(
+          user ->
+              values.apply(user).stream()
+                  .noneMatch(name -> filter.values().stream().anyMatch(name::equalsIgnoreCase)));
     }
-    return request.page("Users", users, User::name, this::view);
+    return request.page(
+        "Users",
+        users,
+        User::name,
+        user -> deleted.contains(user) ? view(user, "deleting") : view(user));
+  }
+
+  private boolean canStillLogIn(User user) {
+    return !new InForce(resources).clustersWithUser(user.name()).isEmpty();
   }
 
   private static User user(String name, String access, Mode mode) {
@@ -169,7 +197,7 @@ public final class UserActions {
   }
 
   private View view(User user) {
-    return view(user, resources.policyStatus(clusters(user)));
+    return view(user, canStillLogIn(user) ? "modifying" : resources.policyStatus(clusters(user)));
   }
 
   private View view(User user, String status) {
@@ -179,7 +207,11 @@ public final class UserActions {
         user.accessString(),
         acls(user),
         EngineVersion.OLDEST,
-        new AuthenticationView(user.authentication(), user.passwordHashes().size()),
+        new AuthenticationView(
+            user.authentication(),
+            user.authentication() == User.Authentication.NO_PASSWORD
+                ? null
+                : user.passwordHashes().size()),
         tags.arn(user));
   }
 }

@@ -23,7 +23,6 @@ import io.engramdb.operator.api.Names;
 import io.engramdb.operator.inventory.Desired;
 import io.engramdb.operator.inventory.SpecCheck;
 import io.engramdb.snapshot.objects.StoreUrl;
-import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -139,17 +138,27 @@ final class KubernetesDriver implements ClusterDriver {
   }
 
   @Override
-  public boolean filterClients(List<String> ranges) {
-    ClusterSpec.Network network = spec().network();
-    List<NetworkPolicyPeer> peers = NetworkPeers.of(ranges);
-    if (!network.policy() || !network.allowFrom().equals(peers)) {
-      ObjectNode fields = ClusterSpecs.noFields();
-      fields.putObject("network").put("policy", true).putPOJO("allowFrom", peers);
-      resource.merge(fields);
-      // Open access should wait for the list, but a revocation must not depend on the operator.
-      conditions.awaitObservation(NETWORK_POLICY_LIMIT);
+  public ClientFilter clientFilter(List<String> ranges) {
+    if (!admitsOnly(spec(), ranges)) {
+      return ClientFilter.DIFFERENT;
     }
-    return true;
+    return Conditions.holds(resource.get(), ClusterState.ACCEPTED)
+            || resource.acceptedSpec().filter(spec -> admitsOnly(spec, ranges)).isPresent()
+        ? ClientFilter.IN_FORCE
+        : ClientFilter.PENDING;
+  }
+
+  private static boolean admitsOnly(ClusterSpec spec, List<String> ranges) {
+    return spec.network().policy() && spec.network().allowFrom().equals(NetworkPeers.of(ranges));
+  }
+
+  @Override
+  public void filterClients(List<String> ranges) {
+    ObjectNode fields = ClusterSpecs.noFields();
+    fields.putObject("network").put("policy", true).putPOJO("allowFrom", NetworkPeers.of(ranges));
+    resource.merge(fields);
+    // Open access should wait for the list, but a revocation must not depend on the operator.
+    conditions.awaitObservation(NETWORK_POLICY_LIMIT);
   }
 
   @Override
@@ -173,6 +182,11 @@ final class KubernetesDriver implements ClusterDriver {
   @Override
   public void reconcile() {
     conditions.await(ClusterState.READY);
+  }
+
+  @Override
+  public boolean isConverged() {
+    return resource.find().filter(found -> Conditions.holds(found, ClusterState.READY)).isPresent();
   }
 
   @Override
@@ -229,7 +243,12 @@ final class KubernetesDriver implements ClusterDriver {
 
   @Override
   public Topology observe() {
-    return new Topology(clock.instant(), members.observe());
+    Topology topology = new Topology(clock.instant(), members.observe());
+    return !topology.shards().isEmpty() || resource.find().isPresent()
+        ? topology
+        : topology.stopped(
+            "The cluster was stopped by deleting %s. To start it, create that again with the spec in ConfigMap %s."
+                .formatted(resource.description(), resource.names().inventory()));
   }
 
   @Override

@@ -148,7 +148,8 @@ final class Members {
         observed.filter(ObservedMember::up).isPresent(),
         member.host(),
         holdsData(member) ? Ports.CLIENT : 0,
-        member.process());
+        member.process(),
+        observed.map(ObservedMember::detail).orElse(""));
   }
 
   private static int shardNumber(ClusterState.Member member) {

@@ -1,5 +1,7 @@
 package io.engramdb.control.platform.local;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.engramdb.control.api.ApiException;
 import io.engramdb.control.api.Json;
 import io.engramdb.control.model.Cluster;
@@ -9,6 +11,7 @@ import io.engramdb.control.store.PrivateFiles;
 import io.engramdb.node.orchestration.ClusterReport;
 import io.engramdb.node.orchestration.MemberReport;
 import io.engramdb.node.orchestration.Progress;
+import io.engramdb.node.orchestration.local.ClusterDirectory;
 import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.orchestration.local.LocalCluster;
 import io.engramdb.node.orchestration.local.Seed;
@@ -82,11 +85,6 @@ final class LocalDriver implements ClusterDriver {
   }
 
   @Override
-  public boolean filterClients(List<String> ranges) {
-    return false;
-  }
-
-  @Override
   public void update(Cluster cluster) {
     ClusterSettings current = local.settings();
     ClusterSettings desired = settings.updated(current, cluster);
@@ -98,6 +96,16 @@ final class LocalDriver implements ClusterDriver {
   @Override
   public void reconcile() {
     local.reconcile(STEP_LIMIT);
+  }
+
+  @Override
+  public boolean isConverged() {
+    return local.operation() == null;
+  }
+
+  @Override
+  public void requestRestart() {
+    local.requestRestart();
   }
 
   @Override
@@ -146,7 +154,12 @@ final class LocalDriver implements ClusterDriver {
                 shard.nodes().stream().map(LocalDriver::member).toList()));
       }
     }
-    return new Topology(clock.instant(), shards);
+    Topology topology = new Topology(clock.instant(), shards);
+    return topology.isServing() || !new ClusterDirectory(directory).isStopped()
+        ? topology
+        : topology.stopped(
+            "The cluster was stopped with engram down. To start it, run on its machine: engram up --dir '%s'"
+                .formatted(directory.toString().replace("'", "'\\''")));
   }
 
   private static Topology.Member member(MemberReport report) {
@@ -157,7 +170,8 @@ final class LocalDriver implements ClusterDriver {
         report.isUp(),
         report.host(),
         report.port(),
-        report.pid());
+        report.pid(),
+        requireNonNullElse(report.detail(), ""));
   }
 
   @Override
@@ -198,5 +212,10 @@ final class LocalDriver implements ClusterDriver {
   @Override
   public ServerAddress login() {
     return local.address(local.describe().members().getFirst());
+  }
+
+  @Override
+  public boolean ownsLogin() {
+    return !adopted;
   }
 }

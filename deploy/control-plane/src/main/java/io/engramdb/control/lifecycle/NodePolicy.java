@@ -1,0 +1,104 @@
+package io.engramdb.control.lifecycle;
+
+import io.engramdb.control.model.User;
+import io.engramdb.control.parameter.Parameters;
+import io.engramdb.control.user.AccessStrings;
+import io.engramdb.node.orchestration.MemberClient;
+import io.engramdb.node.orchestration.MemberSettings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes a policy on one node.
+ *
+ * @param allowList null if the node's own list is not managed
+ */
+record NodePolicy(PolicyPlan plan, @Nullable List<String> allowList, ManagementUser manager) {
+  static final String ALLOW_LIST = "client-allow-list";
+
+  boolean isEmpty() {
+    return allowList == null
+        && plan.policy().users() == null
+        && plan.policy().directives().isEmpty()
+        && plan.released().isEmpty();
+  }
+
+  MemberSettings read(MemberClient client) {
+    Set<String> names = new TreeSet<>(plan.policy().directives().keySet());
+    if (allowList != null) {
+      names.add(ALLOW_LIST);
+    }
+    return MemberSettings.read(
+        client,
+        user -> plan.policy().users() != null && (manager.isOwned() || !manager.hasName(user)),
+        names);
+  }
+
+  void write(MemberClient client, MemberSettings present) throws IOException {
+    if (!"active".equals(client.info("catalog").get("catalog_state"))) {
+      throw new IOException("the catalog is not active yet");
+    }
+    List<List<String>> commands = new ArrayList<>();
+    if (allowList != null) {
+      // A command of its own, so that a refused directive cannot leave open access without it.
+      commands.add(configSet(Map.of(ALLOW_LIST, String.join(" ", allowList))));
+    }
+    Map<String, String> directives = new TreeMap<>(plan.released());
+    directives.putAll(plan.policy().directives());
+    directives
+        .keySet()
+        .removeIf(name -> Parameters.NEWER_DIRECTIVES.contains(name) && !client.hasDirective(name));
+    if (!directives.isEmpty()) {
+      commands.add(configSet(directives));
+    }
+    List<User> users = plan.policy().users();
+    if (users != null) {
+      commands.addAll(userCommands(present, users));
+    }
+    client.changeCatalog(commands);
+  }
+
+  private static List<String> configSet(Map<String, String> directives) {
+    List<String> command = new ArrayList<>(List.of("CONFIG", "SET"));
+    directives.forEach((name, value) -> Collections.addAll(command, name, value));
+    return command;
+  }
+
+  private List<List<String>> userCommands(MemberSettings present, List<User> users) {
+    List<List<String>> commands = new ArrayList<>();
+    present
+        .users()
+        .forEach(
+            (name, line) -> {
+              if (manager.hasName(name)) {
+                if (!manager.isIntact(line)) {
+                  commands.add(manager.definition());
+                }
+              } else if (users.stream().noneMatch(user -> user.name().equals(name))) {
+                commands.add(MemberClient.revocation(name));
+              }
+            });
+    users.stream()
+        .filter(user -> !manager.hasName(user.name()))
+        .map(NodePolicy::setUser)
+        .forEach(commands::add);
+    return commands;
+  }
+
+  private static List<String> setUser(User user) {
+    List<String> command = new ArrayList<>(List.of("ACL", "SETUSER", user.name(), "reset"));
+    command.addAll(AccessStrings.rules(user.accessString()));
+    user.passwordHashes().forEach(hash -> command.add("#" + hash));
+    if (user.authentication() == User.Authentication.NO_PASSWORD) {
+      command.add("nopass");
+    }
+    return command;
+  }
+}
