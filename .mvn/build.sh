@@ -89,16 +89,17 @@ needs_cache() {
 }
 
 make_cache() {
-  local fresh=$cache.$$ work pid
+  local fresh=$cache.$$ work pid limit=(timeout 180)
   work=$(mktemp -d) || return
   say "preparing quick starts ..."
   select_flags rehearse
+  command -v timeout >/dev/null || limit=(env) # macOS has none.
   # timeout leads a process group of its own, which Ctrl-C does not reach.
-  timeout 180 "$java" "${flags[@]}" -Djava.io.tmpdir="$work" \
+  "${limit[@]}" "$java" "${flags[@]}" -Djava.io.tmpdir="$work" \
     -XX:AOTCacheOutput="$fresh" -cp "$node_jar" io.engramdb.node.cli.EngramMain \
     rehearse >/dev/null 2>&1 9>&- </dev/null &
   pid=$!
-  trap 'kill -9 -- "-$pid"; wait "$pid" 2>/dev/null
+  trap 'kill -9 -- "-$pid" "$pid" 2>/dev/null; wait "$pid" 2>/dev/null
     rm -rf "$fresh" "$fresh.config" "$work"; exit 130' INT TERM
   if ! wait "$pid" || [ ! -s "$fresh" ]; then
     # An empty file: tried once for this program, without success.

@@ -20,6 +20,9 @@ common_flags=(
   -Dengram.home="$home"
 )
 
+# Other systems' JVMs refuse some flags. The image has no uname.
+is_linux() { [ "$(uname -s 2>/dev/null || echo Linux)" = Linux ]; }
+
 add_server_flags() {
   flags+=(
     # Short pauses, from a young generation that may be small.
@@ -35,14 +38,16 @@ add_server_flags() {
     -XX:+ExitOnOutOfMemoryError
     # Page faults on the shared performance file stop all threads when the disk is slow.
     -XX:+PerfDisableSharedMem
-    # Fewer page faults, and fewer TLB misses for random keys.
-    -XX:+UseTransparentHugePages
     # Keeps machine code out of the AOT cache, which may be used on another CPU model.
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
     -Djava.awt.headless=true
     # Leak sampling would be nine tenths of what a read allocates.
     -Dio.netty.leakDetection.level=disabled
   )
+  if is_linux; then
+    # Fewer page faults, and fewer TLB misses for random keys.
+    flags+=(-XX:+UseTransparentHugePages)
+  fi
   # With two CPUs a second collector thread competes with the clients and prolongs every pause.
   [ "$(nproc 2>/dev/null || echo 4)" -gt 2 ] || flags+=(-XX:ParallelGCThreads=1)
 }
@@ -75,10 +80,13 @@ add_heap_flags() {
     # Many shards: pages are touched only as they fill, the young generation does not grow with
     # the sum of their shares, and their event loops share a few buffer pools.
     flags+=(
-      -XX:MaxNewSize=32m -XX:TrimNativeHeapInterval=10000
+      -XX:MaxNewSize=32m
       -Dio.netty.allocator.type=pooled -Dio.netty.allocator.numDirectArenas=4
       -Dio.netty.allocator.smallCacheSize=64
     )
+    if is_linux; then
+      flags+=(-XX:TrimNativeHeapInterval=10000)
+    fi
     return
   fi
 

@@ -50,6 +50,23 @@ class LauncherScriptsIT {
     assertEquals("", result.err());
   }
 
+  @ParameterizedTest
+  @CsvSource({"'echo Linux', true", "'echo Darwin', false", "'exit 127', true"})
+  void onlyLinuxGetsTheFlagsThatOtherJvmsRefuse(String uname, boolean linux) throws IOException {
+    write("uname", "#!/bin/sh\n" + uname);
+    assertTrue(directory.resolve("uname").toFile().setExecutable(true));
+    for (String command : List.of("node", "log-voter", "snapshotter", "host", "rehearse")) {
+      String flags =
+          bash("PATH=$0:$PATH home=. node_jar=$0/node.jar; . deploy/launcher/jvm.sh; select_flags "
+                  + (command + "; echo \"${flags[*]}\""))
+              .orFail()
+              .out();
+      assertTrue(flags.contains("UseG1GC"), flags);
+      assertEquals(linux, flags.contains("UseTransparentHugePages"), flags);
+      assertEquals(linux && command.equals("host"), flags.contains("TrimNativeHeap"), flags);
+    }
+  }
+
   @Test
   void downloadIsUnpackedOnceAndOnlyWithTheRightChecksum() throws IOException {
     byte[] archive =
