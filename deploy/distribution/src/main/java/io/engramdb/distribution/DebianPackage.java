@@ -50,6 +50,8 @@ final class DebianPackage {
         .tree("./" + InstallationTree.PREFIX, root)
         .directory("./etc/engram")
         .tree("./lib/systemd/system/engram.service", root.resolve("deploy/engram.service"))
+        .tree(
+            "./etc/needrestart/conf.d/engram.conf", root.resolve("deploy/engram.needrestart.conf"))
         .tree("./usr/share/doc/engram/copyright", root.resolve("LICENSE"))
         .link("./usr/bin/engram", HOME + InstallationTree.LAUNCHER)
         .link("./usr/share/bash-completion/completions/engram", HOME + InstallationTree.COMPLETION);

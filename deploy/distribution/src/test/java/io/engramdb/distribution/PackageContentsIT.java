@@ -137,10 +137,13 @@ class PackageContentsIT {
         runuser -u engram -- touch /var/lib/engram/data
         test "$(stat -c %a /var/lib/engram)" = 700
         test -s /usr/share/bash-completion/completions/engram
+        perl -e 'my %nrconf; eval `cat /etc/needrestart/conf.d/engram.conf`; die $@ if $@;
+          my ($unit, $restart) = %{$nrconf{override_rc}}; exit("engram.service" !~ $unit || $restart)'
         systemd-analyze verify /lib/systemd/system/engram.service
         dpkg --no-triggers -i /engram.deb
         dpkg --no-triggers --purge engram
         test ! -e /opt/engram
+        test ! -e /etc/needrestart/conf.d/engram.conf
         test -e /var/lib/engram/data
         """;
     String output =

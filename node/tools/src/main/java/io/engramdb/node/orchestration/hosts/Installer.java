@@ -30,6 +30,7 @@ public final class Installer {
   private static final BundleFiles INSTALLED = new BundleFiles(SETTINGS.resolve("bundle"));
   private static final Path DATA = Path.of("/var/lib/engram");
   private static final Path UNIT = Path.of("/etc/systemd/system/engram.service");
+  private static final Path NEEDRESTART = Path.of("/etc/needrestart/conf.d/engram.conf");
   private static final Path PACKAGED_UNIT = Path.of("/lib/systemd/system/engram.service");
   private static final String LAUNCHER = "bin/engram";
 
@@ -101,6 +102,8 @@ public final class Installer {
         StagedDirectory.copy(bundle.directory(), INSTALLED.directory(), NAME, "u=rwX,g=rX,o="));
     if (Files.notExists(PACKAGED_UNIT)) {
       SystemCommand.run("install", "-D", "-m644", release.resolve("deploy/engram.service"), UNIT);
+      SystemCommand.run(
+          "install", "-D", "-m644", release.resolve("deploy/engram.needrestart.conf"), NEEDRESTART);
       SystemCommand.run("ln", "-sf", PROGRAM.resolve(LAUNCHER), COMMAND);
     }
     progress.message("Restarting the service " + NAME);
