@@ -26,16 +26,32 @@ public final class NamespaceNetwork implements AutoCloseable {
 
   /** Adds a machine with this IPv4 address in a /16 network. */
   public synchronized Machine add(String address) {
-    Machine machine = new Machine();
-    machines.add(machine);
-    String port = "port" + machines.size();
-    bridge.ip("link add name " + port + " type veth peer name eth0 netns " + machine.holder.pid());
-    bridge.ip("link set " + port + " master br0 up");
+    Machine machine = addUnaddressed();
     machine.ip("address add " + address + "/16 dev eth0");
     // An address that is used again keeps its MAC address, so ARP caches stay valid.
     machine.ip(
         "link set eth0 up address 02:00:"
             + HexFormat.ofDelimiter(":").formatHex(InetAddress.ofLiteral(address).getAddress()));
+    return machine;
+  }
+
+  /** Adds a machine with these IPv4 (/16) and IPv6 (/64) addresses. */
+  public synchronized Machine add(List<String> addresses) {
+    Machine machine = addUnaddressed();
+    for (String address : addresses) {
+      String network = address.contains(":") ? "/64 nodad" : "/16";
+      machine.ip("address add " + address + network + " dev eth0");
+    }
+    machine.ip("link set eth0 up");
+    return machine;
+  }
+
+  private Machine addUnaddressed() {
+    Machine machine = new Machine();
+    machines.add(machine);
+    String port = "port" + machines.size();
+    bridge.ip("link add name " + port + " type veth peer name eth0 netns " + machine.holder.pid());
+    bridge.ip("link set " + port + " master br0 up");
     machine.ip("link set lo up");
     return machine;
   }

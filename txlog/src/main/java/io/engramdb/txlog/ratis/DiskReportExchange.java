@@ -70,7 +70,7 @@ final class DiskReportExchange implements FrameListener, AutoCloseable {
   }
 
   void open() throws IOException {
-    listener.open(endpoint.address(), endpoint.port());
+    listener.open(endpoint.addresses(), endpoint.port());
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.engramdb.txlog.wire.WireTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a member is reached and who it is towards the others.
  *
- * @param address what it listens on; null: all addresses of the machine
+ * @param addresses what it listens on; empty: all addresses of the machine
  * @param host name that its certificate must carry, whatever address it is bound to
  * @param letIn false of a member that joins and may not yet listen to a leader, see {@link
  *     Admission}
@@ -28,7 +29,7 @@ record MemberEndpoint(
     UUID shardId,
     String self,
     String host,
-    @Nullable InetAddress address,
+    List<InetAddress> addresses,
     int port,
     @Nullable WireTls tls,
     boolean letIn,
@@ -38,26 +39,41 @@ record MemberEndpoint(
     // A local cluster listens on loopback only. Where the member's name stands for an address that
     // this machine does not have (behind a translation), all its addresses are listened on.
     String host = config.selfMember().host();
-    InetAddress address = resolve(host);
+    List<InetAddress> addresses = listenAddresses(host);
     TxLogConfig.Tls files = config.tls();
     return new MemberEndpoint(
         config.clusterId(),
         config.shardId(),
         config.self(),
         host,
-        isLocal(host, address) ? address : null,
+        addresses,
         config.selfMember().port(),
         files == null ? null : new WireTls(files, config.selfMember()),
         letIn,
         config.members());
   }
 
-  private static InetAddress resolve(String host) throws IOException {
+  private static List<InetAddress> resolve(String host) throws IOException {
     try {
       return HostResolver.SYSTEM.resolve(host).join();
     } catch (CompletionException e) {
       throw new IOException("this member's host name " + host + " does not resolve", e.getCause());
     }
+  }
+
+  /** A name may have an IPv4 and an IPv6 address, and other members may know only one of them. */
+  private static List<InetAddress> listenAddresses(String host) throws IOException {
+    List<InetAddress> all = resolve(host);
+    if (!isLocal(host, all.getFirst())) {
+      return List.of();
+    }
+    List<InetAddress> local = new ArrayList<>();
+    for (InetAddress address : all) {
+      if (isLocal(host, address)) {
+        local.add(address);
+      }
+    }
+    return local;
   }
 
   private static boolean isLocal(String host, InetAddress address) throws IOException {

@@ -144,7 +144,7 @@ final class MemberRpc implements RaftServerRpc {
 
   @Override
   public void start() throws IOException {
-    listener.open(endpoint.address(), endpoint.port());
+    listener.open(endpoint.addresses(), endpoint.port());
     if (endpoint.tls() != null) {
       endpoint.tls().watch();
     }

@@ -2,7 +2,9 @@ package io.engramdb.txlog.wire;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -11,13 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves member host names off the event loops. When a lookup fails or is slow, it answers with
- * the last address of the name, so a DNS outage does not prevent an election. A stale address is
+ * the last addresses of the name, so a DNS outage does not prevent an election. A stale address is
  * harmless because the handshake identifies the peer. Thread-safe.
  */
 @NullMarked
 public final class HostResolver {
   /** Uses the resolver of the JVM. */
-  public static final HostResolver SYSTEM = new HostResolver(InetAddress::getByName);
+  public static final HostResolver SYSTEM =
+      new HostResolver(host -> List.of(InetAddress.getAllByName(host)));
 
   /** Well below an election timeout. */
   private static final long SLOW_LOOKUP_MS = 50;
@@ -28,13 +31,22 @@ public final class HostResolver {
 
   /** A blocking name lookup. */
   interface Lookup {
-    InetAddress find(String host) throws UnknownHostException;
+    List<InetAddress> find(String host) throws UnknownHostException;
   }
 
   private static final class Host {
-    volatile @Nullable InetAddress last;
-    @Nullable CompletableFuture<InetAddress> query;
+    volatile @Nullable List<InetAddress> last;
+    volatile @Nullable InetAddress reached;
+    @Nullable CompletableFuture<List<InetAddress>> query;
     long queriedNs;
+
+    List<InetAddress> reachedFirst(List<InetAddress> addresses) {
+      InetAddress first = reached;
+      return addresses.stream()
+          .distinct()
+          .sorted(Comparator.comparing(address -> !address.equals(first)))
+          .toList();
+    }
   }
 
   private final Lookup lookup;
@@ -46,10 +58,13 @@ public final class HostResolver {
     this.lookup = lookup;
   }
 
-  /** Completes at once for an IP address; fails for a name that has never resolved. */
-  public CompletableFuture<InetAddress> resolve(String host) {
+  /**
+   * Returns a host's addresses, which the caller should try in turn. Completes at once for an IP
+   * address; fails for a name that has never resolved.
+   */
+  public CompletableFuture<List<InetAddress>> resolve(String host) {
     try {
-      return CompletableFuture.completedFuture(InetAddress.ofLiteral(host));
+      return CompletableFuture.completedFuture(List.of(InetAddress.ofLiteral(host)));
     } catch (IllegalArgumentException notAnAddress) {
       return resolveName(host);
     }
@@ -66,18 +81,28 @@ public final class HostResolver {
     }
   }
 
-  private synchronized CompletableFuture<InetAddress> resolveName(String name) {
+  /** Puts an address that has accepted a connection first in later answers for the name. */
+  public synchronized void reached(String name, InetAddress address) {
+    Host host = hosts.get(name);
+    List<InetAddress> last = host == null ? null : host.last;
+    if (host != null && last != null) {
+      host.reached = address;
+      host.last = host.reachedFirst(last);
+    }
+  }
+
+  private synchronized CompletableFuture<List<InetAddress>> resolveName(String name) {
     Host host = hosts.computeIfAbsent(name, _ -> new Host());
     if (hosts.size() > MAX_HOSTS) {
       hosts.pollFirstEntry();
     }
-    CompletableFuture<InetAddress> query = host.query;
+    CompletableFuture<List<InetAddress>> query = host.query;
     if (query == null || query.isDone()) {
       query = startQuery(name, host);
       host.query = query;
       host.queriedNs = System.nanoTime();
     }
-    InetAddress last = host.last;
+    List<InetAddress> last = host.last;
     return last == null
         ? query.copy()
         : query
@@ -85,8 +110,8 @@ public final class HostResolver {
             .completeOnTimeout(last, SLOW_LOOKUP_MS, TimeUnit.MILLISECONDS);
   }
 
-  private CompletableFuture<InetAddress> startQuery(String name, Host host) {
-    CompletableFuture<InetAddress> query = new CompletableFuture<>();
+  private CompletableFuture<List<InetAddress>> startQuery(String name, Host host) {
+    CompletableFuture<List<InetAddress>> query = new CompletableFuture<>();
     // The native lookup would pin the carrier of a virtual thread.
     Thread.ofPlatform()
         .daemon()
@@ -94,9 +119,9 @@ public final class HostResolver {
         .start(
             () -> {
               try {
-                InetAddress address = lookup.find(name);
-                host.last = address;
-                query.complete(address);
+                List<InetAddress> addresses = host.reachedFirst(lookup.find(name));
+                host.last = addresses;
+                query.complete(addresses);
               } catch (UnknownHostException | RuntimeException e) {
                 query.completeExceptionally(e);
               }

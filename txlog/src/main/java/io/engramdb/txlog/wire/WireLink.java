@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -233,26 +234,28 @@ public final class WireLink implements FrameListener {
     int colon = target.lastIndexOf(':');
     String host = target.substring(0, colon);
     int port = Integer.parseInt(target.substring(colon + 1));
-    var lookup = HostResolver.SYSTEM.resolve(host).thenApply(ip -> new InetSocketAddress(ip, port));
+    var lookup = HostResolver.SYSTEM.resolve(host);
     if (lookup.state() == Future.State.SUCCESS) {
-      connect(host, lookup.resultNow());
+      connect(host, lookup.resultNow(), port);
     } else {
-      lookup.whenComplete((at, _) -> loop.execute(() -> resolved(host, at)));
+      lookup.whenComplete((addresses, _) -> loop.execute(() -> resolved(host, addresses, port)));
     }
   }
 
-  private void resolved(String host, @Nullable InetSocketAddress at) {
+  private void resolved(String host, @Nullable List<InetAddress> addresses, int port) {
     if (state != State.CONNECTING || attempt != null) {
       return;
     }
-    if (at == null) {
+    if (addresses == null) {
       failed("the name " + host + " is unknown");
     } else {
-      connect(host, at);
+      connect(host, addresses, port);
     }
   }
 
-  private void connect(String host, InetSocketAddress at) {
+  /** Tries the addresses in turn; only the failure of the last counts. */
+  private void connect(String host, List<InetAddress> addresses, int port) {
+    InetSocketAddress at = new InetSocketAddress(addresses.getFirst(), port);
     Bootstrap bootstrap =
         new Bootstrap()
             .group(loop.group())
@@ -277,12 +280,6 @@ public final class WireLink implements FrameListener {
     var connecting = bootstrap.connect(at);
     Channel channel = connecting.channel();
     attempt = channel;
-    connecting.addListener(
-        done -> {
-          if (!done.isSuccess() && channel == attempt) {
-            failed(String.valueOf(done.cause().getMessage()));
-          }
-        });
     deadline =
         loop.schedule(
             () -> {
@@ -292,6 +289,19 @@ public final class WireLink implements FrameListener {
             },
             WELCOME_MS,
             TimeUnit.MILLISECONDS);
+    connecting.addListener(
+        done -> {
+          if (done.isSuccess()) {
+            HostResolver.SYSTEM.reached(host, at.getAddress());
+          } else if (channel == attempt && addresses.size() > 1 && state == State.CONNECTING) {
+            cancelDeadline();
+            attempt = null;
+            channel.close();
+            connect(host, addresses.subList(1, addresses.size()), port);
+          } else if (channel == attempt) {
+            failed(String.valueOf(done.cause().getMessage()));
+          }
+        });
   }
 
   /** What becomes of one attempt. */

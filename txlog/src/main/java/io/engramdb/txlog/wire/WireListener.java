@@ -8,8 +8,10 @@ import io.netty.channel.ChannelOption;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -43,7 +45,7 @@ public final class WireListener implements AutoCloseable {
   private final @Nullable WireTls tls;
   private final Hello.Gate gate;
   private final Map<Lane, Reader> readers;
-  private @Nullable Channel server;
+  private final List<Channel> servers = new ArrayList<>();
 
   /** Control thread only. */
   private final Set<Channel> withoutHello = new HashSet<>();
@@ -76,12 +78,21 @@ public final class WireListener implements AutoCloseable {
   /**
    * Listens.
    *
-   * @param address null for all addresses of the machine
+   * @param addresses empty for all addresses of the machine; only the first has to work
    * @param port 0 for any
    */
-  public synchronized void open(@Nullable InetAddress address, int port) throws IOException {
-    InetSocketAddress at =
-        address == null ? new InetSocketAddress(port) : new InetSocketAddress(address, port);
+  public synchronized void open(List<InetAddress> addresses, int port) throws IOException {
+    bind(new InetSocketAddress(addresses.isEmpty() ? null : addresses.getFirst(), port));
+    for (InetAddress further : addresses.stream().skip(1).toList()) {
+      try {
+        bind(new InetSocketAddress(further, address().getPort()));
+      } catch (IOException e) {
+        LOG.warn("{}", e.getMessage());
+      }
+    }
+  }
+
+  private void bind(InetSocketAddress at) throws IOException {
     ChannelFuture bound =
         new ServerBootstrap()
             .group(control.group())
@@ -105,15 +116,15 @@ public final class WireListener implements AutoCloseable {
       throw new IOException(
           "the log can't listen on " + at + ": " + bound.cause().getMessage(), bound.cause());
     }
-    server = bound.channel();
+    servers.add(bound.channel());
   }
 
-  /** Where it listens. */
+  /** The first address at which it listens. */
   public synchronized InetSocketAddress address() {
-    if (server == null) {
+    if (servers.isEmpty()) {
       throw new IllegalStateException("not open");
     }
-    return (InetSocketAddress) server.localAddress();
+    return (InetSocketAddress) servers.getFirst().localAddress();
   }
 
   private void accepted(Channel channel) {
@@ -181,8 +192,6 @@ public final class WireListener implements AutoCloseable {
   /** Accepts nobody any more; connections end with their loops. */
   @Override
   public synchronized void close() {
-    if (server != null) {
-      server.close().awaitUninterruptibly();
-    }
+    servers.forEach(server -> server.close().awaitUninterruptibly());
   }
 }

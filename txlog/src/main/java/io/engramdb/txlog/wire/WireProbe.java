@@ -8,7 +8,11 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /** Asks a machine whether anybody listens on a port. */
@@ -21,19 +25,23 @@ public final class WireProbe {
   private static final int MAX_TRIES = 3;
 
   private final WireLoop loop;
-  private final InetSocketAddress address;
+  private final Queue<InetAddress> addresses;
+  private final int port;
   private final Runnable action;
   private int tries;
+  private boolean refused;
 
-  private WireProbe(WireLoop loop, InetSocketAddress address, Runnable action) {
+  private WireProbe(WireLoop loop, List<InetAddress> addresses, int port, Runnable action) {
     this.loop = loop;
-    this.address = address;
+    this.addresses = new ArrayDeque<>(addresses);
+    this.port = port;
     this.action = action;
   }
 
   /**
    * Runs an action on the loop if the machine is there and refuses connections to the port. If
-   * somebody listens, or nobody answers, or the name is unknown, nothing happens.
+   * somebody listens, or nobody answers, or the name is unknown, nothing happens. All addresses of
+   * the name are asked, because the port may be open on only one.
    *
    * <p>The kernel closes the sockets of a process that ends one after the other, and the port may
    * be the last. So whoever takes the connection and hangs up is asked again.
@@ -45,8 +53,7 @@ public final class WireProbe {
     int port = Integer.parseInt(address.substring(colon + 1));
     HostResolver.SYSTEM
         .resolve(address.substring(0, colon))
-        .thenAcceptAsync(
-            host -> new WireProbe(loop, new InetSocketAddress(host, port), action).ask(), loop);
+        .thenAcceptAsync(addresses -> new WireProbe(loop, addresses, port, action).ask(), loop);
   }
 
   private void ask() {
@@ -56,7 +63,7 @@ public final class WireProbe {
         .channel(WireLoop.channelType())
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS)
         .handler(new IgnoringErrors())
-        .connect(address)
+        .connect(new InetSocketAddress(addresses.element(), port))
         .addListener((ChannelFuture tried) -> answered(tried));
   }
 
@@ -76,7 +83,15 @@ public final class WireProbe {
       return;
     }
     channel.close();
-    if (tried.cause() instanceof ConnectException refusal && isRefusal(refusal)) {
+    if (tried.cause() instanceof ConnectTimeoutException) {
+      return;
+    }
+    refused |= tried.cause() instanceof ConnectException refusal && isRefusal(refusal);
+    addresses.remove();
+    if (!addresses.isEmpty()) {
+      tries = 0;
+      ask();
+    } else if (refused) {
       action.run();
     }
   }
@@ -84,9 +99,7 @@ public final class WireProbe {
   /** The system has one error for it; other errors of connecting come as the same class. */
   private static boolean isRefusal(ConnectException failure) {
     String text = failure.getMessage();
-    return !(failure instanceof ConnectTimeoutException)
-        && text != null
-        && text.contains("Connection refused");
+    return text != null && text.contains("Connection refused");
   }
 
   /** A reset closes the channel, which is all that counts. */

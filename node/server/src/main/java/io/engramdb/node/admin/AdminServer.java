@@ -1,6 +1,7 @@
 package io.engramdb.node.admin;
 
 import io.engramdb.node.config.MemberSetting.HostPort;
+import io.engramdb.node.net.BindAddress;
 import io.engramdb.node.net.TlsSettings;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
@@ -59,7 +60,7 @@ final class AdminServer implements AutoCloseable {
       throws IOException {
     AdminServer server = new AdminServer(port, tls == null ? null : new AdminTls(tls));
     String failure = "no address is configured";
-    for (String host : hosts) {
+    for (String host : BindAddress.of(hosts).stream().map(BindAddress::host).toList()) {
       try {
         server.listen(host, new AdminService(backend), new CallerInterceptor(trustsNetwork));
       } catch (IOException | RuntimeException e) {

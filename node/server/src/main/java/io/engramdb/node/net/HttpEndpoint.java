@@ -5,6 +5,8 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -47,7 +49,7 @@ public final class HttpEndpoint implements AutoCloseable {
     }
   }
 
-  private final HttpServer server;
+  private final List<HttpServer> servers = new ArrayList<>();
   private final ThreadPoolExecutor threads;
 
   /**
@@ -57,10 +59,14 @@ public final class HttpEndpoint implements AutoCloseable {
    * @throws IOException if the address can't be bound
    */
   public HttpEndpoint(String host, int port, Map<String, Supplier<Page>> pages) throws IOException {
-    try {
-      server = HttpServer.create(new InetSocketAddress(host, port), BACKLOG);
-    } catch (IOException e) {
-      throw new IOException("metrics port " + host + ":" + port + ": " + e.getMessage(), e);
+    for (BindAddress address : BindAddress.of(List.of(host))) {
+      try {
+        servers.add(HttpServer.create(new InetSocketAddress(address.host(), port), BACKLOG));
+      } catch (IOException e) {
+        if (servers.isEmpty()) {
+          throw new IOException("metrics port " + host + ":" + port + ": " + e.getMessage(), e);
+        }
+      }
     }
     threads =
         new ThreadPoolExecutor(
@@ -71,10 +77,12 @@ public final class HttpEndpoint implements AutoCloseable {
             new ArrayBlockingQueue<>(MAX_WAITING),
             Thread.ofPlatform().name("http-", 0).daemon().factory());
     threads.allowCoreThreadTimeOut(true);
-    server.setExecutor(threads);
-    server.createContext(
-        "/", exchange -> answer(exchange, pages.get(exchange.getRequestURI().getPath())));
-    server.start();
+    for (HttpServer server : servers) {
+      server.setExecutor(threads);
+      server.createContext(
+          "/", exchange -> answer(exchange, pages.get(exchange.getRequestURI().getPath())));
+      server.start();
+    }
   }
 
   private static void setDefault(String property, int value) {
@@ -103,7 +111,7 @@ public final class HttpEndpoint implements AutoCloseable {
 
   @Override
   public void close() {
-    server.stop(0);
+    servers.forEach(server -> server.stop(0));
     threads.shutdownNow();
   }
 }

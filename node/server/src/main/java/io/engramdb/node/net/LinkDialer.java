@@ -3,8 +3,8 @@ package io.engramdb.node.net;
 import io.engramdb.node.command.ReplyPages;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslContext;
@@ -12,6 +12,7 @@ import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -27,19 +28,22 @@ public final class LinkDialer {
     @Nullable SslContext current() throws IOException;
   }
 
+  /** How long an address of a name may stay silent before the next one is tried. */
+  private static final int NEXT_ADDRESS_MS = 2000;
+
   private final RespServer server;
   private final EventLoop loop;
   private final ReplyPages pages;
   private final Tls tls;
   private final byte[] scratch = new byte[RequestInput.MAX_READ_BYTES];
-  private final Function<String, CompletableFuture<InetAddress>> resolver;
+  private final Function<String, CompletableFuture<List<InetAddress>>> resolver;
 
   public LinkDialer(
       RespServer server,
       EventLoop loop,
       ReplyPages pages,
       Tls tls,
-      Function<String, CompletableFuture<InetAddress>> resolver) {
+      Function<String, CompletableFuture<List<InetAddress>>> resolver) {
     this.resolver = resolver;
     this.server = server;
     this.loop = loop;
@@ -52,15 +56,15 @@ public final class LinkDialer {
     SocketLink link = new SocketLink(server, pages, scratch, listener);
     InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
     if (literal != null) {
-      connect(link, host, new InetSocketAddress(literal, port));
+      connect(link, host, List.of(literal), port);
       return link;
     }
     resolver
         .apply(host)
         .whenCompleteAsync(
-            (address, failure) -> {
+            (addresses, failure) -> {
               if (failure == null) {
-                connect(link, host, new InetSocketAddress(address, port));
+                connect(link, host, addresses, port);
               } else {
                 link.failed("cannot resolve " + host);
               }
@@ -69,7 +73,7 @@ public final class LinkDialer {
     return link;
   }
 
-  private void connect(SocketLink link, String host, InetSocketAddress address) {
+  private void connect(SocketLink link, String host, List<InetAddress> addresses, int port) {
     SslContext context;
     try {
       context = tls.current();
@@ -77,30 +81,34 @@ public final class LinkDialer {
       link.failed(String.valueOf(e.getMessage()));
       return;
     }
+    boolean last = addresses.size() == 1;
     new Bootstrap()
         .group(loop)
         .channel(server.transport().socketChannel())
         .disableResolver()
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, last ? null : NEXT_ADDRESS_MS)
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, ReplyOutput.CHANNEL_BYTES)
         .handler(
-            new ChannelInitializer<>() {
+            new ChannelInboundHandlerAdapter() {
+              // A link belongs to one channel, so it joins only the one that has connected.
               @Override
-              protected void initChannel(Channel channel) {
+              public void channelActive(ChannelHandlerContext active) {
                 if (context != null) {
-                  channel
-                      .pipeline()
-                      .addLast(context.newHandler(channel.alloc(), host, address.getPort()));
+                  active.pipeline().addLast(context.newHandler(active.alloc(), host, port));
                 }
-                channel.pipeline().addLast(link);
+                active.pipeline().addLast(link);
+                active.fireChannelActive();
               }
             })
-        .connect(address)
+        .connect(new InetSocketAddress(addresses.getFirst(), port))
         .addListener(
             result -> {
-              if (!result.isSuccess()) {
+              if (!result.isSuccess() && last) {
                 link.failed(String.valueOf(result.cause().getMessage()));
+              } else if (!result.isSuccess()) {
+                connect(link, host, addresses.subList(1, addresses.size()), port);
               }
             });
   }

@@ -3,6 +3,7 @@ package io.engramdb.node.net;
 import io.netty.channel.Channel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.UnixChannel;
+import io.netty.util.NetUtil;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -19,7 +20,7 @@ final class SocketAddresses {
     if (!(address instanceof InetSocketAddress inet) || inet.getAddress() == null) {
       return "?:0";
     }
-    String host = inet.getAddress().getHostAddress();
+    String host = NetUtil.toAddressString(inet.getAddress());
     if (inet.getAddress() instanceof Inet6Address) {
       int scope = host.indexOf('%');
       host = '[' + (scope < 0 ? host : host.substring(0, scope)) + ']';

@@ -5,6 +5,7 @@ import io.engramdb.node.command.KeyTransfers.Delivery;
 import io.engramdb.node.command.KeyTransfers.Item;
 import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
@@ -49,7 +50,7 @@ final class RestoreConnection {
     channel = SocketChannel.open();
   }
 
-  void connect(String host, int port, int connectTimeoutMs) throws IOException {
+  void connect(InetAddress host, int port, int connectTimeoutMs) throws IOException {
     if (port <= 0 || port > 0xFFFF) {
       throw new IOException("no port: " + port);
     }

@@ -5,7 +5,9 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.KeyTransfers;
 import io.engramdb.node.metrics.NodeMetrics;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ProtocolException;
+import java.net.UnknownHostException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -154,24 +156,38 @@ public final class RestoreSockets implements KeyTransfers {
     }
 
     private @Nullable CommandError fresh() {
+      try {
+        for (InetAddress address : InetAddress.getAllByName(target.host)) {
+          RestoreConnection connection = connect(address);
+          if (connection != null) {
+            return deliver(connection);
+          }
+        }
+        return NO_CONNECTION;
+      } catch (UnknownHostException e) {
+        return NO_CONNECTION;
+      }
+    }
+
+    private @Nullable RestoreConnection connect(InetAddress address) {
       RestoreConnection connection;
       try {
         connection = new RestoreConnection();
       } catch (IOException e) {
-        return NO_CONNECTION;
+        return null;
       }
       open = connection;
       try {
         // Whoever aborts sees the connection, or is seen here.
         if (!aborted) {
-          connection.connect(target.host, target.port, delivery.timeoutMs());
+          connection.connect(address, target.port, delivery.timeoutMs());
         }
       } catch (IOException e) {
         open = null;
         connection.close();
-        return NO_CONNECTION;
+        return null;
       }
-      return deliver(connection);
+      return connection;
     }
 
     /** Ends with the connection kept or closed. */

@@ -4,6 +4,7 @@ import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.ConfigScope;
 import io.engramdb.node.config.Configuration;
+import io.engramdb.node.net.BindAddress;
 import io.engramdb.node.net.ConnectionLimits;
 import io.engramdb.node.net.ListeningSocket;
 import io.engramdb.node.net.RespServer;
@@ -142,9 +143,9 @@ final class ClientPorts implements AutoCloseable {
       throw new IOException("endpoint-port must differ from port, tls-port and sentinel-port");
     }
     Set<Address> addresses = new LinkedHashSet<>();
-    for (String word : configuration.words("bind")) {
-      boolean optional = word.startsWith("-");
-      String host = host(optional ? word.substring(1) : word);
+    for (BindAddress bind : BindAddress.of(configuration.words("bind"))) {
+      boolean optional = bind.optional();
+      String host = bind.host();
       for (boolean secure : new boolean[] {false, true}) {
         int port = (int) configuration.number(secure ? "tls-port" : "port");
         if (port != 0) {
@@ -178,14 +179,6 @@ final class ClientPorts implements AutoCloseable {
 
   private int backlog() {
     return (int) configuration.number("tcp-backlog");
-  }
-
-  private static String host(String word) {
-    return switch (word) {
-      case "*" -> "0.0.0.0";
-      case "::*" -> "::";
-      default -> word;
-    };
   }
 
   private void bindFile() throws IOException {

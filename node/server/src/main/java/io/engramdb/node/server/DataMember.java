@@ -4,6 +4,7 @@ import io.engramdb.node.admin.AdminBackend;
 import io.engramdb.node.admin.AdminListener;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
+import io.engramdb.node.config.MemberSetting.HostPort;
 import io.engramdb.node.net.HttpEndpoint;
 import io.engramdb.node.net.HttpEndpoint.Page;
 import java.io.IOException;
@@ -150,7 +151,7 @@ final class DataMember implements MemberRuntime {
       Map<String, Supplier<Page>> pages = new HashMap<>();
       paths.forEach(path -> pages.put(path, () -> page(path)));
       monitoring = new HttpEndpoint(host, port, pages);
-      LOG.info("Figures and health at http://{}:{}/metrics", host, port);
+      LOG.info("Figures and health at http://{}/metrics", new HostPort(host, port));
     }
   }
 

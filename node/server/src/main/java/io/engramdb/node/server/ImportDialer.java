@@ -10,7 +10,9 @@ import io.engramdb.node.security.ImporterLogin;
 import io.engramdb.node.security.NodeTrust;
 import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -29,9 +31,13 @@ record ImportDialer(
 
   RespClient connect(ClusterNode node, int timeoutMs) throws IOException {
     ServerAddress address = settings.ofCluster(node.ip(), node.port());
-    InetSocketAddress resolved = new InetSocketAddress(MemberNames.await(node.ip()), node.port());
+    List<InetAddress> resolved = MemberNames.await(node.ip());
     RespClient client =
-        RespClient.open(address, resolved, address.tls() ? mutualTls() : null, timeoutMs);
+        RespClient.open(
+            address,
+            new InetSocketAddress(resolved.getFirst(), node.port()),
+            address.tls() ? mutualTls() : null,
+            timeoutMs);
     try {
       if (!logInAsNode(client, node)) {
         client.logIn(address);

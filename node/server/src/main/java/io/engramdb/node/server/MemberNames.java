@@ -35,12 +35,12 @@ final class MemberNames {
     this.news = news;
   }
 
-  static CompletableFuture<InetAddress> resolve(String host) {
+  static CompletableFuture<List<InetAddress>> resolve(String host) {
     return HostResolver.SYSTEM.resolve(host);
   }
 
   /** Blocks until the host has an address. */
-  static InetAddress await(String host) throws IOException {
+  static List<InetAddress> await(String host) throws IOException {
     try {
       return resolve(host).join();
     } catch (CompletionException e) {

@@ -358,7 +358,7 @@ public final class ShardPicture implements ShardStatus {
         attached.add(
             new AttachedReplica(
                 replica.announcedHost.isEmpty()
-                    ? address.substring(0, address.lastIndexOf(':'))
+                    ? address.substring(0, address.lastIndexOf(':')).replaceAll("[\\[\\]]", "")
                     : replica.announcedHost,
                 replica.listeningPort,
                 replica.sentIndex,

@@ -1,5 +1,6 @@
 package io.engramdb.node.cli;
 
+import io.engramdb.node.config.MemberSetting.HostPort;
 import io.engramdb.node.orchestration.local.CertificateMaker;
 import io.engramdb.node.orchestration.local.ClusterDirectory;
 import io.engramdb.node.orchestration.local.ClusterFile;
@@ -30,7 +31,7 @@ final class ConnectText {
     String nodes =
         cluster.members().stream()
             .filter(ClusterMember::holdsData)
-            .map(member -> member.host() + ":" + member.port())
+            .map(member -> new HostPort(member.host(), member.port()).toString())
             .collect(Collectors.joining(","));
     return "nodes:    "
         + nodes
@@ -48,7 +49,8 @@ final class ConnectText {
         ? ""
         : cluster.members().stream()
             .filter(ClusterMember::holdsData)
-            .map(each -> "http://" + each.host() + ":" + cluster.metricsPort(each) + "/metrics")
+            .map(each -> new HostPort(each.host(), cluster.metricsPort(each)))
+            .map(address -> "http://" + address + "/metrics")
             .collect(Collectors.joining(" ", "\nmetrics:  ", ""));
   }
 }

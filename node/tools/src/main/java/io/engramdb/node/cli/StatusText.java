@@ -1,5 +1,6 @@
 package io.engramdb.node.cli;
 
+import io.engramdb.node.config.MemberSetting.HostPort;
 import io.engramdb.node.orchestration.ClusterReport;
 import io.engramdb.node.orchestration.ClusterStatus;
 import io.engramdb.node.orchestration.MemberReport;
@@ -63,7 +64,7 @@ final class StatusText {
         member.zone(),
         member.role(),
         member.state(),
-        member.host() + ":" + port,
+        new HostPort(member.host(), port).toString(),
         member.pid() == null ? "-" : Long.toString(member.pid()),
         number(member.term()),
         number(member.commitIndex()),
