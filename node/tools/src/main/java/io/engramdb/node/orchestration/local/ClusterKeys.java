@@ -33,9 +33,12 @@ record ClusterKeys(ClusterDirectory files, ClusterFile cluster) {
           cluster.membersOf(shard).stream()
               .filter(member -> member.keepsSnapshots() && processes.hasLog(member))
               .toList();
-      boolean allRefuse = servers.stream().allMatch(member -> refusal(member, ring).isPresent());
-      requireOpens(
-          servers.stream().filter(each -> allRefuse || processes.isRunning(each)).toList());
+      List<ClusterMember> running = servers.stream().filter(processes::isRunning).toList();
+      if (!running.isEmpty()) {
+        requireOpens(running);
+      } else if (servers.stream().allMatch(member -> refusal(member, ring).isPresent())) {
+        requireOpens(servers);
+      }
     }
   }
 

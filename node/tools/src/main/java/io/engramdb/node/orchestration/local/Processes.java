@@ -170,6 +170,9 @@ record Processes(ClusterDirectory files, ClusterFile cluster, Progress progress)
       new CertificateMaker(files.tls(), Instant.now())
           .ensure(cluster.members().stream().map(ClusterMember::name).toList(), hostNames());
     }
+    if (cluster.settings().dataKeyFile() != null) {
+      members.forEach(member -> EarlierMessages.redact(files, member));
+    }
     members.forEach(member -> MemberConfig.write(files, cluster, member));
     members.stream().filter(ClusterMember::sharesProcess).forEach(this::requestStart);
     String buildFlag = BUILD_FLAG + Launcher.build();

@@ -1,14 +1,14 @@
 package io.engramdb.node.server;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.engramdb.node.base.LogRedaction;
 import io.engramdb.node.search.model.LogText;
 import org.junit.jupiter.api.Test;
 
-class RedactingEncoderTest {
+class LogRedactionTest {
   private static String redact(String text) {
-    return new String(RedactingEncoder.redact(text.getBytes(UTF_8)), UTF_8);
+    return LogRedaction.apply(text);
   }
 
   @Test
