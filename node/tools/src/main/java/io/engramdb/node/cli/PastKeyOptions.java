@@ -2,14 +2,12 @@ package io.engramdb.node.cli;
 
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.history.ClusterArchive;
-import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.restore.ShardArchives;
 import io.engramdb.snapshot.objects.StoreUrl;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -137,8 +135,7 @@ final class PastKeyOptions {
   }
 
   private StoreUrl localStore() throws CliException {
-    Map<String, String> directives = directory.open().read().settings().directives();
-    String url = directives.get(ClusterSettings.SNAPSHOT_STORE);
+    String url = directory.open().read().settings().storeUrl();
     if (url == null) {
       throw new CliException(
           "the archive is off: the cluster in %s has no --snapshot-store"
