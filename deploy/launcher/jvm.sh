@@ -121,7 +121,7 @@ select_flags() {
       # The heap grows only while a point-in-time restore replays the log.
       flags+=(-XX:+UseSerialGC -Xms64m -XX:MaxRAMPercentage=50)
       ;;
-    rdb | snapshot | import | log)
+    rdb | snapshot | import | log | changes | history | get)
       umask 077
       flags+=("${large_tool[@]}")
       ;;
