@@ -50,11 +50,18 @@ public final class SlotSet {
    * @throws IllegalArgumentException if there are no such slots
    */
   public static SlotSet of(int first, int last) {
-    if (first < 0 || last >= COUNT || first > last) {
-      throw new IllegalArgumentException("no slots: " + first + "-" + last);
-    }
+    return of(List.of(new Range(first, last)));
+  }
+
+  /** As {@link #of(int, int)} for ranges in any order, which may overlap. */
+  public static SlotSet of(List<Range> ranges) {
     BitSet slots = new BitSet(COUNT);
-    slots.set(first, last + 1);
+    for (Range range : ranges) {
+      if (range.first < 0 || range.last >= COUNT || range.first > range.last) {
+        throw new IllegalArgumentException("no slots: " + range.first + "-" + range.last);
+      }
+      slots.set(range.first, range.last + 1);
+    }
     return new SlotSet(slots);
   }
 
@@ -64,16 +71,16 @@ public final class SlotSet {
    * @throws IllegalArgumentException if it is none
    */
   public static SlotSet parse(String text) {
-    SlotSet all = NONE;
+    List<Range> all = new ArrayList<>();
     for (String word : text.strip().split("[\\s,]+")) {
       Matcher range = RANGE.matcher(word);
       if (!range.matches()) {
         throw new IllegalArgumentException("'" + word + "' is neither a slot nor a range of slots");
       }
       int first = Integer.parseInt(range.group(1));
-      all = all.plus(of(first, range.group(2) == null ? first : Integer.parseInt(range.group(2))));
+      all.add(new Range(first, range.group(2) == null ? first : Integer.parseInt(range.group(2))));
     }
-    return all;
+    return of(all);
   }
 
   /** Reads its text as {@link #parse}, but what is blank means no slots, as {@link #toString}. */

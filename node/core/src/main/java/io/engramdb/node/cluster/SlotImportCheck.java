@@ -4,8 +4,6 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.ShardSlots.Move;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class SlotImportCheck {
   public static final String BUSY = "other slots of this shard are changing hands: try again later";
-  private static final int ID_BYTES = 20;
 
   private SlotImportCheck() {}
 
@@ -27,6 +24,7 @@ public final class SlotImportCheck {
       SlotSet wanted,
       ClusterView view,
       ShardSlots present,
+      long appliedIndex,
       @Nullable CatalogPort catalog,
       Refusal refusal) {
     if (catalog != null && catalog.state().removedShards().contains(view.ownShard().id())) {
@@ -46,8 +44,6 @@ public final class SlotImportCheck {
     if (present.leaving() != null || present.arriving() != null) {
       throw refusal.of(BUSY, true);
     }
-    byte[] id = new byte[ID_BYTES];
-    new SecureRandom().nextBytes(id);
-    return new Move(wanted, source.id(), HexFormat.of().formatHex(id));
+    return new Move(wanted, source.id(), MoveId.create(appliedIndex));
   }
 }

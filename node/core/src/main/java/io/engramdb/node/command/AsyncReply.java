@@ -6,8 +6,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The reply of a command whose work continues on other threads or nodes. Unlike other deferred
  * replies it is not polled, its client does not count as blocked, and the command counts in the
- * statistics when it ends. It outlives a demotion and a half-close; {@link #ended} cancels the
- * work.
+ * statistics when it ends. It outlives a demotion and, unless it overrides {@link #outlivesInput}
+ * and so counts as blocked, a half-close; {@link #ended} cancels the work.
  */
 @NullMarked
 public interface AsyncReply extends DeferredReply.Untimed {

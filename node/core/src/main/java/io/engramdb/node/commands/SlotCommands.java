@@ -96,6 +96,7 @@ final class SlotCommands {
             ranges(args),
             view,
             context.keyspaces().slots(),
+            services.status().appliedIndex(),
             context.catalog(),
             (message, _) -> CommandError.err(message));
     decide(context, view.ownShard().slots(), null, move);

@@ -92,10 +92,10 @@ public final class SnapshotWalk {
     return walk;
   }
 
-  /** Begins a walk that visits only the keys of these slots, and reads no other value. */
+  /** Begins a walk that visits only the keys of these slots, if there are slots. */
   public static SnapshotWalk beginSlots(Keyspaces keyspaces, SlotSet slots, Visitor visitor) {
     SnapshotWalk walk = begin(keyspaces, visitor);
-    walk.slots = slots;
+    walk.slots = keyspaces.hasSlots() ? slots : null;
     return walk;
   }
 

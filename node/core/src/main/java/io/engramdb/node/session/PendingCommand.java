@@ -1,5 +1,6 @@
 package io.engramdb.node.session;
 
+import io.engramdb.node.command.AsyncReply;
 import io.engramdb.node.command.DeferredReply;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,7 +15,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record PendingCommand(boolean needsPeer, boolean needsPrimary, boolean blocks) {
   static final PendingCommand BLOCKED_ON_KEYS = new PendingCommand(true, true, true);
-  static final PendingCommand ASYNC = new PendingCommand(false, false, false);
+
+  /** Only a command that waits for others gives up when its client closes. */
+  static PendingCommand ofAsync(AsyncReply reply) {
+    return new PendingCommand(!reply.outlivesInput(), false, !reply.outlivesInput());
+  }
 
   static PendingCommand of(DeferredReply reply) {
     return new PendingCommand(!reply.outlivesInput(), reply.disconnectsAtDemotion(), true);

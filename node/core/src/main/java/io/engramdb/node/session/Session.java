@@ -610,7 +610,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
 
   private void defer(DeferredReply deferred) {
     if (deferred instanceof AsyncReply async) {
-      pending = PendingCommand.ASYNC;
+      pending = PendingCommand.ofAsync(async);
       shard.deferrals().addAsync(this, async, () -> finish(async));
     } else {
       pending = PendingCommand.of(deferred);

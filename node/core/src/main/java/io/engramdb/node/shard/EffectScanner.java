@@ -30,6 +30,16 @@ final class EffectScanner {
     at = from;
   }
 
+  /** Where the next item begins. */
+  int offset() {
+    return at;
+  }
+
+  /** Continues at an earlier {@link #offset}. */
+  void seek(int offset) {
+    at = offset;
+  }
+
   /** Advances to the next item. */
   Item next() {
     if (at == body.length) {

@@ -110,6 +110,7 @@ public record SlotOperations(
             missing,
             view,
             slots,
+            status.appliedIndex(),
             shard.limits().catalog,
             (message, temporary) ->
                 new AdminException(temporary ? retry : Reason.FAILED_PRECONDITION, message));

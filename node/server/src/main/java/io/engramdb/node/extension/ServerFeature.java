@@ -1,21 +1,28 @@
 package io.engramdb.node.extension;
 
 import io.engramdb.node.checkpoint.DiskSpace;
+import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ClusterView;
+import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.command.ShardMember;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.config.ConfigScope;
+import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.feature.Feature;
 import io.engramdb.node.metrics.ShardMetrics;
 import io.engramdb.node.peer.ClusterNews;
 import io.engramdb.node.peer.MessageRouter;
+import io.engramdb.node.peer.Peer;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.shard.ReadBarrier;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +32,9 @@ public interface ServerFeature extends Feature {
   /**
    * What a feature may use of one data node or snapshotter.
    *
+   * @param durable the log, its retention and exports
+   * @param logId the name of the shard in logs and stores
+   * @param online whether a member of this shard seems to run
    * @param config unsubscribes its listeners when the shard restarts
    * @param clusterView null unless cluster mode is enabled
    * @param readBarriers lets a replica wait until it has every acknowledged change
@@ -35,10 +45,14 @@ public interface ServerFeature extends Feature {
    */
   record Host(
       Shard shard,
+      DurableShard durable,
+      String shardId,
+      UUID logId,
       ShardScheduler scheduler,
       ConfigScope config,
       UserRegistry users,
       ShardStatus status,
+      Predicate<ShardMember> online,
       ShardMetrics metrics,
       @Nullable Supplier<ClusterView> clusterView,
       ClusterNews news,
@@ -56,6 +70,16 @@ public interface ServerFeature extends Feature {
      */
     public void onStop(Runnable task) {
       stopTasks.accept(task);
+    }
+
+    public Peer peer(ShardMember member) {
+      return new Peer(memberMessages, member.name());
+    }
+
+    /** A node of another shard; null while its address is unknown. */
+    public @Nullable Peer peer(ShardDescriptor other, ClusterNode node) {
+      String address = news.logAddress(other.id(), node.id());
+      return address == null ? null : new Peer(clusterMessages, address);
     }
   }
 

@@ -28,6 +28,15 @@ public final class LogCursor {
     }
   }
 
+  /** A record does not continue the running checksum. */
+  public static final class HistoryException extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+
+    HistoryException(long index) {
+      super("record " + index + " does not continue the records before it: not the same history");
+    }
+  }
+
   private final CommittedLog log;
   private @Nullable RetentionPin pin;
   private long nextIndex;
@@ -96,8 +105,7 @@ public final class LogCursor {
     if (data
         && knowsChecksum
         && stated != EffectCodec.checksum(checksum, payload, payload.length)) {
-      throw new IllegalStateException(
-          "record " + index + " does not continue the records before it: not the same history");
+      throw new HistoryException(index);
     }
     consumer.record(term, index, kind, payload);
     checksum = stated;

@@ -1,20 +1,16 @@
 package io.engramdb.node.feed;
 
+import static io.engramdb.node.feed.RedisDialect.word;
+
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.engine.value.ModuleTypes;
-import io.engramdb.node.engine.value.ValueLimits;
-import io.engramdb.node.rdb.ValueDump;
 import io.engramdb.node.shard.EffectReader.Effect;
-import io.engramdb.snapshot.rdb.RdbVersion;
 import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Says effects as Redis replicates them: requests of RESP, with SELECT where the database changes,
@@ -24,26 +20,9 @@ import java.util.Locale;
  */
 final class ReplicaCommands {
 
-  /** What can't be said in the commands that the replica knows. */
-  static final class UnsayableException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    UnsayableException(String message) {
-      super(message);
-    }
-  }
-
-  private static final String RESTORE = "RESTORE";
-  private static final int FOOTER_BYTES = 10;
-  private static final int PAYLOAD_PLACE = 3;
-
-  /** The first id in an effect XNACK. */
-  private static final int FIRST_RELEASED = 6;
-
   private static final int PIECE_BYTES = 64 << 10;
   private static final byte[] END = {'\r', '\n'};
 
-  private final ValueLimits limits = new ValueLimits();
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
   /** What precedes {@link #out}; large arguments are pieces of their own and are not copied. */
@@ -52,9 +31,8 @@ final class ReplicaCommands {
   private long piecesBytes;
 
   private final CommandTable table;
-  private final boolean fieldsExpire;
+  private final RedisDialect dialect;
   private final boolean ofThisMake;
-  private final ModuleTypes moduleTypes;
   private int database = -1;
 
   /**
@@ -66,11 +44,8 @@ final class ReplicaCommands {
   ReplicaCommands(
       CommandTable table, boolean fieldsExpire, boolean ofThisMake, ModuleTypes moduleTypes) {
     this.table = table;
-    this.moduleTypes = moduleTypes;
-    this.fieldsExpire = fieldsExpire;
+    dialect = new RedisDialect(fieldsExpire, moduleTypes);
     this.ofThisMake = ofThisMake;
-    // What is in the log was taken by a shard.
-    limits.stringBytes = Long.MAX_VALUE;
   }
 
   /** Bytes that wait to be taken. */
@@ -134,10 +109,6 @@ final class ReplicaCommands {
     }
   }
 
-  private static String name(Effect effect) {
-    return new String(effect.words()[0], StandardCharsets.ISO_8859_1).toUpperCase(Locale.ROOT);
-  }
-
   /** In commands of Redis 7.0, or if fields may expire, of 7.4. */
   private void translate(Effect effect, List<Effect> to) {
     byte[][] words = effect.words();
@@ -148,20 +119,7 @@ final class ReplicaCommands {
       to.add(effect);
       return;
     }
-    String name = name(effect);
-    switch (name) {
-      case RESTORE -> to.add(new Effect(effect.database(), restore(words)));
-      case "HPEXPIREAT", "HPERSIST" -> {
-        requireFieldTimes(name);
-        to.add(effect);
-      }
-      // Both end in FIELDS, a count, and what it counts.
-      case "HGETDEL" -> to.add(with(effect, "HDEL", 4));
-      case "HSETEX" -> setFields(effect, to);
-      case "XADD" -> to.add(is(words[2], "IDMP") ? with(effect, "XADD", 5) : effect);
-      case "XNACK" -> to.add(new Effect(effect.database(), release(words)));
-      default -> to.add(effect);
-    }
+    dialect.translate(effect, to);
   }
 
   /** Each shard has its own users, source, feature version and states. The last two have no row. */
@@ -171,99 +129,6 @@ final class ReplicaCommands {
       spec = table.resolve(Args.of(words[0], words[1]));
     }
     return spec != null && !spec.isLogged() && (ofThisMake || !spec.has(CommandFlag.ENGRAM_ONLY));
-  }
-
-  private static boolean is(byte[] word, String upperCase) {
-    return new String(word, StandardCharsets.ISO_8859_1).equalsIgnoreCase(upperCase);
-  }
-
-  /**
-   * {@code XNACK key group SILENT IDS count id … RETRYCOUNT n FORCE}: a consumer without a name
-   * gets what is nobody's, and has had it for so long that anybody may claim it. A snapshot says it
-   * in the same way.
-   */
-  private static byte[][] release(byte[][] words) {
-    int behindIds = words.length - 3;
-    List<byte[]> claim =
-        new ArrayList<>(List.of(word("XCLAIM"), words[1], words[2], new byte[0], word("0")));
-    claim.addAll(Arrays.asList(words).subList(FIRST_RELEASED, behindIds));
-    claim.addAll(List.of(word("TIME"), word("0")));
-    claim.addAll(Arrays.asList(words).subList(behindIds, words.length));
-    claim.add(word("JUSTID"));
-    return claim.toArray(byte[][]::new);
-  }
-
-  private void requireFieldTimes(String name) {
-    if (!fieldsExpire) {
-      throw new UnsayableException(
-          name + ": fields of hashes expire now, and its snapshot was of an older version");
-    }
-  }
-
-  /** Another command on the same key, with the words from there on. */
-  private static Effect with(Effect effect, String name, int from) {
-    byte[][] words = effect.words();
-    byte[][] other = new byte[2 + words.length - from][];
-    other[0] = word(name);
-    other[1] = words[1];
-    System.arraycopy(words, from, other, 2, words.length - from);
-    return new Effect(effect.database(), other);
-  }
-
-  /** {@code HSETEX key [PXAT ms | KEEPTTL] FIELDS count field value …}, which Redis 8 knows. */
-  private void setFields(Effect effect, List<Effect> to) {
-    byte[][] words = effect.words();
-    String option = new String(words[2], StandardCharsets.ISO_8859_1).toUpperCase(Locale.ROOT);
-    switch (option) {
-      case "FIELDS" -> to.add(with(effect, "HSET", 4));
-      case "PXAT" -> {
-        requireFieldTimes("HSETEX");
-        to.add(with(effect, "HSET", 6));
-        to.add(times(effect, words));
-      }
-      case "KEEPTTL" -> {
-        if (fieldsExpire) {
-          throw new UnsayableException("HSETEX KEEPTTL: not every version with such fields has it");
-        }
-        // There are no times to keep.
-        to.add(with(effect, "HSET", 5));
-      }
-      default -> throw new IllegalStateException("HSETEX with " + option);
-    }
-  }
-
-  private static Effect times(Effect effect, byte[][] words) {
-    int count = (words.length - 6) / 2;
-    byte[][] times = new byte[5 + count][];
-    times[0] = word("HPEXPIREAT");
-    times[1] = words[1];
-    times[2] = words[3];
-    times[3] = word("FIELDS");
-    times[4] = word("" + count);
-    for (int i = 0; i < count; i++) {
-      times[5 + i] = words[6 + 2 * i];
-    }
-    return new Effect(effect.database(), times);
-  }
-
-  /** A payload goes out in the oldest version that has everything of it. */
-  private byte[][] restore(byte[][] words) {
-    byte[][] older = words.clone();
-    byte[] payload;
-    try {
-      payload =
-          ValueDump.encodeForOldServers(
-              ValueDump.decode(words[PAYLOAD_PLACE], limits, moduleTypes));
-    } catch (ValueDump.WrongFooter | ValueDump.WrongValue e) {
-      throw new IllegalStateException("a payload in the log can't be read", e);
-    }
-    int footer = payload.length - FOOTER_BYTES;
-    int version = (payload[footer] & 0xff) | (payload[footer + 1] & 0xff) << 8;
-    if (version == RdbVersion.REDIS_7_4) {
-      requireFieldTimes(RESTORE);
-    }
-    older[PAYLOAD_PLACE] = payload;
-    return older;
   }
 
   private void select(int number) {
@@ -287,9 +152,5 @@ final class ReplicaCommands {
       }
       out.writeBytes(END);
     }
-  }
-
-  private static byte[] word(String text) {
-    return text.getBytes(StandardCharsets.US_ASCII);
   }
 }

@@ -75,6 +75,7 @@ public final class KeyWriter implements RdbVisitor {
   private int database;
   private boolean skips;
   private boolean inPieces;
+  private boolean avoidsPayloads;
 
   /** The oldest version that has everything of the key. */
   private int version;
@@ -138,6 +139,16 @@ public final class KeyWriter implements RdbVisitor {
   public void copyStreamsExactly(RdbVisitor writer) {
     largeStreams = writer;
     streamVersion = RdbVersion.REDIS_7_2;
+  }
+
+  /** Sends lists, sets, sorted sets and hashes as their own commands, however small they are. */
+  public void avoidPayloads() {
+    avoidsPayloads = true;
+  }
+
+  /** The target's database for the current key. */
+  public int database() {
+    return database;
   }
 
   /** Also sends what the snapshot's modules have defined outside of keys, such as indexes. */
@@ -234,7 +245,7 @@ public final class KeyWriter implements RdbVisitor {
     }
     held.clear();
     heldBytes = 0;
-    inPieces = false;
+    inPieces = avoidsPayloads;
     large = pieces;
     version = RdbVersion.REDIS_7_0;
     skips = !databases.isWanted(next.database());
@@ -443,6 +454,7 @@ public final class KeyWriter implements RdbVisitor {
   public void beginStream(RdbKey next, long count) throws IOException {
     if (begin(next)) {
       RdbKey own = key;
+      inPieces = false;
       large = largeStreams;
       version = streamVersion;
       event(0, to -> to.beginStream(own, UNKNOWN_COUNT));

@@ -9,9 +9,9 @@ import org.jspecify.annotations.NullMarked;
 
 /** A queue of commands in a {@link SpoolFile}. One thread. */
 @NullMarked
-final class CommandSpool implements Closeable {
+public final class CommandSpool implements Closeable {
   /** Receives commands. */
-  interface Sink {
+  public interface Sink {
     void accept(byte[]... command) throws IOException;
   }
 
@@ -19,7 +19,7 @@ final class CommandSpool implements Closeable {
   private final DataOutputStream out;
   private long count;
 
-  CommandSpool(Path directory) throws IOException {
+  public CommandSpool(Path directory) throws IOException {
     file = new SpoolFile(directory);
     out = new DataOutputStream(file.output());
   }

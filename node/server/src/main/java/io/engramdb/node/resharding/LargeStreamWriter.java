@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * snapshot has the entries first; they wait on disk until the metadata has been read.
  */
 @NullMarked
-final class LargeStreamWriter extends KeyVisitor {
+public final class LargeStreamWriter extends KeyVisitor {
   /** Bounds the RESTORE. XCLAIM adds further pending entries, and resets their consumer's times. */
   private static final int MAX_RESTORED_PENDING = 1 << 16;
 
@@ -45,7 +45,7 @@ final class LargeStreamWriter extends KeyVisitor {
 
   private StreamId placeholder = StreamId.ZERO;
 
-  LargeStreamWriter(CommandSpool entries, CommandSpool claims, CommandSpool.Sink target) {
+  public LargeStreamWriter(CommandSpool entries, CommandSpool claims, CommandSpool.Sink target) {
     this.entries = entries;
     this.claims = claims;
     this.target = target;

@@ -1,11 +1,13 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.extension.ServerFeature;
 import io.engramdb.node.feature.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Connects the server-side parts of the features to a shard. */
 @NullMarked
@@ -22,10 +24,14 @@ final class FeatureAssembly {
     ServerFeature.Host host =
         new ServerFeature.Host(
             storage.shard(),
+            storage.durable(),
+            status.shardId(),
+            context.settings().log().shardId(),
             context.scheduler(),
             context.scope(),
             clients.users(),
             status,
+            member -> isOnline(status.view().find(member.nodeId())),
             context.metrics(),
             context.clusterEnabled() ? status::view : null,
             peers.news(),
@@ -45,5 +51,9 @@ final class FeatureAssembly {
       }
     }
     return commands;
+  }
+
+  private static boolean isOnline(@Nullable ClusterNode node) {
+    return node != null && node.online();
   }
 }

@@ -1,6 +1,7 @@
 package io.engramdb.node.restore;
 
 import io.engramdb.snapshot.objects.StoreUrl;
+import io.engramdb.snapshot.store.ShardFolders;
 import io.engramdb.snapshot.store.SnapshotStore;
 import java.io.IOException;
 import java.util.Comparator;
@@ -26,7 +27,7 @@ public final class BackupFolders {
    */
   public BackupFolders(StoreUrl root, Map<String, Integer> preferred) throws IOException {
     this.root = root;
-    existing = ShardStores.folders(root);
+    existing = ShardFolders.names(root);
     if (preferred.size() == 1 && existing.isEmpty()) {
       return;
     }

@@ -3,17 +3,15 @@ package io.engramdb.node.restore;
 import io.engramdb.snapshot.objects.ObjectStore;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.store.ObjectStores;
+import io.engramdb.snapshot.store.ShardFolders;
 import io.engramdb.snapshot.store.SnapshotStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.NavigableSet;
 
 /** Finds the stores of a cluster's shards: each shard has a folder in the cluster's store. */
 public final class ShardStores {
-  /** In the order of names what comes right behind a slash. */
-  private static final char BEHIND_SLASH = '/' + 1;
-
   private ShardStores() {}
 
   /** Returns the stores of the shards that have not been removed. */
@@ -31,7 +29,7 @@ public final class ShardStores {
     try (ObjectStore store = ObjectStores.open(url)) {
       store.check();
     }
-    TreeSet<String> folders = folders(url);
+    NavigableSet<String> folders = ShardFolders.names(url);
     if (folders.isEmpty()) {
       return List.of(url);
     }
@@ -65,33 +63,5 @@ public final class ShardStores {
           });
     }
     return found[0];
-  }
-
-  static TreeSet<String> folders(StoreUrl url) throws IOException {
-    String prefix = SnapshotStore.SHARDS;
-    TreeSet<String> folders = new TreeSet<>();
-    try (ObjectStore store = ObjectStores.open(url)) {
-
-      String[] after = {""};
-      boolean[] more = {true};
-      while (more[0]) {
-        more[0] = false;
-        store.each(
-            prefix,
-            after[0],
-            object -> {
-              int slash = object.name().indexOf('/');
-              if (slash > 0
-                  && object.name().substring(0, slash).matches(prefix + "[1-9][0-9]{0,5}")) {
-                folders.add(object.name().substring(0, slash));
-              }
-              after[0] =
-                  slash < 0 ? object.name() : object.name().substring(0, slash) + BEHIND_SLASH;
-              more[0] = true;
-              return false;
-            });
-      }
-    }
-    return folders;
   }
 }

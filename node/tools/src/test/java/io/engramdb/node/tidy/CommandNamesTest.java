@@ -27,17 +27,22 @@ class CommandNamesTest {
 
   /** The files that may decide by other names, with the reason. */
   private static final Map<String, String> EXCEPTIONS =
-      Map.of(
-          "SentinelPort", "the fixed commands of a Sentinel, on a port without a login",
-          "ScriptTexts", "mirrors the script cache, whose protocol is EVAL and EVALSHA",
-          "SnapshotterRefusal", "the subcommands of DEBUG have no rows",
-          "ReplicaCommands", "rewrites effects in the syntax of older Redis versions",
-          "SourceEntry", "rewrites a source's stream commands in the syntax of clients",
-          "StreamPlayer", "rewrites the database numbers in a source's commands",
-          "SlotTarget", "merges a source's scripts, functions and slots with the shard's own",
-          "ImportTarget", "distributes a source's scripts, functions and messages",
-          "ModuleFilter", "drops a source's commands on keys that an import has left out",
-          "TargetShard", "recognizes the replies of expiry commands on another server");
+      Map.ofEntries(
+          Map.entry("SentinelPort", "the fixed commands of a Sentinel, on a port without a login"),
+          Map.entry("ScriptTexts", "mirrors the script cache, whose protocol is EVAL and EVALSHA"),
+          Map.entry("SnapshotterRefusal", "the subcommands of DEBUG have no rows"),
+          Map.entry("RedisDialect", "rewrites effects in the syntax of older Redis versions"),
+          Map.entry(
+              "EventCommands", "rewrites effects for a reader that is late or sees only some keys"),
+          Map.entry("SlotCodec", "recognizes the effect that logs slot ownership"),
+          Map.entry("SourceEntry", "rewrites a source's stream commands in the syntax of clients"),
+          Map.entry("StreamPlayer", "rewrites the database numbers in a source's commands"),
+          Map.entry(
+              "SlotTarget", "merges a source's scripts, functions and slots with the shard's own"),
+          Map.entry("ImportTarget", "distributes a source's scripts, functions and messages"),
+          Map.entry(
+              "ModuleFilter", "drops a source's commands on keys that an import has left out"),
+          Map.entry("TargetShard", "recognizes the replies of expiry commands on another server"));
 
   private static final String NAME =
       "(?:[\\w.()]*\\.fullName|[\\w.()]*(?i:spec|command|container|outer)(?:\\(\\))?\\.name)\\(\\)";

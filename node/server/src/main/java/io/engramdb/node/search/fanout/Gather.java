@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import io.engramdb.node.base.Excerpt;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.peer.Peer;
 import io.engramdb.node.search.fanout.Topology.Route;
 import io.engramdb.node.search.fanout.v1.PartRequest;
 import io.engramdb.node.search.model.QueryBudget;

@@ -7,6 +7,7 @@ import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.command.ShardMember;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.extension.ServerFeature;
+import io.engramdb.node.peer.Peer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -41,7 +42,7 @@ public final class NodeTopology implements Topology {
   public List<Route> routes() {
     boolean leads = host.shard().state().elected();
     ShardMember member = leads ? null : host.status().primary();
-    Peer primary = member == null || member.equals(host.status().self()) ? null : peer(member);
+    Peer primary = member == null || member.equals(host.status().self()) ? null : host.peer(member);
     ClusterView view = view();
     List<Route> routes = new ArrayList<>();
     SlotSet slots = view == null ? SlotSet.ALL : view.ownShard().slots();
@@ -65,7 +66,7 @@ public final class NodeTopology implements Topology {
   private Route route(ShardDescriptor shard) {
     ClusterNode node = shard.live() ? shard.primary() : null;
     return new Route(
-        shard.id(), shard.slots(), false, false, node == null ? null : peer(shard, node));
+        shard.id(), shard.slots(), false, false, node == null ? null : host.peer(shard, node));
   }
 
   /** The other data nodes of all shards whose node ids pass a test. */
@@ -75,13 +76,13 @@ public final class NodeTopology implements Topology {
       if (member.holdsData()
           && !member.equals(host.status().self())
           && nodeIds.test(member.nodeId())) {
-        found.add(peer(member));
+        found.add(host.peer(member));
       }
     }
     ClusterView view = view();
     for (ShardDescriptor shard : view == null ? List.<ShardDescriptor>of() : otherShards(view)) {
       for (ClusterNode node : shard.nodes()) {
-        Peer peer = nodeIds.test(node.id()) ? peer(shard, node) : null;
+        Peer peer = nodeIds.test(node.id()) ? host.peer(shard, node) : null;
         if (peer != null) {
           found.add(peer);
         }
@@ -97,14 +98,5 @@ public final class NodeTopology implements Topology {
 
   private static List<ShardDescriptor> otherShards(ClusterView view) {
     return view.shards().subList(1, view.shards().size());
-  }
-
-  private Peer peer(ShardMember member) {
-    return new Peer(host.memberMessages(), member.name());
-  }
-
-  private @Nullable Peer peer(ShardDescriptor shard, ClusterNode node) {
-    String address = host.news().logAddress(shard.id(), node.id());
-    return address == null ? null : new Peer(host.clusterMessages(), address);
   }
 }

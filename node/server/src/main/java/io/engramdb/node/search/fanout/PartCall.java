@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.peer.Peer;
 import io.engramdb.node.peer.PeerCallException;
 import io.engramdb.node.search.fanout.v1.FetchRequest;
 import io.engramdb.node.search.fanout.v1.PartRelease;

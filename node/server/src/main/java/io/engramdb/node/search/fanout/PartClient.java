@@ -1,6 +1,7 @@
 package io.engramdb.node.search.fanout;
 
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.peer.Peer;
 import io.engramdb.node.search.fanout.v1.PartRequest;
 import io.engramdb.node.search.model.QueryBudget;
 import java.security.SecureRandom;

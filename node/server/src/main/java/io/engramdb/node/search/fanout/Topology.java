@@ -1,6 +1,7 @@
 package io.engramdb.node.search.fanout;
 
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.peer.Peer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

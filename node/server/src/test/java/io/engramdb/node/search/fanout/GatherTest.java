@@ -11,6 +11,7 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.peer.LaneFormat;
 import io.engramdb.node.peer.MessageRouter;
+import io.engramdb.node.peer.Peer;
 import io.engramdb.node.search.fanout.Topology.Route;
 import io.engramdb.node.search.fanout.v1.PartRequest;
 import io.engramdb.node.search.model.QueryBudget;

@@ -1,0 +1,40 @@
+package io.engramdb.node.security;
+
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandSpec;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** The keys that a command without key arguments may show to a client. Shard thread only. */
+@NullMarked
+public final class ReadableKeys {
+  private ReadableKeys() {}
+
+  /** Returns the read patterns of those selectors of the client's user that allow the request. */
+  public static List<byte[]> patterns(ClientState client, Args request) {
+    List<byte[]> everyKey = List.of(new byte[] {'*'});
+    if (!(client.account instanceof UserAccount account) || account.unlimited()) {
+      return everyKey;
+    }
+    CommandSpec spec = account.registry().rules().table().resolve(request);
+    RightsJudge judge = new RightsJudge();
+    List<byte[]> patterns = new ArrayList<>();
+    for (Selector selector : account.user().selectors()) {
+      if (spec == null || judge.judge(selector, spec, request) != Verdict.ALLOWED) {
+        continue;
+      }
+      if (selector.readsEveryKey()) {
+        return everyKey;
+      }
+      for (KeyRule rule : selector.keys()) {
+        if (rule.allows(KeyRule.READ)) {
+          patterns.add(rule.pattern().getBytes(StandardCharsets.ISO_8859_1));
+        }
+      }
+    }
+    return patterns;
+  }
+}

@@ -1,0 +1,138 @@
+package io.engramdb.node.changes;
+
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.KeyFlag;
+import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.Numbers;
+import io.engramdb.node.engine.value.ModuleTypes;
+import io.engramdb.node.feed.RedisDialect;
+import io.engramdb.node.shard.EffectReader.Effect;
+import io.engramdb.snapshot.rdb.RdbVersion;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Rewrites effects so that a reader's own Redis reaches the same data with them. One thread. */
+final class EventCommands {
+  /** A hundred years. */
+  static final long POSTPONEMENT_MS = 3_155_760_000_000L;
+
+  /** A reader that lags needs some time to get the events that follow. */
+  private static final long MAX_GRACE_MS = 5000;
+
+  private static final int PAYLOAD_PLACE = 3;
+  private static final int PAYLOAD_FOOTER_BYTES = 10;
+  private static final byte[] DEL = ascii("del");
+
+  private final RedisDialect dialect;
+  private final long nowMs;
+
+  EventCommands(ModuleTypes moduleTypes, long nowMs) {
+    dialect = new RedisDialect(true, moduleTypes);
+    this.nowMs = nowMs;
+  }
+
+  /** Whether Redis 7.2 may not understand an effect as it is. */
+  boolean needsTranslation(CommandSpec spec, Args effect) {
+    return switch (spec.name()) {
+      case "hgetdel", "xnack" -> true;
+      // No older command keeps the expiry time of a field.
+      case "hsetex" -> !effect.is(2, "KEEPTTL");
+      case "xadd" -> effect.is(2, "IDMP");
+      case "restore" -> {
+        int footer =
+            effect.offset(PAYLOAD_PLACE) + effect.length(PAYLOAD_PLACE) - PAYLOAD_FOOTER_BYTES;
+        yield (effect.array()[footer] & 0xff) > RdbVersion.REDIS_7_2;
+      }
+      default -> false;
+    };
+  }
+
+  List<Args> translate(Args effect) {
+    List<Effect> translated = new ArrayList<>();
+    dialect.translate(new Effect(0, words(effect)), translated);
+    return translated.stream().map(each -> Args.of(each.words())).toList();
+  }
+
+  /**
+   * Postpones an expiry time that has passed. Redis would delete the key at once, although later
+   * events may extend, rename or copy it. If none does, the event of its expiry deletes it.
+   */
+  Args withLiveExpiry(CommandSpec spec, Args command, long eventMs) {
+    int place = expiryPlace(spec, command);
+    long expiryMs = place < 0 ? 0 : command.longOr(place, 0);
+    if (expiryMs <= 0 || expiryMs > nowMs + Math.clamp(nowMs - eventMs, 0, MAX_GRACE_MS)) {
+      return command;
+    }
+    byte[][] words = words(command);
+    words[place] = Numbers.bytes(expiryMs + POSTPONEMENT_MS);
+    return Args.of(words);
+  }
+
+  private static int expiryPlace(CommandSpec spec, Args command) {
+    return switch (spec.name()) {
+      case "pexpireat", "hpexpireat", "restore" -> 2;
+      case "set" -> command.count() > 4 && command.is(3, "PXAT") ? 4 : -1;
+      default -> -1;
+    };
+  }
+
+  /**
+   * Returns what a command did to its shown keys, although it has others too; null if that depends
+   * on the others.
+   */
+  static @Nullable Args shareOf(CommandSpec spec, Args effect, IntPredicate shown) {
+    if (spec.keys().size() == 1) {
+      return withoutHiddenKeys(spec.keys().getFirst(), effect, shown);
+    }
+    boolean source = shown.test(1);
+    byte[] key = effect.copy(source ? 1 : 2);
+    return switch (spec.name()) {
+      case "smove" -> Args.of(ascii(source ? "srem" : "sadd"), key, effect.copy(3));
+      case "rename", "renamenx" -> source ? Args.of(DEL, key) : null;
+      case "rpoplpush" -> source ? Args.of(ascii("rpop"), key) : null;
+      case "lmove" -> source ? Args.of(ascii(effect.is(3, "LEFT") ? "lpop" : "rpop"), key) : null;
+      default -> null;
+    };
+  }
+
+  /** For DEL, MSET and the like, which consist of keys with their own arguments. */
+  private static Args withoutHiddenKeys(KeySpec keys, Args effect, IntPredicate shown) {
+    List<byte[]> words = new ArrayList<>(List.of(effect.copy(0)));
+    keys.visit(
+        effect,
+        place -> {
+          if (shown.test(place)) {
+            IntStream.range(place, place + keys.step()).mapToObj(effect::copy).forEach(words::add);
+          }
+        });
+    return Args.of(words.toArray(byte[][]::new));
+  }
+
+  /** Returns a DEL of the shown keys that a command has written; null if it has only read them. */
+  static @Nullable Args removalOfResults(CommandSpec spec, Args effect, IntPredicate shown) {
+    List<byte[]> words = new ArrayList<>(List.of(DEL));
+    for (KeySpec keys : spec.keys()) {
+      keys.visit(
+          effect,
+          place -> {
+            if (!keys.flags().contains(KeyFlag.RO) && shown.test(place)) {
+              words.add(effect.copy(place));
+            }
+          });
+    }
+    return words.size() == 1 ? null : Args.of(words.toArray(byte[][]::new));
+  }
+
+  private static byte[][] words(Args command) {
+    return IntStream.range(0, command.count()).mapToObj(command::copy).toArray(byte[][]::new);
+  }
+
+  private static byte[] ascii(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
+  }
+}

@@ -1,0 +1,162 @@
+package io.engramdb.node.changes;
+
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.changes.EventWriter.EventCause;
+import io.engramdb.node.changes.v1.ShardRequest;
+import io.engramdb.node.cluster.SlotHash;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandFlag;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.GlobPattern;
+import io.engramdb.node.command.KeySpec;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** Turns effects into the events that one reader may see and wants. One thread. */
+final class EventFilter {
+  private final CommandTable table;
+  private final EventCommands commands;
+  private final EventWriter out;
+  private final @Nullable GlobPattern pattern;
+  private final GlobPattern[] readable;
+  private final KeySpec.PlaceVisitor collector = this::collect;
+  private SlotSet slots = SlotSet.NONE;
+  private boolean hasAllSlots;
+  private long timeMs;
+
+  /** The keys of the current command, by their places among its words. */
+  private int[] places = new int[8];
+
+  private int keyCount;
+
+  EventFilter(ShardRequest request, CommandTable table, EventCommands commands, EventWriter out) {
+    this.table = table;
+    this.commands = commands;
+    this.out = out;
+    pattern = request.hasPattern() ? GlobPattern.of(request.getPattern().toByteArray()) : null;
+    readable =
+        request.getReadableKeysList().stream()
+            .map(each -> GlobPattern.of(each.toByteArray()))
+            .toArray(GlobPattern[]::new);
+  }
+
+  EventWriter out() {
+    return out;
+  }
+
+  void showSlots(SlotSet shown) {
+    slots = shown;
+    hasAllSlots = shown.equals(SlotSet.ALL);
+  }
+
+  void beginRecord(long index, long recordMs) {
+    timeMs = recordMs;
+    out.beginRecord(index, recordMs);
+  }
+
+  /** Whether an effect may change keys in these slots. */
+  boolean touches(Args effect, SlotSet some) {
+    CommandSpec spec = table.resolve(effect);
+    if (spec == null) {
+      return false;
+    }
+    findKeys(spec, effect);
+    for (int i = 0; i < keyCount; i++) {
+      if (some.contains(SlotHash.slotOf(effect, places[i]))) {
+        return true;
+      }
+    }
+    return spec.has(CommandFlag.CHANGES_ALL_KEYS);
+  }
+
+  /**
+   * Writes the events of an effect, of which there are at most two.
+   *
+   * @param sparePosition identifies the second
+   */
+  void add(Args effect, int database, EventCause cause, long position, long sparePosition) {
+    CommandSpec spec = table.resolve(effect);
+    if (spec == null || spec.isLogged() || spec.has(CommandFlag.ENGRAM_ONLY)) {
+      return;
+    }
+    if (spec.has(CommandFlag.CHANGES_ALL_KEYS) && !slots.isEmpty()) {
+      out.keyless(position, database, cause, effect, slots);
+      return;
+    }
+    findKeys(spec, effect);
+    int shown = 0;
+    for (int i = 0; i < keyCount; i++) {
+      shown += shows(effect, places[i]) ? 1 : 0;
+    }
+    if (shown == 0) {
+      return;
+    }
+    if (shown < keyCount) {
+      addPartly(spec, effect, database, cause, position);
+    } else if (commands.needsTranslation(spec, effect)) {
+      List<Args> translated = commands.translate(effect);
+      for (int i = 0; i < translated.size(); i++) {
+        write(translated.get(i), database, cause, i == 0 ? position : sparePosition);
+      }
+    } else {
+      Args command = commands.withLiveExpiry(spec, effect, timeMs);
+      out.keyed(position, database, cause, command, places, keyCount);
+    }
+  }
+
+  private void addPartly(
+      CommandSpec spec, Args effect, int database, EventCause cause, long position) {
+    IntPredicate shown = place -> shows(effect, place);
+    Args share = EventCommands.shareOf(spec, effect, shown);
+    if (share != null) {
+      write(share, database, cause, position);
+      return;
+    }
+    Args removal = EventCommands.removalOfResults(spec, effect, shown);
+    if (removal != null) {
+      write(removal, database, EventCause.RESET, position);
+    }
+  }
+
+  private void write(Args command, int database, EventCause cause, long position) {
+    CommandSpec spec = Objects.requireNonNull(table.resolve(command));
+    findKeys(spec, command);
+    Args live = commands.withLiveExpiry(spec, command, timeMs);
+    out.keyed(position, database, cause, live, places, keyCount);
+  }
+
+  private void findKeys(CommandSpec spec, Args command) {
+    keyCount = 0;
+    List<KeySpec> specs = spec.keys();
+    for (int i = 0; i < specs.size(); i++) {
+      specs.get(i).visit(command, collector);
+    }
+  }
+
+  private void collect(int place) {
+    if (keyCount == places.length) {
+      places = Arrays.copyOf(places, 2 * keyCount);
+    }
+    places[keyCount++] = place;
+  }
+
+  private boolean shows(Args command, int place) {
+    byte[] array = command.array();
+    int offset = command.offset(place);
+    int length = command.length(place);
+    if ((!hasAllSlots && !slots.contains(SlotHash.slotOf(array, offset, length)))
+        || (pattern != null && !pattern.matches(array, offset, length))) {
+      return false;
+    }
+    for (GlobPattern allowed : readable) {
+      if (allowed.matches(array, offset, length)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}
