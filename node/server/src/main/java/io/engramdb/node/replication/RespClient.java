@@ -4,6 +4,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -37,6 +38,9 @@ public final class RespClient implements AutoCloseable {
 
   private static final int MAX_DEPTH = 8;
   private static final int OUTPUT_BUFFER_BYTES = 1 << 16;
+
+  /** How long an address of a name may stay silent before the next one is tried. */
+  private static final int NEXT_ADDRESS_MS = 4000;
 
   private static final byte[] END = {'\r', '\n'};
 
@@ -112,24 +116,46 @@ public final class RespClient implements AutoCloseable {
    */
   public static RespClient open(ServerAddress address, @Nullable SSLContext tls, int timeoutMs)
       throws IOException {
-    return open(address, new InetSocketAddress(address.host(), address.port()), tls, timeoutMs);
+    return open(address, List.of(InetAddress.getAllByName(address.host())), tls, timeoutMs);
   }
 
   /** As above, for a host that the caller has resolved. TLS still verifies the host's name. */
   public static RespClient open(
-      ServerAddress address, InetSocketAddress resolved, @Nullable SSLContext tls, int timeoutMs)
+      ServerAddress address, List<InetAddress> resolved, @Nullable SSLContext tls, int timeoutMs)
       throws IOException {
-    Socket plain = new Socket();
+    Socket plain = connectToAny(address, resolved, timeoutMs);
     try {
-      if (address.from() != null) {
-        plain.bind(new InetSocketAddress(address.from(), 0));
-      }
-      plain.connect(resolved, timeoutMs);
       plain.setSoTimeout(timeoutMs);
       plain.setTcpNoDelay(true);
       return new RespClient(plain, address.tls() ? secure(plain, address, tls) : plain);
     } catch (IOException e) {
       plain.close();
+      throw e;
+    }
+  }
+
+  /** Reports the failure of the first address, which is the one that a user expects to work. */
+  private static Socket connectToAny(
+      ServerAddress address, List<InetAddress> resolved, int timeoutMs) throws IOException {
+    Socket plain = new Socket();
+    boolean last = resolved.size() == 1;
+    try {
+      if (address.from() != null) {
+        plain.bind(new InetSocketAddress(address.from(), 0));
+      }
+      plain.connect(
+          new InetSocketAddress(resolved.getFirst(), address.port()),
+          last ? timeoutMs : Math.min(timeoutMs, NEXT_ADDRESS_MS));
+      return plain;
+    } catch (IOException e) {
+      plain.close();
+      if (!last) {
+        try {
+          return connectToAny(address, resolved.subList(1, resolved.size()), timeoutMs);
+        } catch (IOException other) {
+          e.addSuppressed(other);
+        }
+      }
       throw e;
     }
   }

@@ -11,7 +11,6 @@ import io.engramdb.node.security.NodeTrust;
 import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -33,11 +32,7 @@ record ImportDialer(
     ServerAddress address = settings.ofCluster(node.ip(), node.port());
     List<InetAddress> resolved = MemberNames.await(node.ip());
     RespClient client =
-        RespClient.open(
-            address,
-            new InetSocketAddress(resolved.getFirst(), node.port()),
-            address.tls() ? mutualTls() : null,
-            timeoutMs);
+        RespClient.open(address, resolved, address.tls() ? mutualTls() : null, timeoutMs);
     try {
       if (!logInAsNode(client, node)) {
         client.logIn(address);
