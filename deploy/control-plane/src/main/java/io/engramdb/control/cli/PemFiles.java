@@ -12,10 +12,6 @@ import javax.net.ssl.SSLContext;
 final class PemFiles {
   private PemFiles() {}
 
-  static SSLContext server(Path certificate, Path key) throws IOException {
-    return build(() -> SslContextBuilder.forServer(certificate.toFile(), key.toFile()));
-  }
-
   static SSLContext client(Path authority) throws IOException {
     return build(() -> SslContextBuilder.forClient().trustManager(authority.toFile()));
   }

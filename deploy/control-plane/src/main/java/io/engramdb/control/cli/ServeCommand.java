@@ -5,6 +5,7 @@ import ch.qos.logback.classic.LoggerContext;
 import io.engramdb.control.ControlPlane;
 import io.engramdb.control.PlaneSettings;
 import io.engramdb.control.http.HttpServer;
+import io.engramdb.control.http.ServerCertificate;
 import io.engramdb.control.platform.kubernetes.KubernetesSettings;
 import io.engramdb.snapshot.objects.StoreUrl;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.concurrent.Callable;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -104,7 +104,8 @@ final class ServeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     PlaneSettings settings = settings();
-    SSLContext tls = certificate == null || key == null ? null : PemFiles.server(certificate, key);
+    ServerCertificate tls =
+        certificate == null || key == null ? null : new ServerCertificate(certificate, key);
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logs) {
       logs.getLogger("org.eclipse.jetty").setLevel(Level.WARN);
       logs.getLogger("io.javalin").setLevel(Level.WARN);

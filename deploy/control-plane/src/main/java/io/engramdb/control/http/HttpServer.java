@@ -10,7 +10,6 @@ import io.javalin.Javalin;
 import io.javalin.http.Context;
 import io.javalin.util.JavalinException;
 import java.io.IOException;
-import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
@@ -27,8 +26,8 @@ public final class HttpServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
   private static final int MAX_CONNECTIONS = 1024;
 
-  /** Where to listen. Port 0 selects a free one. */
-  public record Listener(String host, int port, @Nullable SSLContext tls) {}
+  /** Where to listen. Port 0 selects a free one. The server closes the certificate. */
+  public record Listener(String host, int port, @Nullable ServerCertificate tls) {}
 
   private final Listener listener;
   private final Javalin javalin;
@@ -46,6 +45,9 @@ public final class HttpServer implements AutoCloseable {
                   new ApiEndpoint(
                       plane.api(), new SignatureVerifier(plane.accessKeys(), plane.clock())));
               new ConsoleRoutes(plane).register(config.routes);
+              ServerCertificate tls = listener.tls();
+              config.routes.get(
+                  "/metrics", context -> context.result(tls == null ? "" : tls.metrics()));
               config.routes.exception(ApiException.class, ApiEndpoint::fail);
               config.routes.exception(Exception.class, HttpServer::internalFailure);
             });
@@ -77,8 +79,7 @@ public final class HttpServer implements AutoCloseable {
     http.setHeaderCacheCaseSensitive(true);
     SslContextFactory.Server tls = null;
     if (listener.tls() != null) {
-      tls = new SslContextFactory.Server();
-      tls.setSslContext(listener.tls());
+      tls = listener.tls().connections();
       http.addCustomizer(new SecureRequestCustomizer(false));
     }
     ServerConnector connector = new ServerConnector(server, tls, new HttpConnectionFactory(http));
@@ -99,5 +100,8 @@ public final class HttpServer implements AutoCloseable {
   @Override
   public void close() {
     javalin.stop();
+    if (listener.tls() != null) {
+      listener.tls().close();
+    }
   }
 }
