@@ -88,6 +88,11 @@ public final class NamespaceNetwork implements AutoCloseable {
       return List.of("nsenter", "--net", "--mount", "--target=" + holder.pid());
     }
 
+    /** While it is unplugged, the machine neither accepts nor refuses connections. */
+    public void setPlugged(boolean plugged) {
+      ip("link set eth0 " + (plugged ? "up" : "down"));
+    }
+
     public Path networkNamespace() {
       return Path.of("/proc/" + holder.pid() + "/ns/net");
     }

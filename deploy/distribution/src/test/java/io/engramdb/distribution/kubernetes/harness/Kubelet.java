@@ -78,6 +78,10 @@ final class Kubelet {
     }
   }
 
+  synchronized void setPlugged(String pod, boolean plugged) {
+    pods.forEach(each -> each.setPlugged(pod, plugged));
+  }
+
   synchronized void reboot() {
     runtime.killAll();
     pods.forEach(PodLifecycle::replaceSandbox);

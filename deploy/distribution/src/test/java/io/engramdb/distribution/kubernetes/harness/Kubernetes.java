@@ -217,6 +217,12 @@ public final class Kubernetes implements AutoCloseable {
     kubelet.reboot();
   }
 
+  /** Cuts a pod and its kubelet off, as a dead machine is, or connects them again. */
+  public void setPlugged(String pod, boolean plugged) {
+    note(pod + (plugged ? " is connected again" : " is cut off"));
+    kubelet.setPlugged(pod, plugged);
+  }
+
   /** Returns the audit events of service accounts' requests that were refused. */
   public List<String> forbiddenRequests() throws IOException {
     return controlPlane.forbiddenRequests();

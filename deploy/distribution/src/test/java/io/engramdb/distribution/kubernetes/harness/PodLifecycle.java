@@ -29,6 +29,7 @@ final class PodLifecycle {
   private Pod pod;
   private PodNetwork.Sandbox sandbox;
   private PodStatus reported = new PodStatus();
+  private boolean plugged = true;
 
   PodLifecycle(
       Pod pod,
@@ -63,8 +64,19 @@ final class PodLifecycle {
     sandbox = network.newSandbox();
   }
 
+  /** An unplugged pod keeps running, but its kubelet neither acts nor reports. */
+  void setPlugged(String name, boolean value) {
+    if (pod.getMetadata().getName().equals(name)) {
+      plugged = value;
+      sandbox.machine().setPlugged(value);
+    }
+  }
+
   /** Returns false once the pod and its containers are gone. */
   boolean sync() throws IOException {
+    if (!plugged) {
+      return true;
+    }
     Optional<Pod> current =
         cache
             .find(Pod.class, pod, pod.getMetadata().getName())
