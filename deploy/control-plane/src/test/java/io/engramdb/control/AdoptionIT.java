@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.engramdb.control.api.Json;
 import io.engramdb.it.harness.Builds;
+import io.engramdb.it.harness.Endpoint;
 import io.engramdb.it.harness.FreePorts;
+import io.engramdb.it.harness.Reply;
+import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,11 +70,24 @@ class AdoptionIT {
       try (var client = serve.connect("shop")) {
         assertEquals("Ada", client.get("customer"));
       }
+      Endpoint application = serve.endpoint("shop", "app", "any");
+      try (RespClient owner = RespClient.connect(Endpoint.plain(application.port()))) {
+        owner.call("ACL", "SETUSER", "app", "on", "nopass", "+@all").orFail();
+      }
+      assertTrue(rewrite(application).text().contains("managed cluster"));
+
       serve.call("DeleteCluster", "{ClusterName:'shop'}");
       serve.awaitDeletion("shop");
-      assertTrue(Files.exists(cluster.resolve("cluster.json")));
+      serve.engram("up", "--dir=" + cluster).orFail();
+      rewrite(application).orFail();
     } finally {
       PlaneClient.stopCluster(cluster);
+    }
+  }
+
+  private static Reply rewrite(Endpoint application) throws IOException {
+    try (RespClient client = RespClient.connect(application)) {
+      return client.call("CONFIG", "REWRITE");
     }
   }
 

@@ -270,6 +270,9 @@ final class ClusterController {
 
   private void delete(Cluster cluster, Operation.Delete delete)
       throws IOException, InterruptedException {
+    if (cluster.site().adoptedFrom() != null) {
+      policy.unlock();
+    }
     if (delete.finalSnapshot() != null) {
       Snapshot snapshot =
           services

@@ -3,6 +3,7 @@ package io.engramdb.control.lifecycle;
 import io.engramdb.control.model.User;
 import io.engramdb.control.parameter.Parameters;
 import io.engramdb.control.user.AccessStrings;
+import io.engramdb.node.config.ManagerLocks;
 import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.MemberSettings;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -23,15 +25,26 @@ import org.jspecify.annotations.Nullable;
 record NodePolicy(PolicyPlan plan, @Nullable List<String> allowList, ManagementUser manager) {
   static final String ALLOW_LIST = "client-allow-list";
 
-  boolean isEmpty() {
-    return allowList == null
-        && plan.policy().users() == null
-        && plan.policy().directives().isEmpty()
-        && plan.released().isEmpty();
+  /** What applications may not change. An adopted cluster's applications may share its login. */
+  private ManagerLocks locks() {
+    return new ManagerLocks(
+        Objects.requireNonNullElse(manager.login().user(), "default"),
+        plan.cluster().site().adoptedFrom() != null,
+        plan.policy().users() != null,
+        Set.of(),
+        Set.copyOf(Objects.requireNonNullElse(plan.goal().directives(), List.of())));
+  }
+
+  /** Lifts the restrictions of applications. */
+  static void unlock(MemberClient client) {
+    if (client.hasDirective(ManagerLocks.CONTROL_PLANE)) {
+      client.call(configSet(Map.of(ManagerLocks.CONTROL_PLANE, "")));
+    }
   }
 
   MemberSettings read(MemberClient client) {
     Set<String> names = new TreeSet<>(plan.policy().directives().keySet());
+    names.add(ManagerLocks.CONTROL_PLANE);
     if (allowList != null) {
       names.add(ALLOW_LIST);
     }
@@ -42,10 +55,10 @@ record NodePolicy(PolicyPlan plan, @Nullable List<String> allowList, ManagementU
   }
 
   void write(MemberClient client, MemberSettings present) throws IOException {
-    if (!"active".equals(client.info("catalog").get("catalog_state"))) {
-      throw new IOException("the catalog is not active yet");
-    }
     List<List<String>> commands = new ArrayList<>();
+    if (client.hasDirective(ManagerLocks.CONTROL_PLANE)) {
+      commands.add(configSet(Map.of(ManagerLocks.CONTROL_PLANE, locks().text())));
+    }
     if (allowList != null) {
       // A command of its own, so that a refused directive cannot leave open access without it.
       commands.add(configSet(Map.of(ALLOW_LIST, String.join(" ", allowList))));
@@ -61,6 +74,12 @@ record NodePolicy(PolicyPlan plan, @Nullable List<String> allowList, ManagementU
     List<User> users = plan.policy().users();
     if (users != null) {
       commands.addAll(userCommands(present, users));
+    }
+    if (commands.isEmpty()) {
+      return;
+    }
+    if (!"active".equals(client.info("catalog").get("catalog_state"))) {
+      throw new IOException("the catalog is not active yet");
     }
     client.changeCatalog(commands);
   }

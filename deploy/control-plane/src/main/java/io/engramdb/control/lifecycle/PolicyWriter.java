@@ -27,6 +27,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a cluster's policy in force. It writes the policy to each new process, because some
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * node that departs from its baseline gets the policy again; whatever that changes was drift.
  */
 final class PolicyWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(PolicyWriter.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
@@ -93,6 +96,21 @@ final class PolicyWriter {
     }
   }
 
+  /** Gives an adopted cluster back to its users. A cluster that is down must not block that. */
+  synchronized void unlock() throws InterruptedException {
+    for (Topology.Member node : handle.topology().members()) {
+      if (node.isDataNode() && node.online()) {
+        try (MemberClient client = handle.connect(node, TIMEOUT)) {
+          NodePolicy.unlock(client);
+          return;
+        } catch (AdminException e) {
+          Failures.rethrowIfStopped();
+          LOG.warn("Cannot lift the restrictions through {}: {}", node.name(), e.getMessage());
+        }
+      }
+    }
+  }
+
   /** Lets the control plane back into an open cluster from which its user was removed. */
   synchronized void restoreLogin(Cluster cluster) {
     ManagementUser manager = ManagementUser.of(handle.driver());
@@ -137,13 +155,11 @@ final class PolicyWriter {
                         (Topology.Member node) -> !baselines.containsKey(process(node)))
                     .thenComparing(node -> !node.isPrimary()))
             .toList();
-    if (!policy.isEmpty()) {
-      if (online.isEmpty()) {
-        throw new IOException("no data node is online");
-      }
-      for (Topology.Member node : online) {
-        converge(node, policy, firstPass);
-      }
+    if (online.isEmpty()) {
+      throw new IOException("no data node is online");
+    }
+    for (Topology.Member node : online) {
+      converge(node, policy, firstPass);
     }
     boolean filtered = filter == ClientFilter.ON_NODES || filter == ClientFilter.IN_FORCE;
     AppliedPolicy reached =

@@ -81,7 +81,7 @@ final class RedisParameters {
     t.bool("daemonize", false).atStart();
     t.oneOf("supervised", "no", "no", "systemd", "upstart", "auto").withoutEffect();
     t.text("pidfile", "").withoutEffect();
-    t.oneOf("loglevel", "notice", "debug", "verbose", "notice", "warning", "nothing").tunable();
+    t.oneOf("loglevel", "notice", "debug", "verbose", "notice", "warning", "nothing");
     t.text("logfile", "").atStart();
     t.bool("syslog-enabled", false).withoutEffect();
     t.text("syslog-ident", "redis").withoutEffect();
@@ -200,17 +200,16 @@ final class RedisParameters {
   private static void memory(ConfigTable.Builder t) {
     t.memory("maxmemory", 0, 0, LONG);
     t.oneOf(
-            "maxmemory-policy",
-            "noeviction",
-            "volatile-lru",
-            "volatile-lfu",
-            "volatile-random",
-            "volatile-ttl",
-            "allkeys-lru",
-            "allkeys-lfu",
-            "allkeys-random",
-            "noeviction")
-        .tunable();
+        "maxmemory-policy",
+        "noeviction",
+        "volatile-lru",
+        "volatile-lfu",
+        "volatile-random",
+        "volatile-ttl",
+        "allkeys-lru",
+        "allkeys-lfu",
+        "allkeys-random",
+        "noeviction");
     t.row("maxmemory-clients", ParameterType.memoryOrPercent(), "0");
     t.integer("maxmemory-samples", 5, 1, 64).tunable();
     t.integer("maxmemory-eviction-tenacity", 10, 0, 100).tunable();

@@ -143,16 +143,16 @@ final class ConfiguredManagement implements Management {
     if (parameter == null) {
       return null;
     }
-    if (parameter.access() != Parameter.Access.APPLICATIONS) {
-      return "'%s' concerns access or safety. %s".formatted(parameter.name(), refuseCommand());
-    }
     for (Manager manager : managers) {
-      if (manager.locks.parameters().contains(parameter.name()) && !isCurrent(parameter, value)) {
-        return "The %s sets '%s'; %s."
-            .formatted(manager.name, parameter.name(), manager.parameters);
+      if (manager.locks.parameters().contains(parameter.name())) {
+        return parameter.access() != Parameter.Access.SECRET && isCurrent(parameter, value)
+            ? null
+            : "The %s sets '%s'; %s.".formatted(manager.name, parameter.name(), manager.parameters);
       }
     }
-    return null;
+    return parameter.access() == Parameter.Access.APPLICATIONS
+        ? null
+        : "'%s' concerns access or safety. %s".formatted(parameter.name(), refuseCommand());
   }
 
   /**

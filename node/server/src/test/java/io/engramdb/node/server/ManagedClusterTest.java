@@ -93,6 +93,7 @@ class ManagedClusterTest {
                 "ACL LOAD",
                 "CONFIG SET hz 20 TIMEOUT 5",
                 "CONFIG SET requirepass x",
+                "CONFIG SET maxmemory-policy allkeys-random",
                 "CONFIG SET managed-by-operator \"\"",
                 "CONFIG REWRITE",
                 "FT.CONFIG SET TIMEOUT 5",

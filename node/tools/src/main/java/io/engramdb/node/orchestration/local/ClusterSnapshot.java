@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.UUID;
 
 /** A snapshot of a member on this machine, which needs no download and no admin API. */
@@ -36,8 +37,8 @@ record ClusterSnapshot(ClusterDirectory files, ClusterSettings settings, Cluster
     long takenMs = System.currentTimeMillis();
     // One that runs may have begun before the newest writes: another one follows it.
     client.call("BGSAVE", "SCHEDULE");
-    if (!Poll.until(
-        limit, () -> "0".equals(client.info("persistence").get("rdb_bgsave_in_progress")))) {
+    long savesBefore = saves(client.info("persistence"));
+    if (!Poll.until(limit, () -> isOver(client.info("persistence"), savesBefore))) {
       throw new AdminException(
           Reason.DEADLINE_EXCEEDED,
           member.name() + " has not made it within " + limit.toSeconds() + " s");
@@ -48,6 +49,16 @@ record ClusterSnapshot(ClusterDirectory files, ClusterSettings settings, Cluster
           member.name() + " could not make it, see " + files.logFile(member));
     }
     return takenMs;
+  }
+
+  /** Clients may keep a snapshot running at all times. Only the second is sure to be a new one. */
+  private static boolean isOver(Map<String, String> persistence, long savesBefore) {
+    return "0".equals(persistence.get("rdb_bgsave_in_progress"))
+        || saves(persistence) >= savesBefore + 2;
+  }
+
+  private static long saves(Map<String, String> persistence) {
+    return Long.parseLong(persistence.getOrDefault("rdb_saves", "0"));
   }
 
   private static long appliedIndex(MemberClient client) {
