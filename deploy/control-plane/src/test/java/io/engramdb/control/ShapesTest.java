@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.engramdb.control.api.Json;
 import io.engramdb.control.model.AppliedPolicy;
 import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.Operation;
 import io.engramdb.control.model.ParameterGroup;
 import io.engramdb.control.model.Resources;
+import io.engramdb.control.model.Snapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -117,7 +120,11 @@ class ShapesTest {
         "SnapshotNotFoundFault",
         plane.refusal("DescribeSnapshots", "{SnapshotName:'waits', ClusterName:'other'}").type());
 
-    plane.call("DeleteCluster", "{ClusterName:'stuck'}");
+    String deletion = "{ClusterName:'stuck'}";
+    assertEquals("InvalidClusterStateFault", plane.refusal("DeleteCluster", deletion).type());
+    ObjectNode older = Json.MAPPER.valueToTree(resources.snapshots().get("waits"));
+    resources.snapshots().put(Json.read(older.put("CreateTime", 0).toString(), Snapshot.class));
+    plane.call("DeleteCluster", deletion);
     assertEquals("failed", plane.call("DescribeSnapshots", request).findValue("Status").asText());
   }
 

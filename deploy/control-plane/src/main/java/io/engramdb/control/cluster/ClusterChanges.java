@@ -185,7 +185,9 @@ public record ClusterChanges(
     if (cluster.phase() == Cluster.Phase.DELETING) {
       throw cluster.invalidState("is being deleted already");
     }
-    snapshots.cancelFailing(cluster, handles.of(cluster).topology());
+    if (resources.isSnapshotting(cluster)) {
+      snapshots.cancelFailing(cluster, handles.topology(cluster).outage());
+    }
     if (resources.isSnapshotting(cluster)
         || resources.automatedSnapshots(cluster).stream()
             .anyMatch(each -> !(each.task() instanceof Snapshot.Delete) && resources.isInUse(each))

@@ -65,15 +65,20 @@ final class BackupDrift {
     Cluster.Shape shape = cluster.shape();
     String store = values.getOrDefault(STORE, "");
     String window = values.getOrDefault(WINDOW, "");
-    if (store.isEmpty()
-        || !StoreUrl.parse(store)
-            .toString()
-            .startsWith(StoreUrl.parse(cluster.site().backupStore()).toString())) {
+    if (store.isEmpty() || isForeign(store, cluster.site())) {
       return shape.withBackups(shape.snapshotWindow(), 0);
     }
     return shape.withBackups(
         isSameWindow(window, shape.snapshotWindow()) ? shape.snapshotWindow() : window,
         Integer.parseInt(values.getOrDefault(RETENTION, "0")));
+  }
+
+  /** The owner of an adopted cluster may choose its store. */
+  private static boolean isForeign(String store, Cluster.Site site) {
+    return site.adoptedFrom() == null
+        && !StoreUrl.parse(store)
+            .toString()
+            .startsWith(StoreUrl.parse(site.backupStore()).toString());
   }
 
   private static boolean isSameWindow(String first, String second) {

@@ -85,7 +85,7 @@ public record Snapshot(
     return new Snapshot(name, automated, createTime, cluster, kmsKeyId, store, parts, null, reason);
   }
 
-  public Snapshot delayed(String reason) {
+  public Snapshot delayed(@Nullable String reason) {
     return new Snapshot(name, automated, createTime, cluster, kmsKeyId, store, parts, task, reason);
   }
 }

@@ -37,7 +37,7 @@ public final class CallerText {
           new Advice("; run engram up first", "; see the cluster's StatusReason"),
           new Advice("; if its disk is lost: engram replace \\S+", ""),
           new Advice("; complete it first: engram scale", ""),
-          new Advice("; make one with: engram up --dir .*", ""),
+          new Advice("no cluster in .*; make one with: .*", "the cluster's files are missing"),
           new Advice("another engram command is working on", "another operation holds"),
           new Advice("--heap\\b", "the NodeType's heap"),
           new Advice("--flash-size\\b", "DataTiering"),

@@ -12,11 +12,12 @@ import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.RestoreSource;
 import io.engramdb.control.model.Snapshot;
-import io.engramdb.control.platform.Topology;
+import io.engramdb.control.platform.Outage;
 import io.engramdb.control.tag.Tag;
 import io.engramdb.control.tag.Tags;
 import io.engramdb.snapshot.objects.ObjectNames;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,9 @@ public record SnapshotActions(
     Resources resources, BackupStores stores, Events events, Tags tags, Clock clock) {
   private static final int QUOTA = 10_000;
   private static final int MAX_NAME_CHARS = 255;
+
+  /** A failover must not cost the snapshot that somebody takes before a deletion. */
+  private static final Duration FAILOVER_GRACE = Duration.ofSeconds(15);
 
   record Create(
       String clusterName,
@@ -68,16 +72,22 @@ public record SnapshotActions(
   }
 
   /** Ends the snapshots that are waiting for a cluster to recover, so that it can be deleted. */
-  public void cancelFailing(Cluster cluster, Topology topology) {
+  public void cancelFailing(Cluster cluster, @Nullable Outage outage) {
     for (Snapshot each : resources.snapshotsWithTask()) {
       if (each.task() instanceof Snapshot.Take
           && each.cluster().id().equals(cluster.id())
-          && (each.failure() != null || !topology.isServing())) {
+          && isFailing(each, outage)) {
         String cause = "the cluster was deleted while the snapshot was waiting for it";
         resources.snapshots().put(each.fail(cause));
         events.publish(cluster, "SnapshotFailed", "Snapshot " + each.name() + " failed: " + cause);
       }
     }
+  }
+
+  private boolean isFailing(Snapshot snapshot, @Nullable Outage outage) {
+    return (outage != null && outage.isLasting())
+        || ((outage != null || snapshot.failure() != null)
+            && clock.instant().isAfter(snapshot.createTime().plus(FAILOVER_GRACE)));
   }
 
   private Response take(Create request, boolean beforeDeletion) {

@@ -196,6 +196,10 @@ public record SnapshotController(
     if (outage != null && outage.hidesState()) {
       throw new AdminException(Reason.UNAVAILABLE, outage.message());
     }
+    if (outage == null && snapshot.failure() != null) {
+      // This attempt may take long, and a deletion must not take it for a failing one.
+      update(snapshot, current -> current.delayed(null));
+    }
     SnapshotParts.clear(store);
     backup.accept(store);
     List<Snapshot.Part> parts =
