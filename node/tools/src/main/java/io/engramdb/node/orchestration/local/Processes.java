@@ -3,6 +3,7 @@ package io.engramdb.node.orchestration.local;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.config.HostFile;
+import io.engramdb.node.config.MemberSetting.HostPort;
 import io.engramdb.node.orchestration.Phase;
 import io.engramdb.node.orchestration.Poll;
 import io.engramdb.node.orchestration.Progress;
@@ -198,12 +199,12 @@ record Processes(ClusterDirectory files, ClusterFile cluster, Progress progress)
                               jvmFlags,
                               member.sharesProcess() ? List.of() : logFlags(member)));
       progress.message(
-          "%-8s zone %s  %s:%d  %-9s starting, process %d"
+          "%-8s zone %s  %s  %-9s starting, process %d"
               .formatted(
                   member.name(),
                   member.zone(),
-                  member.host(),
-                  member.keepsSnapshots() ? member.port() : member.logPort(),
+                  new HostPort(
+                      member.host(), member.keepsSnapshots() ? member.port() : member.logPort()),
                   member.role(),
                   process.pid()));
     }
