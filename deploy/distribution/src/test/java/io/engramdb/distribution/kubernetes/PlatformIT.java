@@ -81,7 +81,7 @@ class PlatformIT {
               "size: {storageClass: zonal}", "outside its member's zone",
               "size: {storageClass: zonal, storage: 1Ti}", "WaitForFirstConsumer",
               "size: {storageClass: standard}, dataTiering: {size: 1Gi, storageClass: absent}",
-                  "change dataTiering.storageClass");
+                  "'standard' or 'absent' does not exist");
       List<String> specs = List.copyOf(messages.keySet());
       specs.forEach(spec -> cluster("c" + specs.indexOf(spec)).apply(SINGLE + spec));
       messages.forEach(

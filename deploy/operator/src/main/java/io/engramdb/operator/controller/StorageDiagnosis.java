@@ -8,13 +8,16 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Explains why a storage class keeps pods from starting.
@@ -46,71 +49,105 @@ record StorageDiagnosis(Function<String, Optional<PersistentVolumeClaim>> claims
   private static final Pattern NO_VOLUME =
       Pattern.compile("find available persistent volumes to bind|not have enough free storage");
 
-  Optional<Finding> of(List<Workload> workloads) {
-    return Finding.of(REASON, workloads.stream().flatMap(this::explain).distinct().toList());
+  /** The most certain first. A message takes the class and the field that names it. */
+  private enum Cause {
+    NO_DEFAULT("there is no default storage class: set %2$s, or make a class the default"),
+    NOT_DELIVERED_AT_ONCE(
+        "the provisioner of storage class %s has not created a volume yet: see the claim's events."
+            + " The class has Immediate binding; with zonal volumes, set %s to a class with"
+            + " volumeBindingMode WaitForFirstConsumer"),
+    NOT_DELIVERED(
+        "the provisioner of storage class %s has not created a volume yet: see the claim's events,"
+            + " or change %s"),
+    MISPLACED(
+        "storage class %s placed a volume outside its member's zone or nodes (Immediate binding):"
+            + " set %s to a class with volumeBindingMode WaitForFirstConsumer"),
+    EXHAUSTED("storage class %s has no free volume for a member's zone: add one, or change %s"),
+    MISSING(
+        "storage class %s does not exist, or has no provisioner and no free volume: create it,"
+            + " or change %s");
+
+    final String message;
+
+    Cause(String message) {
+      this.message = message;
+    }
   }
 
-  private Stream<String> explain(Workload workload) {
+  private record Suspect(Cause cause, String storageClass, String field) {}
+
+  Optional<Finding> of(List<Workload> workloads) {
+    return Finding.of(
+        REASON, workloads.stream().flatMap(each -> explain(each).stream()).distinct().toList());
+  }
+
+  /** The scheduler does not say which claim it means, so equal suspects are named together. */
+  private Optional<String> explain(Workload workload) {
+    List<Suspect> suspects = suspects(workload);
+    return suspects.stream()
+        .map(Suspect::cause)
+        .min(Comparator.naturalOrder())
+        .map(
+            cause ->
+                cause.message.formatted(
+                    either(suspects, cause, Suspect::storageClass),
+                    either(suspects, cause, Suspect::field)));
+  }
+
+  private static String either(List<Suspect> all, Cause cause, Function<Suspect, String> part) {
+    return all.stream()
+        .filter(each -> each.cause() == cause)
+        .map(part)
+        .distinct()
+        .collect(Collectors.joining(" or "));
+  }
+
+  private List<Suspect> suspects(Workload workload) {
     Pod pod = workload.pod().pod();
     if (pod == null || pod.isMarkedForDeletion() || pod.getSpec().getNodeName() != null) {
-      return Stream.empty();
+      return List.of();
     }
     String verdict = workload.pod().unschedulable().orElse("");
     // A volume that has served before is not at fault if its machine is gone.
-    Optional<String> data =
+    Optional<Suspect> data =
         Optional.ofNullable(workload.claim())
             .filter(_ -> !workload.member().prepared())
-            .flatMap(claim -> explain("size.storageClass", claim, verdict));
+            .flatMap(claim -> suspect("size.storageClass", claim, verdict));
     ClusterSpec.DataTiering tiering = workload.inventory().spec().dataTiering();
-    Optional<String> flash =
+    Optional<Suspect> flash =
         tiering == null || tiering.storageClass().isEmpty()
             ? Optional.empty()
             : claims
                 .apply(pod.getMetadata().getName() + "-" + MemberPod.FLASH_VOLUME)
-                .flatMap(claim -> explain("dataTiering.storageClass", claim, verdict));
-    return Stream.concat(data.stream(), flash.stream());
+                .flatMap(claim -> suspect("dataTiering.storageClass", claim, verdict));
+    return Stream.concat(data.stream(), flash.stream()).toList();
   }
 
-  private Optional<String> explain(String field, PersistentVolumeClaim claim, String verdict) {
+  private Optional<Suspect> suspect(String field, PersistentVolumeClaim claim, String verdict) {
     String name = requireNonNullElse(claim.getSpec().getStorageClassName(), "");
+    return Optional.ofNullable(cause(claim, name, verdict))
+        .map(cause -> new Suspect(cause, "'" + name + "'", field));
+  }
+
+  private @Nullable Cause cause(PersistentVolumeClaim claim, String className, String verdict) {
     Map<String, String> annotations = claim.getMetadata().getAnnotations();
-    String provisioner = annotations.get(PROVISIONER);
     boolean followsPod = annotations.containsKey(SELECTED_NODE);
-    String subject = "storage class '" + name + "'";
-    String remedy = field + " to a class with volumeBindingMode WaitForFirstConsumer";
     if ("Bound".equals(claim.getStatus().getPhase())) {
-      return Optional.of(
-              "%s placed a volume outside its member's zone or nodes (Immediate binding): set %s"
-                  .formatted(subject, remedy))
-          .filter(_ -> !followsPod && ELSEWHERE.matcher(verdict).find());
+      return !followsPod && ELSEWHERE.matcher(verdict).find() ? Cause.MISPLACED : null;
     }
     Duration age = Duration.between(Instant.parse(claim.getMetadata().getCreationTimestamp()), now);
     if (age.compareTo(followsPod ? PROVISIONING_TIME : BINDING_TIME) < 0) {
-      return Optional.empty();
+      return null;
     }
-    if (name.isEmpty()) {
-      return Optional.of(
-          "there is no default storage class: set %s, or make a class the default"
-              .formatted(field));
+    if (className.isEmpty()) {
+      return Cause.NO_DEFAULT;
     }
-    if (provisioner != null && (followsPod || verdict.contains(UNBOUND))) {
-      return Optional.of(
-          "provisioner %s of %s has not created a volume yet: check it and the claim's events%s"
-              .formatted(
-                  provisioner,
-                  subject,
-                  followsPod
-                      ? ""
-                      : ". The class has Immediate binding; with zonal volumes, set " + remedy));
+    if (followsPod) {
+      return Cause.NOT_DELIVERED;
     }
-    if (NO_VOLUME.matcher(verdict).find()) {
-      return Optional.of(
-          "%s has no free volume of this size for a member's zone: add one, or change %s"
-              .formatted(subject, field));
+    if (verdict.contains(UNBOUND)) {
+      return annotations.containsKey(PROVISIONER) ? Cause.NOT_DELIVERED_AT_ONCE : Cause.MISSING;
     }
-    return Optional.of(
-            "%s does not exist, or has no provisioner and no free volume: create it, or change %s"
-                .formatted(subject, field))
-        .filter(_ -> verdict.contains(UNBOUND));
+    return NO_VOLUME.matcher(verdict).find() ? Cause.EXHAUSTED : null;
   }
 }

@@ -69,6 +69,36 @@ class StorageDiagnosisTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "none,    storage class 'data' or 'fast' does not exist",
+    "at once, the provisioner of storage class 'fast' has not"
+  })
+  void claimThatOnlyWaitsForThePodIsNotBlamedAlone(String flashProvisioning, String expected) {
+    Pod pod =
+        SampleClusters.parse(
+            """
+            metadata: {name: p}, spec: {}, status: {conditions: [
+              {reason: Unschedulable, message: pod has unbound immediate PersistentVolumeClaims}]}
+            """,
+            Pod.class);
+    Workload workload =
+        new Workload(
+            CLUSTER,
+            CLUSTER.roster().members().getFirst(),
+            null,
+            new PodState(pod),
+            claim("data", "Pending", "none"));
+    String message =
+        new StorageDiagnosis(
+                _ -> Optional.of(claim("fast", "Pending", flashProvisioning)),
+                CREATED.plusSeconds(20))
+            .of(List.of(workload))
+            .orElseThrow()
+            .message();
+    assertTrue(message.startsWith(expected), message);
+  }
+
   private static PersistentVolumeClaim claim(String name, String phase, String provisioning) {
     String provisioner = "volume.kubernetes.io/storage-provisioner: disks";
     String annotations =
