@@ -113,7 +113,9 @@ export interface SubnetGroup extends Named {
 export interface AccessKey {
   AccessKeyId: string;
   SecretAccessKey?: string;
-  Role: Role;
+  Role: Role | "login";
+  ClusterNames?: string[];
+  UserNames?: string[];
   Description?: string;
   CreateTime: number;
   ExpireTime?: number;

@@ -13,6 +13,9 @@ import { Notice } from "../ui/Notice";
 import { Captioned, Table } from "../ui/Table";
 import { Timestamp } from "../ui/Timestamp";
 
+const describeLogins = ({ UserNames, ClusterNames = [] }: AccessKey) =>
+  UserNames && `As ${UserNames.join(", ")} to ${ClusterNames.join(", ")}`;
+
 export function AccessKeysCard() {
   const [issued, setIssued] = useState<AccessKey>();
   const issue = async (action: string, input: object) =>
@@ -50,7 +53,11 @@ export function AccessKeysCard() {
               <code>{key.AccessKeyId}</code>
             </Captioned>
           ),
-          Role: (key) => <Badge>{key.Role}</Badge>,
+          Role: (key) => (
+            <Captioned caption={describeLogins(key)}>
+              <Badge>{key.Role}</Badge>
+            </Captioned>
+          ),
           Created: (key) => <Timestamp seconds={key.CreateTime} />,
           Expires: (key) => (key.ExpireTime ? <Timestamp seconds={key.ExpireTime} /> : "Never"),
         }}

@@ -1,10 +1,12 @@
 package io.engramdb.control.lifecycle;
 
 import io.engramdb.control.api.Role;
+import io.engramdb.control.model.AccessKey;
 import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.User;
 import io.engramdb.control.parameter.Parameters;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,6 +37,8 @@ record Policy(
     directives.put("iam-cluster-name", cluster.name());
     directives.put("iam-users", String.join(" ", tokenUsers));
     directives.put("iam-access-keys", tokenUsers.isEmpty() ? "" : administratorKeys(resources));
+    // A directive of their own, so that an earlier release cannot take them for unrestricted keys.
+    directives.put("iam-login-keys", loginKeys(cluster, tokenUsers, resources));
     return new Policy(resources.usersOf(cluster), directives, allowList);
   }
 
@@ -53,6 +57,18 @@ record Policy(
         .filter(key -> key.role() == Role.ADMINISTRATOR)
         .map(key -> key.name() + ":" + key.secret())
         .collect(Collectors.joining(" "));
+  }
+
+  private static String loginKeys(Cluster cluster, List<String> tokenUsers, Resources resources) {
+    List<String> keys = new ArrayList<>();
+    for (AccessKey key : resources.accessKeys().all()) {
+      List<String> users =
+          key.loginsAt(cluster.name()).stream().filter(tokenUsers::contains).toList();
+      if (!users.isEmpty()) {
+        keys.add(key.name() + ":" + key.secret() + ":" + String.join(",", users));
+      }
+    }
+    return String.join(" ", keys);
   }
 
   @Override

@@ -46,7 +46,7 @@ public final class Parameters {
   static final String SEARCH_ENABLED = "search-enabled";
 
   /** The directives that clusters of earlier releases lack. */
-  public static final List<String> NEWER_DIRECTIVES = List.of("search-timeout");
+  public static final List<String> NEWER_DIRECTIVES = List.of("search-timeout", "iam-login-keys");
 
   record View(
       String name,

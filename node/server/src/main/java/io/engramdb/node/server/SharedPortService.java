@@ -3,6 +3,7 @@ package io.engramdb.node.server;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterView;
 import io.engramdb.node.config.Configuration;
+import io.engramdb.node.net.BindAddress;
 import io.engramdb.node.net.RespServer;
 import io.engramdb.node.net.SharedPort;
 import io.engramdb.node.net.SharedPort.Rank;
@@ -115,9 +116,8 @@ final class SharedPortService implements AutoCloseable {
     ports.forEach(SharedPort::close);
     int backlog = (int) configuration.number("tcp-backlog");
     ports =
-        bind.stream()
-            .map(word -> word.replaceFirst("^-", "").replace("::*", "::").replace("*", "0.0.0.0"))
-            .map(host -> new InetSocketAddress(host, port))
+        BindAddress.of(bind).stream()
+            .map(each -> new InetSocketAddress(each.host(), port))
             .map(address -> new SharedPort(server, address, backlog, contexts, System.nanoTime()))
             .toList();
   }

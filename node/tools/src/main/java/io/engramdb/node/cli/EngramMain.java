@@ -57,6 +57,8 @@ public final class EngramMain implements Runnable {
           GetCommand.class,
           ControlPlaneCommands.Serve.class,
           ControlPlaneCommands.Api.class,
+          ControlPlaneCommands.Token.class,
+          ControlPlaneCommands.Audit.class,
           ControlPlaneCommands.Operator.class,
           ControlPlaneCommands.Packaging.class,
           TestCommand.class,

@@ -120,12 +120,22 @@ final class LocalDriver implements ClusterDriver {
 
   @Override
   public boolean isOutdated() {
-    return local.outdated();
+    return local.outdated() || (lacksSharedPort() && !local.runsNewerRelease());
   }
 
   @Override
   public void upgrade() {
+    if (lacksSharedPort()) {
+      local.requestSharedPort();
+    }
     local.upgrade(STEP_LIMIT);
+  }
+
+  /** A cluster with metrics ports keeps its ports, because a scraper has a list of them. */
+  private boolean lacksSharedPort() {
+    ClusterSettings current = local.settings();
+    return !current.directives().containsKey(ClusterSettings.SHARED_PORT)
+        && current.metricsPort() == 0;
   }
 
   @Override

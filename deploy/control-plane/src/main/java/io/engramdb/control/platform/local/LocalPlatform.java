@@ -84,7 +84,7 @@ public final class LocalPlatform implements Platform {
           path.toString(),
           Cluster.Address.onOneHost(
               settings.host(),
-              settings.port(),
+              settings.sharedPort() == 0 ? settings.port() : settings.sharedPort(),
               settings.logPort(),
               settings.endpointPort(),
               settings.sentinelPort()),

@@ -33,6 +33,7 @@ record LocalSettings(Table<SubnetGroup> subnetGroups) {
         builder
             .host(address.host())
             .port(address.port())
+            .directives(Map.of(ClusterSettings.SHARED_PORT, Integer.toString(address.port())))
             .logPort(address.logPort())
             .endpointPort(address.proxyPort())
             .sentinelPort(address.sentinelPort())
