@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -253,6 +254,11 @@ public final class DirectoryObjects implements ObjectStore {
           channel.position(fromByte);
           return new BoundedStream(Channels.newInputStream(channel), sizeBytes);
         });
+  }
+
+  /** Opens an object at any position. It stays the same even if its name is replaced. */
+  public SeekableByteChannel openChannel(String name) throws IOException {
+    return guarded("read", name, () -> FileChannel.open(readableFile(name)));
   }
 
   @Override

@@ -154,6 +154,16 @@ public record StoreUrl(String scheme, String place, String prefix, Map<String, S
     }
   }
 
+  /**
+   * The address as nodes with this {@code data-key-file} use it: it encrypts a directory that has
+   * no key of its own.
+   */
+  public StoreUrl withDataKey(@Nullable Path dataKeyFile) {
+    return dataKeyFile == null || !scheme.equals(FILE) || options.containsKey(KEY_FILE)
+        ? this
+        : new StoreUrl(scheme, place, prefix, Map.of(KEY_FILE, dataKeyFile.toString()));
+  }
+
   /** An option's value, or null. */
   public @Nullable String option(String name) {
     return options.get(name);

@@ -1,6 +1,8 @@
 package io.engramdb.snapshot.rdb;
 
 import io.engramdb.snapshot.Invariant;
+import io.engramdb.snapshot.objects.sealed.FileCipher;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -8,10 +10,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +44,7 @@ public final class RdbReader implements Closeable {
   private RdbVersion version = new RdbVersion(false, 0);
   private boolean inKey;
   private long recordStart = -1;
-  private @Nullable FileChannel gzipFile;
+  private @Nullable SeekableByteChannel gzipFile;
 
   private RdbReader(InputStream in, long sizeBytes, RdbLimits limits, ModulePolicy policy) {
     this.in = in;
@@ -56,8 +58,19 @@ public final class RdbReader implements Closeable {
   /** A reader of a file, which may be gzipped. */
   public static RdbReader open(Path file, RdbLimits limits, ModulePolicy modules)
       throws IOException {
-    boolean gzipped = GzipInput.isGzip(file);
-    FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
+    return open(file, KeyRing.EMPTY, limits, modules);
+  }
+
+  /** The same for a file that may be encrypted with one of these keys. */
+  public static RdbReader open(Path file, KeyRing keys, RdbLimits limits, ModulePolicy modules)
+      throws IOException {
+    boolean gzipped = false;
+    if (Files.isRegularFile(file)) {
+      try (InputStream start = FileCipher.openStream(file, keys)) {
+        gzipped = GzipInput.isGzip(start.readNBytes(2));
+      }
+    }
+    SeekableByteChannel channel = FileCipher.open(file, keys);
     if (gzipped) {
       RdbReader reader = of(new GzipInput(new ChannelStream(channel)), limits, modules);
       reader.gzipFile = channel;
@@ -370,9 +383,9 @@ public final class RdbReader implements Closeable {
     /** The JDK copies through memory of its own, of the size of the request. */
     private static final int MAX_READ_SIZE_BYTES = 1 << 18;
 
-    private final FileChannel channel;
+    private final SeekableByteChannel channel;
 
-    ChannelStream(FileChannel channel) {
+    ChannelStream(SeekableByteChannel channel) {
       this.channel = channel;
     }
 

@@ -1,6 +1,8 @@
 package io.engramdb.snapshot.store;
 
 import io.engramdb.snapshot.objects.AtomicFiles;
+import io.engramdb.snapshot.objects.sealed.FileCipher;
+import io.engramdb.snapshot.objects.sealed.SealKey;
 import io.engramdb.snapshot.rdb.ReadWatcher;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,6 +10,7 @@ import java.io.OutputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** Writes a stream to a file that is there whole, or not at all. */
 public final class FileCopy {
@@ -33,11 +36,24 @@ public final class FileCopy {
   /** As {@link #write(InputStream, Path, Check)}, with somebody who hears how far it is. */
   public static void write(InputStream in, Path file, Check check, ReadWatcher watcher)
       throws IOException {
+    write(in, file, check, watcher, null);
+  }
+
+  /** The same into a file that is encrypted, if there is a key. */
+  public static void write(
+      InputStream in, Path file, Check check, ReadWatcher watcher, @Nullable SealKey key)
+      throws IOException {
     try (in) {
       if (Files.exists(file)) {
         throw new FileAlreadyExistsException(file.toString());
       }
-      AtomicFiles.replace(file, out -> check.accept(copy(in, out, watcher)));
+      AtomicFiles.replace(
+          file,
+          out -> {
+            try (OutputStream to = FileCipher.encryptInto(out, key)) {
+              check.accept(copy(in, to, watcher));
+            }
+          });
     }
   }
 

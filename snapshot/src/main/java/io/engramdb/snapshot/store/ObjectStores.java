@@ -4,7 +4,7 @@ import io.engramdb.snapshot.objects.DirectoryObjects;
 import io.engramdb.snapshot.objects.ObjectStore;
 import io.engramdb.snapshot.objects.S3Library;
 import io.engramdb.snapshot.objects.StoreUrl;
-import io.engramdb.snapshot.objects.sealed.SealKey;
+import io.engramdb.snapshot.objects.sealed.KeyFile;
 import io.engramdb.snapshot.objects.sealed.SealedObjects;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,11 +20,11 @@ public final class ObjectStores {
    */
   public static ObjectStore open(StoreUrl url) throws IOException {
     String keyFile = url.option(StoreUrl.KEY_FILE);
-    SealKey key = keyFile == null ? null : SealKey.read(Path.of(keyFile));
+    KeyFile keys = keyFile == null ? null : new KeyFile(Path.of(keyFile), StoreUrl.KEY_FILE);
     ObjectStore store =
         url.scheme().equals(StoreUrl.S3)
             ? S3Library.open(url)
             : new DirectoryObjects(Path.of(url.place()));
-    return key == null ? store : new SealedObjects(store, key);
+    return keys == null ? store : new SealedObjects(store, keys::refresh, false);
   }
 }

@@ -1,7 +1,11 @@
 package io.engramdb.snapshot.store;
 
 import io.engramdb.snapshot.objects.AtomicFiles;
+import io.engramdb.snapshot.objects.Content;
 import io.engramdb.snapshot.objects.DurableDirectories;
+import io.engramdb.snapshot.objects.sealed.FileCipher;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
+import io.engramdb.snapshot.objects.sealed.SealKey;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbDigest;
 import io.engramdb.snapshot.rdb.RdbLimits;
@@ -9,19 +13,21 @@ import io.engramdb.snapshot.rdb.RdbReader;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
@@ -51,12 +57,23 @@ public final class SnapshotDirectory {
   /** Names of snapshots that somebody reads, with how many do. */
   private final Map<String, Integer> pinned = new ConcurrentHashMap<>();
 
-  private SnapshotDirectory(Path root) {
+  private final Supplier<KeyRing> keys;
+
+  private SnapshotDirectory(Path root, Supplier<KeyRing> keys) {
     this.root = root;
+    this.keys = keys;
   }
 
   /** Opens a directory, makes it if need be, and removes what was left unfinished. */
   public static SnapshotDirectory open(Path root) throws IOException {
+    return open(root, () -> KeyRing.EMPTY);
+  }
+
+  /**
+   * As {@link #open(Path)}; new files are encrypted with the first key, if there is one. Manifests,
+   * sizes and checksums always describe the plaintext.
+   */
+  public static SnapshotDirectory open(Path root, Supplier<KeyRing> keys) throws IOException {
     DurableDirectories.create(root);
     try (Stream<Path> files = Files.list(root)) {
       for (Path file : (Iterable<Path>) files::iterator) {
@@ -65,7 +82,7 @@ public final class SnapshotDirectory {
         }
       }
     }
-    return new SnapshotDirectory(root);
+    return new SnapshotDirectory(root, keys);
   }
 
   /** Where it is. */
@@ -99,12 +116,22 @@ public final class SnapshotDirectory {
 
   /** Begins a file. */
   public SnapshotUpload begin() throws IOException {
-    return new SnapshotUpload(root.resolve(UUID.randomUUID() + TEMPORARY));
+    return new SnapshotUpload(root.resolve(UUID.randomUUID() + TEMPORARY), keys.get().first());
   }
 
   /** The file of a snapshot. */
   public Path file(SnapshotManifest snapshot) {
     return root.resolve(snapshot.name() + RDB);
+  }
+
+  /** The RDB file of a snapshot, decrypted. It stays readable if the snapshot is deleted. */
+  public SeekableByteChannel openFile(SnapshotManifest snapshot) throws IOException {
+    return FileCipher.open(file(snapshot), keys.get());
+  }
+
+  /** The decrypted content of a link to a snapshot's {@link #file}. */
+  public Content content(Path link) throws IOException {
+    return FileCipher.content(link, keys.get());
   }
 
   private Path manifestFile(SnapshotManifest snapshot) {
@@ -167,20 +194,20 @@ public final class SnapshotDirectory {
     }
   }
 
-  private static void readKeys(Path file, RdbVisitor to, LongConsumer onOffset) throws IOException {
+  private void readKeys(Path file, RdbVisitor to, LongConsumer onOffset) throws IOException {
     RdbLimits limits =
         RdbLimits.DEFAULT.withStringSizeBytes(Integer.MAX_VALUE - 8).withTracked(0, 0);
-    try (RdbReader reader = RdbReader.open(file, limits, ModulePolicy.FAIL)) {
+    try (RdbReader reader = RdbReader.open(file, keys.get(), limits, ModulePolicy.FAIL)) {
       reader.onProgress(onOffset);
       reader.acceptModules(_ -> true).read(to);
     }
   }
 
-  private static void check(Path file, SnapshotManifest manifest) throws IOException {
+  private void check(Path file, SnapshotManifest manifest) throws IOException {
     CRC32C sum = new CRC32C();
     long sizeBytes = 0;
     ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_SIZE_BYTES);
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+    try (SeekableByteChannel channel = FileCipher.open(file, keys.get())) {
       while (channel.read(buffer) >= 0) {
         buffer.flip();
         sizeBytes += buffer.remaining();
@@ -213,9 +240,10 @@ public final class SnapshotDirectory {
   public byte[] piece(SnapshotManifest snapshot, long offset, int sizeBytes) throws IOException {
     ByteBuffer buffer =
         ByteBuffer.allocate((int) Math.min(sizeBytes, snapshot.sizeBytes() - offset));
-    try (FileChannel channel = FileChannel.open(file(snapshot), StandardOpenOption.READ)) {
+    try (SeekableByteChannel channel = openFile(snapshot)) {
+      channel.position(offset);
       while (buffer.hasRemaining()) {
-        if (channel.read(buffer, offset + buffer.position()) < 0) {
+        if (channel.read(buffer) < 0) {
           throw new IOException(file(snapshot) + " is shorter than its manifest says");
         }
       }
@@ -266,5 +294,38 @@ public final class SnapshotDirectory {
       }
     }
     return kept;
+  }
+
+  /**
+   * Deletes superseded snapshots and files without a valid manifest, once all {@code count} kept
+   * snapshots of the history are encrypted with the first key.
+   */
+  public void deleteRetired(UUID incarnation, int count) throws IOException {
+    SealKey key = keys.get().first();
+    List<SnapshotManifest> kept = retain(incarnation, count);
+    if (key == null || kept.size() < count) {
+      return;
+    }
+    for (SnapshotManifest each : kept) {
+      if (!isUnder(file(each), key)) {
+        return;
+      }
+    }
+    List<Path> listed = list().stream().map(this::file).toList();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(root, "*" + RDB)) {
+      for (Path file : files) {
+        if (file.getFileName().toString().matches("(seed|[0-9]{19}-[0-9]+)\\.rdb")
+            && !listed.contains(file)
+            && !isUnder(file, key)) {
+          Files.deleteIfExists(root.resolve(file.getFileName().toString().replace(RDB, MANIFEST)));
+          Files.delete(file);
+          LOG.info("Deleted {}: it has no valid manifest and predates the key", file);
+        }
+      }
+    }
+  }
+
+  private static boolean isUnder(Path file, SealKey key) throws IOException {
+    return FileCipher.keyId(file).equals(OptionalLong.of(key.id()));
   }
 }

@@ -8,6 +8,9 @@ import io.engramdb.snapshot.objects.StoreException;
 import io.engramdb.snapshot.objects.StoreFault;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.objects.StoredObject;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
+import io.engramdb.snapshot.objects.sealed.SealKey;
+import io.engramdb.snapshot.objects.sealed.SealedObjects;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbDigest;
 import io.engramdb.snapshot.rdb.RdbLimits;
@@ -18,6 +21,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PushbackInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -31,6 +35,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,6 +112,12 @@ public final class SnapshotStore implements Closeable {
    */
   public StoredSnapshot publish(SnapshotSeries series, SnapshotManifest manifest, Path file)
       throws IOException {
+    return publish(series, manifest, Content.of(file));
+  }
+
+  /** The same for content from elsewhere, such as an encrypted file. */
+  public StoredSnapshot publish(SnapshotSeries series, SnapshotManifest manifest, Content file)
+      throws IOException {
     return publish(series, manifest, file, this::verify);
   }
 
@@ -116,7 +127,18 @@ public final class SnapshotStore implements Closeable {
    */
   public StoredSnapshot publishVerified(SnapshotSeries series, SnapshotManifest manifest, Path file)
       throws IOException {
+    return publishVerified(series, manifest, Content.of(file));
+  }
+
+  /** The same for content from elsewhere, such as an encrypted file. */
+  public StoredSnapshot publishVerified(
+      SnapshotSeries series, SnapshotManifest manifest, Content file) throws IOException {
     return publish(series, manifest, file, this::verifyChecksum);
+  }
+
+  /** A random key for temporary copies of this store's snapshots; none if it is not encrypted. */
+  public KeyRing stagingKeys() {
+    return objects instanceof SealedObjects ? KeyRing.of(SealKey.random()) : KeyRing.EMPTY;
   }
 
   private interface Verification {
@@ -132,7 +154,7 @@ public final class SnapshotStore implements Closeable {
   }
 
   private StoredSnapshot publish(
-      SnapshotSeries series, SnapshotManifest manifest, Path file, Verification verification)
+      SnapshotSeries series, SnapshotManifest manifest, Content file, Verification verification)
       throws IOException {
     StoredSnapshot stored = new StoredSnapshot(path(series, manifest), manifest);
     if (objects.find(stored.manifestName()) != null) {
@@ -145,7 +167,7 @@ public final class SnapshotStore implements Closeable {
         objects.delete(stored.manifestName());
       }
     }
-    objects.put(stored.rdb(), Content.of(file), false);
+    objects.put(stored.rdb(), file, false);
     verification.run(stored);
     try {
       objects.put(stored.manifestName(), Content.of(manifest.encode()), true);
@@ -276,7 +298,19 @@ public final class SnapshotStore implements Closeable {
 
   /** The RDB file of a snapshot. Its reader must compare it with the manifest. */
   public InputStream openFile(StoredSnapshot snapshot) throws IOException {
-    return objects.open(snapshot.rdb(), 0, snapshot.manifest().sizeBytes());
+    PushbackInputStream in =
+        new PushbackInputStream(
+            objects.open(snapshot.rdb(), 0, snapshot.manifest().sizeBytes()),
+            EncryptionMarker.MAGIC.length());
+    try {
+      byte[] start = in.readNBytes(EncryptionMarker.MAGIC.length());
+      EncryptionMarker.requireDecrypted(start, objects, snapshot.rdb());
+      in.unread(start);
+      return in;
+    } catch (IOException e) {
+      in.close();
+      throw e;
+    }
   }
 
   /** Reads all of a snapshot back and compares it with its manifest. */
@@ -372,12 +406,20 @@ public final class SnapshotStore implements Closeable {
 
   /** As {@link #download(StoredSnapshot, Path)}, with somebody who hears how far it is. */
   public void download(StoredSnapshot snapshot, Path file, ReadWatcher watcher) throws IOException {
+    download(snapshot, file, watcher, null);
+  }
+
+  /** The same into a file that is encrypted, if there is a key. */
+  public void download(
+      StoredSnapshot snapshot, Path file, ReadWatcher watcher, @Nullable SealKey key)
+      throws IOException {
     CRC32C sum = new CRC32C();
     FileCopy.write(
         new SummedStream(openFile(snapshot), sum),
         file,
         sizeBytes -> compare(snapshot, sizeBytes, (int) sum.getValue()),
-        watcher);
+        watcher,
+        key);
   }
 
   @Override

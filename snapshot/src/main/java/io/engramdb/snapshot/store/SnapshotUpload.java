@@ -1,12 +1,18 @@
 package io.engramdb.snapshot.store;
 
+import io.engramdb.snapshot.objects.sealed.FileCipher;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
+import io.engramdb.snapshot.objects.sealed.SealKey;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /** A snapshot's file while it is written, under a name that means nothing. One thread. */
 public final class SnapshotUpload {
@@ -14,33 +20,36 @@ public final class SnapshotUpload {
   private final Path file;
   private final FileChannel channel;
   private final CRC32C sum = new CRC32C();
+  private final @Nullable SealKey key;
+  private final OutputStream out;
   private long sizeBytes;
 
-  SnapshotUpload(Path file) throws IOException {
+  SnapshotUpload(Path file, @Nullable SealKey key) throws IOException {
     this.file = file;
+    this.key = key;
     channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    out = FileCipher.encryptInto(Channels.newOutputStream(channel), key);
   }
 
   /** Adds bytes at the end. */
   public void write(byte[] bytes, int length) throws IOException {
-    ByteBuffer buffer = ByteBuffer.wrap(bytes, 0, length);
-    while (buffer.hasRemaining()) {
-      channel.write(buffer);
-    }
+    out.write(bytes, 0, length);
     sum.update(bytes, 0, length);
     sizeBytes += length;
   }
 
   /** The file is complete: it is on disk when this returns. */
   public void complete() throws IOException {
+    out.close();
     channel.force(true);
     channel.close();
   }
 
   /** Returns the file for reading, unlinked and not forced: it lasts until the channel closes. */
-  public FileChannel detach() throws IOException {
+  public SeekableByteChannel detach() throws IOException {
     try {
-      return FileChannel.open(file, StandardOpenOption.READ);
+      out.close();
+      return FileCipher.open(file, key == null ? KeyRing.EMPTY : KeyRing.of(key));
     } finally {
       abort();
     }

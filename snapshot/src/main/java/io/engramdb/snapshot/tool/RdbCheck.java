@@ -1,5 +1,7 @@
 package io.engramdb.snapshot.tool;
 
+import io.engramdb.snapshot.objects.sealed.FileCipher;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.rdb.KeyVisitor;
 import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.ModulePolicy;
@@ -64,19 +66,27 @@ public final class RdbCheck extends KeyVisitor {
   public static RdbReport check(
       Path file, ModulePolicy modules, ReadWatcher watcher, Consumer<RdbKey> keys)
       throws IOException {
-    return check(file, modules, KnownModules.NONE, new RdbCheck(watcher, keys));
+    return check(file, modules, KnownModules.NONE, KeyRing.EMPTY, new RdbCheck(watcher, keys));
   }
 
   /** As {@link #check(Path, ModulePolicy)}; the values of the known modules are checked too. */
   public static RdbReport check(Path file, ModulePolicy modules, KnownModules known)
       throws IOException {
-    return check(file, modules, known, new RdbCheck(ReadWatcher.NONE, key -> {}));
+    return check(file, modules, known, KeyRing.EMPTY);
+  }
+
+  /** The same for a file that may be encrypted with one of these keys. */
+  public static RdbReport check(Path file, ModulePolicy modules, KnownModules known, KeyRing keys)
+      throws IOException {
+    return check(file, modules, known, keys, new RdbCheck(ReadWatcher.NONE, key -> {}));
   }
 
   private static RdbReport check(
-      Path file, ModulePolicy modules, KnownModules known, RdbCheck check) throws IOException {
-    long sizeBytes = Files.size(file);
-    try (RdbReader reader = RdbReader.open(file, ToolLimits.ofThisProcess(), modules)) {
+      Path file, ModulePolicy modules, KnownModules known, KeyRing keys, RdbCheck check)
+      throws IOException {
+    long sizeBytes =
+        Files.isRegularFile(file) ? FileCipher.content(file, keys).sizeBytes() : Files.size(file);
+    try (RdbReader reader = RdbReader.open(file, keys, ToolLimits.ofThisProcess(), modules)) {
       check.known = known;
       check.source = reader.acceptModules(known::contains).acceptModuleAux(known::containsAux);
       try {

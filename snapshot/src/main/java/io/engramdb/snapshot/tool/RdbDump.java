@@ -1,5 +1,6 @@
 package io.engramdb.snapshot.tool;
 
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.rdb.GzipInput;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbException;
@@ -65,22 +66,39 @@ public final class RdbDump {
   public static long dump(
       Path file, Order order, ModulePolicy modules, KnownModules known, OutputStream target)
       throws IOException {
+    return dump(file, KeyRing.EMPTY, order, modules, known, target);
+  }
+
+  /** The same for a file that may be encrypted with one of these keys. */
+  public static long dump(
+      Path file,
+      KeyRing ring,
+      Order order,
+      ModulePolicy modules,
+      KnownModules known,
+      OutputStream target)
+      throws IOException {
     if (order == Order.FILE || !GzipInput.isGzip(file)) {
-      return write(file, order, modules, known, target);
+      return write(file, ring, order, modules, known, target);
     }
     // Sorting seeks in the file.
     Path plain = Files.createTempFile("engram-dump", ".rdb");
     try (InputStream in = new GzipInput(Files.newInputStream(file));
         OutputStream out = Files.newOutputStream(plain)) {
       in.transferTo(out);
-      return write(plain, order, modules, known, target);
+      return write(plain, ring, order, modules, known, target);
     } finally {
       Files.delete(plain);
     }
   }
 
   private static long write(
-      Path file, Order order, ModulePolicy modules, KnownModules known, OutputStream target)
+      Path file,
+      KeyRing ring,
+      Order order,
+      ModulePolicy modules,
+      KnownModules known,
+      OutputStream target)
       throws IOException {
     long memorySizeBytes = Runtime.getRuntime().maxMemory();
     long maxHeldBytes = memorySizeBytes / HELD_SHARE;
@@ -88,7 +106,7 @@ public final class RdbDump {
     JsonOutput out = JsonOutput.to(target);
     JsonKeys keys = new JsonKeys(out, maxHeldBytes, known);
     try (RdbReader reader =
-        RdbReader.open(file, limits, modules)
+        RdbReader.open(file, ring, limits, modules)
             .acceptModules(known::contains)
             .acceptModuleAux(known::containsAux)) {
       if (order == Order.FILE) {

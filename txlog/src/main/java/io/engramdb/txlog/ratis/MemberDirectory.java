@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
  */
 final class MemberDirectory implements Closeable {
   static final String MARKER = "identity";
+  static final String STORAGE = "raft";
+  static final String SEGMENTS = "current";
+  static final String SET_ASIDE = "set-aside";
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberDirectory.class);
 
@@ -223,7 +226,7 @@ final class MemberDirectory implements Closeable {
 
   /** Where Ratis keeps all groups; there is one. */
   Path storage() {
-    return root.resolve("raft");
+    return root.resolve(STORAGE);
   }
 
   private Path group() {
@@ -232,7 +235,7 @@ final class MemberDirectory implements Closeable {
 
   /** Where the group's segments are. */
   Path segments() {
-    return group().resolve("current");
+    return group().resolve(SEGMENTS);
   }
 
   Path removed() {
@@ -245,7 +248,7 @@ final class MemberDirectory implements Closeable {
 
   /** Where recovery preserves the files that it trims or removes. */
   Path setAside() {
-    return root.resolve("set-aside");
+    return root.resolve(SET_ASIDE);
   }
 
   Path floorFile() {

@@ -65,7 +65,8 @@ final class RatisOptions {
     // One metadata entry per commit would double the entries of a quiet shard.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
     // Entries of the open segment stay in the heap, and the collector copies what lives on.
-    RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("8MB"));
+    RaftServerConfigKeys.Log.setSegmentSizeMax(
+        properties, SizeInBytes.valueOf(LogFiles.SEGMENT_BYTES));
     // A flush into written zeros needs no metadata update. Commits wait while zeros are written.
     RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("256KB"));
     // Heap of a member: segments whose entries stay in memory for followers and for apply.

@@ -167,9 +167,9 @@ public final class LogVoterServer implements AutoCloseable {
     return run.log.membership().retired();
   }
 
-  /** Sets a non-blocking handler for member messages. It stays set when the log restarts. */
-  public void onMessage(BiConsumer<String, byte[]> handler) {
-    messageHandler = handler;
+  /** Adds a non-blocking handler for member messages. It stays set when the log restarts. */
+  public synchronized void onMessage(BiConsumer<String, byte[]> handler) {
+    messageHandler = messageHandler.andThen(handler);
   }
 
   /** Sends a member message, which is delivered at most once. */

@@ -15,6 +15,7 @@ import io.engramdb.node.restore.SeedFile;
 import io.engramdb.node.server.NewLog;
 import io.engramdb.snapshot.objects.DurableDirectories;
 import io.engramdb.snapshot.objects.StoreUrl;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.ReadWatcher;
 import io.engramdb.snapshot.restore.RestoreTarget;
@@ -90,7 +91,11 @@ public final class PrepareCommand implements Callable<Integer> {
             null,
             null);
     Path downloads = Files.createDirectories(staging.resolve("downloads"));
-    List<Path> files = new Restore(request).fetch(downloads, System.out::println);
+    String keyFile = configuration.text("data-key-file");
+    Path keyPath = keyFile.isEmpty() ? null : Path.of(keyFile);
+    KeyRing keys = keyPath == null ? KeyRing.EMPTY : KeyRing.read(keyPath, "data-key-file");
+    List<Path> files =
+        new Restore(request.withDataKey(keyPath), keys).fetch(downloads, System.out::println);
     SeedFile.Shard shard =
         new SeedFile.Shard(
             configuration.text("shard-id"),
@@ -103,7 +108,8 @@ public final class PrepareCommand implements Callable<Integer> {
             1,
             new DataCapacity(configuration.number("maxmemory"), configuration.number("flash-size")),
             modules,
-            ReadWatcher.NONE));
+            ReadWatcher.NONE,
+            keys));
     ClusterDirectory.delete(downloads);
   }
 }

@@ -56,6 +56,11 @@ public enum FeatureVersion {
     return isAtLeast(EXTENSIONS);
   }
 
+  /** Whether a shard with unencrypted data may begin to encrypt its records. */
+  public boolean supportsEncryptedLog() {
+    return isAtLeast(EXTENSIONS);
+  }
+
   /** Whether log records may carry an origin and a cause. */
   public boolean supportsRecordOrigin() {
     return isAtLeast(EXTENSIONS);

@@ -26,6 +26,11 @@ record SourceInfo(MetricSource source, BiConsumer<String, Object> lines)
   }
 
   @Override
+  public void text(String name, String help, String value) {
+    line(name, value);
+  }
+
+  @Override
   public void counter(String name, String help, long value) {
     line(name, value);
   }

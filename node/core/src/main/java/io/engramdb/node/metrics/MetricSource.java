@@ -21,6 +21,11 @@ public interface MetricSource {
   interface Sink {
     void gauge(String name, String help, double value);
 
+    /**
+     * Prometheus appends {@code _info} to the name, and has the text in the label {@code value}.
+     */
+    void text(String name, String help, String value);
+
     /** Prometheus appends {@code _total} to the name. */
     void counter(String name, String help, long value);
 

@@ -20,6 +20,8 @@ import io.engramdb.node.admin.v1.ReplaceMemberRequest;
 import io.engramdb.node.admin.v1.SlotSizes;
 import io.engramdb.node.admin.v1.SnapshotChunk;
 import io.engramdb.node.config.MemberSetting.HostPort;
+import io.engramdb.snapshot.objects.sealed.FileCipher;
+import io.engramdb.snapshot.objects.sealed.SealKey;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -38,6 +40,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A connection to one member's admin API. Thread-safe; fails with {@link AdminException}. */
 public final class AdminClient implements AutoCloseable {
@@ -168,11 +171,17 @@ public final class AdminClient implements AutoCloseable {
   /** Downloads a new snapshot into a file. Returns the first chunk, which has the manifest. */
   public SnapshotChunk createSnapshot(long minIndex, Path file, Duration timeout)
       throws IOException {
+    return createSnapshot(minIndex, file, null, timeout);
+  }
+
+  /** The same into a file that is encrypted, if there is a key. */
+  public SnapshotChunk createSnapshot(
+      long minIndex, Path file, @Nullable SealKey key, Duration timeout) throws IOException {
     CreateSnapshotRequest request =
         CreateSnapshotRequest.newBuilder().setMinIndex(minIndex).build();
     // Closing the context cancels the stream if the file cannot be written.
     try (Context.CancellableContext context = Context.current().withCancellation();
-        OutputStream out = Files.newOutputStream(file)) {
+        OutputStream out = FileCipher.encrypt(Files.newOutputStream(file), key)) {
       Context previous = context.attach();
       try {
         Iterator<SnapshotChunk> chunks = call(timeout, stub -> stub.createSnapshot(request));

@@ -9,7 +9,7 @@ import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
+import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +45,7 @@ public record SnapshotOperations(
       throw new IOException("it is missing from " + directory.root());
     }
     return new OpenSnapshot(
-        newest.getFirst(), takenMs, Files.newInputStream(directory.file(newest.getFirst())));
+        newest.getFirst(), takenMs, Channels.newInputStream(directory.openFile(newest.getFirst())));
   }
 
   private UUID start(long minIndex) {

@@ -481,7 +481,8 @@ public final class ArchiveFeed {
     Path link = directory.root().resolve("archive-" + UUID.randomUUID() + ".tmp");
     try {
       Files.createLink(link, directory.file(base));
-      StoredSnapshot stored = store.publishVerified(SnapshotSeries.AUTOMATIC, base, link);
+      StoredSnapshot stored =
+          store.publishVerified(SnapshotSeries.AUTOMATIC, base, directory.content(link));
       LOG.info("the archive begins behind snapshot {}", stored.path());
     } finally {
       Files.deleteIfExists(link);

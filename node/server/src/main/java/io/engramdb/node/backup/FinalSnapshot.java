@@ -32,16 +32,19 @@ public final class FinalSnapshot {
   private static final long LOOK_MS = 20;
 
   private final Configuration configuration;
+  private final StoreOpener stores;
   private final SnapshotDirectory directory;
   private final DurableShard durable;
   private final ShardQuestion shard;
 
   public FinalSnapshot(
       Configuration configuration,
+      StoreOpener stores,
       SnapshotSettings snapshots,
       DurableShard durable,
       ShardScheduler scheduler) {
     this.configuration = configuration;
+    this.stores = stores;
     this.directory = snapshots.directory();
     this.durable = durable;
     shard = new ShardQuestion(scheduler);
@@ -80,9 +83,10 @@ public final class FinalSnapshot {
     SnapshotManifest newest = kept.getFirst();
     // A second name: the node deletes its older snapshots whenever it likes.
     Path file = directory.root().resolve("final-" + UUID.randomUUID() + ".tmp");
-    try (SnapshotStore store = SnapshotStore.open(url)) {
+    try (SnapshotStore store = stores.open(url)) {
       Files.createLink(file, directory.file(newest));
-      StoredSnapshot stored = store.publishVerified(SnapshotSeries.MANUAL, newest, file);
+      StoredSnapshot stored =
+          store.publishVerified(SnapshotSeries.MANUAL, newest, directory.content(file));
       LOG.info("snapshot {} is in {}, read back and equal", stored.path(), store.description());
     } finally {
       Files.deleteIfExists(file);

@@ -250,7 +250,8 @@ public final class SnapshotDay {
     status = status.uploading(true);
     try {
       Files.createLink(file, directory.file(own));
-      StoredSnapshot stored = store.publishVerified(SnapshotSeries.AUTOMATIC, manifest, file);
+      StoredSnapshot stored =
+          store.publishVerified(SnapshotSeries.AUTOMATIC, manifest, directory.content(file));
       status = status.stored(manifest.createdMs());
       LOG.info("snapshot {} is in {}, read back and equal", stored.path(), store.description());
       RetentionPlan plan =

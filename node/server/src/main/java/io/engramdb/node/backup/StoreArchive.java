@@ -13,7 +13,6 @@ import io.engramdb.node.shard.ShardQuestion;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.snapshot.objects.StoreUrl;
-import io.engramdb.snapshot.store.SnapshotStore;
 import io.engramdb.txlog.api.TxLog;
 import java.io.IOException;
 import java.util.List;
@@ -72,6 +71,7 @@ public final class StoreArchive implements AutoCloseable {
 
   public StoreArchive(
       Configuration configuration,
+      StoreOpener stores,
       Supplier<BackupRotation> rotation,
       SnapshotSettings snapshots,
       DurableShard durable,
@@ -110,7 +110,7 @@ public final class StoreArchive implements AutoCloseable {
                     snapshots.shard(), intervalMs, sizeBytes, rotation.get().members().size()),
             snapshots.directory(),
             new Node(),
-            () -> SnapshotStore.open(url),
+            () -> stores.open(url),
             hold);
   }
 

@@ -12,7 +12,6 @@ import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.retention.SnapshotWindow;
-import io.engramdb.snapshot.store.SnapshotStore;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -56,6 +55,7 @@ public final class StoreDay implements AutoCloseable {
 
   public StoreDay(
       Configuration configuration,
+      StoreOpener stores,
       Supplier<BackupRotation> rotation,
       SnapshotSettings snapshots,
       DurableShard durable,
@@ -85,7 +85,7 @@ public final class StoreDay implements AutoCloseable {
             },
             snapshots.directory(),
             new Node(),
-            () -> SnapshotStore.open(url));
+            () -> stores.open(url));
   }
 
   private static long shiftMs() throws ConfigException {

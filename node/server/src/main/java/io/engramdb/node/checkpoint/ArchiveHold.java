@@ -28,6 +28,7 @@ public final class ArchiveHold extends RetentionPin {
   private volatile boolean letGo;
   private volatile boolean urgent;
   private volatile boolean failing;
+  private boolean hurried;
   private long urgentIndex;
   private long urgentSinceMs;
 
@@ -76,7 +77,7 @@ public final class ArchiveHold extends RetentionPin {
     long archived = index();
     boolean behind = archived < wanted;
     boolean held = behind && wanted > log.compactedIndex();
-    urge(held && log.diskShort(), wanted, log.nowMs());
+    urge(held && (log.diskShort() || hurried), wanted, log.nowMs());
     if (!behind) {
       letGo = false;
     }
@@ -103,6 +104,11 @@ public final class ArchiveHold extends RetentionPin {
       urgentSinceMs = nowMs;
     }
     urgent = needed;
+  }
+
+  /** Sets whether a compaction that this pin delays requests an upload. Shard thread only. */
+  public void hurry(boolean now) {
+    hurried = now;
   }
 
   /** Whether the archive should upload now, whatever its interval and this member's turn. */

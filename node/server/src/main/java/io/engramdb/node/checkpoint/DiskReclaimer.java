@@ -69,6 +69,9 @@ final class DiskReclaimer {
   private long nextAdvanceMs;
   private long nextSweepMs;
 
+  /** Snapshots before this index are replaced whatever the free space; 0 if none are. */
+  private long replacedBefore;
+
   /** The pause after the last failed attempt; 0 if the last one succeeded. */
   private long retryMs;
 
@@ -105,6 +108,9 @@ final class DiskReclaimer {
     if (intervalBytes > 0 && pressure.needsSnapshot() && isIdle() && mayAttempt(nowMs)) {
       reclaim(nowMs);
     }
+    if (replacedBefore > 0 && isIdle() && mayAttempt(nowMs)) {
+      replaceOld(nowMs);
+    }
     if (pressure.isCritical() && nowMs >= nextSweepMs) {
       nextSweepMs = nowMs + SWEEP_PAUSE_MS;
       sweep();
@@ -113,6 +119,22 @@ final class DiskReclaimer {
       settledAtMs = nowMs + SETTLE_MS;
     }
     checkReserve(nowMs < settledAtMs);
+  }
+
+  void replaceBefore(long index) {
+    replacedBefore = index;
+  }
+
+  private void replaceOld(long nowMs) {
+    List<SnapshotManifest> kept = host.kept();
+    if (host.appliedIndex() < replacedBefore) {
+      advanceIndex(nowMs);
+    } else if (kept.size() < ShardSnapshotter.KEPT || kept.getLast().index() < replacedBefore) {
+      reclaim(nowMs);
+    } else if (nowMs >= nextSweepMs) {
+      nextSweepMs = nowMs + SWEEP_PAUSE_MS;
+      sweep();
+    }
   }
 
   private boolean isIdle() {
@@ -164,8 +186,12 @@ final class DiskReclaimer {
   private void takeSnapshot(long nowMs) {
     if (host.appliedIndex() > snapshotter.status().savedIndex()) {
       attempting = snapshotter.start() == null;
-      return;
+    } else {
+      advanceIndex(nowMs);
     }
+  }
+
+  private void advanceIndex(long nowMs) {
     if (nowMs < nextAdvanceMs) {
       return;
     }
@@ -268,7 +294,7 @@ final class DiskReclaimer {
         .execute(
             () -> {
               try {
-                settings.directory().retain(incarnation, ShardSnapshotter.KEPT);
+                settings.directory().deleteRetired(incarnation, ShardSnapshotter.KEPT);
               } catch (IOException e) {
                 LOG.warn("Cannot delete superseded snapshots: {}", e.toString());
               }

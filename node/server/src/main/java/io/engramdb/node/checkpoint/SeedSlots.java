@@ -3,6 +3,7 @@ package io.engramdb.node.checkpoint;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.base.UnsupportedFeatureVersionException;
 import io.engramdb.node.engine.ShardSlots;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.rdb.KeyVisitor;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbException;
@@ -82,15 +83,19 @@ final class SeedSlots {
     this.heads = heads;
   }
 
+  static SeedSlots of(List<Path> files) throws IOException {
+    return of(files, KeyRing.EMPTY);
+  }
+
   /**
    * Reads what the files say of themselves.
    *
    * @throws IOException also if a slot is in none of several snapshots: its keys would be missing
    */
-  static SeedSlots of(List<Path> files) throws IOException {
+  static SeedSlots of(List<Path> files, KeyRing keys) throws IOException {
     List<@Nullable Head> heads = new ArrayList<>();
     for (Path file : files) {
-      heads.add(head(file));
+      heads.add(head(file, keys));
     }
     SeedSlots slots = new SeedSlots(heads);
     SlotSet missing = slots.decide();
@@ -108,10 +113,10 @@ final class SeedSlots {
     return slots;
   }
 
-  private static @Nullable Head head(Path file) throws IOException {
+  private static @Nullable Head head(Path file, KeyRing keys) throws IOException {
     Remarks remarks = new Remarks();
     boolean hasKeys = false;
-    try (RdbReader reader = RdbReader.open(file, RdbLimits.DEFAULT, ModulePolicy.SKIP)) {
+    try (RdbReader reader = RdbReader.open(file, keys, RdbLimits.DEFAULT, ModulePolicy.SKIP)) {
       reader.read(remarks);
     } catch (Enough behindTheRemarks) {
       hasKeys = true;

@@ -5,6 +5,7 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.rdb.DataSize;
 import io.engramdb.node.rdb.RdbTee;
 import io.engramdb.node.rdb.SavedStates;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.rdb.RdbDigest;
 import io.engramdb.snapshot.rdb.RdbFault;
 import io.engramdb.snapshot.rdb.RdbRefusal;
@@ -14,11 +15,10 @@ import io.engramdb.snapshot.rdb.RdbWriter;
 import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.snapshot.store.SnapshotUpload;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Files;
+import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
@@ -32,6 +32,7 @@ final class SeedWriter {
   private static final int BUFFER_SIZE_BYTES = 1 << 16;
 
   private final ShardSeed.Target target;
+  private final KeyRing keys;
   private final SnapshotHead head;
   private final SnapshotDirectory first;
   private final SnapshotUpload upload;
@@ -39,11 +40,12 @@ final class SeedWriter {
   private final RdbDigest digest = new RdbDigest();
   private final DataSize size = new DataSize();
 
-  SeedWriter(ShardSeed.Target target) throws IOException {
+  SeedWriter(ShardSeed.Target target, KeyRing keys) throws IOException {
     this.target = target;
+    this.keys = keys;
     Genesis genesis = new Genesis(target.incarnation(), Genesis.DEFAULT_LEASE_DURATION_MS);
     head = new SnapshotHead(genesis, 0, ShardSeed.INDEX, 0, 0, 0);
-    first = SnapshotDirectory.open(target.directories().getFirst());
+    first = SnapshotDirectory.open(target.directories().getFirst(), () -> keys);
     upload = first.begin();
     writer = new RdbWriter(new UploadStream(upload), RDB_VERSION, false);
   }
@@ -83,7 +85,7 @@ final class SeedWriter {
     first.verify(upload, manifest);
     first.publish(upload, manifest);
     for (Path each : target.directories().subList(1, target.directories().size())) {
-      copy(first.file(manifest), SnapshotDirectory.open(each), manifest);
+      copy(SnapshotDirectory.open(each, () -> keys), manifest);
     }
     return digest.keys();
   }
@@ -93,11 +95,10 @@ final class SeedWriter {
     upload.abort();
   }
 
-  private static void copy(Path file, SnapshotDirectory to, SnapshotManifest manifest)
-      throws IOException {
+  private void copy(SnapshotDirectory to, SnapshotManifest manifest) throws IOException {
     SnapshotUpload upload = to.begin();
     byte[] buffer = new byte[BUFFER_SIZE_BYTES];
-    try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+    try (InputStream in = Channels.newInputStream(first.openFile(manifest))) {
       for (int size = in.read(buffer); size >= 0; size = in.read(buffer)) {
         upload.write(buffer, size);
       }

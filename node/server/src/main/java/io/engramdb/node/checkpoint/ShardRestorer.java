@@ -4,6 +4,7 @@ import io.engramdb.node.base.UnsupportedFeatureVersionException;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.UnknownStateException;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.snapshot.objects.sealed.MissingKeyException;
 import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import java.io.IOException;
@@ -112,6 +113,8 @@ public final class ShardRestorer {
           manifest.keys(),
           (System.nanoTime() - startNanos) / NANOS_PER_MS);
       return loaded;
+    } catch (MissingKeyException e) {
+      throw e;
     } catch (UnknownStateException | UnsupportedFeatureVersionException e) {
       // The file is intact, and an older one would only lead to the same state in the log.
       throw new IOException(directory.file(manifest) + ": " + e.getMessage(), e);

@@ -9,6 +9,7 @@ import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.rdb.SavedStates;
 import io.engramdb.node.rdb.SeedFilter;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.rdb.MemberSet;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbException;
@@ -71,13 +72,24 @@ public final class ShardSeed {
    * @param capacity of each data node
    * @param modules what to do with keys that only a module understands
    * @param slotOf slot of a key in a cluster
+   * @param keys decrypt the files; the first encrypts the seeds
    */
   public record Terms(
       DataCapacity capacity,
       ModulePolicy modules,
       ToIntFunction<RdbKey> slotOf,
       ReadWatcher watcher,
-      Features features) {
+      Features features,
+      KeyRing keys) {
+    /** Without encryption. */
+    public Terms(
+        DataCapacity capacity,
+        ModulePolicy modules,
+        ToIntFunction<RdbKey> slotOf,
+        ReadWatcher watcher,
+        Features features) {
+      this(capacity, modules, slotOf, watcher, features, KeyRing.EMPTY);
+    }
 
     /** With the installed features. */
     public Terms(
@@ -104,8 +116,8 @@ public final class ShardSeed {
   private ShardSeed() {}
 
   /** Slots that none of these snapshots of a cluster's shards covers. */
-  public static SlotSet missingSlots(List<Path> files) throws IOException {
-    return SeedSlots.of(files).missing();
+  public static SlotSet missingSlots(List<Path> files, KeyRing keys) throws IOException {
+    return SeedSlots.of(files, keys).missing();
   }
 
   /**
@@ -122,7 +134,7 @@ public final class ShardSeed {
     try {
       List<RdbVisitor> visitors = new ArrayList<>();
       for (Target target : targets) {
-        writers.add(new SeedWriter(target));
+        writers.add(new SeedWriter(target, terms.keys()));
         visitors.add(writers.getLast().begin());
       }
       SeedFilter filter = new SeedFilter(visitors, databases, nowMs);
@@ -179,7 +191,7 @@ public final class ShardSeed {
     ModuleTypes moduleTypes = terms.features().valueTypes();
     filter.convertModules(moduleTypes);
     long doneBytes = 0;
-    SeedSlots slots = SeedSlots.of(files);
+    SeedSlots slots = SeedSlots.of(files, terms.keys());
     for (int i = 0; i < files.size(); i++) {
       Path file = files.get(i);
       int number = i;
@@ -189,7 +201,7 @@ public final class ShardSeed {
             int slot = terms.slotOf().applyAsInt(key);
             return slots.has(number, slot) ? shardsBySlot[slot] : -1;
           });
-      try (RdbReader reader = RdbReader.open(file, limits(), terms.modules())) {
+      try (RdbReader reader = RdbReader.open(file, terms.keys(), limits(), terms.modules())) {
         filter.listen(
             keys -> {
               terms.watcher().at(keys, beforeBytes + reader.fileOffset());

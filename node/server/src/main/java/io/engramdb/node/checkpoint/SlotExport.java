@@ -3,7 +3,7 @@ package io.engramdb.node.checkpoint;
 import io.engramdb.node.base.SlotSet;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +16,7 @@ public final class SlotExport implements Closeable {
 
   private final SlotSet slots;
   private final RetentionPin pin = new RetentionPin(Long.MAX_VALUE, LOG_LIMIT_BYTES);
-  private @Nullable FileChannel file;
+  private @Nullable SeekableByteChannel file;
   private @Nullable String failure;
 
   SlotExport(SlotSet slots) {
@@ -33,14 +33,14 @@ public final class SlotExport implements Closeable {
   }
 
   /** Returns the unlinked RDB file, or null while it is being written. */
-  public synchronized @Nullable FileChannel poll() throws IOException {
+  public synchronized @Nullable SeekableByteChannel poll() throws IOException {
     if (failure != null) {
       throw new IOException(failure);
     }
     return file;
   }
 
-  synchronized void complete(FileChannel written) throws IOException {
+  synchronized void complete(SeekableByteChannel written) throws IOException {
     file = written;
     if (isClosed()) {
       written.close();

@@ -144,6 +144,7 @@ public final class SlotExporter {
   /** Runs on the snapshot thread. */
   private void write(SlotExport export, SnapshotRun complete) {
     try {
+      // With a data key, the file is encrypted like a snapshot and its channel decrypts it.
       export.complete(complete.export());
       LOG.info("Exported slots {}: {} bytes", export.slots(), complete.sizeBytes());
     } catch (IOException | CancellationException e) {

@@ -94,6 +94,12 @@ final class SnapshotAnnouncer {
   private long lastRoundMs;
   private long nextPurgeMs;
 
+  /** The index that the floor should reach regardless of the log's size; 0 if there is none. */
+  private long requestedIndex;
+
+  /** A committed floor that the primary has reported outside the log. */
+  private long reportedFloor = -1;
+
   /** A hold, and how much this node had heard when it was new. */
   private record Progress(long index, long atBytes) {}
 
@@ -124,6 +130,14 @@ final class SnapshotAnnouncer {
     return floor;
   }
 
+  void compactTo(long index, long floorIndex) {
+    requestedIndex = index;
+    if (floorIndex > reportedFloor) {
+      reportedFloor = floorIndex;
+      cut();
+    }
+  }
+
   void tick(long nowMs) {
     if ((pins.wasLagging() && nowMs >= nextLookMs) || needsSpace()) {
       nextLookMs = nowMs + LOOK_MS;
@@ -151,10 +165,12 @@ final class SnapshotAnnouncer {
   /** Whether the primary should look again what the others have; if so, not soon again. */
   boolean isRoundDue(long nowMs) {
     long limit = pressure.limitInterval(intervalBytes.getAsLong());
+    boolean requested =
+        requestedIndex > 0 && floor.index() < requestedIndex && hold().index() >= requestedIndex;
     boolean urgent =
-        (pressure.isCritical() || pressure.isVoterShort())
+        (requested || pressure.isCritical() || pressure.isVoterShort())
             && nowMs - lastRoundMs >= URGENT_ROUND_MS;
-    if (limit == 0
+    if ((limit == 0 && !(requested && urgent))
         || settings.peers().alone().getAsBoolean()
         || shard.state() != ShardState.LEADING
         || (!urgent && bytesSinceRound < Math.max(1, limit / ROUNDS_PER_SIZE))) {
@@ -205,7 +221,8 @@ final class SnapshotAnnouncer {
             progressing.add(have.hold());
           }
         });
-    boolean full = log.status().sizeBytes() > HOLD_FACTOR * limit || pressure.isVoterShort();
+    boolean full =
+        (limit > 0 && log.status().sizeBytes() > HOLD_FACTOR * limit) || pressure.isVoterShort();
     LogPosition next = next(floor, data, progressing, full);
     if (next.index() <= floor.index()) {
       return;
@@ -312,7 +329,7 @@ final class SnapshotAnnouncer {
    */
   private long shared() {
     if (!needsSpace()) {
-      return floor.index();
+      return Math.max(floor.index(), reportedFloor);
     }
     long index = appliedIndex.getAsLong();
     if (!pressure.isCritical()) {
@@ -322,7 +339,7 @@ final class SnapshotAnnouncer {
         }
       }
     }
-    return Math.max(floor.index(), index);
+    return Math.max(Math.max(floor.index(), reportedFloor), index);
   }
 
   private RetentionPin.LogUsage usage() {

@@ -108,6 +108,7 @@ public final class SnapshotExchange {
   private @Nullable MessageRouter router;
 
   private @Nullable CommitReport primaryTold;
+  private Predicate<String> recipients = _ -> true;
   private boolean restarting;
   private final Set<String> refused = new HashSet<>();
 
@@ -199,6 +200,16 @@ public final class SnapshotExchange {
     public void requestRecord() {
       sendToPrimary(ShardMessages.ADVANCE_INDEX, AdvanceIndex.getDefaultInstance());
     }
+  }
+
+  /** See {@code DurableShard.compactTo}. */
+  public void compactTo(long index, long floorIndex) {
+    reclaimer.replaceBefore(index);
+    announcer.compactTo(index, floorIndex);
+  }
+
+  public void offerOnlyTo(Predicate<String> members) {
+    recipients = members;
   }
 
   public LogPosition floor() {
@@ -576,8 +587,11 @@ public final class SnapshotExchange {
   }
 
   private void tell(String to, long number) {
+    List<SnapshotManifest> offered = recipients.test(to) ? kept : List.of();
     peers
         .messages()
-        .send(to, SnapshotMessage.have(new Have(number, announcer.hold(), kept, committedIndex())));
+        .send(
+            to,
+            SnapshotMessage.have(new Have(number, announcer.hold(), offered, committedIndex())));
   }
 }

@@ -29,7 +29,7 @@ import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.snapshot.store.SnapshotUpload;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -441,7 +441,7 @@ final class SnapshotRun {
   }
 
   /** Writes what is left of an export. The importer verifies its checksum. */
-  FileChannel export() throws IOException {
+  SeekableByteChannel export() throws IOException {
     try {
       return writeRest().detach();
     } finally {

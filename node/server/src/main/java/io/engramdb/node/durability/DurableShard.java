@@ -291,6 +291,27 @@ public final class DurableShard {
     }
   }
 
+  /**
+   * Has this member compact its log up to an index, however short the log is: it takes snapshots
+   * until both are that new, and a primary raises the floor. Pins still apply.
+   *
+   * @param index 0 withdraws the request
+   * @param floorIndex a committed floor that this member may have missed, or -1
+   */
+  public void compactTo(long index, long floorIndex) {
+    if (archive != null) {
+      archive.hurry(index > 0);
+    }
+    if (exchange != null) {
+      exchange.compactTo(index, floorIndex);
+    }
+  }
+
+  /** Limits the members that may fetch this member's snapshots. */
+  public void offerSnapshotsOnlyTo(Predicate<String> members) {
+    Objects.requireNonNull(exchange, NO_SNAPSHOTS).offerOnlyTo(members);
+  }
+
   /** Requests the keys of some slots. The caller must close the export. */
   public SlotExport exportSlots(SlotSet slots) {
     return Objects.requireNonNull(snapshotter, NO_SNAPSHOTS).exporter().request(slots);

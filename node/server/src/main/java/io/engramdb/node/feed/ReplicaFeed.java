@@ -23,11 +23,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +60,7 @@ public final class ReplicaFeed {
     /** The newest snapshot of this history; null without one. */
     @Nullable SnapshotManifest newest() throws IOException;
 
-    Path file(SnapshotManifest snapshot);
+    SeekableByteChannel open(SnapshotManifest snapshot) throws IOException;
 
     ModuleTypes moduleTypes();
 
@@ -308,12 +306,12 @@ public final class ReplicaFeed {
   // --- the snapshot
 
   /** A snapshot and its file, which stays readable if it is removed meanwhile. */
-  private record Opened(SnapshotManifest snapshot, FileChannel file) {}
+  private record Opened(SnapshotManifest snapshot, SeekableByteChannel file) {}
 
   private LogCursor sendSnapshot() throws IOException, InterruptedException {
     Opened opened = open();
     SnapshotManifest snapshot = opened.snapshot;
-    try (FileChannel file = opened.file) {
+    try (SeekableByteChannel file = opened.file) {
       member.reserveToConvert(snapshot);
       // Another shard takes whatever there is: then the answer, for which a file may have to be
       // read,
@@ -338,7 +336,7 @@ public final class ReplicaFeed {
   }
 
   private LogCursor sendExport(SlotExport export) throws IOException, InterruptedException {
-    try (FileChannel file = awaitFile(export)) {
+    try (SeekableByteChannel file = awaitFile(export)) {
       commands = new ReplicaCommands(member.commands(), true, true, member.moduleTypes());
       announceFullSync(export.pin().index());
       send("$" + file.size() + "\r\n");
@@ -350,9 +348,10 @@ public final class ReplicaFeed {
     return new LogCursor(member.log(), export.pin().index() + 1).moving(export.pin());
   }
 
-  private FileChannel awaitFile(SlotExport export) throws IOException, InterruptedException {
+  private SeekableByteChannel awaitFile(SlotExport export)
+      throws IOException, InterruptedException {
     try {
-      FileChannel file;
+      SeekableByteChannel file;
       while ((file = export.poll()) == null) {
         sayAlive();
         workers.pause(ACKNOWLEDGED_POLL_MS);
@@ -374,8 +373,7 @@ public final class ReplicaFeed {
     for (int i = 0; i < ATTEMPTS; i++) {
       SnapshotManifest snapshot = snapshot();
       try {
-        FileChannel file = FileChannel.open(member.file(snapshot), StandardOpenOption.READ);
-        return new Opened(snapshot, file);
+        return new Opened(snapshot, member.open(snapshot));
       } catch (NoSuchFileException e) {
         // It was the older of two a moment later.
         continue;
@@ -388,7 +386,7 @@ public final class ReplicaFeed {
    * Whether version 12 is needed, which Redis 7.0 and 7.2 can't load. A later one may be there for
    * what streams have, which replicas are not told.
    */
-  private static boolean fieldsExpire(SnapshotManifest snapshot, FileChannel file)
+  private static boolean fieldsExpire(SnapshotManifest snapshot, SeekableByteChannel file)
       throws IOException {
     if (snapshot.rdbVersion() <= RdbVersion.REDIS_7_4) {
       return snapshot.rdbVersion() == RdbVersion.REDIS_7_4;
@@ -398,7 +396,7 @@ public final class ReplicaFeed {
     return fields.found;
   }
 
-  private static RdbReader reader(FileChannel file) throws IOException {
+  private static RdbReader reader(SeekableByteChannel file) throws IOException {
     return RdbReader.of(
             Channels.newInputStream(file.position(0)), RdbLimits.DEFAULT, ModulePolicy.FAIL)
         .acceptModules(_ -> true);
@@ -451,7 +449,8 @@ public final class ReplicaFeed {
     return ageMs >= 0 && ageMs < YOUNG_MS && member.log().firstIndex() <= snapshot.index() + 1;
   }
 
-  private void write(FileChannel file, boolean expires, OutputStream to) throws IOException {
+  private void write(SeekableByteChannel file, boolean expires, OutputStream to)
+      throws IOException {
     RdbReader from = reader(file);
     try (OutputStream buffered = new BufferedOutputStream(to, PIECE_BYTES)) {
       int older = expires ? RdbVersion.REDIS_7_4 : RdbVersion.REDIS_7_0;

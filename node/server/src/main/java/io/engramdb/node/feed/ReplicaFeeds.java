@@ -23,7 +23,7 @@ import io.engramdb.node.shard.Workers;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.txlog.api.TxLog;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.nio.channels.SeekableByteChannel;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -339,8 +339,8 @@ public final class ReplicaFeeds implements AutoCloseable {
     }
 
     @Override
-    public Path file(SnapshotManifest snapshot) {
-      return snapshots.directory().file(snapshot);
+    public SeekableByteChannel open(SnapshotManifest snapshot) throws IOException {
+      return snapshots.directory().openFile(snapshot);
     }
 
     @Override

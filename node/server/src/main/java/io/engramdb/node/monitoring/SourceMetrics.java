@@ -18,6 +18,11 @@ record SourceMetrics(MetricsText text, String prefix) implements MetricSource.Si
   }
 
   @Override
+  public void text(String name, String help, String value) {
+    text.facts(prefix + name, help, "value", value);
+  }
+
+  @Override
   public void counter(String name, String help, long value) {
     text.counter(prefix + name, help, (double) value);
   }

@@ -4,6 +4,7 @@ import io.engramdb.node.backup.BackupRotation;
 import io.engramdb.node.backup.FinalSnapshot;
 import io.engramdb.node.backup.StoreArchive;
 import io.engramdb.node.backup.StoreDay;
+import io.engramdb.node.backup.StoreOpener;
 import io.engramdb.node.checkpoint.ArchiveHold;
 import io.engramdb.node.checkpoint.SnapshotSettings;
 import io.engramdb.node.config.ConfigException;
@@ -25,10 +26,19 @@ record BackupAssembly(StoreDay daily, StoreArchive archive, FinalSnapshot finalS
     ShardScheduler scheduler = context.scheduler();
     SnapshotSettings snapshots = storage.snapshots();
     DurableShard durable = storage.durable();
-    StoreDay daily = new StoreDay(configuration, rotation, snapshots, durable, scheduler, guard);
+    StoreOpener stores = context.dataKeys()::openStore;
+    StoreDay daily =
+        new StoreDay(configuration, stores, rotation, snapshots, durable, scheduler, guard);
     StoreArchive archive =
         new StoreArchive(
-            configuration, rotation, snapshots, durable, storage.log(), scheduler, guard);
+            configuration,
+            stores,
+            rotation,
+            snapshots,
+            durable,
+            storage.records(),
+            scheduler,
+            guard);
     ArchiveHold hold = archive.hold();
     if (hold != null) {
       // Unarchived records are exempt from compaction while the disk has room.
@@ -36,7 +46,7 @@ record BackupAssembly(StoreDay daily, StoreArchive archive, FinalSnapshot finalS
       durable.archive(hold);
     }
     return new BackupAssembly(
-        daily, archive, new FinalSnapshot(configuration, snapshots, durable, scheduler));
+        daily, archive, new FinalSnapshot(configuration, stores, snapshots, durable, scheduler));
   }
 
   private static BackupRotation rotation(LogSettings now) {

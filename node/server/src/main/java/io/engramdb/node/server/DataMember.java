@@ -5,6 +5,7 @@ import io.engramdb.node.admin.AdminListener;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.MemberSetting.HostPort;
+import io.engramdb.node.encryption.DataKeys;
 import io.engramdb.node.net.HttpEndpoint;
 import io.engramdb.node.net.HttpEndpoint.Page;
 import java.io.IOException;
@@ -31,6 +32,7 @@ final class DataMember implements MemberRuntime {
   private final AdminListener admin;
   private final @Nullable OutOfMemoryScore outOfMemoryScore;
   private final MemberShutdown shutdown;
+  private @Nullable DataKeys dataKeys;
   private volatile boolean restartRequested;
   private volatile @Nullable ShardRuntime shard;
   private volatile @Nullable HttpEndpoint monitoring;
@@ -95,6 +97,10 @@ final class DataMember implements MemberRuntime {
     if (configuration.flag("cluster-enabled") && !configuration.text("replicaof").isEmpty()) {
       throw new ConfigException("replicaof directive not allowed in cluster mode");
     }
+    if (dataKeys == null) {
+      dataKeys = new DataKeys(configuration.text(DataKeys.DIRECTIVE), settings.log().directory());
+    }
+    dataKeys.check();
     ShardContext context =
         ShardContext.create(
             configuration,
@@ -102,7 +108,8 @@ final class DataMember implements MemberRuntime {
             node.newBudget(configuration),
             node.features(),
             node.health(),
-            exit);
+            exit,
+            dataKeys);
     Runnable requestRestart = () -> restartRequested = true;
     FlashTier flash = null;
     ShardRuntime opened;

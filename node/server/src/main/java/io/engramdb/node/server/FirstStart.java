@@ -3,10 +3,14 @@ package io.engramdb.node.server;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.StorageNames;
+import io.engramdb.node.encryption.DataKeys;
 import io.engramdb.node.net.HttpEndpoint;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
+import io.engramdb.txlog.api.Member;
 import io.engramdb.txlog.api.TxLogConfig;
 import io.engramdb.txlog.ratis.LogBootstrap;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -23,6 +27,11 @@ final class FirstStart {
       return;
     }
     TxLogConfig log = LogSettings.of(configuration).log();
+    String keyFile = configuration.text(DataKeys.DIRECTIVE);
+    if (!keyFile.isEmpty() && log.selfMember().role() != Member.Role.LOG_VOTER) {
+      // An invalid file must refuse the start before a log is created.
+      KeyRing.read(Path.of(keyFile), DataKeys.DIRECTIVE);
+    }
     boolean empty = TxLogConfig.isUnused(log.directory());
     // Founders with different snapshots would diverge.
     if (empty

@@ -17,7 +17,7 @@ record ReplicationAssembly(
             storage.snapshots(),
             storage.durable(),
             clients.sessions(),
-            storage.log(),
+            storage.records(),
             context.features(),
             context.scheduler());
     SourceSettings sources = new SourceSettings(context.configuration(), feeds);

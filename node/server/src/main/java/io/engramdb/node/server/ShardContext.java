@@ -4,6 +4,7 @@ import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.config.ConfigScope;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.MemberSetting;
+import io.engramdb.node.encryption.DataKeys;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.metrics.ShardMetrics;
 import io.engramdb.node.shard.ShardScheduler;
@@ -19,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * @param stopTasks run when the shard stops, after its log is closed
  * @param health shared by all members of a process
  * @param exit ends this member
+ * @param dataKeys outlive a restart of the shard
  */
 record ShardContext(
     ConfigScope scope,
@@ -30,15 +32,16 @@ record ShardContext(
     ShardMetrics metrics,
     Features features,
     ProcessHealth health,
-    MemberExit exit) {
-
+    MemberExit exit,
+    DataKeys dataKeys) {
   static ShardContext create(
       Configuration configuration,
       LogSettings settings,
       MemoryBudget budget,
       Features features,
       ProcessHealth health,
-      MemberExit exit) {
+      MemberExit exit,
+      DataKeys dataKeys) {
     ShardThreads threads = ShardThreads.create();
     return new ShardContext(
         new ConfigScope(configuration),
@@ -50,7 +53,8 @@ record ShardContext(
         new ShardMetrics(),
         features,
         health,
-        exit);
+        exit,
+        dataKeys);
   }
 
   Configuration configuration() {

@@ -32,6 +32,7 @@ final class ShardRuntime {
   private final PeerAssembly peers;
   private final ClientAssembly clients;
   private final BackupAssembly backups;
+  private final EncryptionAssembly encryption;
   private final ReplicationAssembly replication;
   private final SlotAssembly slots;
   private final CommandAssembly commands;
@@ -62,6 +63,7 @@ final class ShardRuntime {
     peers = PeerAssembly.create(context, storage);
     clients = ClientAssembly.create(context, storage, peers);
     backups = BackupAssembly.create(context, storage);
+    encryption = EncryptionAssembly.create(context, storage, peers);
     replication = ReplicationAssembly.create(context, storage, clients);
     ShardPicture status =
         new ShardPicture(
@@ -131,6 +133,7 @@ final class ShardRuntime {
     monitoring.start();
     storage.diskWatch().start();
     backups.start();
+    encryption.start();
     Configuration configuration = context.configuration();
     LOG.info(
         "Process {} listens on {} port {}, TLS port {}, build {}",
@@ -169,6 +172,7 @@ final class ShardRuntime {
     ports.close();
     monitoring.close();
     backups.close(archiveTail);
+    encryption.close();
     storage.diskWatch().close();
     peers.sampler().close();
     storage.durable().close();

@@ -10,6 +10,7 @@ import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.StorageNames;
 import io.engramdb.node.durability.DurabilitySettings;
 import io.engramdb.node.durability.DurableShard;
+import io.engramdb.node.encryption.EncryptedLog;
 import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ValueLimits;
@@ -27,9 +28,15 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/** A shard's data with its replicated log and its local snapshots. */
+/**
+ * A shard's data with its replicated log and its local snapshots.
+ *
+ * @param log for membership and messages; its records may be encrypted
+ * @param records the same log, for reading and writing records
+ */
 record StorageAssembly(
     RatisTxLog log,
+    EncryptedLog records,
     ShardMembers members,
     ValueLimits valueLimits,
     SnapshotSettings snapshots,
@@ -64,11 +71,12 @@ record StorageAssembly(
             snapshotDirectory(settings.log()),
             () -> configuration.number("log-disk-reserve"));
     SnapshotSettings snapshots = snapshotSettings(context, keyspaces, limits, peers, diskWatch);
+    EncryptedLog records = new EncryptedLog(log, context.dataKeys());
     DurableShard durable =
         new DurableShard(
             new DurableShard.Parts(
                 keyspaces,
-                log,
+                records,
                 context.scheduler(),
                 context.threads().rebuilder(),
                 new SplittableRandom(new SecureRandom().nextLong()),
@@ -78,7 +86,7 @@ record StorageAssembly(
                 snapshots,
                 failure -> fail(context, failure, requestRestart),
                 context.budget()));
-    return new StorageAssembly(log, members, limits, snapshots, durable, diskWatch);
+    return new StorageAssembly(log, records, members, limits, snapshots, durable, diskWatch);
   }
 
   /** The flash tier is disposable, so a restart of the shard repairs it. */
@@ -121,7 +129,8 @@ record StorageAssembly(
       DiskWatch disk)
       throws IOException {
     TxLogConfig log = context.settings().log();
-    SnapshotDirectory directory = SnapshotDirectory.open(snapshotDirectory(log));
+    SnapshotDirectory directory =
+        SnapshotDirectory.open(snapshotDirectory(log), context.dataKeys()::ring);
     return new SnapshotSettings(
         directory,
         context.threads().snapshotWriter(),

@@ -36,6 +36,13 @@ final class VoterDiskReporter implements AutoCloseable {
     var _ = thread.scheduleWithFixedDelay(this::report, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
+  /** Runs a further task that reads the disk, at the same interval. */
+  void also(Runnable task) {
+    var _ =
+        thread.scheduleWithFixedDelay(
+            ProcessEnd.guarded("a disk task failed", task), 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
+  }
+
   private void report() {
     try {
       LogSpaceReport report =

@@ -4,6 +4,7 @@ import io.engramdb.node.admin.VoterAdmin;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.MemberSetting;
+import io.engramdb.node.encryption.VoterKeys;
 import io.engramdb.node.monitoring.VoterHealth;
 import io.engramdb.snapshot.objects.AtomicFiles;
 import io.engramdb.txlog.api.LogStatus;
@@ -29,6 +30,7 @@ final class VoterMember implements MemberRuntime {
   private final VoterAdmin admin;
   private final VoterHealth health;
   private final VoterDiskReporter disk;
+  private final VoterKeys keys;
   private final Path statusFile;
   private long nextReportNanos = System.nanoTime();
   private boolean reportFailed;
@@ -43,6 +45,7 @@ final class VoterMember implements MemberRuntime {
     disk =
         new VoterDiskReporter(
             voter, settings.log().directory(), () -> configuration.number("log-disk-reserve"));
+    keys = new VoterKeys(voter, settings.log().directory());
     statusFile = Path.of(configuration.text("dir"), "status.json");
   }
 
@@ -67,6 +70,7 @@ final class VoterMember implements MemberRuntime {
     admin.start();
     health.start();
     disk.start();
+    disk.also(keys::poll);
   }
 
   @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.admin.AdminListener;
 import io.engramdb.node.config.Configuration;
+import io.engramdb.node.encryption.DataKeys;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.txlog.ratis.RatisLogCluster;
 import java.io.IOException;
@@ -92,7 +93,8 @@ class ReplayGuardTest {
             node.newBudget(configuration),
             node.features(),
             node.health(),
-            MemberExit.PROCESS);
+            MemberExit.PROCESS,
+            new DataKeys("", settings.log().directory()));
     ShardRuntime shard =
         new ShardRuntime(
             context,

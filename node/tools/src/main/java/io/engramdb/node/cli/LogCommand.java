@@ -49,9 +49,10 @@ final class LogCommand {
       @Parameters(paramLabel = "DIR", description = DIRECTORY) Path directory,
       @Option(names = "--limit", paramLabel = "N", defaultValue = "1000", description = LIMIT)
           int limit,
+      @Mixin DataKeyOption key,
       @Mixin OutputOptions output)
       throws CliException {
-    try (OfflineLog log = new OfflineLog(directory)) {
+    try (OfflineLog log = new OfflineLog(directory, key.keys())) {
       LogFindings findings = LogFindings.of(log, limit);
       output.result(findings, findings.text() + findings.advice());
       return findings.log().lacksEntries() ? ExitCode.FAILED : ExitCode.OK;
@@ -69,8 +70,11 @@ final class LogCommand {
   int dump(
       @Parameters(paramLabel = "DIR", description = DIRECTORY) Path directory,
       @Option(names = "--last", paramLabel = "N", description = "list only the last N entries")
-          @Nullable Integer last)
+          @Nullable Integer last,
+      @Mixin DataKeyOption key)
       throws CliException {
+    // The entries are not decrypted, but the option of the other subcommands is accepted.
+    key.keys();
     CommandLine command = requireNonNull(requireNonNull(spec).subcommands().get("dump"));
     if (last != null && (last < 1 || last > MAX_LAST)) {
       throw new ParameterException(command, "--last must be between 1 and " + MAX_LAST);
@@ -117,9 +121,10 @@ final class LogCommand {
               description =
                   "let a member vote again although it has not recovered from the other voters")
           boolean withoutPeers,
+      @Mixin DataKeyOption key,
       @Mixin OutputOptions output)
       throws CliException {
-    try (OfflineLog log = new OfflineLog(directory)) {
+    try (OfflineLog log = new OfflineLog(directory, key.keys())) {
       LogFindings findings = LogFindings.of(log, limit);
       output.progress(findings.text());
       if (!findings.log().lacksEntries()) {

@@ -27,7 +27,9 @@ final class RdbCheckCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CliException {
     try {
-      RdbReport report = RdbCheck.check(options.file, options.modules(), options.knownModules());
+      RdbReport report =
+          RdbCheck.check(
+              options.file, options.modules(), options.knownModules(), options.key.keys());
       output.result(
           document(report),
           options.file + ": " + report.text() + RdbFileOptions.hint(report.fault()));

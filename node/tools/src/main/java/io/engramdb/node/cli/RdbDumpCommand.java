@@ -50,7 +50,13 @@ final class RdbDumpCommand implements Callable<Integer> {
     FileOutputStream out = new FileOutputStream(FileDescriptor.out);
     try {
       long skipped =
-          RdbDump.dump(options.file, chosen, options.modules(), options.knownModules(), out);
+          RdbDump.dump(
+              options.file,
+              options.key.keys(),
+              chosen,
+              options.modules(),
+              options.knownModules(),
+              out);
       if (skipped > 0) {
         PrintWriter err = spec.commandLine().getErr();
         err.println("engram: " + skipped + " keys of modules left out");

@@ -2,6 +2,8 @@ package io.engramdb.node.cli;
 
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.rdb.ModuleDecoder;
+import io.engramdb.snapshot.objects.StoreException;
+import io.engramdb.snapshot.objects.sealed.MissingKeyException;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbException;
 import io.engramdb.snapshot.rdb.RdbFault;
@@ -11,6 +13,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -23,6 +26,8 @@ final class RdbFileOptions {
       names = "--skip-modules",
       description = "step over data of unsupported modules instead of refusing the file")
   boolean skipModules;
+
+  @Mixin DataKeyOption key;
 
   ModulePolicy modules() {
     return skipModules ? ModulePolicy.SKIP : ModulePolicy.FAIL;
@@ -41,6 +46,9 @@ final class RdbFileOptions {
 
   /** A failing disk or a missing file, in one line. */
   CliException unreadable(IOException e) {
+    if (e instanceof MissingKeyException || e instanceof StoreException) {
+      return new CliException(String.valueOf(e.getMessage()), e);
+    }
     String reason =
         switch (e) {
           case NoSuchFileException missing -> "there is no such file";

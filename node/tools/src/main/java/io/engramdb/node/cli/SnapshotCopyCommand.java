@@ -30,7 +30,7 @@ final class SnapshotCopyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CliException {
-    StoreUrl to = SnapshotOptions.url(options.spec, target);
+    StoreUrl to = SnapshotOptions.url(options.spec, target).withDataKey(options.key.file);
     return options.run(
         store -> {
           StoredSnapshot snapshot = HistoryChoice.find(store, path);

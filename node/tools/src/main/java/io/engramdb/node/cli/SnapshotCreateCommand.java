@@ -31,7 +31,7 @@ final class SnapshotCreateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    StoreUrl given = SnapshotOptions.url(options.spec, options.store);
+    StoreUrl given = SnapshotOptions.url(options.spec, options.store).withDataKey(options.key.file);
     StoreUrl store = remote.isRemote() ? given : directory.cluster(output).backupTarget(given);
     try (ClusterAccess cluster = remote.open(directory, output)) {
       for (ClusterBackup.Stored each :

@@ -6,6 +6,7 @@ import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.store.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -26,6 +27,8 @@ final class SnapshotOptions {
             + " path-style, sse, kms-key, storage-class, checksum, attempt-timeout-ms"
       })
   String store = "";
+
+  @Mixin DataKeyOption key;
 
   /** What is done with a store. */
   interface Work {
@@ -54,7 +57,7 @@ final class SnapshotOptions {
 
   private List<StoreUrl> stores(boolean includingRoot) throws CliException {
     try {
-      StoreUrl url = url(spec, store);
+      StoreUrl url = url(spec, store).withDataKey(key.file);
       return includingRoot ? StoreRoot.storesToList(url) : ShardStores.of(url);
     } catch (IOException e) {
       throw new CliException(String.valueOf(e.getMessage()), e);

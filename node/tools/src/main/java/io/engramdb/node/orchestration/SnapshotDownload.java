@@ -2,6 +2,8 @@ package io.engramdb.node.orchestration;
 
 import io.engramdb.node.admin.AdminClient;
 import io.engramdb.node.admin.v1.SnapshotChunk;
+import io.engramdb.snapshot.objects.sealed.FileCipher;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.snapshot.store.SnapshotSeries;
 import io.engramdb.snapshot.store.SnapshotStore;
@@ -19,10 +21,12 @@ public final class SnapshotDownload {
     Path file = Files.createTempFile("engram-snapshot-", ".rdb");
     file.toFile().deleteOnExit();
     try {
-      SnapshotChunk header = client.createSnapshot(minIndex, file, timeout);
+      KeyRing keys = store.stagingKeys();
+      SnapshotChunk header = client.createSnapshot(minIndex, file, keys.first(), timeout);
       SnapshotManifest manifest = SnapshotManifest.decode(header.getManifest().toByteArray());
       return new ClusterAccess.Backup(
-          store.publish(SnapshotSeries.MANUAL, manifest, file), header.getTakenUnixMs());
+          store.publish(SnapshotSeries.MANUAL, manifest, FileCipher.content(file, keys)),
+          header.getTakenUnixMs());
     } finally {
       Files.deleteIfExists(file);
     }

@@ -22,6 +22,8 @@ import io.engramdb.snapshot.archive.ArchivedRecord;
 import io.engramdb.snapshot.archive.LogArchive;
 import io.engramdb.snapshot.archive.Segment;
 import io.engramdb.snapshot.archive.SegmentHead;
+import io.engramdb.snapshot.objects.sealed.FileCipher;
+import io.engramdb.snapshot.objects.sealed.SealKey;
 import io.engramdb.snapshot.rdb.RdbDigest;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbVersion;
@@ -179,6 +181,11 @@ public final class ArchiveReplay {
    * @param pattern only keys that match, and no functions or states; null: everything
    */
   public void write(Path file, @Nullable GlobPattern pattern) throws IOException {
+    write(file, pattern, null);
+  }
+
+  /** The same into a file that is encrypted, if there is a key. */
+  void write(Path file, @Nullable GlobPattern pattern, @Nullable SealKey key) throws IOException {
     ReplicationSource source = keyspaces.source();
     if (source.isLoading()) {
       throw new IOException(
@@ -188,7 +195,10 @@ public final class ArchiveReplay {
     }
     try (OutputStream out =
         new BufferedOutputStream(
-            Files.newOutputStream(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+            FileCipher.encrypt(
+                Files.newOutputStream(
+                    file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                key),
             BUFFER_BYTES)) {
       int version = keyspaces.hasStreamsOfRedis88() ? RdbVersion.REDIS_8_8 : RdbVersion.REDIS_7_4;
       RdbWriter writer = new RdbWriter(out, version, false);

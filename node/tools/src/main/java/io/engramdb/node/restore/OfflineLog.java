@@ -1,16 +1,21 @@
 package io.engramdb.node.restore;
 
 import io.engramdb.node.config.StorageNames;
+import io.engramdb.node.encryption.KeyCheck;
+import io.engramdb.node.encryption.RecordCipher;
 import io.engramdb.node.shard.EffectCodec;
 import io.engramdb.node.shard.EffectReader;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.rdb.RdbDigest;
 import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.txlog.api.LogPosition;
 import io.engramdb.txlog.api.RecordKind;
+import io.engramdb.txlog.ratis.LogFiles;
 import io.engramdb.txlog.ratis.LogRepair;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -18,6 +23,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -50,19 +56,30 @@ public final class OfflineLog implements Closeable {
   private static final int MAX_ARGUMENT_BYTES = 200;
 
   private final LogRepair log;
+  private final KeyRing keys;
+  private final RecordCipher cipher = new RecordCipher();
+  private final LogFiles files;
   private final LogPosition snapshot;
   private EffectReader effects = new EffectReader();
   private long previousIndex;
 
   /** Locks the log in a member's {@code dir}; the log directory itself is accepted too. */
   public OfflineLog(Path directory) throws IOException {
-    Path root = logDirectory(directory);
+    this(directory, KeyRing.EMPTY);
+  }
+
+  /** The same for a member that may be encrypted. A data member needs the keys of its start. */
+  public OfflineLog(Path directory, KeyRing keys) throws IOException {
+    Path root = logDirectory(directory).toAbsolutePath().normalize();
+    this.keys = keys;
+    files = new LogFiles(root);
     log = new LogRepair(root);
     try {
-      snapshot =
-          startPosition(
-              log,
-              root.toAbsolutePath().normalize().resolveSibling(StorageNames.SNAPSHOT_DIRECTORY));
+      Path snapshots = root.resolveSibling(StorageNames.SNAPSHOT_DIRECTORY);
+      if (Files.exists(snapshots)) {
+        KeyCheck.requireForLog(root, keys);
+      }
+      snapshot = startPosition(log, snapshots, keys);
     } catch (IOException e) {
       log.close();
       throw e;
@@ -88,6 +105,7 @@ public final class OfflineLog implements Closeable {
 
   /** Checks the log without changing it, passing on each readable write that a repair drops. */
   public Report check(Consumer<LostWrite> lost) throws IOException {
+    authenticate();
     LogRepair.Report found =
         log.check(
             snapshot,
@@ -96,8 +114,8 @@ public final class OfflineLog implements Closeable {
                 effects = new EffectReader();
               }
               previousIndex = index;
-              if (kind == RecordKind.DATA && EffectCodec.isReadable(payload)) {
-                describe(term, index, payload, lost);
+              if (kind == RecordKind.DATA) {
+                decryptAndDescribe(term, index, payload, lost);
               }
             });
     return new Report(
@@ -112,6 +130,38 @@ public final class OfflineLog implements Closeable {
   /** Drops what the check reported; returns where the original files are kept. */
   public Path repair() throws IOException {
     return log.repair(snapshot);
+  }
+
+  /** Checksums find accidents only. A log voter's records are checked if their key is given. */
+  private void authenticate() throws IOException {
+    if (keys.first() == null) {
+      return;
+    }
+    try {
+      files.scan(
+          (term, index, kind, payload) -> {
+            try {
+              if (kind == RecordKind.DATA) {
+                cipher.decrypt(keys, term, index, payload);
+              }
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          });
+    } catch (UncheckedIOException e) {
+      throw new IOException(Objects.requireNonNull(e.getCause()).getMessage(), e);
+    }
+  }
+
+  private void decryptAndDescribe(long term, long index, byte[] record, Consumer<LostWrite> lost) {
+    try {
+      byte[] payload = cipher.decrypt(keys, term, index, record);
+      if (EffectCodec.isReadable(payload)) {
+        describe(term, index, payload, lost);
+      }
+    } catch (IOException e) {
+      lost.accept(new LostWrite(index, "-", -1, "(" + e.getMessage() + ")"));
+    }
   }
 
   private void describe(long term, long index, byte[] payload, Consumer<LostWrite> lost) {
@@ -148,12 +198,13 @@ public final class OfflineLog implements Closeable {
   }
 
   /** Chooses as a start does: the newest intact snapshot of the newest history. */
-  private static LogPosition startPosition(LogRepair log, Path folder) throws IOException {
+  private static LogPosition startPosition(LogRepair log, Path folder, KeyRing keys)
+      throws IOException {
     LogPosition floor = log.floor();
     if (Files.notExists(folder)) {
       return floor; // A log-only voter.
     }
-    SnapshotDirectory directory = SnapshotDirectory.open(folder);
+    SnapshotDirectory directory = SnapshotDirectory.open(folder, () -> keys);
     List<SnapshotManifest> all =
         directory.list().stream().filter(each -> each.shard().equals(log.shard())).toList();
     UUID history =

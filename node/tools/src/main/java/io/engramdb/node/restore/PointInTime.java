@@ -12,6 +12,7 @@ import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.shard.CommandSearch;
 import io.engramdb.snapshot.archive.ArchivedRecord;
+import io.engramdb.snapshot.objects.sealed.SealKey;
 import io.engramdb.snapshot.rdb.ReadWatcher;
 import io.engramdb.snapshot.restore.RecordSearch;
 import io.engramdb.snapshot.restore.RestorePlan;
@@ -89,13 +90,27 @@ public final class PointInTime {
       ReadWatcher watcher,
       Features features)
       throws IOException {
+    return write(store, plan, keyPattern, to, watcher, features, null);
+  }
+
+  /** The same into a file that is encrypted, if there is a key. */
+  static String write(
+      SnapshotStore store,
+      RestorePlan plan,
+      @Nullable String keyPattern,
+      Path to,
+      ReadWatcher watcher,
+      Features features,
+      @Nullable SealKey key)
+      throws IOException {
     ArchiveReplay replay;
     try (ReplayScratch scratch = new ReplayScratch(plan, to.toAbsolutePath().resolveSibling("."))) {
       replay = replay(scratch, features);
       replay.run(store, plan, watcher);
       replay.write(
           to,
-          keyPattern == null ? null : GlobPattern.of(keyPattern.getBytes(StandardCharsets.UTF_8)));
+          keyPattern == null ? null : GlobPattern.of(keyPattern.getBytes(StandardCharsets.UTF_8)),
+          key);
     } catch (ColdReadException e) {
       throw new IOException(e.getMessage(), e);
     }

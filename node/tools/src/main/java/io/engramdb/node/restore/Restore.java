@@ -1,8 +1,10 @@
 package io.engramdb.node.restore;
 
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.feature.Features;
 import io.engramdb.snapshot.archive.SegmentHead;
 import io.engramdb.snapshot.objects.StoreUrl;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.restore.ClusterPlanner;
 import io.engramdb.snapshot.restore.RestorePlan;
 import io.engramdb.snapshot.restore.RestorePlanner;
@@ -15,8 +17,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** Turns a restore request into RDB files on this machine. */
-public record Restore(RestoreRequest request) {
+/**
+ * Turns a restore request into RDB files on this machine.
+ *
+ * @param keys the first, if there is one, encrypts these files
+ */
+public record Restore(RestoreRequest request, KeyRing keys) {
+  public Restore(RestoreRequest request) {
+    this(request, KeyRing.EMPTY);
+  }
 
   /** What would be done, a line for each step. */
   public List<String> plan() throws IOException {
@@ -84,7 +93,7 @@ public record Restore(RestoreRequest request) {
     List<StoreUrl> from = request.urls();
     List<StoreUrl> files = files(from, output::message);
     if (!files.isEmpty()) {
-      return RestoreFiles.fetch(files, directory, output);
+      return RestoreFiles.fetch(files, directory, keys.first(), output);
     }
     List<Path> restored = new ArrayList<>();
     List<StoreUrl> stores = stores(from.getFirst(), output::message);
@@ -95,7 +104,7 @@ public record Restore(RestoreRequest request) {
         restored.add(to);
       }
     }
-    SlotSet missing = SeedFile.missingSlots(restored);
+    SlotSet missing = SeedFile.missingSlots(restored, keys);
     if (!missing.isEmpty()) {
       String problem = from.getFirst() + " has no shard with slots " + missing;
       if (!stores.equals(from)) {
@@ -116,12 +125,14 @@ public record Restore(RestoreRequest request) {
   private String fetch(SnapshotStore store, RestorePlan plan, Path to, RestoreProgress output)
       throws IOException {
     if (request.target() == null && request.keyPattern() == null) {
-      return RestoreSource.fetch(store, Objects.requireNonNull(plan.base()), to, output);
+      return RestoreSource.fetch(
+          store, Objects.requireNonNull(plan.base()), to, keys.first(), output);
     }
     plan.text().forEach(output::message);
     long logBytes = plan.segments().stream().mapToLong(SegmentHead::sizeBytes).sum();
     try (RestoreProgress.Meter progress = output.meter("replaying the log", "records", logBytes)) {
-      return PointInTime.write(store, plan, request.keyPattern(), to, progress);
+      return PointInTime.write(
+          store, plan, request.keyPattern(), to, progress, Features.installed(), keys.first());
     }
   }
 }

@@ -5,6 +5,7 @@ import io.engramdb.snapshot.objects.StoreException;
 import io.engramdb.snapshot.objects.StoreFault;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.objects.StoredObject;
+import io.engramdb.snapshot.objects.sealed.SealKey;
 import io.engramdb.snapshot.rdb.ReadWatcher;
 import io.engramdb.snapshot.store.FileCopy;
 import io.engramdb.snapshot.store.ObjectStores;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Brings RDB files of other servers to this machine, all of them or none. */
 public final class RestoreFiles implements AutoCloseable {
@@ -89,7 +91,8 @@ public final class RestoreFiles implements AutoCloseable {
    *
    * @param directory where they go; their names there tell which is which
    */
-  static List<Path> fetch(List<StoreUrl> urls, Path directory, RestoreProgress output)
+  static List<Path> fetch(
+      List<StoreUrl> urls, Path directory, @Nullable SealKey key, RestoreProgress output)
       throws IOException {
     try (RestoreFiles files = new RestoreFiles()) {
       List<StoredObject> objects = new ArrayList<>();
@@ -112,7 +115,12 @@ public final class RestoreFiles implements AutoCloseable {
               directory.resolve(
                   "%d-%.150s".formatted(i + 1, url.lastName().replaceAll("[^ -~]", "_")));
           fetch(
-              files.store(url), url, objects.get(i).sizeBytes(), to, progress.behind(0, doneBytes));
+              files.store(url),
+              url,
+              objects.get(i).sizeBytes(),
+              to,
+              key,
+              progress.behind(0, doneBytes));
           doneBytes += objects.get(i).sizeBytes();
           fetched.add(to);
         }
@@ -134,7 +142,12 @@ public final class RestoreFiles implements AutoCloseable {
   }
 
   private static void fetch(
-      ObjectStore store, StoreUrl url, long wantedBytes, Path to, ReadWatcher progress)
+      ObjectStore store,
+      StoreUrl url,
+      long wantedBytes,
+      Path to,
+      @Nullable SealKey key,
+      ReadWatcher progress)
       throws IOException {
     FileCopy.write(
         store.open(url.lastName(), 0, Long.MAX_VALUE),
@@ -146,7 +159,8 @@ public final class RestoreFiles implements AutoCloseable {
                 "%s has %d bytes, %d came".formatted(url, wantedBytes, sizeBytes));
           }
         },
-        progress);
+        progress,
+        key);
   }
 
   @Override

@@ -1,8 +1,12 @@
 package io.engramdb.node.restore;
 
 import io.engramdb.snapshot.objects.StoreUrl;
+import io.engramdb.snapshot.objects.sealed.FileCipher;
 import io.engramdb.snapshot.restore.RestoreTarget;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +38,17 @@ public record RestoreRequest(
   /** Restores everything that is archived. */
   public static RestoreRequest newest(StoreUrl store) {
     return replay(store, new RestoreTarget.Newest());
+  }
+
+  /** Adds a cluster's {@code data-key-file} to the encrypted directories that name no key. */
+  public RestoreRequest withDataKey(@Nullable Path dataKeyFile) throws IOException {
+    List<StoreUrl> keyed = new ArrayList<>();
+    for (StoreUrl url : urls) {
+      StoreUrl candidate = url.withDataKey(dataKeyFile);
+      boolean needed = !candidate.equals(url) && FileCipher.anyEncrypted(Path.of(url.place()));
+      keyed.add(needed ? candidate : url);
+    }
+    return new RestoreRequest(keyed, snapshot, target, beforeCommand, history, keyPattern);
   }
 
   private static RestoreRequest replay(StoreUrl store, RestoreTarget target) {

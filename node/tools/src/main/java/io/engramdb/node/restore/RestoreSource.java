@@ -2,6 +2,7 @@ package io.engramdb.node.restore;
 
 import io.engramdb.snapshot.archive.SegmentHead;
 import io.engramdb.snapshot.objects.StoreUrl;
+import io.engramdb.snapshot.objects.sealed.SealKey;
 import io.engramdb.snapshot.restore.ClusterPlanner;
 import io.engramdb.snapshot.restore.RestorePlan;
 import io.engramdb.snapshot.restore.RestorePlanner;
@@ -128,12 +129,17 @@ record RestoreSource(List<SnapshotStore> stores) implements AutoCloseable {
    * @param to the file, which must not exist
    * @return what it is, in words
    */
-  static String fetch(SnapshotStore store, StoredSnapshot chosen, Path to, RestoreProgress output)
+  static String fetch(
+      SnapshotStore store,
+      StoredSnapshot chosen,
+      Path to,
+      @Nullable SealKey key,
+      RestoreProgress output)
       throws IOException {
     ClusterDisk.requireRoom(to, chosen.manifest().sizeBytes());
     try (RestoreProgress.Meter progress =
         output.meter("fetching", "", chosen.manifest().sizeBytes())) {
-      store.download(chosen, to, progress);
+      store.download(chosen, to, progress, key);
     }
     return "%s of %s, %d keys, from %s"
         .formatted(

@@ -5,6 +5,8 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.checkpoint.ShardSeed;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.config.StorageNames;
+import io.engramdb.node.feature.Features;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.ReadWatcher;
 import io.engramdb.snapshot.store.SnapshotStore;
@@ -43,10 +45,28 @@ public final class SeedFile {
       ModulePolicy modules,
       ReadWatcher watcher)
       throws IOException {
+    return plant(files, shards, databases, capacity, modules, watcher, KeyRing.EMPTY);
+  }
+
+  /** The same with keys, which decrypt the files. The first encrypts the seeds. */
+  public static String plant(
+      List<Path> files,
+      List<Shard> shards,
+      int databases,
+      DataCapacity capacity,
+      ModulePolicy modules,
+      ReadWatcher watcher,
+      KeyRing keys)
+      throws IOException {
     List<ShardSeed.Target> targets = shards.stream().map(SeedFile::target).toList();
     ShardSeed.Terms terms =
         new ShardSeed.Terms(
-            capacity, modules, key -> SlotHash.slotOf(key.name(), 0, key.name().length), watcher);
+            capacity,
+            modules,
+            key -> SlotHash.slotOf(key.name(), 0, key.name().length),
+            watcher,
+            Features.installed(),
+            keys);
     ShardSeed.Report report =
         ShardSeed.plant(files, databases, targets, System.currentTimeMillis(), terms);
     return words(report)
@@ -56,8 +76,8 @@ public final class SeedFile {
   }
 
   /** Slots that none of these snapshots of a cluster's shards covers. */
-  public static SlotSet missingSlots(List<Path> files) throws IOException {
-    return ShardSeed.missingSlots(files);
+  public static SlotSet missingSlots(List<Path> files, KeyRing keys) throws IOException {
+    return ShardSeed.missingSlots(files, keys);
   }
 
   private static ShardSeed.Target target(Shard shard) {

@@ -3,7 +3,10 @@ package io.engramdb.node.restore;
 import io.engramdb.snapshot.objects.Content;
 import io.engramdb.snapshot.objects.ObjectStore;
 import io.engramdb.snapshot.objects.StoreUrl;
+import io.engramdb.snapshot.objects.sealed.FileCipher;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.rdb.RdbException;
+import io.engramdb.snapshot.rdb.ReadWatcher;
 import io.engramdb.snapshot.store.ObjectStores;
 import io.engramdb.snapshot.store.PlainExport;
 import io.engramdb.snapshot.store.SnapshotSeries;
@@ -27,8 +30,10 @@ public final class SnapshotFiles {
       throws IOException {
     return transfer(
         file -> {
-          from.download(snapshot, file);
-          return to.publish(SnapshotSeries.MANUAL, snapshot.manifest(), file);
+          KeyRing keys = from.stagingKeys().and(to.stagingKeys());
+          from.download(snapshot, file, ReadWatcher.NONE, keys.first());
+          return to.publish(
+              SnapshotSeries.MANUAL, snapshot.manifest(), FileCipher.content(file, keys));
         });
   }
 

@@ -1,13 +1,17 @@
 package io.engramdb.snapshot.objects.sealed;
 
 import io.engramdb.snapshot.objects.Content;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +33,21 @@ public final class FileCipher {
     return key == null ? out : new EncryptingStream(out, key);
   }
 
+  /** As {@link #encrypt}, but closing the result leaves {@code out} open. */
+  public static OutputStream encryptInto(OutputStream out, @Nullable SealKey key) {
+    return encrypt(
+        new FilterOutputStream(out) {
+          @Override
+          public void write(byte[] bytes, int offset, int length) throws IOException {
+            out.write(bytes, offset, length);
+          }
+
+          @Override
+          public void close() {}
+        },
+        key);
+  }
+
   /** Returns the plaintext of a file that must be encrypted. Closing it closes {@code file}. */
   public static SeekableByteChannel decrypt(SeekableByteChannel file, KeyRing keys, String what)
       throws IOException {
@@ -39,7 +58,8 @@ public final class FileCipher {
   public static SeekableByteChannel open(Path file, KeyRing keys) throws IOException {
     FileChannel channel = FileChannel.open(file);
     try {
-      return SealHeader.startsSealed(start(channel))
+      // A pipe cannot be read twice.
+      return Files.isRegularFile(file) && SealHeader.startsSealed(start(channel))
           ? decrypt(channel, keys, file.toString())
           : channel;
     } catch (IOException | RuntimeException e) {
@@ -79,7 +99,27 @@ public final class FileCipher {
     }
   }
 
-  private static byte[] start(SeekableByteChannel file) throws IOException {
+  /** Whether a file is encrypted, or a directory holds one that is. */
+  public static boolean anyEncrypted(Path path) throws IOException {
+    try {
+      if (!Files.isDirectory(path)) {
+        return Files.isRegularFile(path) && keyId(path).isPresent();
+      }
+      try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
+        for (Path child : children) {
+          if (!Files.isSymbolicLink(child) && anyEncrypted(child)) {
+            return true;
+          }
+        }
+      }
+      return false;
+    } catch (NoSuchFileException | AccessDeniedException _) {
+      // Whoever needs the file reports it.
+      return false;
+    }
+  }
+
+  static byte[] start(SeekableByteChannel file) throws IOException {
     byte[] start = Channels.newInputStream(file.position(0)).readNBytes(SealHeader.SIZE_BYTES);
     file.position(0);
     return start;

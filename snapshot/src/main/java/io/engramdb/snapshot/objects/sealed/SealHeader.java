@@ -13,6 +13,7 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.SecretKey;
@@ -117,7 +118,7 @@ final class SealHeader {
    *
    * @param where the object, for messages
    */
-  static SealHeader read(byte[] bytes, String name, SealKey key, String where)
+  static SealHeader read(byte[] bytes, String name, KeyRing keys, String where)
       throws StoreException {
     if (bytes.length < SIZE_BYTES || !startsSealed(bytes)) {
       throw new StoreException(
@@ -129,10 +130,15 @@ final class SealHeader {
           where + " is sealed in format " + bytes[MAGIC.length] + ", known is " + VERSION);
     }
     long said = ByteBuffer.wrap(bytes).getLong(MAGIC.length + 1 + Long.BYTES);
-    if (said != key.id()) {
+    SealKey key = keys.find(said);
+    if (key == null) {
       throw new StoreException(
           StoreFault.DENIED,
-          String.format("%s is sealed with key %016x, not with %016x", where, said, key.id()));
+          "%s is sealed with key %s, not with %s"
+              .formatted(
+                  where,
+                  SealKey.name(said),
+                  keys.ids().stream().map(SealKey::name).collect(Collectors.joining(" or "))));
     }
     SealHeader header = new SealHeader(bytes, name, key);
     if (header.contentSizeBytes < 0) {
