@@ -142,10 +142,7 @@ final class PolicyWriter {
     written = plan.policy();
     ClientFilter filter = applyFilter(plan, unchanged);
     NodePolicy policy =
-        new NodePolicy(
-            plan,
-            filter == ClientFilter.ON_NODES ? plan.policy().allowList() : null,
-            ManagementUser.of(handle.driver()));
+        new NodePolicy(plan, listOnNodes(plan, filter), ManagementUser.of(handle.driver()));
     // The first write repairs the whole catalog, so it goes to a node that can tell drift.
     List<Topology.Member> online =
         all.stream()
@@ -170,6 +167,12 @@ final class PolicyWriter {
     if (!filtered) {
       throw new IOException("the operator has not applied the security groups yet");
     }
+  }
+
+  /** Where the platform filters, a list on the nodes would refuse clients that the API admits. */
+  private static @Nullable List<String> listOnNodes(PolicyPlan plan, ClientFilter filter) {
+    List<String> ranges = plan.policy().allowList();
+    return (ranges == null || filter == ClientFilter.ON_NODES) ? ranges : List.of();
   }
 
   private ClientFilter applyFilter(PolicyPlan plan, boolean unchanged) {
