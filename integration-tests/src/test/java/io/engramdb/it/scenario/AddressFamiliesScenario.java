@@ -117,7 +117,7 @@ class AddressFamiliesScenario {
     int replica = next(primary);
     assertEquals(
         "MOVED 12539 " + layout.host(primary) + ":6379", ask(layout, replica, "SET key x"));
-    assertEquals("3", ask(layout, replica, "-c GET key"));
+    assertEquals("3", ask(layout, primary, "GET key"));
     assertEquals(
         layout.host(primary) + "\n6379",
         ask(layout, replica, "-p 26379 SENTINEL GET-MASTER-ADDR-BY-NAME shop"));
@@ -230,7 +230,9 @@ class AddressFamiliesScenario {
   }
 
   private String ask(Layout layout, int member, String command) {
-    return run(next(member), "redis-cli -h " + layout.host(member) + " " + command).out().strip();
+    // redis-cli tries only the IPv4 addresses of a name that has any.
+    String host = layout == Layout.FIRST_ADDRESS_REFUSES ? V6 + member : layout.host(member);
+    return run(next(member), "redis-cli -h " + host + " " + command).out().strip();
   }
 
   private String engram(int machine, String arguments) {
