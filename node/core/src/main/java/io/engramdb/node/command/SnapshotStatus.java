@@ -31,4 +31,12 @@ public record SnapshotStatus(
   /** Of a node that keeps none. */
   public static final SnapshotStatus NONE =
       new SnapshotStatus(false, 0, 0, 0, 0, false, -1, 0, 0, -1, 0);
+
+  /**
+   * Whether the snapshot that was requested after so many {@link #saves} has ended. Clients may
+   * keep one running at all times, and the first that completes may have begun before the request.
+   */
+  public boolean hasEndedSince(long savesBefore) {
+    return !running || saves >= savesBefore + 2;
+  }
 }

@@ -39,7 +39,8 @@ public record SnapshotOperations(
     invoker.until(() -> durable.appliedIndex() >= minIndex || System.nanoTime() - deadline > 0);
     long takenMs = System.currentTimeMillis();
     UUID incarnation = invoker.call(() -> start(minIndex));
-    invoker.until(this::isComplete);
+    long savesBefore = invoker.call(() -> durable.snapshotStatus().saves());
+    invoker.until(() -> isComplete(savesBefore));
     List<SnapshotManifest> newest = directory.kept(incarnation, 1);
     if (newest.isEmpty()) {
       throw new IOException("it is missing from " + directory.root());
@@ -62,13 +63,13 @@ public record SnapshotOperations(
     return genesis.incarnation();
   }
 
-  private boolean isComplete() {
+  private boolean isComplete(long savesBefore) {
     SnapshotStatus snapshots = durable.snapshotStatus();
-    if (!snapshots.running() && snapshots.lastFailed()) {
+    if (snapshots.hasEndedSince(savesBefore) && snapshots.lastFailed()) {
       throw new AdminException(
           Reason.OPERATION_FAILED, "the snapshot failed; see the log of " + status.self().name());
     }
-    return !snapshots.running();
+    return snapshots.hasEndedSince(savesBefore);
   }
 
   /** A daily snapshot counts because it appears in the store only after it was read back. */

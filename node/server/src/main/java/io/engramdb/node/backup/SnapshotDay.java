@@ -109,6 +109,7 @@ public final class SnapshotDay {
   /** Begin of the window in which an own snapshot was asked for. */
   private long askedBeginMs = Long.MIN_VALUE;
 
+  private long savesWhenAsked;
   private long nextTryMs = Long.MIN_VALUE;
   private long nextLookMs = Long.MIN_VALUE;
   private volatile SnapshotStoreStatus status = SnapshotStoreStatus.CONFIGURED;
@@ -174,7 +175,7 @@ public final class SnapshotDay {
       throws IOException {
     boolean asked = askedBeginMs == span.beginMs();
     SnapshotStatus own = member.snapshots();
-    if (asked && own.running()) {
+    if (asked && !own.hasEndedSince(savesWhenAsked)) {
       return;
     }
     SnapshotManifest newest = newestOwn(known);
@@ -217,6 +218,7 @@ public final class SnapshotDay {
     String refusal = member.begin();
     if (refusal == null) {
       askedBeginMs = span.beginMs();
+      savesWhenAsked = own.saves();
     } else {
       failed(nowMs, refusal, null);
     }

@@ -72,6 +72,7 @@ class SnapshotDayTest {
     final SnapshotDay day;
     @Nullable UUID incarnation = INCARNATION;
     boolean itsTurn = true;
+    boolean alwaysSaving;
     long index = -1;
     int begun;
 
@@ -110,7 +111,18 @@ class SnapshotDayTest {
 
     @Override
     public SnapshotStatus snapshots() {
-      return new SnapshotStatus(false, 0, 0, 0, 0, false, 0, begun, 0, index, 0);
+      return new SnapshotStatus(
+          alwaysSaving,
+          0,
+          0,
+          0,
+          0,
+          false,
+          0,
+          alwaysSaving ? nowMs / MINUTE_MS : begun,
+          0,
+          index,
+          0);
     }
   }
 
@@ -185,6 +197,14 @@ class SnapshotDayTest {
     live(24 * 60, primary, first, second);
     assertEquals(2, stored().size());
     assertEquals(0, primary.day.status().missedWindows());
+  }
+
+  @Test
+  void clientsThatKeepASnapshotRunningDoNotPreventIt() throws IOException {
+    FakeMember member = new FakeMember("a", 0);
+    member.alwaysSaving = true;
+    live(24 * 60, member);
+    assertEquals(1, stored().size());
   }
 
   @Test
