@@ -10,18 +10,25 @@ import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.CatalogState;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.durability.DurableShard;
+import io.engramdb.node.encryption.DataKeys;
+import io.engramdb.node.encryption.EncryptionStatus;
 import io.engramdb.node.engine.ColdStore;
 import io.engramdb.node.engine.ColdTier;
 import io.engramdb.node.engine.TierStats;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.txlog.api.LogMembership;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Adds the state of memory, archive and catalog to a status, and the readiness for promotion. */
 public record HealthReader(
-    ShardInvoker invoker, DurableShard durable, ShardStatus status, LogMembership membership) {
+    ShardInvoker invoker,
+    DurableShard durable,
+    ShardStatus status,
+    LogMembership membership,
+    DataKeys dataKeys) {
   private static final Duration PRIMARY_TIMEOUT = Duration.ofMillis(250);
 
   /** Immutable values taken on the shard thread. */
@@ -43,6 +50,16 @@ public record HealthReader(
     }
     if (sample.tier() != null) {
       result.setFlash(describe(sample.tier()));
+    }
+    if (dataKeys.isEnabled()) {
+      EncryptionStatus encryption = dataKeys.status();
+      result
+          .getEncryptionBuilder()
+          .setState(encryption.state().name().toLowerCase(Locale.ROOT))
+          .setActiveKey(encryption.activeKey())
+          .addAllWaitingFor(encryption.waitingFor())
+          .addAllMissingKeys(encryption.missingKeys())
+          .setKeyFileError(encryption.keyFileError());
     }
     return result
         .setUsedMemoryBytes(sample.usedBytes())

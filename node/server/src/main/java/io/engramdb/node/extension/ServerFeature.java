@@ -18,6 +18,7 @@ import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.shard.ReadBarrier;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -41,6 +42,7 @@ public interface ServerFeature extends Feature {
    * @param memberMessages reaches the members of this shard, by name
    * @param clusterMessages reaches the nodes of other shards, by log address
    * @param directory the member's {@code dir}, in which a feature may have a subdirectory
+   * @param dataKeys for the files in that subdirectory; empty without encryption at rest
    * @param stopTasks see {@link #onStop}
    */
   record Host(
@@ -61,6 +63,7 @@ public interface ServerFeature extends Feature {
       MessageRouter clusterMessages,
       Path directory,
       DiskSpace disk,
+      Supplier<KeyRing> dataKeys,
       boolean isSnapshotter,
       Consumer<Runnable> stopTasks) {
 

@@ -48,7 +48,8 @@ record AdminAssembly(ShardAdmin backend, ShardInvoker invoker) {
                 configuration, clients.users(), clients.allowList(), context.scheduler()::execute),
             new PeerCalls(storage.log().messages()::send),
             reader,
-            new HealthReader(invoker, durable, status, storage.log().membership()),
+            new HealthReader(
+                invoker, durable, status, storage.log().membership(), context.dataKeys()),
             new DiagnosticsReader(
                 configuration,
                 invoker,

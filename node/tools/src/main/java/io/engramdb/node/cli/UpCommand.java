@@ -180,7 +180,7 @@ final class UpCommand implements Callable<Integer> {
 
   private int dryRun() throws CliException {
     try {
-      List<String> lines = new Restore(restoring.request()).plan();
+      List<String> lines = new Restore(restoring.request().withDataKey(options.dataKeyFile)).plan();
       output.result(lines, String.join("\n", lines));
       return ExitCode.OK;
     } catch (IOException e) {

@@ -28,6 +28,10 @@ final class EncryptionRules {
       return Finding.fail(
           "has no data key, but other members do", "Set its data-key-file, and restart it.");
     }
+    if (!status.getKeyFileError().isEmpty()) {
+      return Finding.fail(
+          status.getKeyFileError(), "Restore the key file, or the member cannot start again.");
+    }
     if (status.getMissingKeysCount() > 0) {
       return Finding.fail(
           "its data-key-file lacks " + String.join(", ", status.getMissingKeysList()),

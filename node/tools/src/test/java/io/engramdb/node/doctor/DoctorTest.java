@@ -52,6 +52,7 @@ class DoctorTest {
   @Test
   void encryption() {
     expect(Check.ENCRYPTION, FAIL, MemberStatus.Builder::clearEncryption);
+    expect(Check.ENCRYPTION, FAIL, status -> status.getEncryptionBuilder().setKeyFileError("gone"));
     expect(Check.ENCRYPTION, FAIL, status -> status.getEncryptionBuilder().addMissingKeys("k"));
     expect(Check.ENCRYPTION, WARN, status -> status.getEncryptionBuilder().setState("pending"));
     expect(Check.ENCRYPTION, WARN, status -> status.getEncryptionBuilder().setState("rotating"));

@@ -98,7 +98,7 @@ public final class ShardIndexes {
   public static ShardIndexes install(ServerFeature.Host host) {
     ShardIndexes indexes =
         new ShardIndexes(
-            host.shard(), host.scheduler(), host.directory(), host.disk(), () -> KeyRing.EMPTY);
+            host.shard(), host.scheduler(), host.directory(), host.disk(), host.dataKeys());
     indexes.builds = !host.isSnapshotter();
     host.onStop(indexes::stop);
     return indexes;

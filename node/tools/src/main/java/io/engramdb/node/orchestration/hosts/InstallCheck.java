@@ -6,6 +6,7 @@ import io.engramdb.node.base.TextLines;
 import io.engramdb.node.config.BundleFiles;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
+import io.engramdb.node.encryption.KeyCheck;
 import io.engramdb.node.orchestration.local.HeapSize;
 import io.engramdb.node.orchestration.setup.CertificateAuthority;
 import io.engramdb.node.orchestration.setup.DataKeyRules;
@@ -46,7 +47,7 @@ final class InstallCheck {
     require(Files.notExists(data.resolve("log")), data + " holds a member that was set up by hand");
     for (Configuration member : members) {
       String key = member.text(DataKeyRules.DIRECTIVE);
-      DataKeyRules.requireOpens(
+      KeyCheck.require(
           Path.of(member.text("dir")),
           key.isEmpty() ? KeyRing.EMPTY : DataKeyRules.read(Path.of(key)));
     }

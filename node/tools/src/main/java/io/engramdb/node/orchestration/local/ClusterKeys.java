@@ -2,6 +2,7 @@ package io.engramdb.node.orchestration.local;
 
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.encryption.KeyCheck;
 import io.engramdb.node.orchestration.setup.DataKeyRules;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
@@ -55,7 +56,7 @@ record ClusterKeys(ClusterDirectory files, ClusterFile cluster) {
 
   private Optional<String> refusal(ClusterMember member, KeyRing ring) {
     try {
-      DataKeyRules.requireOpens(files.of(member), ring);
+      KeyCheck.require(files.of(member), ring);
       return Optional.empty();
     } catch (IOException e) {
       return Optional.of(
@@ -76,9 +77,7 @@ record ClusterKeys(ClusterDirectory files, ClusterFile cluster) {
     if (own != null && own.scheme().equals(StoreUrl.FILE) && place(target).startsWith(place(own))) {
       return new StoreUrl(StoreUrl.FILE, target.place(), "", own.options());
     }
-    return place(target).startsWith(files.root())
-        ? StoreUrl.parse(DataKeyRules.encrypting(target.toString(), key))
-        : target;
+    return place(target).startsWith(files.root()) ? target.withDataKey(key) : target;
   }
 
   private static Path place(StoreUrl store) {

@@ -46,7 +46,8 @@ public final class ClusterSeed {
       Files.createDirectory(
           directory,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-      plant(new Restore(request).fetch(directory, output));
+      RestoreRequest keyed = request.withDataKey(cluster.settings().dataKeyFile());
+      plant(new Restore(keyed, new ClusterKeys(files, cluster).ring()).fetch(directory, output));
     } catch (IOException e) {
       throw new AdminException(Reason.INVALID_ARGUMENT, "can't restore: " + e.getMessage());
     } finally {
@@ -92,7 +93,8 @@ public final class ClusterSeed {
           settings.databases(),
           new DataCapacity(MemberConfig.dataShare(settings), settings.flashBytes()),
           modules,
-          progress);
+          progress,
+          new ClusterKeys(files, cluster).ring());
     }
   }
 

@@ -136,16 +136,18 @@ public record ClusterSettings(
     return file == null ? null : Path.of(file);
   }
 
-  /** The snapshot store as tools open it. Members add the data key themselves. */
+  /** The snapshot store as a URL with which tools can open it. */
   public @Nullable String storeUrl() {
     String url = directives.get(SNAPSHOT_STORE);
-    Path key = dataKeyFile();
-    return url == null || key == null ? url : DataKeyRules.encrypting(url, key);
+    StoreUrl store = store();
+    return store == null || url == null || store.equals(StoreUrl.parse(url))
+        ? url
+        : store + "?" + StoreUrl.KEY_FILE + "=" + dataKeyFile();
   }
 
   @Nullable StoreUrl store() {
-    String url = storeUrl();
-    return url == null ? null : StoreUrl.parse(url);
+    String url = directives.get(SNAPSHOT_STORE);
+    return url == null ? null : StoreUrl.parse(url).withDataKey(dataKeyFile());
   }
 
   @Override

@@ -6,6 +6,8 @@ import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.Poll;
 import io.engramdb.node.restore.HistoryChoice;
 import io.engramdb.snapshot.objects.DirectoryObjects;
+import io.engramdb.snapshot.objects.sealed.FileCipher;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.store.SnapshotSeries;
 import io.engramdb.snapshot.store.SnapshotStore;
 import io.engramdb.snapshot.store.StoredSnapshot;
@@ -74,11 +76,13 @@ record ClusterSnapshot(ClusterDirectory files, ClusterSettings settings, Cluster
    * snapshots whenever it likes.
    */
   StoredSnapshot publish(SnapshotStore store) throws IOException {
+    KeyRing keys = new ClusterKeys(files, files.read()).ring();
     Path link = directory().resolve(UUID.randomUUID() + ".tmp");
     try (SnapshotStore local = new SnapshotStore(new DirectoryObjects(directory()))) {
       StoredSnapshot newest = HistoryChoice.findInAnyHistory(local, null);
       Files.createLink(link, directory().resolve(newest.path() + ".rdb"));
-      return store.publish(SnapshotSeries.MANUAL, newest.manifest(), link);
+      return store.publish(
+          SnapshotSeries.MANUAL, newest.manifest(), FileCipher.content(link, keys));
     } finally {
       Files.deleteIfExists(link);
     }

@@ -43,7 +43,6 @@ public final class SettingsCheck {
         .forEach((name, value) -> directive(name.toLowerCase(Locale.ROOT), value, user != null));
     heap(settings.heap());
     flash(settings.directives());
-    settings.store();
   }
 
   private static void flash(Map<String, String> directives) {
