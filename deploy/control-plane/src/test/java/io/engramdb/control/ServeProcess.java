@@ -27,14 +27,14 @@ public final class ServeProcess implements PlaneClient, AutoCloseable {
   private final Path log;
   private Process process;
 
-  private ServeProcess(Path directory, List<String> flags) throws IOException {
+  private ServeProcess(Path launcher, Path directory, List<String> flags) throws IOException {
     int port = FreePorts.consecutive(2);
     this.directory = directory;
     url = (flags.contains("--tls-cert") ? "https" : "http") + "://127.0.0.1:" + port;
     log = Files.createTempFile(Settings.target(), "serve-", ".log");
     builder =
         new ProcessBuilder(
-                Settings.launcher().toString(),
+                launcher.toString(),
                 "serve",
                 "--dir=" + directory,
                 "--port=" + port,
@@ -47,7 +47,18 @@ public final class ServeProcess implements PlaneClient, AutoCloseable {
   }
 
   public static ServeProcess start(Path directory, String... flags) throws IOException {
-    return new ServeProcess(directory, List.of(flags));
+    return new ServeProcess(Settings.launcher(), directory, List.of(flags));
+  }
+
+  static ServeProcess startRelease(Path launcher, Path directory) throws IOException {
+    return new ServeProcess(launcher, directory, List.of());
+  }
+
+  /** Continues with this build. The clusters keep running. */
+  void upgrade() throws IOException {
+    kill();
+    builder.command().set(0, Settings.launcher().toString());
+    restart();
   }
 
   void restart() throws IOException {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -59,12 +60,14 @@ final class PlaintextSearch {
     return this;
   }
 
-  void searchUnlinked(List<ProcessHandle> processes) {
+  void searchUnlinked(List<ProcessHandle> processes, Predicate<Form> wanted) {
     for (ProcessHandle process : processes) {
       for (Path descriptor : children(Path.of("/proc/" + process.pid() + "/fd"))) {
         try {
           String target = Files.readSymbolicLink(descriptor).toString();
-          if (target.startsWith(root.toString()) && target.endsWith(" (deleted)")) {
+          if (target.startsWith(root.toString())
+              && target.endsWith(" (deleted)")
+              && wanted.test(formOf(target))) {
             search(descriptor, target.substring(root.toString().length()));
           }
         } catch (IOException closed) {

@@ -201,9 +201,20 @@ class ControlPlaneIT {
     plane.awaitEvent("origin", "SnapshotExportComplete");
     byte[] rdb = s3.getObjectAsBytes(get -> get.bucket("data").key("out-0001.rdb")).asByteArray();
     plane.create("exported", "SnapshotArns:['arn:aws:s3:::data/out-0001.rdb']");
-    plane.create("uploaded", "SnapshotArns:[" + plane.console("uploads", rdb).get("Arn") + "]");
+    plane.create(
+        "uploaded",
+        "KmsKeyId:'vault', SnapshotArns:[" + plane.console("uploads", rdb).get("Arn") + "]");
     assertRestored("exported", "first");
     assertRestored("uploaded", "first");
+    Await.until(
+        "the disks are encrypted",
+        Duration.ofMinutes(1),
+        () ->
+            plane
+                .awaitCluster("uploaded", "available")
+                .path("DiskEncryption")
+                .asText()
+                .equals("enabled"));
 
     plane.update(
         "origin",
