@@ -66,6 +66,11 @@ public final class Parameters {
       return directive.use() == Parameter.Use.LIVE;
     }
 
+    /** Nodes also keep most values without effect, so that CONFIG GET agrees with the API. */
+    boolean isSetOnNodes() {
+      return directive.use() != Parameter.Use.FIXED && DIRECTIVES.find(directive.name()) != null;
+    }
+
     String valueIn(ParameterGroup group) {
       return group.values().getOrDefault(name, initial);
     }
@@ -90,7 +95,9 @@ public final class Parameters {
               ? "Applied without a restart."
               : "No effect: Engram lacks the mechanism that it tunes.",
           initial.matches("-?\\d+") ? "integer" : "string",
-          isBufferField() ? "0-" : allowedValues(),
+          isBufferField()
+              ? "0-" + (name.endsWith("seconds") ? Integer.MAX_VALUE : "")
+              : allowedValues(),
           EngineVersion.OLDEST);
     }
 
@@ -111,7 +118,7 @@ public final class Parameters {
   public static Map<String, String> directives(ParameterGroup group) {
     Map<String, String> directives = new TreeMap<>();
     for (Definition each : definitions(group)) {
-      if (each.hasEffect() && !each.isBufferField()) {
+      if (each.isSetOnNodes() && !each.isBufferField()) {
         directives.put(each.directive().name(), each.valueIn(group));
       }
     }
@@ -124,12 +131,13 @@ public final class Parameters {
     return directives;
   }
 
-  /** Returns the directives that the group does not set, with their defaults. */
+  /** Returns the directives that applications may set under this group, with their defaults. */
   public static Map<String, String> leftToApplications(ParameterGroup group) {
     // The newest family has every directive, also those that a previous group may have set.
     Map<String, String> defaults = directives(new ParameterGroup("", "", "", Map.of()));
     for (Definition each : definitions(group)) {
-      if (group.values().containsKey(each.name())) {
+      if (group.values().containsKey(each.name())
+          || each.directive().access() != Parameter.Access.APPLICATIONS) {
         defaults.remove(each.directive().name());
       }
     }
