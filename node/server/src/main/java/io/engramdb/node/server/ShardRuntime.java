@@ -104,7 +104,14 @@ final class ShardRuntime {
     SessionFactory endpoint =
         EndpointAssembly.install(context, storage, peers, clients, status, server, tls);
     ports = new ClientPorts(context.scope(), context.budget(), server, tls, endpoint);
-    sharedPort = new SharedPortService(context, status, storage.log()::isCurrent, server, tls);
+    sharedPort =
+        new SharedPortService(
+            context.configuration(),
+            context.tasks(),
+            status,
+            storage.log()::isCurrent,
+            server,
+            tls);
     monitoring =
         MonitoringAssembly.create(
             context, storage, peers, status, commands.services(), server, tls);

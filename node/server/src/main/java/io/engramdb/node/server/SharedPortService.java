@@ -42,18 +42,19 @@ final class SharedPortService implements AutoCloseable {
   private volatile @Nullable ScheduledExecutorService thread;
 
   SharedPortService(
-      ShardContext context,
+      Configuration configuration,
+      PeriodicTasks tasks,
       ShardPicture status,
       BooleanSupplier logIsCurrent,
       RespServer server,
       ClientTls tls) {
-    this.configuration = context.configuration();
+    this.configuration = configuration;
     this.server = server;
     this.tls = tls;
-    port = context.isSnapshotter() ? 0 : (int) configuration.number("shared-port");
+    port = status.self().holdsData() ? (int) configuration.number("shared-port") : 0;
     standing = new Standing(Rank.LOADING, ownPorts());
     if (port != 0) {
-      context.tasks().add(() -> standing = standing(status, logIsCurrent));
+      tasks.add(() -> standing = standing(status, logIsCurrent));
     }
   }
 
