@@ -94,20 +94,24 @@ public final class KeyRotation {
       return; // A log voter.
     }
     long theirs = report.getActiveKey();
-    if (keys.active() == DataKeys.PLAINTEXT && theirs != DataKeys.PLAINTEXT) {
-      adopt(theirs, from.equals(durable.leader()));
-    } else if (theirs != DataKeys.PLAINTEXT && theirs == keys.first()) {
-      keys.use(theirs);
+    if (theirs != DataKeys.PLAINTEXT) {
+      follow(theirs, report.getSwitchedIndex() > 0);
     }
     if (wasSilent && keys.isEnabled()) {
       router.send(from, KeyReports.TYPE, report());
     }
   }
 
-  /** A member without the key must end, or it could be elected and log plaintext. */
-  private void adopt(long id, boolean fromPrimary) {
+  /**
+   * A member that lacks the primary's key must end even if no record reaches it. It could be
+   * elected and log plaintext, or wait forever for a snapshot.
+   */
+  private void follow(long id, boolean fromPrimary) {
     try {
-      keys.use(keys.ringWith(id).require(id, "this shard's log").id());
+      (fromPrimary ? keys.ringWith(id) : keys.ring()).require(id, "this shard's log");
+      if (keys.active() == DataKeys.PLAINTEXT || id == keys.first()) {
+        keys.use(id);
+      }
     } catch (MissingKeyException e) {
       if (fromPrimary) {
         onRefused.accept(keys.refuse(id, e));

@@ -2,15 +2,17 @@ package io.engramdb.node.server;
 
 import io.engramdb.snapshot.objects.AtomicFiles;
 import io.engramdb.snapshot.objects.sealed.SealKey;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
 /** Key files, and the search for data that a key should have hidden or replaced. */
@@ -41,9 +43,15 @@ public final class EncryptedFiles {
   /** Each file below a directory with its bytes. */
   public static Map<Path, String> contents(Path directory) throws IOException {
     Map<Path, String> contents = new HashMap<>();
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        contents.put(file, Files.readString(file, StandardCharsets.ISO_8859_1));
+    for (File child : Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0])) {
+      if (child.isDirectory()) {
+        contents.putAll(contents(child.toPath()));
+        continue;
+      }
+      try {
+        contents.put(child.toPath(), Files.readString(child.toPath(), StandardCharsets.ISO_8859_1));
+      } catch (NoSuchFileException _) {
+        // A running node has renamed or deleted it.
       }
     }
     return contents;
