@@ -53,6 +53,7 @@ public final class EngramMain implements Runnable {
           RdbCommand.class,
           SnapshotCommand.class,
           ImportCommand.class,
+          ChangesCommand.class,
           HistoryCommand.class,
           GetCommand.class,
           ControlPlaneCommands.Serve.class,

@@ -1,0 +1,132 @@
+package io.engramdb.node.consumer;
+
+import io.engramdb.node.orchestration.Poll;
+import io.engramdb.node.replication.RespClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls {@code CHANGES} and looks up values. Repeats a call on other nodes until it succeeds or is
+ * refused for good, which is reported as a {@link RespClient.ErrorReply}. For one thread.
+ */
+public final class ChangeClient {
+  private static final Set<String> TEMPORARY =
+      Set.of("TRYAGAIN", "LOADING", "CLUSTERDOWN", "MASTERDOWN", "BUSY", "MOVED", "REDIRECT");
+  private static final Duration MIN_PAUSE = Duration.ofMillis(50);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
+  private static final Duration SILENT_OUTAGE = Duration.ofSeconds(2);
+
+  private final NodeConnections nodes;
+  private final ValueLookup values;
+  private final @Nullable Duration outageLimit;
+  private final Consumer<String> notes;
+  private boolean wasReached;
+
+  /**
+   * A reply of {@code CHANGES READ}.
+   *
+   * @param events their fields in the server's order: numbers, bytes and lists of bytes
+   */
+  public record Page(String cursor, List<Map<String, Object>> events) {}
+
+  private interface Call<T> {
+    T run() throws IOException;
+  }
+
+  /** A null limit waits for the end of any outage. */
+  public ChangeClient(
+      NodeConnections nodes, @Nullable Duration outageLimit, Consumer<String> notes) {
+    this.nodes = nodes;
+    this.outageLimit = outageLimit;
+    this.notes = notes;
+    values = new ValueLookup(nodes);
+  }
+
+  /** Returns a new cursor; the start is NOW, SNAPSHOT, or AT and a time. */
+  public String start(List<String> start, byte @Nullable [] pattern) throws IOException {
+    List<byte[]> words = new ArrayList<>(List.of(Replies.word("CHANGES"), Replies.word("START")));
+    start.forEach(word -> words.add(Replies.word(word)));
+    if (pattern != null) {
+      words.addAll(List.of(Replies.word("MATCH"), pattern));
+    }
+    return repeat(() -> Replies.text(call(words)));
+  }
+
+  /** Waits up to {@code blockMs} for events; 0 does not wait. */
+  public Page read(String cursor, long count, int blockMs) throws IOException {
+    List<String> words = new ArrayList<>(List.of("CHANGES", "READ", cursor, "COUNT", "" + count));
+    if (blockMs > 0) {
+      words.addAll(List.of("BLOCK", "" + blockMs));
+    }
+    List<?> reply = repeat(() -> (List<?>) call(words.stream().map(Replies::word).toList()));
+    return new Page(
+        Replies.text(reply.get(0)),
+        ((List<?>) reply.get(1)).stream().map(Replies::fields).toList());
+  }
+
+  /** Returns the current value of each key, in their order. */
+  public List<ValueLookup.Current> values(long database, List<byte[]> keys) throws IOException {
+    return repeat(() -> values.get(database, keys));
+  }
+
+  private Object call(List<byte[]> words) throws IOException {
+    RespClient client = nodes.to(nodes.current());
+    client.send(words.toArray(byte[][]::new));
+    client.flush();
+    Object reply = client.receive();
+    if (reply instanceof RespClient.ErrorReply error) {
+      throw error;
+    }
+    return Objects.requireNonNull(reply);
+  }
+
+  private <T> T repeat(Call<T> call) throws IOException {
+    long startNanos = System.nanoTime();
+    Duration pause = MIN_PAUSE;
+    boolean reported = false;
+    while (true) {
+      try {
+        T result = call.run();
+        wasReached = true;
+        if (reported) {
+          notes.accept("the cluster answers again");
+        }
+        return result;
+      } catch (IOException e) {
+        Duration outage = Duration.ofNanos(System.nanoTime() - startNanos);
+        wasReached |= e instanceof RespClient.ErrorReply;
+        if (!isTemporary(e)) {
+          throw e;
+        }
+        if (outageLimit != null && outage.compareTo(outageLimit) >= 0) {
+          throw new IOException("gave up after " + outage.toSeconds() + " s: " + e.getMessage(), e);
+        }
+        if (!reported && outage.compareTo(SILENT_OUTAGE) >= 0) {
+          notes.accept("waiting for the cluster: " + e.getMessage());
+          reported = true;
+        }
+      }
+      nodes.close();
+      Poll.pause(pause);
+      pause = Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE));
+    }
+  }
+
+  /** An address that has never answered is more likely wrong than down, unless told to wait. */
+  private boolean isTemporary(IOException failure) {
+    if (failure instanceof RespClient.ErrorReply) {
+      String message = String.valueOf(failure.getMessage());
+      return TEMPORARY.contains(message.split(" ", 2)[0])
+          || message.startsWith("ERR max number of clients");
+    }
+    return wasReached || outageLimit != null;
+  }
+}
