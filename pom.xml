@@ -86,6 +86,8 @@
     <!-- The Kubernetes operator and its client. -->
     <operator-sdk.version>5.3.2</operator-sdk.version>
     <fabric8.version>7.9.0</fabric8.version>
+    <!-- The API of the Kafka Connect source, and the servers of its tests. -->
+    <kafka.version>4.4.0</kafka.version>
     <!-- Writes the image and the archives without Docker or dpkg. -->
     <commons-compress.version>1.28.0</commons-compress.version>
     <!-- An S3 server that checks signatures, for tests. -->
@@ -106,6 +108,7 @@
     <jar.plugin.version>3.5.1</jar.plugin.version>
     <dependency.plugin.version>3.11.0</dependency.plugin.version>
     <helper.plugin.version>3.6.1</helper.plugin.version>
+    <shade.plugin.version>3.6.2</shade.plugin.version>
     <exec.plugin.version>3.6.4</exec.plugin.version>
     <!-- Later versions need Maven 3.9. -->
     <protobuf.plugin.version>3.10.3</protobuf.plugin.version>

@@ -12,6 +12,7 @@ if [ "$module" != node ]; then
     "$home"/deploy/console/{src,index.html,package-lock.json}
   )
 fi
+[ "$module" != deploy/distribution ] || sources+=("$home"/deploy/kafka-connect/{pom.xml,src/main})
 cache=$home/node/target/engram.aot
 
 # True when the jar is missing or a source is younger than the last build.

@@ -16,6 +16,7 @@
   <modules>
     <module>operator</module>
     <module>control-plane</module>
+    <module>kafka-connect</module>
     <module>distribution</module>
   </modules>
 

@@ -19,6 +19,19 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <!-- Only so that Maven builds the plugin's jar first. It is not part of an installation. -->
+      <groupId>io.engramdb</groupId>
+      <artifactId>kafka-connect</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
       <version>${commons-compress.version}</version>

@@ -18,7 +18,9 @@ import picocli.CommandLine.Option;
 /** The entry point of {@code engram package}. */
 @CommandLine.Command(
     name = "engram package",
-    description = "Build the tarball, the Debian package and the image for this machine's CPU.")
+    description =
+        "Build the tarball, the Debian package and the image for this machine's CPU, and the"
+            + " Kafka Connect plugin.")
 public final class PackageCommand implements Callable<Integer> {
   private static final int FAILED = 1;
   private static final int WRONG_USE = 64;
@@ -26,7 +28,8 @@ public final class PackageCommand implements Callable<Integer> {
   enum Format {
     TARBALL,
     DEB,
-    IMAGE
+    IMAGE,
+    KAFKA
   }
 
   private final Path checkout = Installation.home().orElseThrow();
@@ -35,7 +38,7 @@ public final class PackageCommand implements Callable<Integer> {
       names = "--format",
       split = ",",
       paramLabel = "FORMAT",
-      defaultValue = "tarball,deb,image",
+      defaultValue = "tarball,deb,image,kafka",
       description = "What to build (default: ${DEFAULT-VALUE}).")
   Set<Format> formats = EnumSet.noneOf(Format.class);
 
@@ -91,11 +94,13 @@ public final class PackageCommand implements Callable<Integer> {
 
     Path root = work.resolve(release.name());
     InstallationTree tree = new InstallationTree(root, release);
-    report("assembling the runtime and the libraries ...");
-    tree.assemble();
-    if (!quick) {
-      report("preparing quick starts ...");
-      tree.trainAotCache(work);
+    if (!formats.equals(Set.of(Format.KAFKA))) {
+      report("assembling the runtime and the libraries ...");
+      tree.assemble();
+      if (!quick) {
+        report("preparing quick starts ...");
+        tree.trainAotCache(work);
+      }
     }
     int compression = quick ? Deflater.NO_COMPRESSION : Deflater.DEFAULT_COMPRESSION;
     for (Format format : formats) {
@@ -107,10 +112,17 @@ public final class PackageCommand implements Callable<Integer> {
                     .writeGzip(Path.of(root + ".tar.gz"), compression);
             case DEB -> new DebianPackage(root, release).write(work, compression);
             case IMAGE -> new ContainerImage(root, release).write(work);
+            case KAFKA -> copyKafkaPlugin(release, work);
           };
       System.out.println(
           Files.move(file, output.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE));
     }
+  }
+
+  private Path copyKafkaPlugin(Release release, Path work) throws IOException {
+    String name = "engram-kafka-connect-" + release.version() + ".jar";
+    return Files.copy(
+        checkout.resolve("deploy/kafka-connect/target/plugin", name), work.resolve(name));
   }
 
   private static void cleanUp(Path work) {

@@ -1,0 +1,64 @@
+package io.engramdb.kafka;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.ConfigValue;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+@NullMarked
+class EngramSourceConnectorTest {
+  private static Map<String, String> settings(String name, String value) {
+    Map<String, String> settings =
+        new HashMap<>(Map.of("addresses", "127.0.0.1:1,[::1]:1", "topic", "t"));
+    settings.put(name, value);
+    return settings;
+  }
+
+  private static List<String> refused(Map<String, String> settings) {
+    return new EngramSourceConnector()
+        .validate(settings).configValues().stream()
+            .filter(value -> !value.errorMessages().isEmpty())
+            .map(ConfigValue::name)
+            .sorted()
+            .toList();
+  }
+
+  @Test
+  void validationNamesTheWrongSetting() {
+    for (String wrong :
+        List.of(
+            "addresses=",
+            "addresses=127.0.0.1",
+            "addresses=127.0.0.1:70000",
+            "topic=a b",
+            "start=yesterday",
+            "start=2026-11-22T03:00:00",
+            "slot.ranges=0",
+            "values=maybe",
+            "tls.ca.file=ca.pem",
+            "heartbeat.topic=t")) {
+      String[] parts = wrong.split("=", -1);
+      assertEquals(List.of(parts[0]), refused(settings(parts[0], parts[1])), wrong);
+    }
+    assertEquals(List.of("addresses", "topic"), refused(Map.of()));
+    Map<String, String> missingFile = settings("tls.ca.file", "missing.pem");
+    missingFile.put("tls", "true");
+    assertEquals(List.of("tls.ca.file"), refused(missingFile));
+  }
+
+  @Test
+  void anyNumberOfTasksSharesTheSameRanges() {
+    EngramSourceConnector connector = new EngramSourceConnector();
+    connector.start(settings("slot.ranges", "4"));
+    for (int tasks = 1; tasks <= 6; tasks++) {
+      List<String> slots =
+          connector.taskConfigs(tasks).stream().map(task -> task.get("task.slots")).toList();
+      assertEquals(Math.min(tasks, 4), slots.size());
+      assertEquals("0-4095,4096-8191,8192-12287,12288-16383", String.join(",", slots));
+    }
+  }
+}
