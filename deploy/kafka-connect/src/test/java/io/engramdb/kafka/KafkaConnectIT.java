@@ -92,6 +92,8 @@ class KafkaConnectIT {
     settings.put("values", "true");
     settings.put("exactly.once.support", "required");
     settings.put("transaction.boundary", "poll");
+    // A restarted worker waits for the end of the killed one's open transactions.
+    settings.put("producer.override.transaction.timeout.ms", "15000");
     settings.put("tasks.max", "2");
     for (int i = 0; i < overrides.length; i += 2) {
       settings.put(overrides[i], overrides[i + 1]);

@@ -28,6 +28,7 @@ final class PastKeyOptions {
   @Nullable CommandSpec spec;
 
   @Mixin DirectoryOption directory = new DirectoryOption();
+  @Mixin DataKeyOption dataKey = new DataKeyOption();
   @Mixin OutputOptions output = new OutputOptions();
 
   @Parameters(
@@ -105,7 +106,10 @@ final class PastKeyOptions {
 
   /** A running local cluster first archives its newest writes, unless they are after the time. */
   int run(@Nullable Long untilMs, Work work) throws CliException {
-    StoreUrl url = store == null ? localStore() : SnapshotOptions.url(commandSpec(), store);
+    StoreUrl url =
+        store == null
+            ? localStore()
+            : SnapshotOptions.url(commandSpec(), store).withDataKey(dataKey.file);
     require(
         store == null || !commandLine().getParseResult().hasMatchedOption("--dir"),
         "--dir conflicts with --store");
