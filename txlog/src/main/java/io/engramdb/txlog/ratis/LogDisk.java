@@ -31,6 +31,7 @@ final class LogDisk {
   private final MemberDirectory directory;
   private final RaftServer.Division division;
   private final CommittedEntryStateMachine bridge;
+  private final OldSegments oldSegments;
   private LogPosition floor;
   private volatile @Nullable Look look;
 
@@ -43,6 +44,7 @@ final class LogDisk {
     this.division = division;
     this.bridge = bridge;
     this.floor = floor;
+    oldSegments = new OldSegments(division::getRaftLog, directory.segments());
   }
 
   void replay(long firstIndex, long lastIndex, TxLog.ReplayConsumer consumer) throws IOException {
@@ -54,21 +56,27 @@ final class LogDisk {
     if (lastIndex > committed) {
       throw new IOException("index " + lastIndex + " is not committed here, " + committed + " is");
     }
-    for (long index = firstIndex; index <= lastIndex; index++) {
+    long cached = oldSegments.read(firstIndex, lastIndex, entry -> pass(entry, consumer));
+    for (long index = cached; index <= lastIndex; index++) {
       LogEntryProto entry = division.getRaftLog().get(index);
       if (entry == null) {
         throw new IOException(
             "index " + index + " is not in the log: it begins at " + startIndex());
       }
-      if (!entry.hasStateMachineLogEntry()) {
-        continue;
-      }
-      ByteString logData = entry.getStateMachineLogEntry().getLogData();
-      RecordEnvelope record = RecordEnvelope.header(logData);
-      // The same rule as when it was applied: such a record does not exist.
-      if (record.epoch() == entry.getTerm()) {
-        consumer.record(entry.getTerm(), index, record.kind(), RecordEnvelope.payload(logData));
-      }
+      pass(entry, consumer);
+    }
+  }
+
+  private static void pass(LogEntryProto entry, TxLog.ReplayConsumer consumer) throws IOException {
+    if (!entry.hasStateMachineLogEntry()) {
+      return;
+    }
+    ByteString logData = entry.getStateMachineLogEntry().getLogData();
+    RecordEnvelope record = RecordEnvelope.header(logData);
+    // The same rule as when it was applied: such a record does not exist.
+    if (record.epoch() == entry.getTerm()) {
+      byte[] payload = RecordEnvelope.payload(logData);
+      consumer.record(entry.getTerm(), entry.getIndex(), record.kind(), payload);
     }
   }
 

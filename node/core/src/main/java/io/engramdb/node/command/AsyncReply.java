@@ -27,6 +27,9 @@ public interface AsyncReply extends DeferredReply.Untimed {
    */
   void write(ReplyWriter reply);
 
+  /** Ends a wait as if its time had passed, for CLIENT UNBLOCK. */
+  default void timeOut() {}
+
   @Override
   default boolean tryComplete(ReplyWriter reply, boolean expired) {
     boolean done = completion().isDone();

@@ -18,6 +18,7 @@ public final class ClusterParameters {
           "acl-pubsub-default",
           "bf.bloom-memory-usage-limit",
           "busy-reply-threshold",
+          "changes-retention",
           "client-allow-list",
           "hash-max-listpack-entries",
           "hash-max-listpack-value",

@@ -24,6 +24,7 @@ final class EngramParameters {
     t.integer("admin-port", 0, 0, 65_535).atStart();
     t.integer("endpoint-port", 0, 0, 65_535).atStart();
     t.integer("endpoint-timeout-ms", 10_000, 100, 3_600_000).tunable();
+    t.row("changes-retention", new DurationType(35), "0").tunable();
     t.integer("search-timeout", 10_000, 0, 86_400_000).tunable();
     t.integer("search-default-dialect", 1, 1, 4).tunable();
     t.oneOf("search-resp3-replies", "auto", "auto", "maps", "arrays").tunable();

@@ -151,14 +151,18 @@ public final class Deferrals {
   /** Ends a client's wait with an error. */
   public void forgetAndCancel(ShardClient client, CommandError error) {
     Deferral deferral = waiting.get(client);
-    if (deferral != null) {
-      end(client, deferral);
+    if (deferral != null || computing.containsKey(client)) {
+      forget(client);
       client.cancelDeferred(error);
     }
   }
 
   /** Ends a client's wait as if its deadline had passed. */
   public void expire(ShardClient client) {
+    AsyncReply async = computing.get(client);
+    if (async != null) {
+      async.timeOut();
+    }
     Deferral deferral = waiting.get(client);
     if (deferral != null && deferral.attempt().test(true)) {
       end(client, deferral);

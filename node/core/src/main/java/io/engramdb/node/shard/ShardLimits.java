@@ -51,6 +51,9 @@ public final class ShardLimits {
   /** How many do. */
   public IntSupplier replicasOnline = () -> 0;
 
+  /** The readers of changes that must finish before this drained shard is removed. */
+  public IntSupplier awaitedReaders = () -> 0;
+
   /** While this shard follows another server its clients may not write. */
   public boolean readOnlyReplica = true;
 

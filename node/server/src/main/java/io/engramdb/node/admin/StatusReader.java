@@ -47,7 +47,8 @@ public record StatusReader(
       long appliedIndex,
       ClusterView view,
       SlotSet moving,
-      Set<String> silent) {}
+      Set<String> silent,
+      int awaitedReaders) {}
 
   MemberStatus.Builder read() {
     Sample sample = invoker.call(this::sample);
@@ -64,6 +65,7 @@ public record StatusReader(
             .setTerm(sample.term())
             .setCommitIndex(sample.commitIndex())
             .setAppliedIndex(sample.appliedIndex())
+            .setAwaitedReaders(sample.awaitedReaders())
             .setSlots(own.slots().toString())
             .setMovingSlots(sample.moving().toString());
     for (MemberSetting member : members.get()) {
@@ -118,7 +120,8 @@ public record StatusReader(
         status.appliedIndex(),
         views.get(),
         arriving == null ? moving : moving.plus(arriving.slots()),
-        silent.get());
+        silent.get(),
+        shard.limits().awaitedReaders.getAsInt());
   }
 
   static MemberInfo.Builder describe(MemberSetting member, List<Member> logMembers) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.changes;
 
+import io.engramdb.node.backup.StoreOpener;
 import io.engramdb.node.changes.v1.ShardReply.Status;
 import io.engramdb.node.feed.CommittedLog;
 import io.engramdb.snapshot.archive.ArchivedRecord;
@@ -31,12 +32,6 @@ import org.jspecify.annotations.Nullable;
 final class Archives implements AutoCloseable {
   private static final int CACHED_SEGMENTS = 4;
 
-  /** Opens a store with the node's keys. */
-  @FunctionalInterface
-  interface Opener {
-    ObjectStore open(StoreUrl url) throws IOException;
-  }
-
   /** A decoded segment. */
   record Records(SegmentHead head, List<ArchivedRecord> records) {
     boolean contains(LogArchive.History history, long index) {
@@ -55,14 +50,14 @@ final class Archives implements AutoCloseable {
   }
 
   private final String ownStore;
-  private final Opener opener;
+  private final StoreOpener opener;
   private final Map<UUID, ObjectStore> stores = new ConcurrentHashMap<>();
 
   /** Outside the memory budget, so the collector may take them. */
   private final Deque<SoftReference<Records>> segments = new ConcurrentLinkedDeque<>();
 
   /** {@code ownStore} is the directive {@code snapshot-store}, which may be empty. */
-  Archives(String ownStore, Opener opener) {
+  Archives(String ownStore, StoreOpener opener) {
     this.ownStore = ownStore;
     this.opener = opener;
   }
@@ -97,7 +92,7 @@ final class Archives implements AutoCloseable {
       return known;
     }
     StoreUrl url = StoreUrl.parse(ownStore);
-    ObjectStore store = opener.open(own ? url : folderOf(shard, url));
+    ObjectStore store = opener.open(own ? url : folderOf(shard, url)).objects();
     known = stores.putIfAbsent(shard, store);
     if (known == null) {
       return store;

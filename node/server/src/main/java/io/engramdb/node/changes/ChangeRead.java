@@ -50,7 +50,7 @@ final class ChangeRead extends ChangeCommand {
   private final Progress progress;
   private final int maxEvents;
   private final int maxBytes;
-  private final long blockMs;
+  private long blockMs;
   private final BackgroundMemory memory;
   private final List<ByteString> events = new ArrayList<>();
   private int eventCount;
@@ -299,8 +299,16 @@ final class ChangeRead extends ChangeCommand {
     if (leftMs > 0) {
       long stepMs = Math.min(leftMs, ShardService.WAIT_MS);
       node.host().scheduler().schedule(() -> guarded(this::awaitDeadline), stepMs);
-    } else if (blocked) {
-      finish(false);
+    } else {
+      timeOut();
+    }
+  }
+
+  @Override
+  public void timeOut() {
+    blockMs = NO_BLOCK;
+    if (blocked) {
+      guarded(() -> finish(false));
     }
   }
 

@@ -13,6 +13,10 @@ public final class ChangesFeature implements ServerFeature {
     host.memberMessages().serve(ShardService.CALL, request -> service.handle(request.body()));
     host.clusterMessages().serve(ShardService.CALL, request -> service.handle(request.body()));
     host.onStop(service::close);
+    host.shard().limits().awaitedReaders = new DrainWait(host, service.pins());
+    if (!host.isSnapshotter()) {
+      Retention.install(host);
+    }
     ChangesMetrics metrics = new ChangesMetrics(service, host.durable()::appliedInOrder);
     host.metrics().sources().add(metrics);
     String digest = Sha256.hex(host.config().configuration().text("cluster-id"));

@@ -128,6 +128,15 @@ final class EventCommands {
     return words.size() == 1 ? null : Args.of(words.toArray(byte[][]::new));
   }
 
+  /** The database in which a command writes. */
+  static int resultDatabase(CommandSpec spec, Args effect, int selected) {
+    int database = selected;
+    for (int i = 3; spec.name().equals("copy") && i + 1 < effect.count(); i++) {
+      database = effect.is(i, "DB") ? (int) effect.longAt(i + 1) : database;
+    }
+    return database;
+  }
+
   private static byte[][] words(Args command) {
     return IntStream.range(0, command.count()).mapToObj(command::copy).toArray(byte[][]::new);
   }

@@ -118,7 +118,11 @@ final class EventFilter {
     }
     Args removal = EventCommands.removalOfResults(spec, effect, shown);
     if (removal != null) {
-      write(removal, database, EventCause.RESET, position);
+      write(
+          removal,
+          EventCommands.resultDatabase(spec, effect, database),
+          EventCause.RESET,
+          position);
     }
   }
 

@@ -20,7 +20,6 @@ import io.engramdb.node.peer.CallType;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardQuestion;
 import io.engramdb.node.shard.ShardState;
-import io.engramdb.snapshot.store.ObjectStores;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.UUID;
@@ -77,8 +76,7 @@ final class ShardService implements AutoCloseable {
     commits = new CommitWatch(host);
     pins = new ReaderPins(host.scheduler(), durable::retain);
     exports = new Exports(host);
-    archives =
-        new Archives(host.config().configuration().text("snapshot-store"), ObjectStores::open);
+    archives = new Archives(host.config().configuration().text("snapshot-store"), host.stores());
   }
 
   private static ExecutorService workers(String name) {
@@ -181,7 +179,7 @@ final class ShardService implements AutoCloseable {
     boolean seeks = request.getKind() == Kind.SEEK;
     if (source == Source.ARCHIVE
         ? !archives.isConfigured()
-        : source == Source.LOG && !seeks && index < log.firstIndex()) {
+        : source == Source.LOG && !seeks && index < host.status().firstIndex()) {
       throw Refusal.missing(index);
     }
     if (request.getKind() == Kind.READ && source != Source.REST_OF_LOG) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.extension;
 
+import io.engramdb.node.backup.StoreOpener;
 import io.engramdb.node.checkpoint.DiskSpace;
 import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ClusterView;
@@ -43,6 +44,7 @@ public interface ServerFeature extends Feature {
    * @param clusterMessages reaches the nodes of other shards, by log address
    * @param directory the member's {@code dir}, in which a feature may have a subdirectory
    * @param dataKeys for the files in that subdirectory; empty without encryption at rest
+   * @param stores opens a store with the node's keys
    * @param stopTasks see {@link #onStop}
    */
   record Host(
@@ -63,6 +65,7 @@ public interface ServerFeature extends Feature {
       MessageRouter clusterMessages,
       Path directory,
       DiskSpace disk,
+      StoreOpener stores,
       Supplier<KeyRing> dataKeys,
       boolean isSnapshotter,
       Consumer<Runnable> stopTasks) {

@@ -40,6 +40,7 @@ final class FeatureAssembly {
             peers.clusterMessages(),
             context.settings().log().directory().resolveSibling("."),
             storage.diskWatch(),
+            context.dataKeys()::openStore,
             context.dataKeys()::ring,
             context.isSnapshotter(),
             context.stopTasks()::add);

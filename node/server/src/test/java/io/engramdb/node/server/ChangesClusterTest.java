@@ -21,12 +21,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** CHANGES while slots move between three shards. The keys b, c and a begin on shards 0, 1, 2. */
 @NullMarked
+@Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ChangesClusterTest {
   private static final String NO_SHARD = "9".repeat(40);

@@ -164,6 +164,18 @@ class ChangesTest {
     }
   }
 
+  @Test
+  void clientUnblockEndsAWait() throws Exception {
+    RespSocket socket = cluster.direct(0);
+    String id = EndpointCluster.id(socket);
+    for (String kind : List.of("TIMEOUT", "ERROR")) {
+      socket.send("CHANGES READ " + reader.cursor + " BLOCK 0\r\n");
+      cluster.await(0, "INFO changes", "changes_blocked_readers:1");
+      run(client, "CLIENT UNBLOCK " + id + " " + kind);
+      assertTrue(socket.reply().contains(kind.equals("ERROR") ? "-UNBLOCKED" : "|*0|"));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"acl", "match", "slots"})
   void hiddenKeysNeverAppearAndTheirResultsAreReported(String filter) throws Exception {

@@ -52,10 +52,18 @@ record StepExecutor(Provisioner provisioner, ClusterAccess access) {
       case Step.RemoveShard remove -> {
         ShardView shard = ShardView.named(shards, remove.shard());
         if (shard.phase() != Phase.DELETING) {
+          requireNoReaders(shard);
           unregister(shard.provisioned().id(), shards);
         }
         provisioner.deleteShard(remove.shard());
       }
+    }
+  }
+
+  /** Without an archive, the changes in a shard's log end with the shard. */
+  private static void requireNoReaders(ShardView shard) {
+    if (shard.observed().members().stream().anyMatch(m -> m.answer().getAwaitedReaders() > 0)) {
+      throw new AdminException(Reason.BUSY, "consumers are still reading its changes");
     }
   }
 

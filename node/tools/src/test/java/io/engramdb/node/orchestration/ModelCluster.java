@@ -79,6 +79,8 @@ final class ModelCluster implements Provisioner, ClusterAccess {
   /** Runs after each change, before the reconciler learns of it. */
   Runnable afterChange = () -> {};
 
+  int awaitedReaders;
+
   private Goal.Layout layout;
   private int names;
 
@@ -172,6 +174,7 @@ final class ModelCluster implements Provisioner, ClusterAccess {
     MemberStatus.Builder status =
         MemberStatus.newBuilder()
             .setPid(node.starts)
+            .setAwaitedReaders(primary ? 0 : awaitedReaders)
             .setMaxMemoryBytes(maxMemoryBytes)
             .setCommitIndex(10L - node.lag)
             .setAppliedIndex(10L - node.lag)

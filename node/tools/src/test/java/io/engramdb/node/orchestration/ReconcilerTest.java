@@ -184,6 +184,21 @@ class ReconcilerTest {
   }
 
   @Test
+  void aDrainedShardStaysWhileAnyMemberHasReaders() {
+    ModelCluster model = new ModelCluster(layout("2 2 20"));
+    model.awaitedReaders = 1;
+    Reconciler reconciler = reconciler(model);
+    Goal goal = model.desire(layout("1 2 20"));
+    for (int i = 0; i < 100; i++, nanos += 1_000_000_000) {
+      reconciler.advance(goal);
+    }
+    ModelCluster.Group drained = List.copyOf(model.groups.values()).getLast();
+    assertEquals(List.of(SlotSet.NONE, true), List.of(drained.slots, drained.inCatalog));
+    model.awaitedReaders = 0;
+    assertReaches(model, "1 2 20");
+  }
+
+  @Test
   void theHomeShardStays() {
     ModelCluster model = new ModelCluster(layout("3 2 20"));
     model.home = List.copyOf(model.groups.keySet()).getLast();
