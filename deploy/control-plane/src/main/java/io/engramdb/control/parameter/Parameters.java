@@ -46,7 +46,8 @@ public final class Parameters {
   static final String SEARCH_ENABLED = "search-enabled";
 
   /** The directives that clusters of earlier releases lack. */
-  public static final List<String> NEWER_DIRECTIVES = List.of("changes-retention", "search-timeout", "iam-login-keys");
+  public static final List<String> NEWER_DIRECTIVES =
+      List.of("changes-retention", "search-timeout", "iam-login-keys");
 
   record View(
       String name,
