@@ -41,7 +41,8 @@ class LayeringTest {
           "jdk.net.",
           "org.slf4j.",
           "org.jspecify.",
-          ROOT + "node.base");
+          ROOT + "node.base",
+          ROOT + "snapshot.objects.sealed");
 
   private static final List<String> RATIS = List.of("org.apache.ratis.");
   private static final List<String> PROTOBUF = List.of("com.google.protobuf.");
@@ -59,6 +60,22 @@ class LayeringTest {
               "node.engine",
               List.of("node.engine.dict", "node.engine.records", "node.engine.value")),
           Map.entry("node.tier", List.of("node.engine")),
+          Map.entry(
+              "node.encryption",
+              List.of(
+                  "node.command",
+                  "node.config",
+                  "node.durability",
+                  "node.engine",
+                  "node.metrics",
+                  "node.peer",
+                  "node.peer.v1",
+                  "node.shard",
+                  "txlog.api",
+                  "txlog.ratis",
+                  "txlog.voter",
+                  "snapshot.objects",
+                  "snapshot.store")),
           Map.entry("node.config", List.of("snapshot.objects")),
           Map.entry("node.command", engine()),
           Map.entry("node.bloom", with(engine(), "node.command", "node.feature")),
@@ -204,6 +221,7 @@ class LayeringTest {
               "node.restore",
               with(
                   engine(),
+                  "node.encryption",
                   "node.feature",
                   "node.checkpoint",
                   "node.cluster",
@@ -323,7 +341,6 @@ class LayeringTest {
           Map.entry(
               "node.search.live",
               List.of(
-                  "snapshot.objects.sealed",
                   "node.checkpoint",
                   "node.command",
                   "node.engine",
@@ -410,6 +427,7 @@ class LayeringTest {
           Map.entry(
               "node.admin",
               List.of(
+                  "node.encryption",
                   "snapshot.objects",
                   "node.checkpoint",
                   "node.admin.v1",
@@ -429,16 +447,11 @@ class LayeringTest {
                   "txlog.voter")),
           Map.entry(
               "node.orchestration.setup",
-              List.of(
-                  "node.admin",
-                  "node.admin.v1",
-                  "node.config",
-                  "snapshot.objects",
-                  "snapshot.objects.sealed")),
+              List.of("node.admin", "node.admin.v1", "node.config", "snapshot.objects")),
           Map.entry(
               "node.orchestration.hosts",
               List.of(
-                  "snapshot.objects.sealed",
+                  "node.encryption",
                   "node.admin",
                   "node.admin.v1",
                   "node.config",
@@ -449,7 +462,7 @@ class LayeringTest {
           Map.entry(
               "node.orchestration.local",
               List.of(
-                  "snapshot.objects.sealed",
+                  "node.encryption",
                   "node.admin",
                   "node.admin.v1",
                   "node.restore",
@@ -539,12 +552,7 @@ class LayeringTest {
           Map.entry("snapshot.objects.s3", List.of("snapshot", "snapshot.objects")),
           Map.entry(
               "snapshot.store",
-              List.of(
-                  "snapshot",
-                  "snapshot.archive",
-                  "snapshot.rdb",
-                  "snapshot.objects",
-                  "snapshot.objects.sealed")),
+              List.of("snapshot", "snapshot.archive", "snapshot.rdb", "snapshot.objects")),
           Map.entry("snapshot.archive", List.of("snapshot", "snapshot.objects")),
           Map.entry(
               "snapshot.restore",
@@ -552,7 +560,7 @@ class LayeringTest {
           Map.entry(
               "snapshot.retention",
               List.of("snapshot", "snapshot.archive", "snapshot.objects", "snapshot.store")),
-          Map.entry("snapshot.tool", List.of("snapshot", "snapshot.rdb")));
+          Map.entry("snapshot.tool", List.of("snapshot.objects", "snapshot", "snapshot.rdb")));
 
   /** Libraries that a package may import. */
   private static final Map<String, List<String>> THIRD_PARTY =
@@ -576,6 +584,7 @@ class LayeringTest {
           Map.entry("node.search.vector", with(BITMAPS, "jdk.incubator.vector.")),
           Map.entry("node.changes", PROTOBUF),
           Map.entry("node.changes.v1", PROTOBUF),
+          Map.entry("node.encryption", PROTOBUF),
           Map.entry("node.peer", PROTOBUF),
           Map.entry("node.peer.v1", PROTOBUF),
           Map.entry("node.checkpoint", PROTOBUF),
@@ -626,6 +635,7 @@ class LayeringTest {
         "node.spreading",
         "node.tier",
         "node.durability",
+        "node.encryption",
         "node.replication",
         "node.resharding",
         "node.resp",
@@ -678,6 +688,7 @@ class LayeringTest {
             "AccessAssembly",
             "ClientAssembly",
             "BackupAssembly",
+            "EncryptionAssembly",
             "ReplicationAssembly",
             "SlotAssembly",
             "CatalogAssembly",
