@@ -6,6 +6,8 @@ from dataclasses import dataclass
 from ..context import Context
 from ..lines import Line
 from . import absence, complexity, growth, latency, lifecycle, memory, replicated, single, snapshot
+from .changes import one_node as followed_node
+from .changes import three_zones as followed_zones
 from .documents import documents
 from .encryption import one_node as encrypted_node
 from .encryption import three_zones as encrypted_zones
@@ -36,6 +38,8 @@ ROWS = [
     Row("distance", "the same with a round trip of 1 ms between zones", distant_zones, VALKEY),
     Row("encryption", "one node with a data key vs without", encrypted_node),
     Row("encrypted", "three zones with a data key vs without", encrypted_zones),
+    Row("changes", "one node with a reader of all changes vs without", followed_node),
+    Row("followed", "three zones with a reader of all changes vs without", followed_zones),
     Row("single", "one data node, log on tmpfs, vs Redis without persistence", single.volatile),
     Row("types", "the same, other commands at pipeline 16", single.types),
     Row("json", "JSON commands vs our own GET and SET: CPU time; memory", documents),
