@@ -41,6 +41,8 @@ final class Load {
     APPEND(Route.DIRECT),
     /** Large values that cause new segments, snapshots and compaction. Digests check them. */
     BALLAST(Route.DIRECT),
+    /** Writes of every type, which the {@link ChangeReader} copies. */
+    MIXED(Route.DIRECT),
     REPLICA_READ(Route.REPLICA),
     ENDPOINT_MIX(Route.ENDPOINT);
 
@@ -164,6 +166,7 @@ final class Load {
       }
       case APPEND -> append(client);
       case BALLAST -> writeBallast(client);
+      case MIXED -> client.connection().call(ChangeReader.WRITES.next(client.random()));
     }
     Await.pause((client.job() == Job.BALLAST && !isBursting() ? BALLAST_PACE : PACE).toNanos());
   }

@@ -1,5 +1,6 @@
 package io.engramdb.it.soak;
 
+import io.engramdb.it.harness.Worker;
 import io.engramdb.it.history.AddChecks;
 import io.engramdb.it.history.HistoryMetrics;
 import io.engramdb.it.history.LinearizabilityChecker;
@@ -24,12 +25,14 @@ final class Soak {
 
   private final Testbed testbed;
   private final Report report;
+  private final ChangeReader changes;
   private final @Nullable KeyRotation rotation;
   private final TreeMap<Integer, List<Operation>> appendsByRound = new TreeMap<>();
 
-  Soak(Testbed testbed, Report report, @Nullable KeyRotation rotation) {
+  Soak(Testbed testbed, Report report, ChangeReader changes, @Nullable KeyRotation rotation) {
     this.testbed = testbed;
     this.report = report;
+    this.changes = changes;
     this.rotation = rotation;
   }
 
@@ -50,6 +53,7 @@ final class Soak {
       }
     }
     appendsByRound.keySet().forEach(this::checkList);
+    changes.print();
     if (options.flash()) {
       requireAllOnFlash();
     }
@@ -77,6 +81,7 @@ final class Soak {
     System.out.printf(
         "%s %4d %-26s",
         Instant.now().truncatedTo(ChronoUnit.SECONDS), round, SoakOptions.label(fault));
+    Worker reader = changes.follow();
     Load load = new Load(testbed, round, random);
     if (rotation != null) {
       rotation.advance(testbed);
@@ -92,6 +97,8 @@ final class Soak {
     checkList(round);
     new LinearizabilityChecker()
         .check(history.stream().filter(op -> op.kind() != Kind.ADD).toList());
+    reader.stop();
+    changes.check();
     testbed.awaitEqualDigests();
   }
 

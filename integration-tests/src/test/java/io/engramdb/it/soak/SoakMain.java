@@ -51,7 +51,7 @@ public final class SoakMain {
         new Testbed(directory, mutation == null ? "" : mutation.install(directory), directives);
     Report report = new Report();
     try {
-      new Soak(testbed, report, rotation).run(options);
+      new Soak(testbed, report, new ChangeReader(testbed, directory), rotation).run(options);
     } catch (AssertionError | IOException failure) {
       report.print();
       System.out.println("FAILED: " + failure.getMessage());
