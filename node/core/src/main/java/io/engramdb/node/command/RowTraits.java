@@ -89,8 +89,8 @@ record RowTraits(
         "a command is routed by its keys if, and only if, it has keys");
     require(
         spec,
-        policy.isDirect() || !spec.has(CommandFlag.BLOCKING),
-        "a blocking command is routed BY_KEY or to the ANCHOR");
+        policy.isDirect() || policy == Policy.ANYWHERE || !spec.has(CommandFlag.BLOCKING),
+        "a blocking command is routed BY_KEY, to the ANCHOR or to ANY_NODE");
     require(
         spec,
         policy == Policy.MULTI_KEY || routing.merge() != ReplyMerge.KEY_ORDER,

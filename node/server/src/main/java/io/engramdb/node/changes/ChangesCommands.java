@@ -47,7 +47,7 @@ record ChangesCommands(ChangesNode node) implements CommandFamily {
         .add(Traits.KEYLESS, anyNode);
     table
         .read("read", "1.0.0", -3, List.of(), this::read)
-        .flags(CommandFlag.NOSCRIPT, CommandFlag.NO_MULTI)
+        .flags(CommandFlag.BLOCKING, CommandFlag.NOSCRIPT, CommandFlag.NO_MULTI)
         .add(Traits.KEYLESS, anyNode);
     table
         .other("help", "1.0.0", 2, ChangesCommands::help)

@@ -78,7 +78,11 @@ final class Planner {
       case UNWATCH -> end(operation, join(operation));
       case MULTI_KEY -> planMultiKey(operation, spec);
       case SCAN, ALL_SLOTS, ALL_SHARDS, WAIT, INFO, REPLICATE -> planClusterWide(operation, spec);
-      default -> operation.sendTo(Request.NEAREST);
+      default -> {
+        operation.sendTo(Request.NEAREST);
+        operation.blocking = spec.has(CommandFlag.BLOCKING);
+        operation.barrier |= operation.blocking;
+      }
     }
   }
 

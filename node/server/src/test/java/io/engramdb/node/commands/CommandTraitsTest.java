@@ -84,7 +84,11 @@ class CommandTraitsTest {
     assertRejected(
         "KEY_ORDER", () -> keyless().add(KEYLESS, Routing.allShards(ReplyMerge.KEY_ORDER)));
     assertRejected(
-        "blocking", () -> keyless().flags(CommandFlag.BLOCKING).add(KEYLESS, Routing.ANY_NODE));
+        "blocking",
+        () ->
+            keyless()
+                .flags(CommandFlag.BLOCKING)
+                .add(KEYLESS, Routing.allShards(ReplyMerge.FIRST)));
   }
 
   @Test

@@ -6,6 +6,7 @@ import static io.engramdb.node.server.ChangeReader.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.server.ChangeReader.Event;
@@ -158,9 +159,10 @@ class ChangesTest {
       assertTrue(socket.reply().endsWith("|wanted|$1|1|"));
       assertEquals(List.of("set wanted 1"), reader.lines());
       socket.send("CHANGES READ " + reader.cursor + " BLOCK 0\r\n");
-      cluster.await(0, "INFO changes", "changes_blocked_readers:1");
+      cluster.await(0, "CLIENT LIST", "flags=b");
       socket.close();
-      cluster.await(0, "INFO changes", "changes_blocked_readers:0");
+      RespSocket observer = cluster.direct(0);
+      Eventually.holds("the wait ends", () -> !observer.ask("CLIENT LIST").contains("flags=b"));
     }
   }
 
