@@ -83,6 +83,7 @@ class LayeringTest {
           Map.entry(
               "node.extension",
               List.of(
+                  "node.backup",
                   "node.checkpoint",
                   "node.cluster",
                   "node.command",
@@ -404,6 +405,7 @@ class LayeringTest {
               "node.changes",
               with(
                   engine(),
+                  "node.backup",
                   "node.changes.v1",
                   "node.checkpoint",
                   "node.cluster",
