@@ -176,7 +176,7 @@ class ChangesRetentionTest {
       cluster.move("k", 0);
       run(reader.client(), "SET k moved");
       cluster.await(1, "ENGRAM ARCHIVE", "+OK");
-      cluster.await(0, "CLUSTER FORGET " + "2".repeat(40), "+OK");
+      cluster.await(0, "ENGRAM FORGET " + "2".repeat(40), "+OK");
       cluster.stop(1);
       List<Event> events = reader.drain("");
       assertEquals(WRITES, big(events).size());
