@@ -44,7 +44,7 @@ class RestoreConnectionTest {
 
   private static RestoreConnection connected(ServerSocket server) throws IOException {
     RestoreConnection connection = new RestoreConnection();
-    connection.connect("127.0.0.1", server.getLocalPort(), TIMEOUT_MS);
+    connection.connect(InetAddress.getLoopbackAddress(), server.getLocalPort(), TIMEOUT_MS);
     return connection;
   }
 

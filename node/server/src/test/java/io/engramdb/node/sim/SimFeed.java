@@ -11,7 +11,7 @@ import io.engramdb.node.feed.ReplicaFeed;
 import io.engramdb.node.feed.SlotFilter;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.nio.channels.SeekableByteChannel;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -103,7 +103,7 @@ record SimFeed(SimNode node, ClientState client) implements ReplicaFeed.Member, 
   }
 
   @Override
-  public Path file(SnapshotManifest snapshot) {
+  public SeekableByteChannel open(SnapshotManifest snapshot) {
     throw fullSnapshot();
   }
 

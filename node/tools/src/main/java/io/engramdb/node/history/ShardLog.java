@@ -1,6 +1,5 @@
 package io.engramdb.node.history;
 
-import java.io.File;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.checkpoint.Genesis;
 import io.engramdb.node.checkpoint.LoadedSnapshot;

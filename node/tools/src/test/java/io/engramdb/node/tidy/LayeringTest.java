@@ -699,7 +699,6 @@ class LayeringTest {
             "AdminAssembly",
             "EndpointAssembly",
             "SpreadingAssembly",
-            "SharedPortService",
             "MonitoringAssembly",
             "ConfigBindings",
             "ShardRuntime",
