@@ -99,6 +99,8 @@ class ChangeCaptureScenario {
       for (Mirror mirror : List.of(live, late, copied, rewound)) {
         mirror.awaitEqual(owner);
       }
+      // The first comparison's PFCOUNTs have written their cached results.
+      live.awaitEqual(owner);
       assertEquals(Set.of("client", "expiry"), live.causes().keySet());
       assertTrue(copied.causes().containsKey("snapshot"));
       assertEquals(late.causes().get("client"), rewound.causes().get("client"));
