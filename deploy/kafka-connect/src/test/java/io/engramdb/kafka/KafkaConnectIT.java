@@ -121,7 +121,9 @@ class KafkaConnectIT {
       assertEquals(List.of(BINARY), texts(newest.get(BINARY).at("/value/data")));
 
       AtomicBoolean writing = new AtomicBoolean(true);
-      CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> write(writing));
+      // Process.onExit needs the common pool, which has one thread on two cores.
+      CompletableFuture<Void> writer =
+          CompletableFuture.runAsync(() -> write(writing), task -> new Thread(task).start());
       try {
         injectFaults(consumer);
       } finally {
