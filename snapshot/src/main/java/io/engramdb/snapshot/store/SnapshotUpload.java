@@ -46,7 +46,17 @@ public final class SnapshotUpload {
   }
 
   /** Returns the file for reading, unlinked and not forced: it lasts until the channel closes. */
-  public SeekableByteChannel detach() throws IOException {
+  public FileChannel detach() throws IOException {
+    try {
+      out.close();
+      return FileChannel.open(file, StandardOpenOption.READ);
+    } finally {
+      abort();
+    }
+  }
+
+  /** As {@link #detach}, but reads the plaintext if the file is encrypted. */
+  public SeekableByteChannel detachDecrypted() throws IOException {
     try {
       out.close();
       return FileCipher.open(file, key == null ? KeyRing.EMPTY : KeyRing.of(key));

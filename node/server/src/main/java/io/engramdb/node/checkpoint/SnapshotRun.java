@@ -443,7 +443,7 @@ final class SnapshotRun {
   /** Writes what is left of an export. The importer verifies its checksum. */
   SeekableByteChannel export() throws IOException {
     try {
-      return writeRest().detach();
+      return writeRest().detachDecrypted();
     } finally {
       releaseImages();
       published.countDown();
