@@ -69,7 +69,7 @@ final class AccessPolicy {
           connections.onClientPort(
               member,
               client ->
-                  NodeParameters.restore(client, wanted)
+                  NodeParameters.restore(client, Precedence.of(client).parameters(wanted))
                       .forEach(
                           name ->
                               publisher.driftRepaired(
@@ -93,7 +93,10 @@ final class AccessPolicy {
           List<MemberSettings> reading = new ArrayList<>();
           connections.onClientPort(
               primary,
-              client -> reading.add(MemberSettings.read(client, users::contains, directives)));
+              client ->
+                  reading.add(
+                      Precedence.of(client)
+                          .settings(MemberSettings.read(client, users::contains, directives))));
           return reading.getFirst();
         };
     for (String subject : drift.repair(read, confirmed, known, () -> apply(primary, problems))) {
