@@ -52,7 +52,7 @@ public final class DataKeys {
 
   /** Refuses a start for which a key is missing. Call it before anything touches the directory. */
   public synchronized void check() throws IOException {
-    KeyCheck found = new KeyCheck(logDirectory, ring());
+    KeyCheck found = new KeyCheck(logDirectory, ring(), false);
     log = found.log;
     Map<Long, Long> records = log.noted();
     if (active() == PLAINTEXT) {

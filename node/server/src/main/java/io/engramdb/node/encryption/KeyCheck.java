@@ -25,11 +25,16 @@ public final class KeyCheck {
 
   /** The same for the member that has this log directory. */
   public static void requireForLog(Path logDirectory, KeyRing keys) throws IOException {
-    var _ = new KeyCheck(logDirectory, keys);
+    var _ = new KeyCheck(logDirectory, keys, true);
   }
 
-  /** Throws a {@link MissingKeyException} that names the first file without its key. */
-  KeyCheck(Path logDirectory, KeyRing keys) throws IOException {
+  /**
+   * Throws a {@link MissingKeyException} that names the first file without its key.
+   *
+   * @param trustsMarker whether to skip a log that has only the marker's key. Tools check all
+   *     members before each command, and a log may have many gigabytes
+   */
+  KeyCheck(Path logDirectory, KeyRing keys, boolean trustsMarker) throws IOException {
     marker = KeyMarker.read(logDirectory);
     require(keys, marker.keyId(), "the log in " + logDirectory);
     snapshots = snapshotKeys(logDirectory, "*.rdb");
@@ -40,7 +45,7 @@ public final class KeyCheck {
       }
     }
     log = new LogKeys(logDirectory);
-    if (keys.first() != null) {
+    if (keys.first() != null && !(trustsMarker && marker.complete())) {
       try {
         log.scan();
       } catch (NoSuchFileException _) {
