@@ -77,14 +77,17 @@ public final class StoreRotation {
     long startNs = System.nanoTime();
     boolean same = last != null && last.active() == state.keyId();
     boolean idle = state.complete() && staleObjects == 0;
-    if (state.keyId() == DataKeys.PLAINTEXT
-        || (same && startNs - passNs < (idle ? RECHECK_NS : pauseNs))) {
+    if (same && startNs - passNs < (idle ? RECHECK_NS : pauseNs)) {
       return;
     }
     if (!same) {
       progressNs = startNs;
     }
-    boolean writes = leads.getAsBoolean() || startNs - progressNs > PATIENCE_NS;
+    // This member's uploads are encrypted before the shard has agreed on a key. Until then a pass
+    // only marks the store as partly encrypted, without which no tool could read all of it.
+    boolean writes =
+        state.keyId() != DataKeys.PLAINTEXT
+            && (leads.getAsBoolean() || startNs - progressNs > PATIENCE_NS);
     long before = staleObjects;
     try {
       pass(state.keyId(), writes ? reserveBytes.getAsLong() : Long.MAX_VALUE);
@@ -99,7 +102,10 @@ public final class StoreRotation {
   }
 
   private void pass(long active, long reserve) throws IOException {
-    KeyRing ring = KeyRing.of(keys.ring().require(active, "the log")).and(keys.ring());
+    KeyRing ring =
+        active == DataKeys.PLAINTEXT
+            ? keys.ring()
+            : KeyRing.of(keys.ring().require(active, "the log")).and(keys.ring());
     Predicate<String> known = OBJECT.asMatchPredicate();
     List<StoreEncryption.Result> results = new ArrayList<>();
     results.add(new StoreEncryption(root, ring).run(known, name -> name.contains(shard), reserve));

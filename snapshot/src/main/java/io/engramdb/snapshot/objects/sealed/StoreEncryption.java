@@ -105,11 +105,15 @@ public final class StoreEncryption {
       return;
     }
     if (id == PLAINTEXT && objects.find(MARKER) == null) {
-      objects.put(MARKER, new SealedContent(MARKER, Content.of(NOTE), key), false);
+      mark();
     }
     if (owned && writes && id != key.id()) {
       try {
-        rewrite(object, reserveBytes);
+        if (object.name().equals(MARKER)) {
+          mark(); // A member may have written it with a key that the shard never agreed on.
+        } else {
+          rewrite(object, reserveBytes);
+        }
         id = key.id();
       } catch (NoSuchFileException deleted) {
         return;
@@ -136,6 +140,10 @@ public final class StoreEncryption {
       // It has just got its name, which this pass may have missed.
       note(FileCipher.keyId(root.resolve(upload.name())).orElse(PLAINTEXT));
     }
+  }
+
+  private void mark() throws IOException {
+    objects.put(MARKER, new SealedContent(MARKER, Content.of(NOTE), key), false);
   }
 
   private void note(long id) {

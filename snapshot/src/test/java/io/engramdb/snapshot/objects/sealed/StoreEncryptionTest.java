@@ -83,6 +83,14 @@ class StoreEncryptionTest {
   }
 
   @Test
+  void replacesTheMarkerOfAnUnknownKey() throws IOException {
+    new DirectoryObjects(root).put("other/plain", Content.of(content), true);
+    store(SealKey.random()).put(StoreEncryption.MARKER, Content.of(StoreEncryption.NOTE), true);
+    assertEquals(Set.of(NEW.id()), pass(0).keyIds());
+    assertReadable("other/plain", NEW);
+  }
+
+  @Test
   void keepsDamagedObjectsAndReportsTheirKey() throws IOException {
     byte[] damaged = Files.readAllBytes(root.resolve("own/old"));
     damaged[100_000] ^= 1;
