@@ -12,6 +12,7 @@ import io.engramdb.node.shard.EffectCodec;
 import io.engramdb.node.shard.RecordBatches;
 import io.engramdb.snapshot.archive.ArchivedRecord;
 import io.engramdb.txlog.api.RecordKind;
+import io.engramdb.txlog.api.TxLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,22 +38,28 @@ final class History {
             ? archive.indexBefore(timeMs)
             : indexBefore(view, timeMs);
     Search search = new Search();
+    TxLog.ReplayConsumer consumer =
+        (_, index, kind, payload) -> {
+          if (kind == RecordKind.GENESIS) {
+            search.reachesBack = !Genesis.decode(payload).seeded();
+          } else if (kind == RecordKind.DATA && search.found == null) {
+            if (EffectCodec.timeMs(payload) < timeMs) {
+              search.reachesBack = true;
+            } else if (RecordBatches.beginsBatch(payload)) {
+              search.found = Position.before(index);
+            }
+          }
+        };
     LogCursor cursor = new LogCursor(view.log(), from);
     while (search.found == null && cursor.nextIndex() <= view.endIndex()) {
-      cursor.read(
-          view.endIndex(),
-          STEP,
-          (_, index, kind, payload) -> {
-            if (kind == RecordKind.GENESIS) {
-              search.reachesBack = !Genesis.decode(payload).seeded();
-            } else if (kind == RecordKind.DATA && search.found == null) {
-              if (EffectCodec.timeMs(payload) < timeMs) {
-                search.reachesBack = true;
-              } else if (RecordBatches.beginsBatch(payload)) {
-                search.found = Position.before(index);
-              }
-            }
-          });
+      try {
+        cursor.read(view.endIndex(), STEP, consumer);
+      } catch (Refusal missing) {
+        // The end of a removed shard's archive is not known, so a step may run past it.
+        if (search.found == null) {
+          throw missing;
+        }
+      }
     }
     if (!search.reachesBack) {
       throw new Refusal(Status.MISSING, "no log or archive reaches back to that time");

@@ -173,6 +173,7 @@ class ChangesRetentionTest {
       assertEquals(1, reader.peek("COUNT 1").size());
       assertNotEquals(0, info(1, "changes", "changes_archive_reads"));
 
+      long beforeMoveMs = System.currentTimeMillis();
       cluster.move("k", 0);
       run(reader.client(), "SET k moved");
       cluster.await(1, "ENGRAM ARCHIVE", "+OK");
@@ -182,6 +183,9 @@ class ChangesRetentionTest {
       assertEquals(WRITES, big(events).size());
       assertEquals("set k moved", events.getLast().toString());
       assertEquals(events, past.start("AT " + beforeMs).drain(""));
+      try (ChangeReader recent = reader(0).start("AT " + beforeMoveMs)) {
+        assertEquals(List.of(events.getLast()), recent.drain(""));
+      }
     }
   }
 
