@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,9 +107,15 @@ final class ChangeRead extends ChangeCommand {
     }
     List<Part> due = due();
     ShardRequest shared = sharedRequest(Math.max(1, due.size()));
-    thenAll(
-        due.stream().map(part -> node.calls().call(part, requestFor(part, shared))).toList(),
-        replies -> answered(due, replies));
+    List<CompletableFuture<ShardReply>> calls = new ArrayList<>();
+    int unshared = maxEvents - eventCount;
+    for (Part part : due) {
+      // Rounding every share up would exceed COUNT.
+      int share = Math.max(1, Math.ceilDiv(unshared, due.size() - calls.size()));
+      unshared -= share;
+      calls.add(node.calls().call(part, requestFor(part, shared).setMaxEvents(share)));
+    }
+    thenAll(calls, replies -> answered(due, replies));
   }
 
   private List<Part> due() {
@@ -123,7 +130,6 @@ final class ChangeRead extends ChangeCommand {
         ShardRequest.newBuilder()
             .setReader(identity.getReader())
             .setResp3(client.protocol == 3)
-            .setMaxEvents(Math.ceilDiv(maxEvents - eventCount, shares))
             .setMaxBytes((int) Math.ceilDiv(maxBytes - eventBytes, shares));
     if (identity.hasPattern()) {
       request.setPattern(identity.getPattern());

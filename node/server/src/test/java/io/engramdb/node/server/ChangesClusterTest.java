@@ -78,6 +78,16 @@ class ChangesClusterTest {
   }
 
   @Test
+  void theShardsTogetherKeepToCount() throws Exception {
+    run(client, "INCR a; INCR b; INCR c; ".repeat(4) + "PING");
+    assertEquals(List.of(1, 2, 4, 5, 7), List.of(count(1), count(2), count(4), count(5), count(7)));
+  }
+
+  private int count(int wanted) throws IOException {
+    return reader.peek("COUNT " + wanted).size();
+  }
+
+  @Test
   void blockWakesForAnotherShard() throws Exception {
     RespSocket socket = cluster.direct(1);
     socket.send("CHANGES READ " + reader.cursor + " BLOCK 0\r\n");
