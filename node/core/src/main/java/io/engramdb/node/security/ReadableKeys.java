@@ -2,6 +2,7 @@ package io.engramdb.node.security;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -13,7 +14,11 @@ import org.jspecify.annotations.NullMarked;
 public final class ReadableKeys {
   private ReadableKeys() {}
 
-  /** Returns the read patterns of those selectors of the client's user that allow the request. */
+  /**
+   * Returns the read patterns of those selectors of the client's user that allow the request.
+   *
+   * @throws CommandError NOPERM if none allows it any more
+   */
   public static List<byte[]> patterns(ClientState client, Args request) {
     List<byte[]> everyKey = List.of(new byte[] {'*'});
     if (!(client.account instanceof UserAccount account) || account.unlimited()) {
@@ -22,10 +27,12 @@ public final class ReadableKeys {
     CommandSpec spec = account.registry().rules().table().resolve(request);
     RightsJudge judge = new RightsJudge();
     List<byte[]> patterns = new ArrayList<>();
+    boolean allowed = false;
     for (Selector selector : account.user().selectors()) {
       if (spec == null || judge.judge(selector, spec, request) != Verdict.ALLOWED) {
         continue;
       }
+      allowed = true;
       if (selector.readsEveryKey()) {
         return everyKey;
       }
@@ -34,6 +41,10 @@ public final class ReadableKeys {
           patterns.add(rule.pattern().getBytes(StandardCharsets.ISO_8859_1));
         }
       }
+    }
+    if (!allowed) {
+      throw new CommandError(
+          "NOPERM", "User " + account.name() + " has lost the permission to run this command");
     }
     return patterns;
   }

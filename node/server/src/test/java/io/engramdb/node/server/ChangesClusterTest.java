@@ -97,6 +97,20 @@ class ChangesClusterTest {
   }
 
   @Test
+  void aBlockedReaderThatLosesTheCommandGetsNoCursorPastTheWrites() throws Exception {
+    RespSocket admin = cluster.direct(1);
+    Eventually.holds(
+        "the user exists", () -> admin.ask("ACL SETUSER u on nopass +changes ~*").equals("+OK|"));
+    RespSocket socket = cluster.direct(1);
+    assertEquals("+OK|", socket.ask("AUTH u x"));
+    socket.send("CHANGES READ " + reader.cursor + " BLOCK 10000\r\n");
+    cluster.await(1, "INFO changes", "changes_blocked_readers:1");
+    assertEquals("+OK|", admin.ask("ACL SETUSER u -changes"));
+    run(client, "SET a 1");
+    assertTrue(socket.reply().startsWith("-NOPERM"));
+  }
+
+  @Test
   void aFlushNamesTheSlotsOfItsShardThatTheCursorCovers() throws Exception {
     reader.start("NOW SLOTS 4000-5500");
     cluster.direct(0).ask("FLUSHALL");
