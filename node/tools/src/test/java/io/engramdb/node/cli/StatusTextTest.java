@@ -70,6 +70,7 @@ class StatusTextTest {
             "Last verified backup: 2 h 5 min ago",
             "Feature version: 1",
             "Feature version held back by: b, b",
+            "Encryption at rest: off",
             "Endpoints: h:1",
             "Catalog conflicts: shard s, user app",
             "Unfinished operation: upgrade",
