@@ -69,7 +69,8 @@ public final class EphemeralCipher {
     return cipher;
   }
 
-  private static Cipher newCipher() {
+  /** Returns an AES-GCM cipher without a key. */
+  public static Cipher newCipher() {
     try {
       return Cipher.getInstance("AES/GCM/NoPadding");
     } catch (GeneralSecurityException e) {

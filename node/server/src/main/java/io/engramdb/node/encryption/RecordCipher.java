@@ -1,5 +1,6 @@
 package io.engramdb.node.encryption;
 
+import io.engramdb.node.base.EphemeralCipher;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.objects.sealed.SealKey;
 import java.io.IOException;
@@ -51,18 +52,10 @@ public final class RecordCipher {
   }
 
   private static final ThreadLocal<Cipher> CIPHERS =
-      ThreadLocal.withInitial(RecordCipher::newCipher);
+      ThreadLocal.withInitial(EphemeralCipher::newCipher);
   private static final ThreadLocal<@Nullable Derived> LAST_READ = new ThreadLocal<>();
   private @Nullable Derived writing;
   private int counter;
-
-  private static Cipher newCipher() {
-    try {
-      return Cipher.getInstance("AES/GCM/NoPadding");
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(e);
-    }
-  }
 
   /** The key of a DATA record, or {@link DataKeys#PLAINTEXT}. */
   public static long keyId(byte[] record) {
