@@ -1,4 +1,4 @@
-# Three zones and the sample service on one machine; see docs/deployment.md.
+# Three zones and the sample service on one machine; see docs/install.md.
 name: engram
 
 x-container: &container

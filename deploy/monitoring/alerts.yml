@@ -15,7 +15,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No member of {{ $labels.engram_cluster }} answers Prometheus."
-          runbook: docs/runbook.md#engramclusterdown
+          runbook: docs/monitoring.md#engramclusterdown
 
       - alert: EngramClusterVanished
         expr: |
@@ -25,7 +25,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "All targets of {{ $labels.engram_cluster }} have left service discovery."
-          runbook: docs/runbook.md#engramclustervanished
+          runbook: docs/monitoring.md#engramclustervanished
 
       # Counts slots, because a shard that was scaled in has given its slots away and a lost one has not.
       - alert: EngramShardMissing
@@ -39,7 +39,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A whole shard of {{ $labels.engram_cluster }} is down or not scraped."
-          runbook: docs/runbook.md#engramshardmissing
+          runbook: docs/monitoring.md#engramshardmissing
 
       - alert: EngramShardNoPrimary
         expr: |
@@ -50,7 +50,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Shard {{ $labels.shard_id }} of {{ $labels.engram_cluster }} has no primary."
-          runbook: docs/runbook.md#engramshardnoprimary
+          runbook: docs/monitoring.md#engramshardnoprimary
 
       # The primary's view includes log voters, and excludes removed members whose targets remain.
       - alert: EngramMemberDown
@@ -62,7 +62,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Member {{ $labels.peer }} of {{ $labels.engram_cluster }} does not answer its primary."
-          runbook: docs/runbook.md#engrammemberdown
+          runbook: docs/monitoring.md#engrammemberdown
 
       - alert: EngramQuorumAtRisk
         expr: |
@@ -73,7 +73,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "One more failure stops shard {{ $labels.shard_id }} of {{ $labels.engram_cluster }}."
-          runbook: docs/runbook.md#engramquorumatrisk
+          runbook: docs/monitoring.md#engramquorumatrisk
 
       - alert: EngramFrequentFailovers
         expr: |
@@ -83,7 +83,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The primary of shard {{ $labels.shard_id }} of {{ $labels.engram_cluster }} keeps changing."
-          runbook: docs/runbook.md#engramfrequentfailovers
+          runbook: docs/monitoring.md#engramfrequentfailovers
 
       - alert: EngramMemberStalled
         expr: |
@@ -91,7 +91,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The shard thread of {{ $labels.instance }} of {{ $labels.engram_cluster }} was stuck."
-          runbook: docs/runbook.md#engrammemberstalled
+          runbook: docs/monitoring.md#engrammemberstalled
 
       - alert: EngramCertificateExpiring
         expr: |
@@ -100,7 +100,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A certificate of {{ $labels.instance }} of {{ $labels.engram_cluster }} expires within 14 days, or has expired."
-          runbook: docs/runbook.md#engramcertificateexpiring
+          runbook: docs/monitoring.md#engramcertificateexpiring
 
   - name: engram-durability
     rules:
@@ -117,7 +117,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} of {{ $labels.engram_cluster }} is more than a minute behind its shard."
-          runbook: docs/runbook.md#engramreplicalagging
+          runbook: docs/monitoring.md#engramreplicalagging
 
       - alert: EngramLogDamaged
         expr: |
@@ -126,7 +126,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} of {{ $labels.engram_cluster }} found its log damaged and does not vote."
-          runbook: docs/runbook.md#engramlogdamaged
+          runbook: docs/monitoring.md#engramlogdamaged
 
       - alert: EngramLogDiskFilling
         expr: |
@@ -138,7 +138,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The log disk of {{ $labels.instance }} of {{ $labels.engram_cluster }} is approaching its reserve."
-          runbook: docs/runbook.md#engramlogdiskfilling
+          runbook: docs/monitoring.md#engramlogdiskfilling
 
       - alert: EngramLogDiskFull
         expr: |
@@ -147,7 +147,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The log disk of {{ $labels.instance }} of {{ $labels.engram_cluster }} has reached its reserve."
-          runbook: docs/runbook.md#engramlogdiskfull
+          runbook: docs/monitoring.md#engramlogdiskfull
 
       - alert: EngramSnapshotFailing
         expr: |
@@ -156,7 +156,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The last local snapshot of {{ $labels.instance }} of {{ $labels.engram_cluster }} failed."
-          runbook: docs/runbook.md#engramsnapshotfailing
+          runbook: docs/monitoring.md#engramsnapshotfailing
 
       - alert: EngramCommitsSlow
         expr: |
@@ -168,7 +168,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Over 1 % of the commits on {{ $labels.instance }} of {{ $labels.engram_cluster }} take more than 100 ms."
-          runbook: docs/runbook.md#engramcommitsslow
+          runbook: docs/monitoring.md#engramcommitsslow
 
   - name: engram-backups
     rules:
@@ -188,7 +188,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Shard {{ $labels.shard_id }} of {{ $labels.engram_cluster }} has no daily snapshot from the last 26 hours."
-          runbook: docs/runbook.md#engrambackupoverdue
+          runbook: docs/monitoring.md#engrambackupoverdue
 
       - alert: EngramArchiveLagging
         expr: |
@@ -201,7 +201,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Recent writes of shard {{ $labels.shard_id }} of {{ $labels.engram_cluster }} are not archived."
-          runbook: docs/runbook.md#engramarchivelagging
+          runbook: docs/monitoring.md#engramarchivelagging
 
       - alert: EngramArchiveGap
         expr: |
@@ -212,7 +212,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The archive of shard {{ $labels.shard_id }} of {{ $labels.engram_cluster }} has a gap."
-          runbook: docs/runbook.md#engramarchivegap
+          runbook: docs/monitoring.md#engramarchivegap
 
   - name: engram-capacity
     rules:
@@ -228,7 +228,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Shard {{ $labels.shard_id }} of {{ $labels.engram_cluster }} uses over 90 % of its memory."
-          runbook: docs/runbook.md#engrammemoryhigh
+          runbook: docs/monitoring.md#engrammemoryhigh
 
       - alert: EngramFlashDiskFull
         expr: max by (engram_cluster, instance) (engram_flash_disk_full) == 1
@@ -236,7 +236,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The flash tier of {{ $labels.instance }} of {{ $labels.engram_cluster }} has no disk space."
-          runbook: docs/runbook.md#engramflashdiskfull
+          runbook: docs/monitoring.md#engramflashdiskfull
 
       - alert: EngramSearchIndexFailed
         expr: max by (engram_cluster, instance) (max_over_time(engram_search_failed_indexes[2m])) > 0
@@ -244,7 +244,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A search index on {{ $labels.instance }} of {{ $labels.engram_cluster }} refuses queries."
-          runbook: docs/runbook.md#engramsearchindexfailed
+          runbook: docs/monitoring.md#engramsearchindexfailed
 
       - alert: EngramOutOfMemory
         expr: |
@@ -253,7 +253,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} of {{ $labels.engram_cluster }} refuses commands with -OOM."
-          runbook: docs/runbook.md#engramoutofmemory
+          runbook: docs/monitoring.md#engramoutofmemory
 
       - alert: EngramConnectionsHigh
         expr: |
@@ -262,7 +262,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} of {{ $labels.engram_cluster }} uses over 90 % of maxclients."
-          runbook: docs/runbook.md#engramconnectionshigh
+          runbook: docs/monitoring.md#engramconnectionshigh
 
   - name: engram-monitoring
     rules:
@@ -273,7 +273,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No target has the label engram_cluster."
-          runbook: docs/runbook.md#engramnotargets
+          runbook: docs/monitoring.md#engramnotargets
 
       - alert: EngramMemberNotScraped
         expr: |
@@ -286,7 +286,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A running member of shard {{ $labels.shard_id }} of {{ $labels.engram_cluster }} is not scraped."
-          runbook: docs/runbook.md#engrammembernotscraped
+          runbook: docs/monitoring.md#engrammembernotscraped
 
       - alert: EngramTargetUnidentified
         expr: |
@@ -297,4 +297,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} lacks the label engram_cluster or runs an earlier release."
-          runbook: docs/runbook.md#engramtargetunidentified
+          runbook: docs/monitoring.md#engramtargetunidentified

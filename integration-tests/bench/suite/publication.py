@@ -26,7 +26,7 @@ PROFILES = """\
 ## CPU profiles of missed targets
 
 Shares of the whole machine's CPU time during Engram's rounds, from 2 %. \
-[Performance](../../docs/performance.md#missed-targets) explains each miss.
+[Performance](../../docs/sizing.md#missed-targets) explains each miss.
 """
 MIN_SHARE = 0.02
 

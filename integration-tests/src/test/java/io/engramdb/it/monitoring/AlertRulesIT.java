@@ -23,10 +23,10 @@ class AlertRulesIT {
     Set<String> alerts = matches("(?<=- alert: )\\w+", read("alerts.yml"));
     assertFalse(alerts.isEmpty());
     assertEquals(alerts, matches("(?<=labels: '\\{alertname=\")\\w+", read("alerts.test.yml")));
-    assertEquals(alerts, matches("(?<=### )\\w+", read("../../docs/runbook.md")));
+    assertEquals(alerts, matches("(?<=### )Engram\\w+", read("../../docs/monitoring.md")));
     assertEquals(
         alerts.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toSet()),
-        matches("(?<=runbook: docs/runbook.md#)\\w+", read("alerts.yml")));
+        matches("(?<=runbook: docs/monitoring.md#)\\w+", read("alerts.yml")));
   }
 
   @Test

@@ -1,6 +1,6 @@
 /**
- * A small feature that uses every extension point; {@code docs/architecture.md} follows it. Start
- * with {@link io.engramdb.node.example.TallyFeature}.
+ * A small feature that uses every extension point; {@code docs/internals/architecture.md} follows
+ * it. Start with {@link io.engramdb.node.example.TallyFeature}.
  *
  * <p>Only tests that ask for it have it. To install it, add these classes and the contents of the
  * test resource folder {@code example} to the class path.

@@ -28,7 +28,7 @@ final class DoctorText {
       }
     }
     return lines
-        .add("Result: " + diagnosis.status() + ". The manual checks are in docs/go-live.md.")
+        .add("Result: " + diagnosis.status() + ". The manual checks are in docs/install.md.")
         .toString();
   }
 

@@ -21,7 +21,7 @@ final class BackupRules {
     if (!member.getDiagnostics().getDailyBackupEnabled()) {
       return Finding.warn(
           "takes no daily snapshots",
-          "Set snapshot-store, snapshot-window and snapshot-retention-days (docs/snapshots.md).");
+          "Set snapshot-store, snapshot-window and snapshot-retention-days (docs/backup.md).");
     }
     return member.getDiagnostics().getDailyBackupFailing()
         ? Finding.warn("reports an error for the daily snapshot", REPAIR_STORE)
@@ -52,7 +52,7 @@ final class BackupRules {
       case "off" ->
           Finding.warn(
               "does not archive the log for point-in-time restores",
-              "Set snapshot-store and archive yes (docs/restore.md).");
+              "Set snapshot-store and archive yes (docs/backup.md).");
       case "degraded" ->
           Finding.warn(
               "the archive has a gap",

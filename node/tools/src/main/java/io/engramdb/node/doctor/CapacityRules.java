@@ -34,19 +34,19 @@ final class CapacityRules {
         "memory",
         member.getUsedMemoryBytes(),
         member.getMaxMemoryBytes(),
-        "Raise the heap and maxmemory, add shards, or set a maxmemory-policy (docs/memory.md).");
+        "Raise the heap and maxmemory, add shards, or set a maxmemory-policy (docs/sizing.md).");
   }
 
   /** Full memory is normal with a flash tier. */
   private static Finding flash(FlashStatus flash) {
     if (flash.getDiskFull()) {
-      return Finding.fail("the flash tier's disk is full", "Free space there (docs/flash.md).");
+      return Finding.fail("the flash tier's disk is full", "Free space there (docs/sizing.md).");
     }
     return usage(
         "memory with flash",
         Math.round(100 * flash.getFillRatio()),
         100,
-        "Raise flash-size or the heap, add shards, or set a maxmemory-policy (docs/flash.md).");
+        "Raise flash-size or the heap, add shards, or set a maxmemory-policy (docs/sizing.md).");
   }
 
   private static Finding usage(String resource, long used, long limit, String remedy) {

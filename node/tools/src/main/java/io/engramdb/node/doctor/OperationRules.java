@@ -53,7 +53,7 @@ final class OperationRules {
     return builds.size() > 1
         ? Finding.warn(
             "members run different builds: " + String.join(", ", builds),
-            "Complete the rolling upgrade (docs/operations.md).")
+            "Complete the rolling upgrade (docs/upgrading.md).")
         : Finding.PASS;
   }
 
@@ -62,7 +62,7 @@ final class OperationRules {
     if (catalog.getConflictShardsCount() + catalog.getConflictUsersCount() > 0) {
       return Finding.warn(
           "reports users that differ between shards",
-          "Resolve the conflicts in INFO catalog (docs/catalog.md).");
+          "Resolve the conflicts in INFO catalog (docs/security.md).");
     }
     if (!catalog.getOperation().isEmpty()) {
       return Finding.warn(
@@ -72,7 +72,7 @@ final class OperationRules {
     return !catalog.getActive() && shard.primaryStatus().getOtherShardsCount() > 0
         ? Finding.warn(
             "does not share users and parameters with the other shards",
-            "See what delays the activation in INFO catalog (docs/catalog.md).")
+            "See what delays the activation in INFO catalog (docs/security.md).")
         : Finding.PASS;
   }
 

@@ -29,7 +29,7 @@ final class ResilienceRules {
           Finding.fail(
               "several shards own slots " + overlapping,
               "Stop the shard that started empty, and create it again without them"
-                  + " (docs/deployment.md)."));
+                  + " (docs/install.md)."));
     }
     for (ObservedShard shard : observation.cluster().shards()) {
       if (shard.primary().isEmpty()) {
@@ -55,7 +55,7 @@ final class ResilienceRules {
         ? Finding.PASS
         : Finding.fail(
             "would stop if one zone failed",
-            "Run voters in three zones and data nodes in at least two (docs/membership.md).");
+            "Run voters in three zones and data nodes in at least two (docs/operations.md).");
   }
 
   static Finding machines(ObservedShard shard) {
@@ -70,7 +70,7 @@ final class ResilienceRules {
         ? Finding.PASS
         : Finding.warn(
             "would stop if one machine failed",
-            "Run three voters, two or more with data, on separate machines (docs/deployment.md).");
+            "Run three voters, two or more with data, on separate machines (docs/install.md).");
   }
 
   /** Judges the placement alone: members that are down are a matter of availability. */

@@ -1,5 +1,5 @@
 /**
- * Checks a running cluster against the go-live checklist in {@code docs/go-live.md}. Every {@link
+ * Checks a running cluster against the go-live checklist in {@code docs/install.md}. Every {@link
  * io.engramdb.node.doctor.Check} is a pure function of one observation. Nothing here prints.
  */
 @NullMarked

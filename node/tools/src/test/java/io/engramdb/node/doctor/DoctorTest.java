@@ -133,7 +133,7 @@ class DoctorTest {
 
   @Test
   void theChecklistHasEveryCheck() throws IOException {
-    String page = Files.readString(Path.of("../../docs/go-live.md"));
+    String page = Files.readString(Path.of("../../docs/install.md"));
     for (Check check : Check.values()) {
       assertTrue(page.contains("| `" + check.id() + "` |"), check.id());
     }
