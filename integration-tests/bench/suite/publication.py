@@ -5,13 +5,12 @@ import textwrap
 from pathlib import Path
 from typing import Any
 
-from .lines import Target
 from .processes import BenchError
 from .rows import ROWS
 
 PAGE = Path(__file__).resolve().parents[1] / "RESULTS.md"
 WIDTH = 160
-COLUMNS = ("Work", "Engram", "Compared with", "Ratio [range]", "Target", "Met", "CPU µs/op")
+COLUMNS = ("Work", "Engram", "Compared with", "Ratio [range]", "CPU µs/op")
 INTRODUCTION = """\
 `integration-tests/bench/run {arguments}` generated this page from one run of commit {engram}.
 
@@ -22,13 +21,6 @@ Each figure is the median of up to {rounds} interleaved rounds; brackets hold th
 rounds. A throughput round lasts {seconds:g} s. Differences below 15 % are noise. `c` is the \
 number of connections and `P` the pipeline depth. CPU time is that of all of a server's \
 processes, Engram's first. See the [method](../DESIGN.md#benchmarks)."""
-PROFILES = """\
-## CPU profiles of missed targets
-
-Shares of the whole machine's CPU time during Engram's rounds, from 2 %. \
-[Performance](../../docs/sizing.md#missed-targets) explains each miss.
-"""
-MIN_SHARE = 0.02
 
 
 def publish(results: Path) -> None:
@@ -51,23 +43,7 @@ def publish(results: Path) -> None:
         if lines:
             page.append(table_row(f"**`{row.name}`: {row.title}**", *[""] * (len(COLUMNS) - 1)))
             page += [table_row(*cells(line)) for line in lines]
-    missed = [line for line in run["lines"] if line["met"] is False]
-    profiles = [
-        f"* `{line['row']}`, {line['work']}: {text}" for line in missed if (text := profile(line))
-    ]
-    if profiles:
-        page += ["", PROFILES, *profiles]
     PAGE.write_text("\n".join(page) + "\n")
-
-
-def profile(line: dict[str, Any]) -> str:
-    samples = line["rounds"].get("ours", [])
-    shares: dict[str, float] = {}
-    for sample in samples:
-        for name, share in (sample.get("profile", {}) if isinstance(sample, dict) else {}).items():
-            shares[name] = shares.get(name, 0) + share / len(samples)
-    largest = sorted(shares, key=lambda name: -shares[name])
-    return ", ".join(f"{n} {100 * shares[n]:.0f} %" for n in largest if shares[n] >= MIN_SHARE)
 
 
 def table_row(*texts: str) -> str:
@@ -90,7 +66,5 @@ def cells(line: dict[str, Any]) -> list[str]:
         own,
         f"{line['peer_name']}: {figure(peer['median'], unit)}" if peer else "",
         "{median:.2f} [{low:.2f}-{high:.2f}]".format(**ratio) if ratio else "",
-        str(Target(**line["target"])) if line["target"] else "",
-        {True: "yes", False: "**no**", None: ""}[line["met"]],
         "" if None in cpu else " / ".join(figure(each, "") for each in cpu),
     ]
