@@ -1,4 +1,4 @@
-# Three zones and the sample service on one machine; see docs/install.md.
+# Three zones and the sample service on one machine; see deploy/DESIGN.md.
 name: engram
 
 x-container: &container

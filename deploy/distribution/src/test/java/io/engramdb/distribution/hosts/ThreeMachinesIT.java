@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/install.md from the tarball, while a client writes. */
+/** Runs the manual's commands for bundles from the tarball, while a client writes. */
 @NullMarked
 @Tag("long")
 @Tag("install")
@@ -41,7 +41,9 @@ class ThreeMachinesIT {
           + " 6300 -h ";
 
   private final TestMachines machines;
-  private final String manual = Files.readString(Settings.root().resolve("docs/install.md"));
+  private final String manual =
+      Files.readString(Settings.root().resolve("docs/install.md"))
+          + Files.readString(Settings.root().resolve("docs/operations.md"));
 
   ThreeMachinesIT(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path root) throws IOException {
     machines = new TestMachines(root);

@@ -104,7 +104,7 @@ final class StatusText {
     if (overlappingSlots.isEmpty()) {
       return verdict(report);
     }
-    String overlap = "several shards own slots " + overlappingSlots + " (docs/install.md)";
+    String overlap = "several shards own slots " + overlappingSlots + " (docs/operations.md)";
     return (report.state().equals(ClusterReport.DOWN) ? verdict(report) + "; " : "DEGRADED: ")
         + overlap;
   }

@@ -29,7 +29,7 @@ final class ResilienceRules {
           Finding.fail(
               "several shards own slots " + overlapping,
               "Stop the shard that started empty, and create it again without them"
-                  + " (docs/install.md)."));
+                  + " (docs/operations.md)."));
     }
     for (ObservedShard shard : observation.cluster().shards()) {
       if (shard.primary().isEmpty()) {

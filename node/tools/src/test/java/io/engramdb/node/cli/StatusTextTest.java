@@ -88,7 +88,7 @@ class StatusTextTest {
     ClusterStatus status = status(shard(MemberRole.DATA, 0, slots, SlotSet.NONE));
     assertEquals(ExitCode.DEGRADED, ExitCode.ofState(status.state()));
     assertEquals(
-        "DEGRADED: several shards own slots 90-99 (docs/install.md)",
+        "DEGRADED: several shards own slots 90-99 (docs/operations.md)",
         StatusText.render(status).lines().toList().getLast());
     assertEquals("ok", status(shard(MemberRole.DATA, 0, slots, SlotSet.of(90, 99))).state());
   }
