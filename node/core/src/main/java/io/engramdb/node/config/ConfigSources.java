@@ -188,10 +188,13 @@ public final class ConfigSources {
         && configuration.text("unixsocket").isEmpty()) {
       errors.add(new ConfigException("port and tls-port are both 0: nobody could connect"));
     }
-    if (configuration.number("tls-port") != 0
-        && (configuration.text("tls-cert-file").isEmpty()
-            || configuration.text("tls-key-file").isEmpty())) {
-      errors.add(new ConfigException("tls-port needs tls-cert-file and tls-key-file"));
+    if (configuration.text("tls-cert-file").isEmpty()
+        || configuration.text("tls-key-file").isEmpty()) {
+      if (configuration.number("tls-port") != 0) {
+        errors.add(new ConfigException("tls-port needs tls-cert-file and tls-key-file"));
+      } else if (configuration.flag("tls-optional")) {
+        errors.add(new ConfigException("tls-optional needs tls-cert-file and tls-key-file"));
+      }
     }
   }
 }

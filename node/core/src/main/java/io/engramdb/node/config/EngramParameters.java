@@ -51,6 +51,7 @@ final class EngramParameters {
     t.bool("log-bootstrap", false).atStart();
     t.integer("host-name-wait-ms", 60_000, 0, 3_600_000).atStart();
     t.text("tls-cluster-ca-cert-file", "");
+    t.bool("tls-optional", false).atStart();
     t.text("cluster-secret-file", "").atStart();
     t.text("data-key-file", "").atStart();
   }

@@ -226,6 +226,7 @@ class ConfigurationTest {
         () -> load("election-timeout-min-ms 600\nelection-timeout-max-ms 600\n", Map.of()));
     assertThrows(ConfigException.class, () -> load("port 0\n", Map.of()));
     assertThrows(ConfigException.class, () -> load("tls-port 1\n", Map.of()));
+    assertThrows(ConfigException.class, () -> load("tls-optional yes\n", Map.of()));
   }
 
   @Test

@@ -256,14 +256,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   @Override
   public void userEventTriggered(ChannelHandlerContext triggered, Object event) {
     if (event instanceof SslHandshakeCompletionEvent handshake) {
-      if (handshake.isSuccess()) {
-        open(triggered.channel());
-      } else {
+      if (!handshake.isSuccess()) {
         LOG.info(
             "TLS handshake with {} failed: {}",
             SocketAddresses.remote(triggered.channel()),
             String.valueOf(handshake.cause().getMessage()));
         close();
+      } else if (stage == Stage.OPENING) {
+        // With optional TLS, the session was opened before the handshake.
+        open(triggered.channel());
       }
     } else if (event == ChannelInputShutdownEvent.INSTANCE
         || event instanceof SslCloseCompletionEvent) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.net;
 
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.ssl.SslHandler;
@@ -16,8 +17,11 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
   private final RespServer server;
   private final SessionFactory sessions;
   private final @Nullable TlsContexts tls;
+  private final boolean optional;
 
-  ConnectionInitializer(RespServer server, @Nullable TlsContexts tls, SessionFactory sessions) {
+  ConnectionInitializer(
+      RespServer server, @Nullable TlsContexts tls, boolean optional, SessionFactory sessions) {
+    this.optional = optional;
     this.sessions = sessions;
     this.server = server;
     this.tls = tls;
@@ -25,16 +29,22 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
 
   @Override
   protected void initChannel(Channel channel) {
-    if (server.rejects(channel, tls != null)) {
+    if (server.rejects(channel, tls != null && !optional)) {
       return;
     }
     server.sockets().add(channel);
     server.transport().keepAlive(channel, server.limits().keepAliveSeconds());
     if (tls != null) {
-      SslHandler handler = tls.newHandler(channel.alloc());
-      handler.setHandshakeTimeout(HANDSHAKE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-      channel.pipeline().addLast(handler);
+      channel
+          .pipeline()
+          .addLast(optional ? new TlsDetector(tls) : newHandler(tls, channel.alloc()));
     }
     channel.pipeline().addLast(new ConnectionHandler(server, sessions));
+  }
+
+  static SslHandler newHandler(TlsContexts tls, ByteBufAllocator allocator) {
+    SslHandler handler = tls.newHandler(allocator);
+    handler.setHandshakeTimeout(HANDSHAKE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    return handler;
   }
 }

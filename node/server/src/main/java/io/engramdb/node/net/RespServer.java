@@ -115,6 +115,15 @@ public final class RespServer {
     return opened(tcpBootstrap(backlog, tls, sessions), new InetSocketAddress(host, port));
   }
 
+  /** Binds a port that serves both plain and TLS connections. */
+  public ListeningSocket bindWithOptionalTls(String host, int port, int backlog, TlsContexts tls)
+      throws IOException {
+    ServerBootstrap bootstrap =
+        tcpBootstrap(backlog, null, parts.sessions())
+            .childHandler(new ConnectionInitializer(this, tls, true, parts.sessions()));
+    return opened(bootstrap, new InetSocketAddress(host, port));
+  }
+
   /** Binds a {@link SharedPort}, and reports each connection that it accepts. */
   ListeningSocket bindShared(
       InetSocketAddress address,
@@ -166,7 +175,7 @@ public final class RespServer {
         .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, ReplyOutput.CHANNEL_BYTES)
         .childOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadSizer(inputBudget(sessions)))
-        .childHandler(new ConnectionInitializer(this, tls, sessions));
+        .childHandler(new ConnectionInitializer(this, tls, false, sessions));
   }
 
   private ListeningSocket opened(ServerBootstrap bootstrap, SocketAddress address)

@@ -163,18 +163,25 @@ final class ClientPorts implements AutoCloseable {
   }
 
   private void listen(Address address) throws IOException {
-    TlsContexts contexts = address.secure ? tls.contexts() : null;
+    boolean both =
+        configuration.flag("tls-optional") && address.port == configuration.number("port");
+    TlsContexts contexts = address.secure || both ? tls.contexts() : null;
     try {
-      listening.put(
-          address,
-          endpoint != null && address.port == configuration.number("endpoint-port")
-              ? server.bind(address.host, address.port, backlog(), contexts, endpoint)
-              : server.bind(address.host, address.port, backlog(), contexts));
+      listening.put(address, open(address, contexts));
     } catch (IOException failed) {
       if (!address.optional) {
         throw failed;
       }
     }
+  }
+
+  private ListeningSocket open(Address address, @Nullable TlsContexts contexts) throws IOException {
+    if (contexts != null && !address.secure) {
+      return server.bindWithOptionalTls(address.host, address.port, backlog(), contexts);
+    }
+    return endpoint != null && address.port == configuration.number("endpoint-port")
+        ? server.bind(address.host, address.port, backlog(), contexts, endpoint)
+        : server.bind(address.host, address.port, backlog(), contexts);
   }
 
   private int backlog() {

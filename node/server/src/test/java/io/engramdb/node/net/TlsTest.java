@@ -116,6 +116,23 @@ class TlsTest {
   }
 
   @Test
+  void aPortWithOptionalTlsServesBothKindsOfClients() throws Exception {
+    try (TlsContexts tls = new TlsContexts(settings(ClientCertificate.NO));
+        LocalServer local = serve(null)) {
+      int port = local.server.bindWithOptionalTls("127.0.0.1", 0, 511, tls).port();
+      try (RespSocket plain = new RespSocket(port);
+          RespSocket secure = new RespSocket(connect(port, null))) {
+        assertEquals("+OK|", plain.ask("set k v"));
+        assertEquals("$1|v|", secure.ask("get k"));
+        assertEquals(2, secure.ask("client list").split("id=\\d+ addr=", -1).length - 1);
+        // Only a connection's first byte decides.
+        plain.send("\u0016\r\n");
+        assertTrue(plain.reply().startsWith("-ERR unknown command"));
+      }
+    }
+  }
+
+  @Test
   void clientCertificatesAreCheckedWhereTheyAreAskedFor() throws Exception {
     Identity good = certificates.issue("client");
     Identity foreign = new TestCertificates().issue("stranger");

@@ -60,6 +60,9 @@ public record ClusterSettings(
   /** The directive; absent if the data nodes share no port. */
   public static final String SHARED_PORT = "shared-port";
 
+  /** The directive with which plain client ports also accept TLS. */
+  static final String TLS_OPTIONAL = "tls-optional";
+
   static final List<String> DEFAULT_ZONES = List.of("a", "b", "c");
 
   /** The directive; in cluster mode there is one database whatever it says. */
@@ -91,6 +94,11 @@ public record ClusterSettings(
   @JsonIgnore
   public int sharedPort() {
     return Integer.parseInt(directives.getOrDefault(SHARED_PORT, "0"));
+  }
+
+  /** Whether the client ports accept TLS, alone or beside plain connections. */
+  boolean acceptsTls() {
+    return tls || directives.getOrDefault(TLS_OPTIONAL, "no").equalsIgnoreCase("yes");
   }
 
   public static SettingsBuilder builder() {

@@ -74,13 +74,13 @@ public final class MemberConfig {
     if (cluster.nextShard() > 1) {
       lines.sharding(shard.initialSlots(), otherShards());
     }
+    Path tls = directory.tls();
+    Path certificate = CertificateMaker.certificateFile(tls, member.name());
+    Path key = CertificateMaker.keyFile(tls, member.name());
     if (settings.tls()) {
-      Path tls = directory.tls();
-      lines.tls(
-          CertificateMaker.certificateFile(tls, member.name()),
-          CertificateMaker.keyFile(tls, member.name()),
-          CertificateMaker.authorityFile(tls),
-          tls.resolve(SECRET_FILE));
+      lines.tls(certificate, key, CertificateMaker.authorityFile(tls), tls.resolve(SECRET_FILE));
+    } else if (settings.acceptsTls()) {
+      lines.certificate(certificate, key);
     }
     if (member.keepsSnapshots()) {
       dataNode(settings);

@@ -167,7 +167,7 @@ record Processes(ClusterDirectory files, ClusterFile cluster, Progress progress)
   }
 
   void start(List<ClusterMember> members) {
-    if (cluster.settings().tls()) {
+    if (cluster.settings().acceptsTls()) {
       new CertificateMaker(files.tls(), Instant.now())
           .ensure(cluster.members().stream().map(ClusterMember::name).toList(), hostNames());
     }

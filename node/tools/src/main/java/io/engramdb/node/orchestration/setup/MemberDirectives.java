@@ -48,6 +48,11 @@ public final class MemberDirectives {
         .set("cluster-secret-file", secret);
   }
 
+  /** Sets the certificate for clients only, and asks for none of theirs. */
+  public MemberDirectives certificate(Path certificate, Path key) {
+    return set("tls-cert-file", certificate).set("tls-key-file", key).set("tls-auth-clients", "no");
+  }
+
   public MemberDirectives clientPort(int port, boolean tls) {
     return set("port", tls ? 0 : port).set("tls-port", tls ? port : 0);
   }
