@@ -301,6 +301,15 @@ public final class CommandTable {
       return this;
     }
 
+    /** As above, for a container that an earlier family has added. */
+    public Builder within(String containerName) {
+      return within(
+          rows.stream()
+              .filter(spec -> spec.fullName().equals(containerName))
+              .findAny()
+              .orElseThrow(() -> new IllegalArgumentException("no command " + containerName)));
+    }
+
     /** The rows that follow are commands of their own again. */
     public Builder topLevel() {
       container = null;

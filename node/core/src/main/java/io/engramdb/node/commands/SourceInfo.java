@@ -8,8 +8,12 @@ import org.jspecify.annotations.NullMarked;
 
 /** Writes the metrics of a feature as lines of INFO. */
 @NullMarked
-record SourceInfo(MetricSource source, BiConsumer<String, Object> lines)
+record SourceInfo(MetricSource source, String prefix, BiConsumer<String, Object> lines)
     implements MetricSource.Sink {
+
+  SourceInfo(MetricSource source, BiConsumer<String, Object> lines) {
+    this(source, source.section() + '_', lines);
+  }
 
   String title() {
     String section = source.section();
@@ -47,7 +51,12 @@ record SourceInfo(MetricSource source, BiConsumer<String, Object> lines)
             histogram.percentileNs(99.9) / 1e3));
   }
 
+  @Override
+  public MetricSource.Sink of(String kind, String id) {
+    return new SourceInfo(source, prefix + kind + '_' + id + '_', lines);
+  }
+
   private void line(String name, Object value) {
-    lines.accept(source.section() + '_' + name, value);
+    lines.accept(prefix + name, value);
   }
 }

@@ -31,5 +31,12 @@ public interface MetricSource {
 
     /** Prometheus appends {@code _seconds} to the name, and INFO {@code _usec}. */
     void durations(String name, String help, LatencyHistogram histogram);
+
+    /**
+     * Returns the sink for one of several things of a kind. Its metrics are {@code
+     * SECTION_KIND_ID_NAME} in INFO, and {@code engram_SECTION_KIND_NAME} with the label {@code
+     * KIND} in Prometheus, which gets only its gauges and counters.
+     */
+    Sink of(String kind, String id);
   }
 }

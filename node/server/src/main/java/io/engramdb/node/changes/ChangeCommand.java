@@ -85,6 +85,10 @@ abstract class ChangeCommand implements AsyncReply {
     done.complete(null);
   }
 
+  final @Nullable CommandError failure() {
+    return failure;
+  }
+
   private void fail(CommandError error) {
     failure = error;
     node.metrics().failed(error);

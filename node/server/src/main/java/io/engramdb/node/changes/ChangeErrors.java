@@ -16,9 +16,10 @@ final class ChangeErrors {
           INVALID, "The cursor is damaged. Send it exactly as CHANGES returned it, or start again");
   static final CommandError NEWER_FORMAT =
       new CommandError(INVALID, "The cursor is from a newer release. Send it to an upgraded node");
+  static final String FOREIGN_CODE = "CURSORFOREIGN";
   static final CommandError FOREIGN =
       new CommandError(
-          "CURSORFOREIGN",
+          FOREIGN_CODE,
           "The cursor belongs to another cluster, or to this one before a restore. " + START_AGAIN);
   static final String EXPIRED = "CURSOREXPIRED";
 

@@ -10,17 +10,16 @@ import io.engramdb.node.changes.v1.ShardReply.Status;
 import io.engramdb.node.changes.v1.ShardRequest;
 import io.engramdb.node.checkpoint.BackgroundMemory;
 import io.engramdb.node.command.Args;
-import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.ShardSlots.Move;
-import io.engramdb.node.security.ReadableKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +45,7 @@ final class ChangeRead extends ChangeCommand {
 
   private static final long REFRESH_RECORDS = 1000;
 
-  private final ClientState client;
+  private final Consumer<ShardRequest.Builder> view;
   private final CursorData identity;
   private final Progress progress;
   private final int maxEvents;
@@ -72,16 +71,18 @@ final class ChangeRead extends ChangeCommand {
   private @Nullable CommandError trouble;
   private long patienceMs;
   private String cursor = "";
+  private boolean behind;
 
+  /** {@code view} adds to each request what the reader wants and may see. */
   ChangeRead(
       ChangesNode node,
       Args request,
-      ClientState client,
+      Consumer<ShardRequest.Builder> view,
       ChangeCursor from,
       int maxEvents,
       long blockMs) {
     super(node, request);
-    this.client = client;
+    this.view = view;
     this.maxEvents = maxEvents;
     this.blockMs = blockMs;
     identity = from.data();
@@ -124,19 +125,15 @@ final class ChangeRead extends ChangeCommand {
         .toList();
   }
 
-  /** The rights are those of this moment, also for a client that has been blocked. */
   private ShardRequest sharedRequest(int shares) {
     ShardRequest.Builder request =
         ShardRequest.newBuilder()
             .setReader(identity.getReader())
-            .setResp3(client.protocol == 3)
             .setMaxBytes((int) Math.ceilDiv(maxBytes - eventBytes, shares));
     if (identity.hasPattern()) {
       request.setPattern(identity.getPattern());
     }
-    for (byte[] pattern : ReadableKeys.patterns(client, request())) {
-      request.addReadableKeys(ByteString.copyFrom(pattern));
-    }
+    view.accept(request);
     return request.build();
   }
 
@@ -332,11 +329,16 @@ final class ChangeRead extends ChangeCommand {
     blocked = now;
   }
 
-  private void finish(boolean behind) {
+  private void finish(boolean isBehind) {
+    behind = isBehind;
     cursor = progress.cursor(behind);
     memory.tryHold(eventBytes);
     node.metrics().read(eventCount, eventBytes);
     succeed();
+  }
+
+  LogReader.Page page() {
+    return new LogReader.Page(cursor, behind, List.copyOf(events));
   }
 
   @Override

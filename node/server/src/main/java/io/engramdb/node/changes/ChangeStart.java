@@ -106,6 +106,10 @@ final class ChangeStart extends ChangeCommand {
     succeed();
   }
 
+  String cursor() {
+    return cursor;
+  }
+
   @Override
   void writeResult(ReplyWriter reply) {
     reply.bulk(cursor);

@@ -5,7 +5,9 @@ import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.changes.ChangeStart.From;
 import io.engramdb.node.changes.v1.CursorData;
+import io.engramdb.node.changes.v1.ShardRequest;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandFlag;
@@ -15,8 +17,10 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Traits;
+import io.engramdb.node.security.ReadableKeys;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 
 /** The rows and arguments of {@code CHANGES}. It has no keys, and any node answers for all. */
 record ChangesCommands(ChangesNode node) implements CommandFamily {
@@ -118,12 +122,20 @@ record ChangesCommands(ChangesNode node) implements CommandFamily {
         throw CommandError.SYNTAX;
       }
     }
-    ChangeCursor cursor = ChangeCursor.parse(args.text(2));
-    if (cursor.data().getCluster() != node.cluster()) {
-      throw ChangeErrors.FOREIGN;
-    }
+    ChangeCursor cursor = node.parse(args.text(2));
     int maxEvents = (int) Math.min(count, Integer.MAX_VALUE);
-    defer(context, new ChangeRead(node, args, context.client(), cursor, maxEvents, blockMs));
+    Consumer<ShardRequest.Builder> view = viewOf(context.client(), args.detached());
+    defer(context, new ChangeRead(node, args, view, cursor, maxEvents, blockMs));
+  }
+
+  /** The rights are those at the time of each call, also for a client that has been blocked. */
+  private static Consumer<ShardRequest.Builder> viewOf(ClientState client, Args command) {
+    return request -> {
+      request.setResp3(client.protocol == 3);
+      for (byte[] pattern : ReadableKeys.patterns(client, command)) {
+        request.addReadableKeys(ByteString.copyFrom(pattern));
+      }
+    };
   }
 
   private static void defer(ExecutionContext context, ChangeCommand command) {

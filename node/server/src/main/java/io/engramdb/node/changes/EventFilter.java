@@ -2,6 +2,7 @@ package io.engramdb.node.changes;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.changes.EventWriter.EventCause;
+import io.engramdb.node.changes.v1.ShardReply;
 import io.engramdb.node.changes.v1.ShardRequest;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Args;
@@ -10,6 +11,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.GlobPattern;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.shard.RecordBatches;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -17,7 +19,8 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Turns effects into the events that one reader may see and wants. One thread. */
-final class EventFilter {
+final class EventFilter implements ScanOutput {
+  private final ShardRequest request;
   private final CommandTable table;
   private final EventCommands commands;
   private final EventWriter out;
@@ -27,6 +30,8 @@ final class EventFilter {
   private SlotSet slots = SlotSet.NONE;
   private boolean hasAllSlots;
   private long timeMs;
+  private long index;
+  private long announcedIndex = -1;
 
   /** The keys of the current command, by their places among its words. */
   private int[] places = new int[8];
@@ -34,6 +39,7 @@ final class EventFilter {
   private int keyCount;
 
   EventFilter(ShardRequest request, CommandTable table, EventCommands commands, EventWriter out) {
+    this.request = request;
     this.table = table;
     this.commands = commands;
     this.out = out;
@@ -48,7 +54,8 @@ final class EventFilter {
     return out;
   }
 
-  void showSlots(SlotSet shown) {
+  @Override
+  public void showSlots(SlotSet shown) {
     slots = shown;
     hasAllSlots = shown.equals(SlotSet.ALL);
   }
@@ -58,8 +65,26 @@ final class EventFilter {
     out.beginRecord(index, recordMs);
   }
 
+  @Override
+  public boolean isFull() {
+    return out.fills(request);
+  }
+
+  @Override
+  public void beginBatch(long recordIndex, long recordMs, int position) {
+    index = recordIndex;
+    timeMs = recordMs;
+    out.beginBatch(position);
+  }
+
+  @Override
+  public ShardReply.Builder toReply() {
+    return out.toReply();
+  }
+
   /** Whether an effect may change keys in these slots. */
-  boolean touches(Args effect, SlotSet some) {
+  @Override
+  public boolean touches(Args effect, SlotSet some) {
     CommandSpec spec = table.resolve(effect);
     if (spec == null) {
       return false;
@@ -71,6 +96,26 @@ final class EventFilter {
       }
     }
     return spec.has(CommandFlag.CHANGES_ALL_KEYS);
+  }
+
+  @Override
+  public void add(RecordBatches effects, Args effect, int position) {
+    EventCause cause =
+        switch (effects.cause(position)) {
+          case CLIENT -> EventCause.CLIENT;
+          case EXPIRY -> EventCause.EXPIRY;
+          case EVICTION -> EventCause.EVICTION;
+          case REPLICATION -> EventCause.REPLICATION;
+          case SLOT_MOVE, METADATA -> null;
+        };
+    if (cause == null) {
+      return;
+    }
+    if (announcedIndex != index) {
+      announcedIndex = index;
+      beginRecord(index, timeMs);
+    }
+    add(effect, effects.database(), cause, position, (long) effects.count() + position);
   }
 
   /**

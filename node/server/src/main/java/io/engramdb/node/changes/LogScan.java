@@ -1,7 +1,6 @@
 package io.engramdb.node.changes;
 
 import io.engramdb.node.base.SlotSet;
-import io.engramdb.node.changes.EventWriter.EventCause;
 import io.engramdb.node.changes.v1.ShardReply;
 import io.engramdb.node.changes.v1.ShardReply.Status;
 import io.engramdb.node.changes.v1.ShardRequest;
@@ -21,7 +20,7 @@ final class LogScan implements BatchWalk.Visitor {
   private final ShardRequest request;
   private final Part part;
   private final LogView view;
-  private final EventFilter filter;
+  private final ScanOutput filter;
   private final BatchWalk walk;
   private final List<Move> arriving;
   private final List<Move> gone = new ArrayList<>();
@@ -32,9 +31,8 @@ final class LogScan implements BatchWalk.Visitor {
   private String awaitedMove = "";
   private long index;
   private long timeMs;
-  private boolean announced;
 
-  LogScan(ShardRequest request, Part part, LogView view, EventFilter filter, LongConsumer memory) {
+  LogScan(ShardRequest request, Part part, LogView view, ScanOutput filter, LongConsumer memory) {
     this.request = request;
     this.part = part;
     this.view = view;
@@ -44,7 +42,7 @@ final class LogScan implements BatchWalk.Visitor {
     arriving = new ArrayList<>(part.arriving());
     slots = part.slots();
     leaving = part.leaving();
-    filter.showSlots(slots);
+    filter.showSlots(unreleased());
   }
 
   ShardReply run() {
@@ -55,7 +53,7 @@ final class LogScan implements BatchWalk.Visitor {
     }
     Part next =
         new Part(part.shard(), view.incarnation(), walk.position(), slots, leaving, arriving, null);
-    ShardReply.Builder reply = filter.out().toReply().setPart(next.toData());
+    ShardReply.Builder reply = filter.toReply().setPart(next.toData());
     gone.forEach(move -> reply.addGone(SlotCodec.toData(move)));
     if (atEnd && leaving == null) {
       reply.setEndIndex(Math.max(view.endIndex(), walk.position().index() - 1));
@@ -69,12 +67,11 @@ final class LogScan implements BatchWalk.Visitor {
   public void record(long recordIndex, long recordMs) {
     index = recordIndex;
     timeMs = recordMs;
-    announced = false;
   }
 
   @Override
   public boolean batch(RecordBatches effects, int first, int end) {
-    if (filter.out().fills(request) || (slots.isEmpty() && arriving.isEmpty())) {
+    if (filter.isFull() || (slots.isEmpty() && arriving.isEmpty())) {
       return false;
     }
     if (leaving != null && !knowsOutcome && touches(effects, first, end, leaving.slots())) {
@@ -83,7 +80,7 @@ final class LogScan implements BatchWalk.Visitor {
         return false;
       }
     }
-    filter.out().beginBatch(first);
+    filter.beginBatch(index, timeMs, first);
     for (int i = first; i < end; i++) {
       Args effect = effects.select(i);
       Cause cause = effects.cause(i);
@@ -92,23 +89,9 @@ final class LogScan implements BatchWalk.Visitor {
         // A change of ownership is a batch of its own.
         return follow(ownership, SlotCodec.taken(ownership, cause));
       }
-      switch (cause) {
-        case CLIENT -> add(effects, effect, i, EventCause.CLIENT);
-        case EXPIRY -> add(effects, effect, i, EventCause.EXPIRY);
-        case EVICTION -> add(effects, effect, i, EventCause.EVICTION);
-        case REPLICATION -> add(effects, effect, i, EventCause.REPLICATION);
-        case SLOT_MOVE, METADATA -> {}
-      }
+      filter.add(effects, effect, i);
     }
     return true;
-  }
-
-  private void add(RecordBatches effects, Args effect, int position, EventCause cause) {
-    if (!announced) {
-      announced = true;
-      filter.beginRecord(index, timeMs);
-    }
-    filter.add(effect, effects.database(), cause, position, (long) effects.count() + position);
   }
 
   private boolean touches(RecordBatches effects, int first, int end, SlotSet some) {
@@ -154,13 +137,17 @@ final class LogScan implements BatchWalk.Visitor {
     if (move != null && !move.slots().common(slots).isEmpty()) {
       leaving = new Move(move.slots().common(slots), move.shard(), move.id());
     }
-    SlotSet expected = leaving == null ? slots : slots.minus(leaving.slots());
-    if (!expected.minus(ownership.visible()).isEmpty()) {
+    if (!unreleased().minus(ownership.visible()).isEmpty()) {
       throw Refusal.foreign();
     }
     knowsOutcome = false;
-    filter.showSlots(slots);
+    filter.showSlots(unreleased());
     return true;
+  }
+
+  /** Released slots are shown only once an effect touches them and they are known to return. */
+  private SlotSet unreleased() {
+    return leaving == null ? slots : slots.minus(leaving.slots());
   }
 
   private boolean take(Move taken) {

@@ -184,7 +184,7 @@ final class ShardCalls {
         request.toBuilder().setMaxBytes(Math.min(request.getMaxBytes(), MESSAGE_BYTES)).build();
     CompletableFuture<ShardReply> reply =
         peer.router()
-            .call(peer.address(), ShardService.CALL, limited, TIMEOUT_MS)
+            .call(peer.address(), local.call(), limited, TIMEOUT_MS)
             .exceptionally(failure -> Refusal.of(failure).toReply());
     // The timer holds this instead of the reply, whose events would outlive their use.
     AtomicReference<@Nullable CompletableFuture<ShardReply>> open = new AtomicReference<>(reply);

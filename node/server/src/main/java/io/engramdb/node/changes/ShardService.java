@@ -30,15 +30,13 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers {@link ShardRequest}s about this node's shard, and from the archive about removed ones. A
  * request starts and ends on the shard thread, and reads on a worker.
  */
 final class ShardService implements AutoCloseable {
-  static final CallType<ShardRequest, ShardReply> CALL =
-      new CallType<>("changes.call", ShardRequest.parser(), ShardReply.parser());
-
   /** After this long, a blocked reader checks that it still waits on a working node. */
   static final long WAIT_MS = 5000;
 
@@ -50,6 +48,8 @@ final class ShardService implements AutoCloseable {
   private static final long MEMORY_STEP_BYTES = 8 << 20;
 
   private final ServerFeature.Host host;
+  private final CallType<ShardRequest, ShardReply> call;
+  private final ScanOutput.@Nullable Factory outputs;
   private final DurableShard durable;
   private final CommittedLog log;
   private final CommitWatch commits;
@@ -69,8 +69,11 @@ final class ShardService implements AutoCloseable {
     ShardReply run(CallMemory memory) throws IOException;
   }
 
-  ShardService(ServerFeature.Host host) {
+  /** Without {@code outputs}, a read returns the events of CHANGES. */
+  ShardService(ServerFeature.Host host, String callName, ScanOutput.@Nullable Factory outputs) {
     this.host = host;
+    this.outputs = outputs;
+    call = new CallType<>(callName, ShardRequest.parser(), ShardReply.parser());
     durable = host.durable();
     log = CommittedLog.of(durable.log());
     commits = new CommitWatch(host);
@@ -90,6 +93,10 @@ final class ShardService implements AutoCloseable {
             Thread.ofPlatform().name(name + "-", 1).daemon().factory());
     pool.allowCoreThreadTimeOut(true);
     return pool;
+  }
+
+  CallType<ShardRequest, ShardReply> call() {
+    return call;
   }
 
   ReaderPins pins() {
@@ -363,9 +370,13 @@ final class ShardService implements AutoCloseable {
       return new EventFilter(request, table, commands, out);
     }
 
+    private ScanOutput output(Part part, CallMemory memory) {
+      return outputs == null ? filter(part, memory) : outputs.create(request, memory::events);
+    }
+
     ShardReply run(Part part, LogView view, CallMemory memory) throws IOException {
       return switch (request.getKind()) {
-        case READ -> new LogScan(request, part, view, filter(part, memory), memory::batch).run();
+        case READ -> new LogScan(request, part, view, output(part, memory), memory::batch).run();
         case TAKES -> History.takes(request, part, view, memory::batch);
         case SEEK -> {
           Position found = History.seek(view, request.getTimeMs());

@@ -13,13 +13,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Slots and slot moves in messages and in the log. */
-final class SlotCodec {
+public final class SlotCodec {
   /** The effect is CLUSTER SLOTS, followed by the words of {@link ShardSlots}. */
   private static final int FIRST_WORD = 2;
 
   private SlotCodec() {}
 
-  static List<Integer> bounds(SlotSet slots) {
+  public static List<Integer> bounds(SlotSet slots) {
     List<Integer> bounds = new ArrayList<>();
     for (SlotSet.Range range : slots.ranges()) {
       bounds.add(range.first());
@@ -28,7 +28,7 @@ final class SlotCodec {
     return bounds;
   }
 
-  static SlotSet slots(List<Integer> bounds) {
+  public static SlotSet slots(List<Integer> bounds) {
     List<SlotSet.Range> ranges = new ArrayList<>();
     for (int i = 1; i < bounds.size(); i += 2) {
       ranges.add(new SlotSet.Range(bounds.get(i - 1), bounds.get(i)));

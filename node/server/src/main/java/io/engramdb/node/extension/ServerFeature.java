@@ -21,6 +21,7 @@ import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -86,6 +87,27 @@ public interface ServerFeature extends Feature {
     public @Nullable Peer peer(ShardDescriptor other, ClusterNode node) {
       String address = news.logAddress(other.id(), node.id());
       return address == null ? null : new Peer(clusterMessages, address);
+    }
+
+    /** The other data nodes of all shards whose node ids pass a test. */
+    public List<Peer> dataNodes(Predicate<String> nodeIds) {
+      List<Peer> found = new ArrayList<>();
+      for (ShardMember member : status.members()) {
+        if (member.holdsData() && !member.equals(status.self()) && nodeIds.test(member.nodeId())) {
+          found.add(peer(member));
+        }
+      }
+      List<ShardDescriptor> shards = clusterView == null ? List.of() : clusterView.get().shards();
+      // The first is this node's shard.
+      for (int i = 1; i < shards.size(); i++) {
+        for (ClusterNode node : shards.get(i).nodes()) {
+          Peer peer = nodeIds.test(node.id()) ? peer(shards.get(i), node) : null;
+          if (peer != null) {
+            found.add(peer);
+          }
+        }
+      }
+      return found;
     }
   }
 

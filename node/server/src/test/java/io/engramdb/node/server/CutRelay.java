@@ -6,8 +6,12 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Passes bytes between clients and a server, until a connection is cut. */
@@ -20,6 +24,12 @@ final class CutRelay implements AutoCloseable {
 
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final AtomicInteger accepted = new AtomicInteger();
+
+  /** While set, new connections are closed at once. */
+  volatile boolean refusing;
+
+  /** Delays the bytes of new connections in each direction. */
+  volatile long delayMs;
 
   CutRelay(int to, long limitBytes) throws IOException {
     this.to = to;
@@ -39,17 +49,56 @@ final class CutRelay implements AutoCloseable {
   private void accept() {
     try {
       while (true) {
-        Socket client = listening.accept();
-        Socket server = new Socket(InetAddress.getLoopbackAddress(), to);
-        sockets.add(client);
-        sockets.add(server);
-        accepted.incrementAndGet();
-        Thread.ofVirtual().start(() -> pass(client, server, Long.MAX_VALUE));
-        Thread.ofVirtual().start(() -> pass(server, client, limitBytes));
+        connect(listening.accept());
       }
     } catch (IOException closed) {
       // The relay was closed.
     }
+  }
+
+  private void connect(Socket client) throws IOException {
+    Socket server;
+    try {
+      server = new Socket(InetAddress.getLoopbackAddress(), to);
+    } catch (IOException down) {
+      client.close();
+      return;
+    }
+    sockets.add(client);
+    sockets.add(server);
+    if (refusing) {
+      cut();
+      return;
+    }
+    accepted.incrementAndGet();
+    if (delayMs > 0) {
+      Thread.ofVirtual().start(() -> passLate(client, server));
+      Thread.ofVirtual().start(() -> passLate(server, client));
+    } else {
+      Thread.ofVirtual().start(() -> pass(client, server, Long.MAX_VALUE));
+      Thread.ofVirtual().start(() -> pass(server, client, limitBytes));
+    }
+  }
+
+  private void passLate(Socket from, Socket into) {
+    byte[] buffer = new byte[1 << 16];
+    try (from;
+        into;
+        ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor()) {
+      into.setTcpNoDelay(true);
+      InputStream in = from.getInputStream();
+      for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
+        byte[] bytes = Arrays.copyOf(buffer, count);
+        var _ = writer.schedule(() -> write(into, bytes), delayMs, TimeUnit.MILLISECONDS);
+      }
+    } catch (IOException cut) {
+      // Either side has gone, and the other one is closed with it.
+    }
+  }
+
+  private static int write(Socket into, byte[] bytes) throws IOException {
+    into.getOutputStream().write(bytes);
+    return bytes.length;
   }
 
   private static void pass(Socket from, Socket into, long limit) {
@@ -75,9 +124,9 @@ final class CutRelay implements AutoCloseable {
   /** Cuts every connection there is. */
   void cut() throws IOException {
     for (Socket each : sockets) {
+      sockets.remove(each);
       each.close();
     }
-    sockets.clear();
   }
 
   /** Cuts every connection; the next ones lead to another server. */

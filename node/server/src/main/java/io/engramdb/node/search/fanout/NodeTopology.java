@@ -71,24 +71,7 @@ public final class NodeTopology implements Topology {
 
   /** The other data nodes of all shards whose node ids pass a test. */
   public List<Peer> nodes(Predicate<String> nodeIds) {
-    List<Peer> found = new ArrayList<>();
-    for (ShardMember member : host.status().members()) {
-      if (member.holdsData()
-          && !member.equals(host.status().self())
-          && nodeIds.test(member.nodeId())) {
-        found.add(host.peer(member));
-      }
-    }
-    ClusterView view = view();
-    for (ShardDescriptor shard : view == null ? List.<ShardDescriptor>of() : otherShards(view)) {
-      for (ClusterNode node : shard.nodes()) {
-        Peer peer = nodeIds.test(node.id()) ? host.peer(shard, node) : null;
-        if (peer != null) {
-          found.add(peer);
-        }
-      }
-    }
-    return found;
+    return host.dataNodes(nodeIds);
   }
 
   private @Nullable ClusterView view() {
