@@ -1,2 +1,3 @@
 io.engramdb.node.search.SearchFeature
 io.engramdb.node.changes.ChangesFeature
+io.engramdb.node.region.membership.GroupFeature

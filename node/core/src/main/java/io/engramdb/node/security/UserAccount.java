@@ -11,7 +11,7 @@ public final class UserAccount implements Account {
 
   private final UserRegistry registry;
 
-  /** Whether another member of the cluster uses it, and so no user of the ACL. */
+  /** Whether another member or region uses it, and so no user of the ACL. */
   private final boolean ofMember;
 
   private User user;

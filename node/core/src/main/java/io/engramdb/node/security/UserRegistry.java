@@ -43,6 +43,7 @@ public final class UserRegistry {
   private final AclLog log = new AclLog(settings, System::currentTimeMillis);
   private final Map<String, User> configured = new TreeMap<>();
   private final Map<String, String> logged = new HashMap<>();
+  private volatile Map<String, String> internal = Map.of();
   private final ConcurrentSkipListMap<String, User> users = new ConcurrentSkipListMap<>();
   private final Map<String, UserAccount> accounts = new HashMap<>();
   private Listener listener = (account, before, after) -> {};
@@ -156,8 +157,26 @@ public final class UserRegistry {
     settle(name);
   }
 
+  /**
+   * Replaces the users as which other clusters log in; shard thread only. They are not listed, no
+   * ACL command changes them, and a manager does not restrict them.
+   */
+  public synchronized void setInternal(Map<String, String> rulesByName) {
+    TreeSet<String> names = new TreeSet<>(internal.keySet());
+    names.addAll(rulesByName.keySet());
+    Map<String, String> before = internal;
+    internal = Map.copyOf(rulesByName);
+    for (String name : names) {
+      if (before.containsKey(name) != internal.containsKey(name)) {
+        // An ACL user of the same name must not pass on its connections, or receive any.
+        set(name, null);
+      }
+      settle(name);
+    }
+  }
+
   private void settle(String name) {
-    String text = logged.get(name);
+    String text = internal.getOrDefault(name, logged.get(name));
     if (text == null) {
       set(name, configured.get(name));
     } else {
@@ -176,9 +195,9 @@ public final class UserRegistry {
 
   // --- questions
 
-  /** All users, by name. */
+  /** All users of the ACL, by name. */
   public Collection<User> all() {
-    return users.values();
+    return users.values().stream().filter(user -> !internal.containsKey(user.name())).toList();
   }
 
   public @Nullable User find(String name) {
@@ -212,7 +231,9 @@ public final class UserRegistry {
   public synchronized void become(ClientState client, User user) {
     client.user = user.name();
     client.account =
-        accounts.computeIfAbsent(user.name(), name -> new UserAccount(this, users.get(name)));
+        accounts.computeIfAbsent(
+            user.name(),
+            name -> new UserAccount(this, users.get(name), internal.containsKey(name)));
     client.authenticated = true;
     client.loginExpiresMs = Long.MAX_VALUE;
   }

@@ -96,7 +96,9 @@ final class ActiveExpiry {
   }
 
   private boolean isSuspended() {
-    return shard.limits().dataStill || shard.keyspaces().source().exists();
+    return shard.limits().dataStill
+        || shard.limits().copiesRegion()
+        || shard.keyspaces().source().exists();
   }
 
   private static boolean expireSlice(Keyspaces keyspaces, long nowMs) {

@@ -62,6 +62,7 @@ final class EvictionCycle {
         || limitBytes() == 0
         || keyspaces.access().policy == EvictionPolicy.NOEVICTION
         || !keyspaces.exceeds(limitBytes())
+        || limits.regionTransition != null
         || !turn.mayRemove()) {
       return;
     }

@@ -42,6 +42,9 @@ public final class ShardLimits {
   /** Slots are being imported: commands without key arguments do not delete expired keys. */
   public boolean slotsArrive;
 
+  /** Null unless the cluster is joining or leaving a group of regions. */
+  public @Nullable RegionTransition regionTransition;
+
   /** Scripts may call every command. */
   public boolean scriptsMayAll;
 
@@ -65,4 +68,9 @@ public final class ShardLimits {
 
   /** The log's disk is below its reserve: only reads and removals are taken. */
   public boolean logDiskLow;
+
+  /** Whether the keys are an incomplete copy of another region, which must not lose any. */
+  public boolean copiesRegion() {
+    return regionTransition == RegionTransition.JOINING;
+  }
 }

@@ -62,6 +62,10 @@ final class StateCheck {
     if (!state.showsData() || (keyspaces.source().isLoading() && !spec.isLogged())) {
       return CommandError.LOADING;
     }
+    RegionTransition transition = limits.regionTransition;
+    if (transition != null && transition.refuses(spec, client)) {
+      return transition.error();
+    }
     boolean writes =
         spec.isWrite() || spec.isLogged() || (spec.isExec() && client.transaction.writes());
     if (writes && lacksReplicas()) {
@@ -98,7 +102,7 @@ final class StateCheck {
     // Whoever may write beside a source must not take a key for absent that is there.
     boolean writesBeside = !limits.readOnlyReplica && !spec.onlyReads();
     // DEBUG and its like can reach keys that are being copied from another shard.
-    boolean meetsOthers = limits.slotsArrive && spec.keys().isEmpty();
+    boolean meetsOthers = (limits.slotsArrive && spec.keys().isEmpty()) || limits.copiesRegion();
     boolean decides =
         state == ShardState.LEADING && !meetsOthers && (!followsSource() || writesBeside);
     return decides ? ExpiryMode.PRIMARY : ExpiryMode.REPLICA_READ;
@@ -127,7 +131,9 @@ final class StateCheck {
 
   /** What keeps the commands of a script from writing. */
   Obstacle obstacle() {
-    if (state != ShardState.LEADING || (followsSource() && limits.readOnlyReplica)) {
+    if (state != ShardState.LEADING
+        || limits.regionTransition != null
+        || (followsSource() && limits.readOnlyReplica)) {
       return Obstacle.NOT_PRIMARY;
     }
     if (isMemoryFull()) {

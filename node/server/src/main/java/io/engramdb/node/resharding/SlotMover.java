@@ -357,6 +357,9 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     return ask(
         task,
         () -> {
+          if (shard.limits().copiesRegion()) {
+            throw new IOException("the cluster is joining a group of regions");
+          }
           CatalogPort catalog = shard.limits().catalog;
           if (catalog != null && catalog.awaitsFirstCopy()) {
             // No key may arrive before the users that protect it.

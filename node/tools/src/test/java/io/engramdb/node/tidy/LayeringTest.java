@@ -426,6 +426,17 @@ class LayeringTest {
                   "snapshot.store",
                   "txlog.api")),
           Map.entry("node.admin.v1", List.of()),
+          Map.entry("node.region.group.v1", List.of()),
+          Map.entry("node.region.group", List.of("node.engine", "node.region.group.v1")),
+          Map.entry(
+              "node.region.membership",
+              List.of(
+                  "node.command",
+                  "node.engine",
+                  "node.extension",
+                  "node.region.group",
+                  "node.security",
+                  "node.shard")),
           Map.entry(
               "node.admin",
               List.of(
@@ -588,6 +599,8 @@ class LayeringTest {
           Map.entry("node.changes.v1", PROTOBUF),
           Map.entry("node.encryption", PROTOBUF),
           Map.entry("node.peer", PROTOBUF),
+          Map.entry("node.region.group", PROTOBUF),
+          Map.entry("node.region.group.v1", PROTOBUF),
           Map.entry("node.peer.v1", PROTOBUF),
           Map.entry("node.checkpoint", PROTOBUF),
           Map.entry("node.durability", PROTOBUF),
