@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
  */
 public final class CommandError extends RuntimeException {
 
+  public static final CommandError NO_SOURCE_IN_REGION =
+      err("REPLICAOF is not allowed in a region. Use 'engram import' to copy another server");
   public static final CommandError SYNTAX = err("syntax error");
   public static final CommandError NOT_AN_INTEGER = err("value is not an integer or out of range");
   public static final CommandError NOT_A_FLOAT = err("value is not a valid float");

@@ -33,6 +33,19 @@ public interface ExecutionContext {
 
   EffectRecorder effects();
 
+  /** Null unless a client's command runs in an active-active region. */
+  default @Nullable OperationRecorder operations() {
+    return null;
+  }
+
+  /**
+   * Whether the command is a region's operation. It counts as {@link #replaying}, so no limit
+   * refuses it, but it runs at its stamp's time, meets expired keys and may record effects.
+   */
+  default boolean runsOperation() {
+    return false;
+  }
+
   /** Grants the memory for large results and temporaries. */
   CommandMemory memory();
 

@@ -58,6 +58,9 @@ public final class HyperLogLogCommands implements CommandFamily {
   private static final byte[] TODENSE = "TODENSE".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] PFCOUNT = "pfcount".getBytes(StandardCharsets.US_ASCII);
 
+  /** Regions ignore hll-sparse-max-bytes, because all of them must hold the same string. */
+  private static final long REGION_SPARSE_BYTES = 3000;
+
   /** Elements of the self-test: it must not stand in everybody's way. */
   private static final int TESTED_ELEMENTS = 100_000;
 
@@ -124,6 +127,9 @@ public final class HyperLogLogCommands implements CommandFamily {
   }
 
   private long sparseBytes(ExecutionContext cx) {
+    if (cx.runsOperation() || cx.operations() != null) {
+      return REGION_SPARSE_BYTES;
+    }
     return cx.replaying() ? Long.MAX_VALUE : limits.hyperLogLogSparseBytes;
   }
 
@@ -197,7 +203,8 @@ public final class HyperLogLogCommands implements CommandFamily {
       checkWhole(string);
       count = HyperLogLog.estimate(string);
       // A replica is what the log says: its own counting must leave no trace.
-      if (cx.keyspaces().expiryMode() != ExpiryMode.REPLICA_READ) {
+      // Nor may a region's, or its string would differ from that of the others.
+      if (cx.keyspaces().expiryMode() != ExpiryMode.REPLICA_READ && cx.operations() == null) {
         cx.db().edit(entry, string);
         HyperLogLog.cache(string, count);
         cx.effects().record(cx.client().database, PFCOUNT, args.copy(1));

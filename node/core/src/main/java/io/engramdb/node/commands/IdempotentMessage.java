@@ -77,7 +77,8 @@ final class IdempotentMessage {
       configured = isUsual ? null : messages;
     }
     // An id that begins a millisecond behind all others was taken from the clock.
-    if (entry.seq() == 0 && Long.compareUnsigned(entry.ms(), stream.lastId().ms()) > 0) {
+    boolean isFirstOfMs = Long.compareUnsigned(entry.seq(), LateEntries.SEQUENCE_MODULUS) < 0;
+    if (isFirstOfMs && Long.compareUnsigned(entry.ms(), stream.lastId().ms()) > 0) {
       messages.forgetOver(entry.ms());
     }
     messages.remember(producer, id, entry);

@@ -271,6 +271,7 @@ final class KeyCommands implements CommandFamily {
       ExecutionContext cx, Args args, ReplyWriter reply, boolean leavesToOthers) {
     int removed = 0;
     for (int i = 1; i < args.count(); i++) {
+      RegionReports.deleting(cx, args, i);
       Entry entry = Typed.find(cx, args, i);
       if (entry != null) {
         if (leavesToOthers && !entry.isCold() && entry.peekValue().elementCount() > FREED_AT_ONCE) {
@@ -323,6 +324,7 @@ final class KeyCommands implements CommandFamily {
     if (source == null) {
       throw CommandError.NO_SUCH_KEY;
     }
+    RegionReports.relocating(cx, source);
     return source;
   }
 
@@ -380,6 +382,7 @@ final class KeyCommands implements CommandFamily {
     }
     Value value = source.value();
     cx.memory().grow(source.sizeBytes());
+    RegionReports.relocating(cx, source);
     if (target != null) {
       to.remove(target);
     }
@@ -404,6 +407,7 @@ final class KeyCommands implements CommandFamily {
       reply.integer(0);
       return;
     }
+    RegionReports.relocating(cx, source);
     relocate(cx.db(), source, to, args, 1);
     reply.integer(1);
   }

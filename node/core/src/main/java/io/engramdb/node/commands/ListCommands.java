@@ -117,11 +117,11 @@ final class ListCommands implements CommandFamily {
 
     List<KeySpec> pop = key(RW, ACCESS, DELETE);
     table
-        .write("lpop", "1.0.0", -2, pop, VERBATIM, this::lPop)
+        .write("lpop", "1.0.0", -2, pop, EFFECTS, this::lPop)
         .flags(FAST)
         .add(CHANGES, events(LIST, "lpop"));
     table
-        .write("rpop", "1.0.0", -2, pop, VERBATIM, this::rPop)
+        .write("rpop", "1.0.0", -2, pop, EFFECTS, this::rPop)
         .flags(FAST)
         .add(CHANGES, events(LIST, "rpop"));
     table
@@ -403,6 +403,11 @@ final class ListCommands implements CommandFamily {
 
   private void pop(
       ExecutionContext cx, Args args, ReplyWriter reply, String command, boolean head) {
+    if (ListRemoval.isRequested(cx, args)) {
+      ListRemoval.run(cx, args, head, limits);
+      reply.ok();
+      return;
+    }
     if (args.count() > 3) {
       throw CommandError.arity(command);
     }
@@ -427,6 +432,7 @@ final class ListCommands implements CommandFamily {
     }
     if (removed > 0) {
       pop(cx, entry, list, removed, head, reply);
+      cx.effects().request(cx.db().index(), args);
     }
   }
 
@@ -438,6 +444,7 @@ final class ListCommands implements CommandFamily {
       int count,
       boolean head,
       ReplyWriter reply) {
+    RegionReports.popping(cx, entry, list, count, head);
     cx.keyspaces().writes().add(count);
     if (head) {
       list.visitRange(0, count, new ElementReply(reply));
@@ -466,7 +473,7 @@ final class ListCommands implements CommandFamily {
     Entry entry = find(cx, args, 1);
     ListValue list = Typed.list(entry);
     ByteRange element = Typed.range(args, 3);
-    if (entry == null || list == null || !list.contains(element)) {
+    if (entry == null || list == null || !list.contains(element, count < 0)) {
       reply.integer(0);
       return;
     }
@@ -495,6 +502,8 @@ final class ListCommands implements CommandFamily {
     int size = list.size();
     int from = firstIndex(start, size);
     int to = lastIndex(stop, size);
+    RegionReports.popping(cx, entry, list, from > to ? size : from, true);
+    RegionReports.popping(cx, entry, list, from > to ? 0 : size - 1 - to, false);
     cx.keyspaces().writes().add(from > to ? size : size - (to - from + 1));
     if (from > to) {
       cx.db().remove(entry);
@@ -551,6 +560,8 @@ final class ListCommands implements CommandFamily {
     }
     reply.bulk(element.bytes());
     cx.memory().replace(HeapCost.ofArray(element.bytes().length));
+    RegionReports.pushing(cx, args, 2, element.bytes(), toHead);
+    RegionReports.popping(cx, source, from, 1, fromHead);
     cx.db().edit(source);
     if (fromHead) {
       from.removeHead(1);

@@ -307,6 +307,7 @@ final class SetCommands implements CommandFamily {
       return;
     }
     ByteRange member = Typed.range(args, 3);
+    RegionReports.movingMember(cx, args);
     cx.db().edit(source);
     from.remove(member);
     if (from.size() == 0) {
@@ -350,6 +351,7 @@ final class SetCommands implements CommandFamily {
     cx.keyspaces().writes().add(Math.min(count, set.size()));
     if (several && count >= set.size()) {
       set.forEach(new ElementReply(reply));
+      RegionReports.removingAllMembers(cx, args, set);
       EffectWords.delete(cx, args, 1);
       cx.db().remove(entry);
       return;
@@ -363,6 +365,7 @@ final class SetCommands implements CommandFamily {
     }
     chosen.all().forEach(reply::bulk);
     cx.memory().require(chosen.contentBytes());
+    RegionReports.removingMembers(cx, args, chosen.all());
     cx.db().edit(entry);
     cx.effects().begin(cx.db().index(), EffectWords.SREM, chosen.size() + 1);
     cx.effects().argument(args, 1);

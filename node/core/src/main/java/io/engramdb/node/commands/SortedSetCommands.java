@@ -487,6 +487,7 @@ final class SortedSetCommands implements CommandFamily {
   /** Removes the members of ranks that exist, with the last one the key. */
   static void removeRange(
       ExecutionContext cx, Entry entry, SortedSetValue set, int from, int count) {
+    RegionReports.removingRanks(cx, entry, set, from, count);
     cx.keyspaces().writes().add(count);
     if (count == set.size()) {
       cx.db().remove(entry);

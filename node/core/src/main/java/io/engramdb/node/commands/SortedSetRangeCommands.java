@@ -344,10 +344,10 @@ final class SortedSetRangeCommands implements CommandFamily {
     if (entry != null && set != null) {
       int from = range.from(set);
       removed = range.count(set, from);
+      SortedSetCommands.removeRange(cx, entry, set, from, removed);
       if (kind == Kind.LEX && removed > 0) {
         recordRanks(cx, args, EffectWords.ZREMRANGEBYRANK, 1, from, removed);
       }
-      SortedSetCommands.removeRange(cx, entry, set, from, removed);
     }
     reply.integer(removed);
   }

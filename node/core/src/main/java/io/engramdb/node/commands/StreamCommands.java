@@ -110,7 +110,7 @@ final class StreamCommands implements CommandFamily {
   // --- adding
 
   /** The words of a request from {@code first} on as fields and values. */
-  private record Fields(Args args, int first) implements StreamFields {
+  record Fields(Args args, int first) implements StreamFields {
     @Override
     public int pairs() {
       return (args.count() - first) / 2;
@@ -130,6 +130,15 @@ final class StreamCommands implements CommandFamily {
    * O(entries removed).
    */
   private void xAdd(ExecutionContext cx, Args args, ReplyWriter reply) {
+    if (LateEntries.isInsertion(cx, args)) {
+      LateEntries.insert(cx, args, limits);
+      reply.ok();
+    } else {
+      append(cx, args, reply);
+    }
+  }
+
+  private void append(ExecutionContext cx, Args args, ReplyWriter reply) {
     boolean isDecided = cx.keepsExpired();
     StreamOptions options = StreamOptions.ofAdd(args, limits, isDecided);
     int fieldsWord = options.idWord + 1;
@@ -165,6 +174,8 @@ final class StreamCommands implements CommandFamily {
       throw TOO_LARGE;
     }
     requireTrim(cx, stream, options.trim);
+    Fields fields = new Fields(args, fieldsWord);
+    RegionReports.addingEntry(cx, args, id, fields);
     if (entry == null || stream == null) {
       stream = new StreamValue();
       entry = cx.db().add(args.array(), args.offset(1), args.length(1), stream);
@@ -173,7 +184,7 @@ final class StreamCommands implements CommandFamily {
     if (message != null) {
       message.remember(cx, stream, id, limits);
     }
-    stream.append(id, new Fields(args, fieldsWord), limits);
+    stream.append(id, fields, limits);
     StreamTrim trim = options.trim;
     boolean heedsGroups = trim != null && trim.references() == References.RESPECT;
     boolean trimmed = trim != null && !heedsGroups && trim(cx, args, entry, stream, trim) > 0;
@@ -200,6 +211,7 @@ final class StreamCommands implements CommandFamily {
       ExecutionContext cx, Args args, StreamValue stream, StreamTrim trim) {
     List<StreamId> unneeded = stream.trimmable(trim);
     if (!unneeded.isEmpty()) {
+      RegionReports.deletingEntries(cx, args, unneeded);
       unneeded.forEach(stream::delete);
       StreamEffects.delete(cx, args, unneeded);
     }
@@ -210,9 +222,11 @@ final class StreamCommands implements CommandFamily {
   private static long trim(
       ExecutionContext cx, Args args, Entry entry, StreamValue stream, StreamTrim trim) {
     if (trim.references() == References.KEEP) {
+      RegionReports.trimming(cx, args, stream, trim);
       return stream.trim(trim);
     }
     List<StreamId> gone = stream.trimmable(trim);
+    RegionReports.deletingEntries(cx, args, gone);
     stream.removeAll(gone);
     StreamDeletion deletion = new StreamDeletion(cx, args, entry);
     gone.forEach(deletion::acknowledgeEverywhere);
@@ -227,15 +241,21 @@ final class StreamCommands implements CommandFamily {
     }
     if (args.is(word, "*")) {
       long nowMs = cx.nowMs();
-      return Long.compareUnsigned(nowMs, last.ms()) > 0 ? new StreamId(nowMs, 0) : last.next();
+      StreamId next =
+          Long.compareUnsigned(nowMs, last.ms()) > 0 ? new StreamId(nowMs, 0) : last.next();
+      next = LateEntries.inOwnSequence(cx, next);
+      if (next.compareTo(last) <= 0) {
+        throw EXHAUSTED;
+      }
+      return next;
     }
     StreamId id;
     if (StreamIds.leavesSequence(args, word)) {
       long ms = StreamIds.milliseconds(args, word);
-      if (ms == last.ms() && last.seq() == -1) {
+      id = LateEntries.inOwnSequence(cx, ms == last.ms() ? last.next() : new StreamId(ms, 0));
+      if (id.ms() != ms) {
         throw NOT_BEHIND;
       }
-      id = ms == last.ms() ? last.next() : new StreamId(ms, 0);
     } else {
       id = StreamIds.strict(args, word, 0);
     }
@@ -353,7 +373,12 @@ final class StreamCommands implements CommandFamily {
   /** A trim that respects or removes references lists its entries, and logs their ids. */
   private static void requireTrim(
       ExecutionContext cx, @Nullable StreamValue stream, @Nullable StreamTrim trim) {
-    if (stream == null || trim == null || trim.references() == References.KEEP) {
+    if (stream == null || trim == null) {
+      return;
+    }
+    if (trim.references() == References.KEEP) {
+      // Only a region lists them, for its operation.
+      Allocations.items(cx.memory(), cx.operations() == null ? 0 : 5 * stream.trimmedCount(trim));
       return;
     }
     long entries =

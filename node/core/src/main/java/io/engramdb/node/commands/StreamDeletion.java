@@ -37,6 +37,7 @@ final class StreamDeletion {
     if (!stream.contains(id)) {
       return false;
     }
+    RegionReports.deletingEntries(cx, args, List.of(id));
     if (deleted.isEmpty()) {
       cx.db().edit(entry);
       cx.db().announce(args.array(), args.offset(1), args.length(1), "xdel");

@@ -204,6 +204,7 @@ final class StreamGroupCommands implements CommandFamily {
       throw GROUP_EXISTS;
     }
     if (entry == null || stream == null) {
+      RegionReports.creatingStream(cx, args, 2);
       stream = new StreamValue();
       entry = cx.db().add(args.array(), args.offset(2), args.length(2), stream);
     }
@@ -216,6 +217,11 @@ final class StreamGroupCommands implements CommandFamily {
 
   /** {@code XGROUP SETID key group id|$ [ENTRIESREAD n]} / OK / effects: as CREATE / O(1). */
   private static void setId(ExecutionContext cx, Args args, ReplyWriter reply) {
+    if (cx.runsOperation()) {
+      LateEntries.acknowledgeUpTo(cx, args, existing(cx, args));
+      reply.ok();
+      return;
+    }
     Options options = Options.of(args, false);
     Entry entry = existing(cx, args);
     StreamGroup group = existingGroup(entry, args);

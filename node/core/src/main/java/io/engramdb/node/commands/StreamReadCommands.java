@@ -292,6 +292,9 @@ final class StreamReadCommands implements CommandFamily {
           if (minIdleMs != CLAIMS_NOTHING) {
             cost.claimable(stream, group, cx.nowMs(), minIdleMs, count, names);
           }
+          for (PendingEntry late : LateEntries.undelivered(cx, stream, group, count)) {
+            cost.claimed(stream, late.id(), names, false);
+          }
           continue;
         }
         StreamConsumer consumer = group.consumer(args.bytes(groupWord + 1));
@@ -364,7 +367,9 @@ final class StreamReadCommands implements CommandFamily {
         group.rememberTurns();
       }
       List<PendingEntry> claimed =
-          claims ? group.claimable(cx.nowMs(), minIdleMs, count) : List.of();
+          claims
+              ? group.claimable(cx.nowMs(), minIdleMs, count)
+              : LateEntries.take(cx, entry, group, count);
       boolean anyNew = stream.length() > 0 && stream.newestId().compareTo(group.lastId) > 0;
       if (claimed.isEmpty() && !anyNew) {
         if (claims) {
@@ -375,6 +380,9 @@ final class StreamReadCommands implements CommandFamily {
       name(args, reply, index);
       int mark = reply.beginArray();
       delivery.claim(claimed);
+      if (noAck && !claims) {
+        LateEntries.acknowledge(cx, entry, group, claimed);
+      }
       if (anyNew && (count == 0 || claimed.size() < count)) {
         delivery.news(count == 0 ? 0 : count - claimed.size(), noAck);
       }
@@ -470,7 +478,9 @@ final class StreamReadCommands implements CommandFamily {
         StreamId id = pending.id();
         stream.visitRange(id, id, 1, this);
         ids.clear();
-        deliveries(Math.max(0, cx.nowMs() - pending.deliveredMs()), pending.deliveryCount());
+        if (showsDeliveries) {
+          deliveries(Math.max(0, cx.nowMs() - pending.deliveredMs()), pending.deliveryCount());
+        }
         group.assign(id, pending, consumer(), cx.nowMs(), pending.nextDeliveryCount());
         StreamEffects.claim(cx, args, keyWord, group, consumer(), pending);
       }

@@ -3,9 +3,11 @@ package io.engramdb.node.json;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.OperationRecorder;
 import io.engramdb.node.json.Draft.Edited;
 import io.engramdb.node.json.Editor.Overlap;
 import io.engramdb.node.json.Request.Argument;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,7 +90,18 @@ final class WriteCommands {
     }
     request.reply.ok();
     Draft.keep(request, drafts.values().stream().mapToLong(Draft::checkGrowth).sum());
+    reportEachSet(request);
     drafts.values().forEach(Draft::store);
+  }
+
+  /** An operation of a region has one key, and must not replace the other paths of a document. */
+  private static void reportEachSet(Request request) {
+    OperationRecorder operations = request.context.operations();
+    Args args = request.args;
+    for (int word = 1; operations != null && word < args.count(); word += 3) {
+      byte[] name = "JSON.SET".getBytes(StandardCharsets.US_ASCII);
+      operations.report(Args.of(name, args.copy(word), args.copy(word + 1), args.copy(word + 2)));
+    }
   }
 
   /** Sets or merges the value that follows the path. Returns whether it has set anything. */

@@ -124,6 +124,10 @@ public final class CommandExecutor implements TransactionPort {
     preview = new RequestPreview(table, keyspaces, tracker);
   }
 
+  void recordOperations(@Nullable WriteRecorder recorder) {
+    context.recorder = recorder;
+  }
+
   void enter(ShardState newState) {
     stateCheck.enter(newState);
   }
@@ -372,7 +376,7 @@ public final class CommandExecutor implements TransactionPort {
         return refusal;
       }
     }
-    return null;
+    return context.recorder == null ? null : context.recorder.refuse(spec);
   }
 
   // --- running

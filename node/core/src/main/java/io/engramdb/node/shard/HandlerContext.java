@@ -9,6 +9,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyWait;
+import io.engramdb.node.command.OperationRecorder;
 import io.engramdb.node.command.Replication;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.ColdReadException;
@@ -36,6 +37,9 @@ abstract class HandlerContext implements ExecutionContext {
 
   /** The client of the running command; a stand-in where commands have none. */
   ClientState client = new ClientState(0, "", "", 0);
+
+  /** Null unless the commands are the own writes of a region. */
+  @Nullable WriteRecorder recorder;
 
   HandlerContext(
       Keyspaces keyspaces, CommandMemory memory, RandomGenerator random, KeyChanges changes) {
@@ -73,8 +77,14 @@ abstract class HandlerContext implements ExecutionContext {
     changes.begin(spec, client);
     try {
       prepare(spec, args);
+      if (recorder != null) {
+        recorder.starting(spec, args, client.database);
+      }
       begun = true;
       spec.handler().execute(this, args, reply);
+      if (recorder != null) {
+        recorder.succeeded();
+      }
     } catch (RuntimeException thrown) {
       reply.rewind(mark);
       failure = recover(spec, args, thrown, begun, keyspaces.changeCount() != changesBefore);
@@ -85,6 +95,9 @@ abstract class HandlerContext implements ExecutionContext {
       reply.error(failure);
     } else if (changed && spec.replication() == Replication.VERBATIM) {
       effects().request(client.database, args);
+    }
+    if (recorder != null) {
+      recorder.ended();
     }
     if (!spec.runsScript() && !spec.isExec()) {
       keyspaces.writes().commandEnded(changed || replaying());
@@ -135,6 +148,11 @@ abstract class HandlerContext implements ExecutionContext {
   @Override
   public final CommandMemory memory() {
     return memory;
+  }
+
+  @Override
+  public final @Nullable OperationRecorder operations() {
+    return recorder;
   }
 
   @Override

@@ -37,6 +37,9 @@ public final class ReplicatedCommands extends HandlerContext {
   private ExecutionListener listener = ExecutionListener.NONE;
   private long nowMs;
 
+  /** Null outside a region. */
+  @Nullable WriteRecorder regionRecorder;
+
   ReplicatedCommands(
       Shard.Parts parts,
       CommitPipeline pipeline,
@@ -64,6 +67,9 @@ public final class ReplicatedCommands extends HandlerContext {
    * @return why one of them can't be run, or null
    */
   public @Nullable CommandError run(List<Effect> commands, List<String> known, long turnMs) {
+    if (regionRecorder != null) {
+      return CommandError.NO_SOURCE_IN_REGION;
+    }
     int effectsBefore = pipeline.recorder().effectCount();
     CommandError failure = runAll(commands, turnMs);
     ReplicationSource source = keyspaces.source();
@@ -78,7 +84,9 @@ public final class ReplicatedCommands extends HandlerContext {
   /** As {@link #run}, for commands that do not come from the replication source. */
   public @Nullable CommandError runFor(Provenance provenance, List<Effect> commands, long turnMs) {
     int effectsBefore = pipeline.recorder().effectCount();
+    recorder = provenance.cause() == Provenance.Cause.CLIENT ? regionRecorder : null;
     CommandError failure = runAll(commands, turnMs);
+    recorder = null;
     endBatch(effectsBefore, provenance);
     return failure;
   }

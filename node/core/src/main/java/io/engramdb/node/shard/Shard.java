@@ -189,6 +189,18 @@ public final class Shard {
     return tracker.changes();
   }
 
+  /** Makes the shard part of a region, or with null an ordinary one. Only between commands. */
+  public void recordOperations(@Nullable WriteRecorder recorder) {
+    if (replicated.regionRecorder != null) {
+      changes().unsubscribe(replicated.regionRecorder);
+    }
+    replicated.regionRecorder = recorder;
+    executor.recordOperations(recorder);
+    if (recorder != null) {
+      changes().subscribe(recorder);
+    }
+  }
+
   /**
    * Sets the limit of the data, 0 for none. Eviction starts after the running command, because that
    * may still change the policy or be refused.

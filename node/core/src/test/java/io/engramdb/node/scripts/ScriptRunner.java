@@ -57,7 +57,7 @@ final class ScriptRunner {
         switch (step) {
           case Directive directive -> {
             flush();
-            direct(directive);
+            direct(shard, directive);
           }
           case Request request -> submit(request);
         }
@@ -71,7 +71,7 @@ final class ScriptRunner {
     }
   }
 
-  private static long startOf(Block block) {
+  static long startOf(Block block) {
     for (Step step : block.steps()) {
       if (step instanceof Directive directive
           && directive.verb().equals("at")
@@ -82,7 +82,7 @@ final class ScriptRunner {
     return ScriptFile.DEFAULT_CLOCK_MS;
   }
 
-  private void direct(Directive directive) {
+  static void direct(TestShard shard, Directive directive) {
     List<String> words = directive.words();
     switch (directive.verb()) {
       case "at" -> {

@@ -126,6 +126,10 @@ final class TestShard {
     return builder.include(more).build();
   }
 
+  Shard shard() {
+    return shard;
+  }
+
   Keyspaces keyspaces() {
     return keyspaces;
   }

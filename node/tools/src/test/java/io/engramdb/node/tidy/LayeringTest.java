@@ -105,6 +105,16 @@ class LayeringTest {
           Map.entry("node.script", with(engine(), "node.command", "node.cluster")),
           Map.entry("node.shard", with(engine(), "node.command", "node.metrics")),
           Map.entry("node.pubsub", with(engine(), "node.command", "node.metrics", "node.shard")),
+          Map.entry("node.region", with(engine(), "node.command")),
+          Map.entry(
+              "node.region.operations",
+              with(
+                  engine(),
+                  "node.command",
+                  "node.commands",
+                  "node.rdb",
+                  "node.region",
+                  "node.shard")),
           Map.entry("node.peer.v1", List.of()),
           Map.entry(
               "node.peer",

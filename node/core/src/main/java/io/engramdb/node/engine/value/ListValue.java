@@ -391,8 +391,13 @@ public final class ListValue extends Value {
 
   /** Whether an element equals the pivot of {@link #insert}. */
   public boolean contains(ByteRange element) {
+    return contains(element, false);
+  }
+
+  /** As {@link #contains(ByteRange)}, searching from the head or from the tail. */
+  public boolean contains(ByteRange element, boolean backwards) {
     for (int i = 0; i < chunks.count(); i++) {
-      Listpack chunk = chunks.get(i);
+      Listpack chunk = chunks.get(backwards ? chunks.count() - 1 - i : i);
       if (chunk.find(element, chunk.first()) >= 0) {
         return true;
       }

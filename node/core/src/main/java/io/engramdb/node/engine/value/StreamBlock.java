@@ -167,6 +167,15 @@ final class StreamBlock extends IdIndex.Keyed {
     return new StreamId(msAt(place), seqAt(place));
   }
 
+  /** Entries that are not deleted and precede the id. */
+  int countBefore(StreamId id) {
+    int count = 0;
+    for (int at = firstEntry(); at < end() && idAt(at).compareTo(id) < 0; at = nextEntry(at)) {
+      count += isDeleted(at) ? 0 : 1;
+    }
+    return count;
+  }
+
   /** Shows an entry; false if the visitor has seen enough. */
   boolean visit(int place, StreamVisitor visitor) {
     boolean same = (flags(place) & SAME_FIELDS) != 0;

@@ -118,6 +118,10 @@ public final class StreamGroup {
     return pending.ceiling(from.ms(), from.seq());
   }
 
+  public @Nullable PendingEntry pendingAfter(PendingEntry entry) {
+    return pending.after(entry);
+  }
+
   public @Nullable PendingEntry lastPending() {
     return pending.last();
   }

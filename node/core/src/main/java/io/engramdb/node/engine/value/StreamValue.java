@@ -4,6 +4,7 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.Invariant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -157,6 +158,36 @@ public final class StreamValue extends Value {
     }
   }
 
+  /** Adds an absent entry whose id is at most {@link #lastId}, by rebuilding its block. */
+  public void insert(StreamId id, StreamFields fields, ValueLimits limits) {
+    List<StreamEntry> entries = new ArrayList<>();
+    StreamBlock block = blockOf(id);
+    if (block != null) {
+      StreamId last = block.idAt(block.previousEntry(block.end()));
+      entries = StreamEntry.read(this, block.idAt(block.firstEntry()), last);
+      removeBlock(block);
+    }
+    entries.add(StreamEntry.copyOf(id, fields));
+    entries.sort(Comparator.comparing(StreamEntry::id));
+    // Halves, unlike a full block and a rest, leave room for the next insertions.
+    int half = block != null && isFull(block, fields, limits) ? entries.size() / 2 : 0;
+    addBlock(entries.subList(0, half));
+    addBlock(entries.subList(half, entries.size()));
+    length++;
+    entriesAdded = counted(entriesAdded);
+    firstId = edge(true);
+  }
+
+  private void addBlock(List<StreamEntry> entries) {
+    if (!entries.isEmpty()) {
+      StreamBlock block = new StreamBlock(entries.getFirst().id(), entries.getFirst());
+      entries.forEach(entry -> block.append(entry.id(), entry));
+      block.close();
+      index(block);
+      contentBytes += block.sizeBytes();
+    }
+  }
+
   private static boolean isFull(StreamBlock block, StreamFields fields, ValueLimits limits) {
     long added = 0;
     for (int i = 0; i < 2 * fields.pairs(); i++) {
@@ -253,6 +284,29 @@ public final class StreamValue extends Value {
     return length == 0 ? StreamId.MIN : edge(false);
   }
 
+  /** The greatest id of an entry up to this one; 0-0 if there is none. */
+  public StreamId floorId(StreamId id) {
+    EdgeId found = new EdgeId();
+    visitRangeBackwards(id, StreamId.MIN, 1, found);
+    return found.id;
+  }
+
+  /** The ids of at most that many entries, from an id on. */
+  public List<StreamId> ids(StreamId from, long limit) {
+    List<StreamId> ids = new ArrayList<>();
+    for (StreamBlock block = blockOf(from); block != null; block = blocks.after(block)) {
+      for (int at = block.firstEntry(); at < block.end(); at = block.nextEntry(at)) {
+        if (ids.size() == limit) {
+          return ids;
+        }
+        if (!block.isDeleted(at) && block.idAt(at).compareTo(from) >= 0) {
+          ids.add(block.idAt(at));
+        }
+      }
+    }
+    return ids;
+  }
+
   private StreamId edge(boolean first) {
     EdgeId found = new EdgeId();
     if (first) {
@@ -342,6 +396,25 @@ public final class StreamValue extends Value {
   /** Whether an entry at the front has to go. */
   private boolean isNeeded(StreamId id, StreamTrim trim) {
     return trim.minId() == null ? length > trim.maxLength() : id.compareTo(trim.minId()) < 0;
+  }
+
+  /** How many entries {@link #trim} would remove. */
+  public long trimmedCount(StreamTrim trim) {
+    long removed = 0;
+    for (StreamBlock block = blocks.first(); block != null; block = blocks.after(block)) {
+      if (trim.limit() > 0 && removed + block.count() > trim.limit()) {
+        break;
+      }
+      long excess = length - removed - trim.maxLength();
+      StreamId minId = trim.minId();
+      boolean whole = minId == null ? excess >= block.count() : goesWhole(block, trim);
+      if (!whole) {
+        long within = minId == null ? Math.max(0, excess) : block.countBefore(minId);
+        return trim.approximate() ? removed : removed + within;
+      }
+      removed += block.count();
+    }
+    return removed;
   }
 
   /** Removes entries from the front; returns how many. */

@@ -1,0 +1,263 @@
+package io.engramdb.node.region;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.Numbers;
+import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.value.ByteRange;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A deterministic change of one key, which every region runs at the time of its stamp. Immutable.
+ *
+ * <p>The body omits the database and the key, because whoever stores it has them already:
+ *
+ * <pre>
+ * body:     1 byte kind, 6 bytes time, varint counter, varint region, then by kind
+ * DELETE:   nothing
+ * STRING:   varint deadline (0 for none), the string
+ * VALUE:    varint deadline, a DUMP payload
+ * COMMAND:  the command's name and its arguments without the key, each as varint length and bytes
+ * </pre>
+ *
+ * <p>A new kind, or a new command in {@link OperationCommand}, needs a new feature version.
+ */
+public final class Operation {
+  private static final byte DELETE = 1;
+  private static final byte STRING = 2;
+  private static final byte VALUE = 3;
+  private static final byte COMMAND = 4;
+
+  private static final byte[] DEL = "del".getBytes(US_ASCII);
+  private static final byte[] SET = "set".getBytes(US_ASCII);
+  private static final byte[] PXAT = "PXAT".getBytes(US_ASCII);
+  private static final byte[] RESTORE = "restore".getBytes(US_ASCII);
+  private static final byte[] REPLACE = "REPLACE".getBytes(US_ASCII);
+  private static final byte[] ABSTTL = "ABSTTL".getBytes(US_ASCII);
+
+  private final Stamp stamp;
+  private final int database;
+  private final byte[] key;
+  private final byte[] body;
+
+  /** Null for a PUT. */
+  private final @Nullable OperationCommand command;
+
+  private Operation(
+      Stamp stamp, int database, byte[] key, byte[] body, @Nullable OperationCommand command) {
+    this.stamp = stamp;
+    this.database = database;
+    this.key = key;
+    this.body = body;
+    this.command = command;
+  }
+
+  /** The PUT of an absent key. */
+  public static Operation delete(Stamp stamp, int database, byte[] key) {
+    return new Operation(stamp, database, key, new BodyWriter(DELETE, stamp, 0).body(), null);
+  }
+
+  /** The PUT of a string, with a deadline in Unix milliseconds or {@link Entry#NO_EXPIRY}. */
+  public static Operation putString(
+      Stamp stamp, int database, byte[] key, ByteRange string, long expireAtMs) {
+    return put(STRING, stamp, database, key, string, expireAtMs);
+  }
+
+  /** As {@link #putString}, for the DUMP payload of any value. */
+  public static Operation putValue(
+      Stamp stamp, int database, byte[] key, byte[] payload, long expireAtMs) {
+    return put(VALUE, stamp, database, key, ByteRange.of(payload), expireAtMs);
+  }
+
+  private static Operation put(
+      byte kind, Stamp stamp, int database, byte[] key, ByteRange value, long expireAtMs) {
+    boolean expires = expireAtMs != Entry.NO_EXPIRY;
+    if (expires && expireAtMs <= stamp.ms()) {
+      return delete(stamp, database, key);
+    }
+    long deadline = expires ? expireAtMs : 0;
+    BodyWriter out = new BodyWriter(kind, stamp, BodyWriter.sizeOf(deadline) + value.length());
+    out.varint(deadline);
+    out.bytes(value.array(), value.offset(), value.length());
+    return new Operation(stamp, database, key, out.body(), null);
+  }
+
+  /**
+   * A request on a single key.
+   *
+   * @throws IllegalArgumentException if the command is no {@link OperationCommand}
+   */
+  public static Operation of(Stamp stamp, int database, Args request) {
+    OperationCommand command =
+        OperationCommand.require(request.array(), request.offset(0), request.length(0));
+    return of(stamp, database, request.copy(command.keyWord()), command, request);
+  }
+
+  /** As {@link #of(Stamp, int, Args)}, for a caller that has the key and the command already. */
+  public static Operation of(
+      Stamp stamp, int database, byte[] key, OperationCommand command, Args request) {
+    byte[] name = command.nameBytes();
+    long size = 1L + name.length;
+    for (int word = 1; word < request.count(); word++) {
+      if (word != command.keyWord()) {
+        size += BodyWriter.sizeOf(request.length(word)) + request.length(word);
+      }
+    }
+    BodyWriter out = new BodyWriter(COMMAND, stamp, size);
+    out.word(name, 0, name.length);
+    for (int word = 1; word < request.count(); word++) {
+      if (word != command.keyWord()) {
+        out.word(request.array(), request.offset(word), request.length(word));
+      }
+    }
+    return new Operation(stamp, database, key, out.body(), command);
+  }
+
+  /**
+   * Reads what {@link #body} returned, and keeps both arrays.
+   *
+   * @throws IllegalArgumentException if the body is damaged, or has a kind or a command that this
+   *     build does not accept from a region
+   */
+  public static Operation decode(int database, byte[] key, byte[] body) {
+    BodyReader in = new BodyReader(body, 0, body.length);
+    Stamp stamp = in.stamp();
+    OperationCommand command = null;
+    switch (body[0]) {
+      case DELETE -> in.requireEnd();
+      case STRING, VALUE -> in.varint();
+      case COMMAND -> {
+        int length = in.length();
+        command = OperationCommand.require(body, in.skip(length), length);
+        while (in.remaining() > 0) {
+          in.skip(in.length());
+        }
+      }
+      default -> throw new IllegalArgumentException("unknown kind of operation " + body[0]);
+    }
+    return new Operation(stamp, database, key, body, command);
+  }
+
+  /** Reads only the stamp of a body, and throws as {@link #decode} does. */
+  public static Stamp stampOf(byte[] array, int offset, int length) {
+    return new BodyReader(array, offset, length).stamp();
+  }
+
+  public Stamp stamp() {
+    return stamp;
+  }
+
+  public int database() {
+    return database;
+  }
+
+  /** Not a copy; must not be changed. */
+  public byte[] key() {
+    return key;
+  }
+
+  /** The stamp and the change, encoded. Not a copy; must not be changed. */
+  public byte[] body() {
+    return body;
+  }
+
+  /** Whether it replaces the key, so that no older operation matters. */
+  public boolean isPut() {
+    return command == null;
+  }
+
+  /**
+   * Whether it changes only a consumer group. Groups are regional, so such an operation needs no
+   * journal: it runs on the live value when it arrives, whatever its stamp.
+   */
+  public boolean isGroupUpdate() {
+    return command == OperationCommand.XGROUP;
+  }
+
+  /**
+   * The fields or members of a hash, set or sorted set that it reads or changes. Empty if it
+   * concerns only the key's deadline, and null if it needs the whole value.
+   */
+  public @Nullable List<byte[]> members() {
+    if (command == null || !command.namesMembers()) {
+      return null;
+    }
+    Args request = command();
+    return command.hasPastDeadline(request, stamp.ms()) ? null : command.members(request);
+  }
+
+  /** The request that performs it, newly built. See {@code ExecutionContext.runsOperation}. */
+  public Args command() {
+    BodyReader in = new BodyReader(body, 0, body.length);
+    in.stamp();
+    if (command != null) {
+      return request(in, command.keyWord());
+    } else if (body[0] == DELETE) {
+      return Args.of(DEL, key);
+    }
+    long deadline = in.varint();
+    if (body[0] == VALUE) {
+      return withValue(in, 3, RESTORE, key, Numbers.bytes(deadline), REPLACE, ABSTTL);
+    }
+    return deadline == 0
+        ? withValue(in, 2, SET, key)
+        : withValue(in, 2, SET, key, PXAT, Numbers.bytes(deadline));
+  }
+
+  /** The key follows the body in the request's array. */
+  private Args request(BodyReader in, int keyWord) {
+    byte[] array = Arrays.copyOf(body, body.length + key.length);
+    System.arraycopy(key, 0, array, body.length, key.length);
+    Args args = new Args();
+    args.reset(array);
+    while (in.remaining() > 0) {
+      int length = in.length();
+      args.add(in.skip(length), length);
+      if (args.count() == keyWord) {
+        args.add(body.length, key.length);
+      }
+    }
+    return args;
+  }
+
+  /** These words, with the rest of the body inserted at an index. Copies the value only once. */
+  private Args withValue(BodyReader in, int valueWord, byte[]... words) {
+    int size = body.length;
+    for (byte[] word : words) {
+      size += word.length;
+    }
+    Args args = new Args();
+    args.reset(Arrays.copyOf(body, size));
+    int end = body.length;
+    for (byte[] word : words) {
+      System.arraycopy(word, 0, args.array(), end, word.length);
+      args.add(end, word.length);
+      end += word.length;
+      if (args.count() == valueWord) {
+        args.add(body.length - in.remaining(), in.remaining());
+      }
+    }
+    return args;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Operation that
+        && database == that.database
+        && Arrays.equals(key, that.key)
+        && Arrays.equals(body, that.body);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * stamp.hashCode() + Arrays.hashCode(key);
+  }
+
+  @Override
+  public String toString() {
+    return stamp + " [" + database + "] " + command();
+  }
+}

@@ -1,0 +1,26 @@
+package io.engramdb.node.region;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Receives the operations of a primary's own writes. Shard thread only. */
+public interface OperationSink {
+
+  /**
+   * An operation other than a PUT may change this key next. Called before its effects are begun,
+   * and possibly several times per command. The command may still fail. Its handler may hold the
+   * key's entry and may have changed the key after an earlier call.
+   *
+   * @param members as {@link Operation#members}
+   */
+  void beforeChange(int database, byte[] key, @Nullable List<byte[]> members);
+
+  /** Returns a stamp above all earlier ones, with the time at which the command runs. */
+  Stamp nextStamp();
+
+  /**
+   * Takes an operation after its command's changes and effects. The PUT of an eviction precedes the
+   * removal of the key. Must not throw.
+   */
+  void record(Operation operation);
+}

@@ -1,0 +1,10 @@
+package io.engramdb.node.region.operations;
+
+import io.engramdb.node.base.Bytes;
+
+/** A key with the number of its database. */
+record DatabaseKey(int database, Bytes name) {
+  byte[] array() {
+    return name.array();
+  }
+}

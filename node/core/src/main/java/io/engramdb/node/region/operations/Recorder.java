@@ -1,0 +1,219 @@
+package io.engramdb.node.region.operations;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.CommandMemory;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandFlag;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.Keyspace;
+import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.value.ByteRange;
+import io.engramdb.node.engine.value.StringValue;
+import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.rdb.ValueDump;
+import io.engramdb.node.region.Operation;
+import io.engramdb.node.region.OperationCommand;
+import io.engramdb.node.region.OperationSink;
+import io.engramdb.node.region.Stamp;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.WriteRecorder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns each successful write of a primary into operations: the request itself if it is a {@link
+ * Requests self-contained one}, else what its handler reports, else a PUT of every key that it has
+ * changed. The last rule makes any command converge. Shard thread only.
+ */
+public final class Recorder implements WriteRecorder {
+
+  /** An operation is held as its body and in the log. */
+  private static final int COPIES = 2;
+
+  private final Keyspaces keyspaces;
+  private final CommandMemory memory;
+  private final int region;
+  private final OperationSink sink;
+  private final Requests requests = new Requests();
+  private final GroupProgress groups;
+
+  private final List<Change> changes = new ArrayList<>();
+  private final ChangedKeys changedKeys = new ChangedKeys();
+  private final List<Operation> operations = new ArrayList<>();
+
+  private boolean inCommand;
+  private int database;
+  private long changeCountAtStart;
+  private boolean deletes;
+
+  /** The next change is an expiry or an eviction, and so not the command's. */
+  private boolean skipsChange;
+
+  private record Change(OperationCommand command, Bytes key, Args request) {}
+
+  /** Install it with {@link Shard#recordOperations}. */
+  public Recorder(Shard shard, int region, OperationSink sink) {
+    keyspaces = shard.keyspaces();
+    memory = shard.memory();
+    this.region = region;
+    this.sink = sink;
+    groups = new GroupProgress(keyspaces, sink);
+  }
+
+  @Override
+  public int region() {
+    return region;
+  }
+
+  /** See {@link GroupProgress#publish}. On the primary, between commands. */
+  public void publishGroups(long stableMs) {
+    groups.publish(stableMs);
+  }
+
+  @Override
+  public @Nullable CommandError refuse(CommandSpec spec) {
+    if (!spec.has(CommandFlag.CHANGES_ALL_KEYS)) {
+      return null;
+    }
+    return CommandError.err(
+        "'"
+            + spec.fullName()
+            + "' is not allowed in a region, because other regions can only follow changes of"
+            + " named keys. Use SCAN and UNLINK to empty a database");
+  }
+
+  @Override
+  public void starting(CommandSpec spec, Args args, int selected) {
+    if (spec.onlyReads() || spec.isExec() || spec.runsScript()) {
+      return;
+    }
+    CommandError refusal = refuse(spec);
+    if (refusal != null) {
+      throw refusal;
+    }
+    inCommand = true;
+    database = selected;
+    changeCountAtStart = keyspaces.changeCount();
+    if (spec.isWrite()) {
+      memory.require(COPIES * args.sizeBytes());
+      OperationCommand command = requests.selfContained(spec, args, keyspaces.nowMs());
+      if (command != null) {
+        add(command, args);
+      }
+    }
+  }
+
+  @Override
+  public void report(Args request) {
+    memory.require(COPIES * request.sizeBytes());
+    OperationCommand command =
+        OperationCommand.find(request.array(), request.offset(0), request.length(0));
+    add(Objects.requireNonNull(command), request);
+  }
+
+  private void add(OperationCommand command, Args request) {
+    Bytes key = request.bytes(1);
+    sink.beforeChange(database, key.array(), command.members(request));
+    changes.add(new Change(command, key, request));
+  }
+
+  @Override
+  public void deleting(byte[] key) {
+    deletes = true;
+    changedKeys.add(database, ByteRange.of(key));
+  }
+
+  @Override
+  public void changing(int changedDatabase, Entry entry) {
+    if (inCommand && !skipsChange && changes.isEmpty()) {
+      changedKeys.add(changedDatabase, entry.keyRange());
+    }
+    skipsChange = false;
+  }
+
+  @Override
+  public void changingUnwatched(int changedDatabase, Entry entry) {
+    if (inCommand) {
+      groups.changing(changedDatabase, entry);
+    }
+  }
+
+  @Override
+  public void expired(int expiredDatabase, byte[] key) {
+    skipsChange = true;
+  }
+
+  @Override
+  public void fieldsExpired(int expiredDatabase, byte[] key, boolean all) {
+    skipsChange = true;
+  }
+
+  @Override
+  public void evicted(int evictedDatabase, byte[] key) {
+    skipsChange = true;
+    // Only the owner of a slot may stamp its operations.
+    if (!keyspaces.database(evictedDatabase).isHidden(key)) {
+      sink.record(Operation.delete(sink.nextStamp(), evictedDatabase, key));
+    }
+  }
+
+  @Override
+  public void succeeded() {
+    if (!inCommand) {
+      return;
+    }
+    for (int i = 0; i < changes.size(); i++) {
+      Change change = changes.get(i);
+      operations.add(
+          Operation.of(
+              sink.nextStamp(), database, change.key.array(), change.command, change.request));
+    }
+    if (changes.isEmpty() && (deletes || keyspaces.changeCount() != changeCountAtStart)) {
+      for (DatabaseKey key : changedKeys.all()) {
+        operations.add(put(key));
+      }
+    }
+  }
+
+  private Operation put(DatabaseKey key) {
+    Keyspace keyspace = keyspaces.database(key.database());
+    Entry entry = keyspace.inspect(key.array());
+    Stamp stamp = sink.nextStamp();
+    if (entry == null) {
+      return Operation.delete(stamp, key.database(), key.array());
+    }
+    long expireAtMs = keyspace.expireAtMs(entry);
+    if (entry.isShortString()) {
+      ByteRange string =
+          new ByteRange(entry.stringArray(), entry.stringOffset(), entry.stringLength());
+      return Operation.putString(stamp, key.database(), key.array(), string, expireAtMs);
+    }
+    Value value = entry.peekValueForCommand();
+    if (value instanceof StringValue string) {
+      memory.force(string.length());
+      return Operation.putString(stamp, key.database(), key.array(), string.range(), expireAtMs);
+    }
+    byte[] payload = ValueDump.encode(value, memory);
+    memory.force(payload.length);
+    return Operation.putValue(stamp, key.database(), key.array(), payload, expireAtMs);
+  }
+
+  @Override
+  public void ended() {
+    if (!inCommand) {
+      return;
+    }
+    inCommand = false;
+    deletes = false;
+    changes.clear();
+    changedKeys.clear();
+    for (int i = 0; i < operations.size(); i++) {
+      sink.record(operations.get(i));
+    }
+    operations.clear();
+  }
+}

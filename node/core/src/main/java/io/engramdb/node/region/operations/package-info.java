@@ -1,0 +1,5 @@
+/** Turns a region's writes into operations. See {@code node/REGIONS.md}. */
+@NullMarked
+package io.engramdb.node.region.operations;
+
+import org.jspecify.annotations.NullMarked;

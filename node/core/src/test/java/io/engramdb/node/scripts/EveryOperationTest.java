@@ -1,0 +1,213 @@
+package io.engramdb.node.scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.node.base.Invariant;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandGroup;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.rdb.DatasetDigest;
+import io.engramdb.node.region.Operation;
+import io.engramdb.node.region.OperationCommand;
+import io.engramdb.node.scripts.ScriptFile.Block;
+import io.engramdb.node.scripts.ScriptFile.Directive;
+import io.engramdb.node.scripts.ScriptFile.Request;
+import io.engramdb.node.scripts.ScriptFile.Step;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+/** A region that runs another's operations gets its data, whatever the commands were. */
+@NullMarked
+class EveryOperationTest {
+  /** Larger data take too long to print, and are compared by digest. */
+  private static final int LARGE_BYTES = 100_000;
+
+  private static final Set<String> REFUSED = Set.of("flushall", "flushdb", "swapdb");
+
+  /** These change only what belongs to one region: consumer groups and idempotent producers. */
+  private static final Set<String> REGIONAL =
+      Set.of(
+          "xack",
+          "xautoclaim",
+          "xcfgset",
+          "xclaim",
+          "xgroup|createconsumer",
+          "xgroup|delconsumer",
+          "xgroup|destroy",
+          "xgroup|setid",
+          "xidmprecord",
+          "xnack",
+          "xreadgroup");
+
+  private static final List<String> MODULE_REQUESTS =
+      List.of(
+          "JSON.SET K $ {\"n\":1,\"a\":[1,2],\"s\":\"x\",\"b\":true}",
+          "JSON.SET K $.m N NX",
+          "JSON.MSET K $ {\"n\":2,\"a\":[]} K $.n N",
+          "JSON.MERGE K $ {\"m\":null,\"o\":{}}",
+          "JSON.NUMINCRBY K .n F",
+          "JSON.ARRAPPEND K $.a N N",
+          "JSON.ARRPOP K $.a N",
+          "JSON.DEL K $.s",
+          "JSON.DEL K",
+          "BF.INSERT K CAPACITY 2 ITEMS E E E",
+          "BF.ADD K E");
+
+  private final Set<String> withOperations = new TreeSet<>();
+  private final Set<String> withoutOperations = new TreeSet<>();
+  private final Set<String> refused = new TreeSet<>();
+  private final Set<String> sent = new TreeSet<>();
+
+  @Test
+  void everyWriteOfTheCommandScriptsIsReproducedOrRefused() throws IOException {
+    for (Path path : CommandScriptTest.scripts()) {
+      for (Block block : ScriptFile.read(path).blocks) {
+        replay(path, block);
+      }
+    }
+    Set<String> writes = new TreeSet<>();
+    for (CommandSpec spec : TestShard.table(new ValueLimits()).all()) {
+      if (spec.isWrite() && spec.group() != CommandGroup.SCRIPTING) {
+        writes.add(spec.fullName());
+      }
+    }
+    assertEquals(REFUSED, refused);
+    withoutOperations.removeAll(withOperations);
+    assertEquals(new TreeSet<>(REGIONAL), withoutOperations);
+    writes.removeAll(withOperations);
+    writes.removeAll(REGIONAL);
+    assertEquals(REFUSED, writes, "commands without a sample that makes an operation");
+    for (OperationCommand command : OperationCommand.values()) {
+      String name = RecordingRegion.texts(List.of(command.nameBytes())).getFirst();
+      assertTrue(sent.contains(name) || command == OperationCommand.XGROUP, name + " is unused");
+    }
+  }
+
+  private void replay(Path path, Block block) {
+    long startMs = ScriptRunner.startOf(block);
+    RecordingRegion origin = new RecordingRegion(1, startMs);
+    RecordingRegion peer = new RecordingRegion(2, startMs);
+    peer.shard.limits().stringBytes = 1;
+    peer.shard.limits().jsonDepth = 1;
+    peer.shard.limits().bloomBytes = 1;
+    peer.shard.limits().hyperLogLogSparseBytes = 0;
+    for (Step step : block.steps()) {
+      switch (step) {
+        case Directive directive -> ScriptRunner.direct(origin.shard, directive);
+        case Request request -> submit(origin, peer, request, path + ":" + request.line);
+      }
+    }
+    if (origin.shard.keyspaces().dataSizeBytes() < LARGE_BYTES) {
+      peer.checkReplica();
+    }
+  }
+
+  private void submit(RecordingRegion origin, RecordingRegion peer, Request request, String where) {
+    Args args = TestShard.args(request.words);
+    CommandSpec spec = origin.shard.table().resolve(args);
+    String reply = origin.shard.run(args);
+    boolean logged = !origin.shard.commit().isEmpty();
+    List<Operation> operations = origin.take();
+    if (spec != null && reply.contains("'" + spec.fullName() + "' is not allowed in a region")) {
+      refused.add(spec.fullName());
+    } else if (spec != null && spec.isWrite() && spec.group() != CommandGroup.SCRIPTING && logged) {
+      (operations.isEmpty() ? withoutOperations : withOperations).add(spec.fullName());
+    }
+    operations.stream().filter(op -> !op.isPut()).forEach(op -> sent.add(op.command().text(0)));
+    if (logged || !operations.isEmpty()) {
+      peer.apply(operations);
+      if (origin.shard.keyspaces().dataSizeBytes() < LARGE_BYTES) {
+        long nowMs = origin.shard.nowMs();
+        assertEquals(origin.data(nowMs), peer.data(nowMs), where);
+      } else {
+        assertEquals(digest(origin), digest(peer), where);
+      }
+    }
+  }
+
+  private static String digest(RecordingRegion region) {
+    return DatasetDigest.of(region.shard.keyspaces());
+  }
+
+  @Test
+  void randomRequestsAreReproducedUnderOtherLimits() {
+    for (long seed = 0; seed < Long.getLong("seeds", 3); seed++) {
+      Random random = new Random(seed);
+      RandomRequests requests = new RandomRequests(random, MODULE_REQUESTS);
+      RecordingRegion origin = region(1, requests);
+      RecordingRegion peer = region(2, requests);
+      List<String> history = new ArrayList<>();
+      try {
+        for (int i = 0; i < 2500; i++) {
+          history.add(step(origin, requests, random));
+          if (random.nextInt(20) == 0) {
+            peer.apply(origin.take());
+            long nowMs = origin.shard.nowMs();
+            assertEquals(origin.data(nowMs), peer.data(nowMs));
+            history.clear();
+          }
+        }
+        origin.checkReplica();
+        peer.checkReplica();
+      } catch (RuntimeException | AssertionError | Invariant.InvariantViolation e) {
+        throw new AssertionError("seed " + seed + ", after " + history, e);
+      }
+    }
+  }
+
+  /** Here operations meet other values than where they were made, as they do in a conflict. */
+  @Test
+  void mergedOperationsGiveOneResultWhateverTheLimitsAndTheMomentsOfExpiry() {
+    for (long seed = 0; seed < Long.getLong("seeds", 2); seed++) {
+      Random random = new Random(seed);
+      RandomRequests requests = new RandomRequests(random, MODULE_REQUESTS);
+      List<Operation> operations = new ArrayList<>();
+      for (int id = 1; id <= 2; id++) {
+        RecordingRegion origin = region(id, requests);
+        for (int i = 0; i < 1200; i++) {
+          step(origin, requests, random);
+        }
+        operations.addAll(origin.take());
+      }
+      operations.sort(Comparator.comparing(Operation::stamp));
+      RecordingRegion eager = region(3, requests);
+      RecordingRegion lazy = region(4, requests);
+      for (Operation operation : operations) {
+        long timeMs = operation.stamp().ms();
+        eager.expire(timeMs);
+        if (random.nextInt(20) == 0) {
+          assertEquals(eager.data(timeMs), lazy.data(timeMs), "seed " + seed);
+        }
+        eager.apply(List.of(operation));
+        lazy.apply(List.of(operation));
+      }
+      lazy.checkReplica();
+    }
+  }
+
+  private static RecordingRegion region(int id, RandomRequests requests) {
+    RecordingRegion region = new RecordingRegion(id, 1_000_000);
+    requests.drawLimits(region.shard.limits());
+    return region;
+  }
+
+  private static String step(RecordingRegion region, RandomRequests requests, Random random) {
+    List<String> request = requests.next(region.shard);
+    region.shard.run(TestShard.args(request));
+    if (random.nextInt(10) == 0) {
+      region.shard.advance(random.nextInt(5));
+      region.shard.commit();
+    }
+    return Words.join(request);
+  }
+}
