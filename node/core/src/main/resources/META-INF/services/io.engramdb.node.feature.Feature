@@ -1,2 +1,3 @@
 io.engramdb.node.json.JsonFeature
 io.engramdb.node.bloom.BloomFeature
+io.engramdb.node.region.journal.JournalFeature

@@ -13,6 +13,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.SlotMoves;
@@ -195,6 +196,8 @@ final class SlotCommands {
       throw NOT_OWNER;
     }
     Move leaving = new Move(slots, args.text(FIRST + 1), args.text(FIRST + 2));
+    KeyedState.allOf(context.keyspaces())
+        .forEach(state -> state.beforeRelease(slots, context.nowMs(), context.effects()));
     decide(context, owned.minus(slots), leaving, null);
     moves().changed();
     reply.ok();

@@ -2,8 +2,10 @@ package io.engramdb.node.feature;
 
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.engine.CatalogKind;
+import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.LoggedState;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ValueLimits;
@@ -84,6 +86,11 @@ public interface Feature {
 
   /** Creates the feature's replicated states, once for each set of databases. */
   default List<LoggedState> newStates() {
+    return List.of();
+  }
+
+  /** As {@link #newStates}, for states that belong to the keys of these databases. */
+  default List<KeyedState> newKeyedStates(Keyspaces keyspaces) {
     return List.of();
   }
 

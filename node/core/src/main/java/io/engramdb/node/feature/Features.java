@@ -80,6 +80,7 @@ public final class Features {
     empty.modules().register(valueTypes);
     for (Feature feature : all) {
       feature.newStates().forEach(empty.states()::register);
+      feature.newKeyedStates(empty).forEach(empty.states()::register);
       feature.catalogKinds().forEach(empty.catalog()::register);
     }
     return empty;

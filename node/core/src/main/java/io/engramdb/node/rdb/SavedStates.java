@@ -47,11 +47,15 @@ public final class SavedStates {
   }
 
   public static void write(String state, List<byte[]> rows, RdbVisitor to) throws IOException {
-    byte[] field =
-        ((ORIGINAL.contains(state) ? ORIGINAL_PREFIX : PREFIX) + state).getBytes(US_ASCII);
+    byte[] field = fieldOf(state);
     for (byte[] row : rows) {
       to.aux(field, row);
     }
+  }
+
+  /** The name of the AUX fields that hold a state's rows. */
+  public static byte[] fieldOf(String state) {
+    return ((ORIGINAL.contains(state) ? ORIGINAL_PREFIX : PREFIX) + state).getBytes(US_ASCII);
   }
 
   /** Collects an AUX field of a file; returns false if it is no row of a state. */

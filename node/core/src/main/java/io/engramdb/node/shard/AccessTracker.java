@@ -180,6 +180,7 @@ final class AccessTracker implements KeyspaceObserver {
 
   @Override
   public void fieldsExpired(int database, byte[] key, List<byte[]> fields, boolean all) {
+    changes.expiring(database, key, all);
     logRemoval(database, all ? DEL : HDEL, key, fields, Provenance.EXPIRY);
     changes.fieldsExpired(database, key, all);
   }
@@ -211,6 +212,7 @@ final class AccessTracker implements KeyspaceObserver {
 
   @Override
   public void expired(int database, byte[] key) {
+    changes.expiring(database, key, true);
     logRemoval(database, DEL, key, List.of(), Provenance.EXPIRY);
     changes.expired(database, key);
   }

@@ -60,6 +60,11 @@ final class AtomicBatch {
     onlyReads &= spec.onlyReads() || spec.isExec() || spec.runsScript();
   }
 
+  /** The batch may log effects that are invalid without the rest of it. */
+  void includesWrite() {
+    onlyReads = false;
+  }
+
   /**
    * Requests the abort, at any depth and even in the middle of an effect. The caller then returns
    * normally; the executor skips the rest of a transaction and replaces the whole reply with the

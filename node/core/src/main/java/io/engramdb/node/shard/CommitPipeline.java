@@ -162,6 +162,11 @@ public final class CommitPipeline {
     }
   }
 
+  /** Makes the shard time later than this, and so the time of every further record. */
+  void advanceClockPast(long timeMs) {
+    clock.observe(timeMs + 1);
+  }
+
   /** Number of the record that is being filled. */
   public long openSequence() {
     return openSequence;

@@ -39,6 +39,14 @@ public interface KeyChangeListener {
   default void expiryCleared(int database, Entry entry) {}
 
   /**
+   * On a primary, the expiry of a key or of fields is about to be logged. An effect that the
+   * listener logs precedes it.
+   *
+   * @param removed whether the key goes, and not just some fields
+   */
+  default void expiring(int database, byte[] key, boolean removed) {}
+
+  /**
    * A key whose time had passed is removed; {@link #removing} of the same key follows. A replica
    * reports only the removal, here and for expired fields and evictions.
    */

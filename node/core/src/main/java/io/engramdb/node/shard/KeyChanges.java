@@ -80,6 +80,12 @@ public final class KeyChanges {
     }
   }
 
+  void expiring(int database, byte[] key, boolean removed) {
+    for (KeyChangeListener listener : listeners) {
+      listener.expiring(database, key, removed);
+    }
+  }
+
   void expired(int database, byte[] key) {
     for (KeyChangeListener listener : listeners) {
       listener.expired(database, key);

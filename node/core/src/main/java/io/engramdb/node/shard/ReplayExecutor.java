@@ -9,10 +9,12 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.EffectRecorder;
+import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.command.TransactionPort;
 import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.StateChange;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReplayExecutor extends HandlerContext {
 
   private final RequestCosts costs;
+  private final List<KeyedState> keyedStates;
   private final DiscardingReplyWriter reply = new DiscardingReplyWriter();
 
   private CommandTable table;
@@ -52,6 +55,7 @@ public final class ReplayExecutor extends HandlerContext {
       CommandTable table, Keyspaces keyspaces, CommandMemory memory, KeyChanges changes) {
     super(keyspaces, memory, new SplittableRandom(0), changes);
     costs = new RequestCosts(memory);
+    keyedStates = KeyedState.allOf(keyspaces);
     memory
         .budget()
         .track(MemoryBudget.Use.EFFECTS, () -> openRun == null ? 0 : openRun.bodyBytes());
@@ -197,6 +201,10 @@ public final class ReplayExecutor extends HandlerContext {
     client.database = database;
 
     CommandSpec spec = table.resolve(args);
+    if (spec == null && KeyedState.ownerOf(args, keyedStates) instanceof KeyedState owner) {
+      owner.apply(database, args, table);
+      return;
+    }
     if (spec == null && args.is(0, StateChange.EFFECT)) {
       keyspaces.states().replay(args.text(1), args.copy(2));
       keyspaces.writes().commandEnded(true);

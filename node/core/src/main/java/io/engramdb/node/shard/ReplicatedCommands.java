@@ -9,8 +9,10 @@ import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.EffectRecorder;
+import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.command.StateCommands;
 import io.engramdb.node.command.TransactionPort;
+import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.ReplicationSource;
 import io.engramdb.node.engine.ShardSlots;
@@ -32,6 +34,7 @@ public final class ReplicatedCommands extends HandlerContext {
   private final CommitPipeline pipeline;
   private final AtomicBatch batch;
   private final TransactionPort transactions;
+  private final List<KeyedState> keyedStates;
   private final DiscardingReplyWriter reply = new DiscardingReplyWriter();
   private CommandTable table = CommandSet.EMPTY.table();
   private ExecutionListener listener = ExecutionListener.NONE;
@@ -52,6 +55,7 @@ public final class ReplicatedCommands extends HandlerContext {
     this.pipeline = pipeline;
     batch = new AtomicBatch(pipeline, keyspaces, rollback);
     this.transactions = transactions;
+    keyedStates = KeyedState.allOf(keyspaces);
   }
 
   void install(CommandSet commands) {
@@ -71,7 +75,7 @@ public final class ReplicatedCommands extends HandlerContext {
       return CommandError.NO_SOURCE_IN_REGION;
     }
     int effectsBefore = pipeline.recorder().effectCount();
-    CommandError failure = runAll(commands, turnMs);
+    CommandError failure = runAll(commands, turnMs, List.of());
     ReplicationSource source = keyspaces.source();
     if (failure == null && !known.isEmpty()) {
       source.load(known);
@@ -85,13 +89,15 @@ public final class ReplicatedCommands extends HandlerContext {
   public @Nullable CommandError runFor(Provenance provenance, List<Effect> commands, long turnMs) {
     int effectsBefore = pipeline.recorder().effectCount();
     recorder = provenance.cause() == Provenance.Cause.CLIENT ? regionRecorder : null;
-    CommandError failure = runAll(commands, turnMs);
+    boolean movesSlots = provenance.cause() == Provenance.Cause.SLOT_MOVE;
+    CommandError failure = runAll(commands, turnMs, movesSlots ? keyedStates : List.of());
     recorder = null;
     endBatch(effectsBefore, provenance);
     return failure;
   }
 
-  private @Nullable CommandError runAll(List<Effect> commands, long turnMs) {
+  private @Nullable CommandError runAll(
+      List<Effect> commands, long turnMs, List<KeyedState> accepted) {
     nowMs = turnMs;
     batch.begin();
     CommandError failure = null;
@@ -99,10 +105,32 @@ public final class ReplicatedCommands extends HandlerContext {
       client.database = commands.get(i).database();
       Args args = Args.of(commands.get(i).words());
       CommandSpec spec = table.resolve(args);
-      failure = spec == null || spec.isContainer() ? UnknownCommand.command(args) : run(spec, args);
+      if (spec != null && !spec.isContainer()) {
+        failure = run(spec, args);
+      } else if (KeyedState.ownerOf(args, accepted) instanceof KeyedState owner) {
+        failure = importEffect(owner, args);
+      } else {
+        failure = UnknownCommand.command(args);
+      }
     }
     batch.end();
     return failure;
+  }
+
+  private @Nullable CommandError importEffect(KeyedState state, Args effect) {
+    keyspaces.beginCommand(nowMs, ExpiryMode.REPLAY, false);
+    batch.includesWrite();
+    pipeline.recorder().request(client.database, effect);
+    try {
+      state.apply(client.database, effect, table);
+    } catch (ColdReadException unreadable) {
+      batch.abort(CommandError.FLASH_READ_FAILED);
+      return CommandError.FLASH_READ_FAILED;
+    } finally {
+      keyspaces.endCommand();
+    }
+    pipeline.advanceClockPast(state.latestMs());
+    return null;
   }
 
   /**

@@ -226,6 +226,14 @@ public final class Shard {
     return rollback;
   }
 
+  ShardScheduler scheduler() {
+    return scheduler;
+  }
+
+  boolean isStopped() {
+    return stopped;
+  }
+
   MessageOutlet outlet() {
     return outlet;
   }

@@ -23,7 +23,7 @@ public final class SlotExport implements Closeable {
     this.slots = slots;
   }
 
-  SlotSet slots() {
+  public SlotSet slots() {
     return slots;
   }
 

@@ -5,6 +5,7 @@ import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspaces;
@@ -115,6 +116,7 @@ final class SnapshotRun {
   private final ArrayDeque<KeyImage> images = new ArrayDeque<>();
 
   private final ColdKeys cold;
+  private final KeyedRows keyedRows;
   private boolean walked;
 
   private final CommandMemory memory;
@@ -172,6 +174,7 @@ final class SnapshotRun {
     writer = RdbWriter.unsummed(stream, version(keyspaces));
     keys = slots != null ? writer : new RdbTee(writer, digest, (name, value) -> {});
     cold = new ColdKeys(clock, settings.writer(), keys, pauseAtBytes, this::abandon);
+    keyedRows = new KeyedRows(writer, this::abandon, this::abandonIfBehind);
     writer.header(writer.version());
     if (slots == null) {
       writeSnapshotHeader();
@@ -182,13 +185,16 @@ final class SnapshotRun {
       atCommit = new SavedStates();
       walk = SnapshotWalk.beginSlots(keyspaces, slots, this::show);
     }
+    keyedRows.begin(keyspaces, slots);
   }
 
   private void writeSnapshotHeader() throws IOException {
     head.say(writer);
     SnapshotVersion.write(keyspaces.features().current(), writer);
     // At once, while they are those of this index.
-    SavedStates.of(keyspaces.states(), state -> !state.changesAtCommit()).writeTo(writer);
+    SavedStates.of(
+            keyspaces.states(), state -> !state.changesAtCommit() && !(state instanceof KeyedState))
+        .writeTo(writer);
     writeLibraries();
     for (int i = 0; i < keyspaces.count(); i++) {
       int size = keyspaces.database(i).size();
@@ -271,6 +277,10 @@ final class SnapshotRun {
     } catch (IOException | ColdReadException e) {
       abandon(String.valueOf(e.getMessage()));
     }
+    abandonIfBehind();
+  }
+
+  private void abandonIfBehind() {
     if (stream.waitingBytes() > giveUpAtBytes) {
       abandon("more is changed than the disk takes");
     }
@@ -310,6 +320,7 @@ final class SnapshotRun {
     if (broken == null) {
       broken = why;
       walk.abandon();
+      keyedRows.abandon();
       cold.abandon();
       if (!publishing) {
         releaseImages();
@@ -320,6 +331,7 @@ final class SnapshotRun {
 
   private void releaseImages() {
     images.clear();
+    keyedRows.releaseLarge();
     needsImages.set(false);
     held.imagesReleased();
   }
@@ -331,6 +343,7 @@ final class SnapshotRun {
         + walk.droppedBytes()
         + held.retainedBytes()
         + cold.memoryBytes()
+        + keyedRows.memoryBytes()
         + (writing ? scratchBytes() : 0);
   }
 
@@ -405,7 +418,7 @@ final class SnapshotRun {
     long startNanos = scheduler.nanoTime();
     long startBytes = sizeBytes();
     for (int i = 0; i < STEPS_PER_SLICE && !walked && !cold.hasBacklog(); i++) {
-      walked = walk.step(ENTRIES_PER_STEP);
+      walked = keyedRows.step(ENTRIES_PER_STEP) && walk.step(ENTRIES_PER_STEP);
       if (sizeBytes() - startBytes > SLICE_BYTES
           || scheduler.nanoTime() - startNanos > SLICE_NANOS) {
         break;
@@ -456,6 +469,7 @@ final class SnapshotRun {
       stopIfCancelled();
       images.removeFirst().say(keys);
     }
+    keyedRows.writeLarge(this::stopIfCancelled);
     releaseImages();
     cold.writeLarge();
     Objects.requireNonNull(atCommit, "the index is not committed").writeTo(writer);

@@ -6,6 +6,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.shard.EffectReader.Effect;
 import java.io.ByteArrayOutputStream;
@@ -33,6 +34,7 @@ final class ReplicaCommands {
   private final CommandTable table;
   private final RedisDialect dialect;
   private final boolean ofThisMake;
+  private List<KeyedState> forwarded = List.of();
   private int database = -1;
 
   /**
@@ -46,6 +48,11 @@ final class ReplicaCommands {
     this.table = table;
     dialect = new RedisDialect(fieldsExpire, moduleTypes);
     this.ofThisMake = ofThisMake;
+  }
+
+  /** Also sends the effects of these states, for a shard that imports slots. */
+  void forwardEffectsOf(List<KeyedState> states) {
+    forwarded = states;
   }
 
   /** Bytes that wait to be taken. */
@@ -125,7 +132,10 @@ final class ReplicaCommands {
   /** Each shard has its own users, source, feature version and states. The last two have no row. */
   private boolean isSent(byte[][] words) {
     CommandSpec spec = table.find(words[0], 0, words[0].length);
-    if (spec != null && spec.isContainer()) {
+    if (spec == null) {
+      return KeyedState.ownerOf(Args.of(words[0]), forwarded) != null;
+    }
+    if (spec.isContainer()) {
       spec = table.resolve(Args.of(words[0], words[1]));
     }
     return spec != null && !spec.isLogged() && (ofThisMake || !spec.has(CommandFlag.ENGRAM_ONLY));

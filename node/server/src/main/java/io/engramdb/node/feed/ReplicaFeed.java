@@ -28,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -298,7 +299,7 @@ public final class ReplicaFeed {
     if (kind == RecordKind.DATA) {
       SlotFilter filter = request.filter;
       for (List<EffectReader.Effect> batch : effects.read(term, payload)) {
-        commands.say(filter == null ? batch : batch.stream().filter(filter::accepts).toList());
+        commands.say(filter == null ? batch : filter.select(batch));
       }
     }
   }
@@ -338,6 +339,7 @@ public final class ReplicaFeed {
   private LogCursor sendExport(SlotExport export) throws IOException, InterruptedException {
     try (SeekableByteChannel file = awaitFile(export)) {
       commands = new ReplicaCommands(member.commands(), true, true, member.moduleTypes());
+      commands.forwardEffectsOf(Objects.requireNonNull(request.filter).states());
       announceFullSync(export.pin().index());
       send("$" + file.size() + "\r\n");
       InputStream in = Channels.newInputStream(file);

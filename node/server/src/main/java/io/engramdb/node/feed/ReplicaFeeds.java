@@ -7,6 +7,7 @@ import io.engramdb.node.checkpoint.SnapshotSettings;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ConnectedClient;
+import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.command.PushMessage;
 import io.engramdb.node.command.ReplicaState;
 import io.engramdb.node.command.ReplyWriter;
@@ -136,7 +137,8 @@ public final class ReplicaFeeds implements AutoCloseable {
         : new SlotFilter(
             durable.exportSlots(slots),
             key -> slots.contains(CommandKeys.slotOf(key)),
-            new CommandKeys(features)::of);
+            new CommandKeys(features)::of,
+            KeyedState.allOf(durable.shard().keyspaces()));
   }
 
   /** Ends the connections of all who replicate from here. Shard thread only. */

@@ -1,7 +1,11 @@
 package io.engramdb.node.feed;
 
 import io.engramdb.node.checkpoint.SlotExport;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.shard.EffectReader.Effect;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -12,12 +16,33 @@ import java.util.function.Predicate;
  * @param export replaces the feed's snapshot; the feed closes it
  * @param moves whether a key belongs to the imported slots
  * @param keysOf the keys of a command
+ * @param states those that move with the keys
  */
 public record SlotFilter(
-    SlotExport export, Predicate<byte[]> moves, Function<byte[][], List<byte[]>> keysOf) {
+    SlotExport export,
+    Predicate<byte[]> moves,
+    Function<byte[][], List<byte[]>> keysOf,
+    List<KeyedState> states) {
+
+  /** Returns the effects, or parts of them, that the importer needs. */
+  List<Effect> select(List<Effect> batch) {
+    List<Effect> selected = new ArrayList<>();
+    for (Effect effect : batch) {
+      KeyedState owner = KeyedState.ownerOf(Args.of(effect.words()[0]), states);
+      Args part = owner == null ? null : owner.restrict(Args.of(effect.words()), export.slots());
+      if (owner == null && accepts(effect)) {
+        selected.add(effect);
+      } else if (part != null) {
+        byte[][] words = new byte[part.count()][];
+        Arrays.setAll(words, part::copy);
+        selected.add(new Effect(effect.database(), words));
+      }
+    }
+    return selected;
+  }
 
   /** Effects without keys pass: the importer needs flushes, scripts and slot ownership. */
-  boolean accepts(Effect effect) {
+  private boolean accepts(Effect effect) {
     List<byte[]> keys = keysOf.apply(effect.words());
     return keys.isEmpty() || keys.stream().anyMatch(moves);
   }

@@ -278,6 +278,7 @@ final class SlotImport implements Runnable {
       filter.onAux(
           (name, value) -> {
             checkWanted();
+            target.enqueueRow(name, value);
             if (Arrays.equals(name, SCRIPT_FIELD)) {
               target.enqueue(SourceLink.ascii("SCRIPT"), SourceLink.ascii("LOAD"), value);
             }

@@ -7,6 +7,7 @@ import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.command.SlotMoves;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.ShardSlots;
@@ -345,6 +346,11 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
         && shard.state().leads()
         && shard.pipeline().epoch() == currentEpoch
         && task.move().equals(shard.keyspaces().slots().arriving());
+  }
+
+  /** The states that move with the keys. Any thread. */
+  List<KeyedState> keyedStates() {
+    return KeyedState.allOf(shard.keyspaces());
   }
 
   /** Any thread. */

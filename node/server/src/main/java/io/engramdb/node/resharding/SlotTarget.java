@@ -1,7 +1,10 @@
 package io.engramdb.node.resharding;
 
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.ShardSlots.Move;
+import io.engramdb.node.rdb.SavedStates;
 import io.engramdb.node.replication.CommandTarget;
 import io.engramdb.node.replication.ImportException;
 import io.engramdb.node.replication.SourceLink;
@@ -32,6 +35,7 @@ final class SlotTarget implements CommandTarget {
   private final SlotImport task;
   private final Function<byte[][], List<byte[]>> keysOf;
   private final LibraryCopy libraries;
+  private final List<KeyedState> states;
   private List<Effect> batch = new ArrayList<>();
   private long batchBytes;
   private long sentOffset;
@@ -43,6 +47,16 @@ final class SlotTarget implements CommandTarget {
     this.mover = mover;
     this.task = task;
     keysOf = mover.node().keyFinder();
+    states = mover.keyedStates();
+  }
+
+  /** Queues an AUX field of the initial copy, if it is a row of a state that moves with keys. */
+  void enqueueRow(byte[] field, byte[] row) throws IOException {
+    for (KeyedState state : states) {
+      if (Arrays.equals(field, SavedStates.fieldOf(state.name()))) {
+        enqueue(state.effectOfRow(row));
+      }
+    }
   }
 
   @Override
@@ -85,6 +99,11 @@ final class SlotTarget implements CommandTarget {
       if (new String(words[1], StandardCharsets.US_ASCII).equalsIgnoreCase("LOAD")) {
         add(words);
       }
+      return;
+    }
+    if (KeyedState.ownerOf(Args.of(words[0]), states) != null) {
+      // The source has restricted it to the moving slots.
+      add(words);
       return;
     }
     List<byte[]> keys = keysOf.apply(words);

@@ -3,6 +3,7 @@ package io.engramdb.node.sim;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.commands.CommandKeys;
 import io.engramdb.node.engine.value.ModuleTypes;
@@ -30,7 +31,8 @@ record SimFeed(SimNode node, ClientState client) implements ReplicaFeed.Member, 
         new SlotFilter(
             node.durable().exportSlots(slots),
             key -> slots.contains(CommandKeys.slotOf(key)),
-            keysOf);
+            keysOf,
+            KeyedState.allOf(node.durable().shard().keyspaces()));
     var request = new ReplicaFeed.Request(true, true, false, false, true, true, filter);
     ReplicaFeed feed = new ReplicaFeed(this, this, request, "0".repeat(40), node.workers());
     node.workers().start("feed", () -> run(feed));

@@ -6,6 +6,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.commands.CommandKeys;
 import io.engramdb.node.engine.KeyspaceObserver;
 import io.engramdb.node.engine.Keyspaces;
@@ -65,7 +66,9 @@ final class PartialReplay {
     Keyspaces state = features.attach(Keyspaces.growing());
     state.observe(KeyspaceObserver.NONE);
     ReplayExecutor executor = new ReplayExecutor(table, state);
-    executor.filter(this::select);
+    List<KeyedState> keyed = KeyedState.allOf(state);
+    // No value depends on such a state, and it would need the keys that are left out.
+    executor.filter(effect -> KeyedState.ownerOf(effect, keyed) == null ? select(effect) : null);
     LoadedSnapshot.File snapshot = log.snapshot();
     if (snapshot != null) {
       if (loadsKeys) {

@@ -117,6 +117,17 @@ class LayeringTest {
                   "node.shard")),
           Map.entry("node.peer.v1", List.of()),
           Map.entry(
+              "node.region.journal",
+              with(
+                  engine(),
+                  "node.cluster",
+                  "node.command",
+                  "node.feature",
+                  "node.rdb",
+                  "node.region",
+                  "node.region.operations",
+                  "node.shard")),
+          Map.entry(
               "node.peer",
               List.of(
                   "node.peer.v1",

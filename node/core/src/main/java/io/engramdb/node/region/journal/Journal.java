@@ -1,0 +1,188 @@
+package io.engramdb.node.region.journal;
+
+import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.base.Invariant;
+import io.engramdb.node.cluster.SlotHash;
+import io.engramdb.node.engine.dict.DictNode;
+import io.engramdb.node.region.Operation;
+import io.engramdb.node.region.Stamp;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The unstable history of one key: a base and the operations since. Without a base it is only the
+ * stamp of a PUT whose result is the live value.
+ *
+ * <p>Announce a change with {@link JournalTable#edit}, and end it with {@link JournalTable#weigh}.
+ */
+final class Journal extends DictNode {
+  /** The object and its share of the table. */
+  private static final int OBJECT_BYTES = 136;
+
+  /** An operation, its stamp and its place in the list, without its arrays. */
+  private static final int OPERATION_BYTES = 56;
+
+  private static final Comparator<Operation> ORDER = Comparator.comparing(Operation::stamp);
+
+  final int database;
+  final int slot;
+
+  /** The newest PUT. No older operation matters. */
+  Stamp floor = Stamp.ZERO;
+
+  /** The newest operation or expiry. Anything older is late. */
+  Stamp newest = Stamp.ZERO;
+
+  @Nullable Base base;
+
+  private @Nullable List<Operation> operations;
+  private boolean unsorted;
+  private long operationBytes;
+
+  // For JournalTable.
+  long chargedBytes;
+  long chargedOperationBytes;
+  int savedByWalk;
+  boolean closed;
+
+  // For the primary's Backlog, and valid only in its generation.
+  int generation;
+
+  /** The live value may differ from the result, and no running refresh will correct that. */
+  boolean stale;
+
+  /** The operations in the journal are not the only possible cause of that difference. */
+  boolean differsAnywhere;
+
+  boolean awaitsRefresh;
+  @Nullable Refresh refresh;
+  SettleQueue.@Nullable Bucket bucket;
+  @Nullable Journal earlier;
+  @Nullable Journal later;
+
+  Journal(int database, byte[] key, int hash) {
+    super(key, hash);
+    this.database = database;
+    slot = SlotHash.slotOf(key, 0, key.length);
+  }
+
+  /** The operations in the order of their stamps. The first may be a PUT. */
+  List<Operation> operations() {
+    if (operations == null) {
+      return List.of();
+    }
+    if (unsorted) {
+      operations.sort(ORDER);
+      unsorted = false;
+    }
+    return operations;
+  }
+
+  int operationCount() {
+    return operations == null ? 0 : operations.size();
+  }
+
+  long operationBytes() {
+    return operationBytes;
+  }
+
+  long sizeBytes() {
+    long baseBytes = base == null ? 0 : base.sizeBytes();
+    return OBJECT_BYTES + HeapCost.ofArray(key.length) + operationBytes + baseBytes;
+  }
+
+  private static long bytesOf(Operation operation) {
+    return OPERATION_BYTES
+        + HeapCost.ofArray(operation.key().length)
+        + HeapCost.ofArray(operation.body().length);
+  }
+
+  boolean isVoid(Stamp stamp) {
+    return !stamp.isAfter(floor);
+  }
+
+  boolean isLate(Stamp stamp) {
+    return newest.isAfter(stamp);
+  }
+
+  /** Whether the base allows the live value to change in these members; null stands for all. */
+  boolean covers(@Nullable List<byte[]> members) {
+    return base != null && base.covers(members);
+  }
+
+  /** Adds an operation that is not void. Unless it is a PUT, the base must cover it. */
+  void accept(Operation operation) {
+    Stamp stamp = operation.stamp();
+    if (!operation.isPut()) {
+      Invariant.check(base != null, "an operation without a base");
+      if (base != null) {
+        base.noteOperation(operation);
+      }
+      append(operation);
+    } else if (isLate(stamp)) {
+      floor = stamp;
+      base = Base.absent();
+      removeFirst(countUpTo(stamp));
+      append(operation);
+    } else {
+      floor = stamp;
+      base = null;
+      operations = null;
+      operationBytes = 0;
+    }
+    newest = Stamp.max(newest, stamp);
+  }
+
+  void append(Operation operation) {
+    if (operations == null) {
+      operations = new ArrayList<>(2);
+    } else {
+      unsorted |= operations.getLast().stamp().isAfter(operation.stamp());
+    }
+    operations.add(operation);
+    operationBytes += bytesOf(operation);
+  }
+
+  /** The number of operations that are not after the stamp. */
+  int countUpTo(Stamp stamp) {
+    List<Operation> sorted = operations();
+    int low = 0;
+    int high = sorted.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (sorted.get(middle).stamp().isAfter(stamp)) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low;
+  }
+
+  /** Drops the oldest operations. */
+  void removeFirst(int count) {
+    List<Operation> sorted = operations();
+    for (int i = 0; i < count; i++) {
+      operationBytes -= bytesOf(sorted.get(i));
+    }
+    if (count == sorted.size()) {
+      operations = null;
+    } else if (count > sorted.size() / 2) {
+      operations = new ArrayList<>(sorted.subList(count, sorted.size()));
+    } else {
+      sorted.subList(0, count).clear();
+    }
+  }
+
+  /** A copy of the replicated part, which another thread may read. */
+  Journal copy() {
+    Journal copy = new Journal(database, key, hash);
+    copy.floor = floor;
+    copy.newest = newest;
+    copy.base = base == null ? null : base.copy();
+    operations().forEach(copy::append);
+    return copy;
+  }
+}

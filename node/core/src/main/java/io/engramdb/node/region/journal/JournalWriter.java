@@ -1,0 +1,181 @@
+package io.engramdb.node.region.journal;
+
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.cluster.SlotHash;
+import io.engramdb.node.command.EffectRecorder;
+import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.Keyspace;
+import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.region.Operation;
+import io.engramdb.node.region.OperationSink;
+import io.engramdb.node.region.Stamp;
+import io.engramdb.node.shard.KeyChangeListener;
+import io.engramdb.node.shard.Shard;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the journals of a primary: logs each effect, applies it, and keeps the {@link Backlog} up
+ * to date. It receives the shard's own writes and expiries.
+ */
+final class JournalWriter implements OperationSink, KeyChangeListener {
+  private final Shard shard;
+  private final JournalState state;
+  private final Backlog backlog;
+  private final EffectRecorder effects;
+  private long operationCount;
+
+  JournalWriter(Shard shard, JournalState state, Backlog backlog, EffectRecorder effects) {
+    this.shard = shard;
+    this.state = state;
+    this.backlog = backlog;
+    this.effects = effects;
+  }
+
+  /** The operations that were logged so far, own and remote. */
+  long operationCount() {
+    return operationCount;
+  }
+
+  Journal open(int database, byte[] key) {
+    backlog.update();
+    Journal journal = state.journals.open(database, key);
+    backlog.enter(journal);
+    return journal;
+  }
+
+  /** Removes what has expired of a key, so that its journal knows before anything else. */
+  void expireIfDue(int database, byte[] key) {
+    Keyspace keys = state.keyspaces.database(database);
+    Entry entry = keys.nextExpiryMs() <= shard.nowMs() ? keys.find(key) : null;
+    if (entry != null) {
+      entry.expireColdFields();
+    }
+  }
+
+  @Override
+  public void beforeChange(int database, byte[] key, @Nullable List<byte[]> members) {
+    expireIfDue(database, key);
+    Journal journal = open(database, key);
+    if (!journal.covers(members)) {
+      // The command may fail, and no operation would then make the journal due.
+      backlog.schedule(journal, shard.nowMs());
+      requireMemoryToCover(journal, members);
+      cover(journal, members);
+    }
+  }
+
+  /** Also loads a cold value, which the command would otherwise read a second time. */
+  private void requireMemoryToCover(Journal journal, @Nullable List<byte[]> members) {
+    Entry entry = state.entry(journal);
+    if (entry != null && !entry.isShortString()) {
+      Value live = entry.value();
+      if (members == null || !Members.areIndependent(live)) {
+        shard.memory().require(live.sizeBytes());
+      }
+    }
+  }
+
+  /** Lets the live value change in these members; null stands for all. */
+  void cover(Journal journal, @Nullable List<byte[]> members) {
+    if (!journal.covers(members)) {
+      state.cover(journal, members);
+      JournalEffects.writeBase(effects, journal, members);
+    }
+  }
+
+  @Override
+  public Stamp nextStamp() {
+    return state.nextStamp(shard.nowMs());
+  }
+
+  @Override
+  public void record(Operation operation) {
+    if (operation.isGroupUpdate()) {
+      log(operation);
+    } else {
+      accept(open(operation.database(), operation.key()), operation, true);
+    }
+  }
+
+  /** Logs an operation that changes no journal. */
+  void log(Operation operation) {
+    JournalEffects.writeOperation(effects, operation);
+    state.observe(operation.stamp());
+    operationCount++;
+  }
+
+  /**
+   * Logs an operation that is not void, and adds it to the journal.
+   *
+   * @param runsOnLive whether the live value gets it directly; otherwise the key becomes stale
+   */
+  void accept(Journal journal, Operation operation, boolean runsOnLive) {
+    log(operation);
+    state.accept(journal, operation);
+    backlog.schedule(journal, operation.stamp().ms());
+    if (operation.isPut()) {
+      journal.refresh = null;
+      backlog.markFresh(journal);
+      journal.differsAnywhere = !runsOnLive;
+    } else if (runsOnLive && journal.refresh != null) {
+      journal.refresh.operations().add(operation);
+    }
+    if (!runsOnLive) {
+      backlog.markStale(journal);
+    }
+  }
+
+  @Override
+  public void expiring(int database, byte[] key, boolean removed) {
+    backlog.update();
+    if (backlog.keeps(SlotHash.slotOf(key, 0, key.length))) {
+      Journal journal = open(database, key);
+      long deadline = state.deadline(journal);
+      long nowMs = shard.nowMs();
+      long timeMs = deadline == Entry.NO_EXPIRY ? nowMs : Math.min(deadline, nowMs);
+      backlog.schedule(journal, timeMs);
+      expire(journal, timeMs, removed);
+    }
+  }
+
+  /** The rebuild needs the memory. */
+  @Override
+  public void discarded() {
+    state.journals.clear();
+    state.reloads++;
+  }
+
+  /** See {@link JournalState#expire}. */
+  void expire(Journal journal, long timeMs, boolean removed) {
+    state.expire(journal, timeMs, removed);
+    JournalEffects.writeExpiry(effects, journal, timeMs, removed);
+    journal.differsAnywhere = true;
+  }
+
+  /** See {@link JournalState#settle}. */
+  void settle(List<Journal> journals, Stamp stable) {
+    int from = 0;
+    for (int end = 1; end <= journals.size(); end++) {
+      if (end == journals.size() || journals.get(end).database != journals.get(from).database) {
+        JournalEffects.writeSettle(effects, stable, journals.subList(from, end));
+        from = end;
+      }
+    }
+    for (Journal journal : journals) {
+      state.settle(journal, stable, shard.commandTable());
+      journal.differsAnywhere |= journal.stale;
+    }
+  }
+
+  void raise(SlotSet slots, Stamp mark) {
+    JournalEffects.writeMark(effects, slots, mark);
+    state.raise(slots, mark);
+  }
+
+  void addRow(byte[] row) {
+    state.addRow(row);
+    JournalEffects.writeRow(effects, row);
+    state.reloads++;
+  }
+}

@@ -1,0 +1,412 @@
+package io.engramdb.node.region.journal;
+
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.region.Operation;
+import io.engramdb.node.region.Stamp;
+import io.engramdb.node.region.operations.Recorder;
+import io.engramdb.node.shard.InternalWrites;
+import io.engramdb.node.shard.Provenance;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardState;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One shard's part in a group of regions. It journals the shard's own writes, applies those of
+ * other regions, and in the background refreshes, settles and logs the time. Shard thread only.
+ */
+public final class RegionJournal {
+
+  /** The outcome of {@link #apply}. Only {@link #DONE} has changed anything. */
+  public enum Applied {
+    DONE,
+    /** See {@link #isReady}. */
+    NOT_READY,
+    /** The shard's clock has not passed the mark yet. */
+    TOO_EARLY,
+    /** The shard does not own all of the slots. */
+    NOT_OWNED,
+    /** Earlier operations are missing. */
+    GAP
+  }
+
+  private static final long TICK_MS = 100;
+  private static final long IDLE_HEARTBEAT_MS = 1000;
+
+  /** The journals or operations that one background slice handles; about two milliseconds. */
+  private static final int SLICE = 4096;
+
+  private static final long SLICE_PAUSE_MS = 1;
+
+  /** Refreshing may cost this much per applied operation, beyond one slice. */
+  private static final int REFRESH_SHARE = 8;
+
+  private static final Provenance REFRESH = new Provenance(Provenance.Cause.REPLICATION, "region");
+  private static final Provenance COPY = Provenance.slotMove("region");
+
+  private final Shard shard;
+  private final JournalState state;
+  private final InternalWrites writes;
+  private final Backlog backlog;
+  private final JournalWriter writer;
+  private final Settler settler;
+  private final Refresher refresher;
+  private final RemoteOperations remote;
+
+  /** Tests lower it, so that short histories take the paths of long ones. */
+  int slice = SLICE;
+
+  private @Nullable Recorder recorder;
+  private Set<Integer> peers = Set.of();
+
+  /** The shard has left its group, and has yet to drop its journals. */
+  private boolean leaving;
+
+  private boolean ticking;
+  private boolean slicePending;
+  private int generation;
+  private long heartbeatMs;
+  private long operationsAtHeartbeat;
+  private Stamp committedStable = Stamp.ZERO;
+
+  private RegionJournal(Shard shard, JournalState state) {
+    this.shard = shard;
+    this.state = state;
+    writes = new InternalWrites(shard);
+    backlog = new Backlog(shard, state);
+    writer = new JournalWriter(shard, state, backlog, writes.effects());
+    settler = new Settler(backlog, writer);
+    refresher = new Refresher(shard, state, backlog, writer, writes);
+    remote = new RemoteOperations(state, writer, writes);
+  }
+
+  /** Returns the shard's only instance. */
+  public static RegionJournal of(Shard shard) {
+    JournalState state =
+        (JournalState) Objects.requireNonNull(shard.keyspaces().states().find(JournalState.NAME));
+    if (state.facade == null) {
+      state.facade = new RegionJournal(shard, state);
+    }
+    return state.facade;
+  }
+
+  // --- membership
+
+  /**
+   * Starts to journal, or changes the regions whose marks the stable time waits for. It logs
+   * nothing, so every member of the shard must be told.
+   */
+  public void switchOn(int ownId, Set<Integer> newPeers) {
+    if (ownId < 0 || newPeers.contains(ownId)) {
+      throw new IllegalArgumentException("region " + ownId + " with the peers " + newPeers);
+    }
+    if (ownId != state.ownId) {
+      state.ownId = ownId;
+      recorder = new Recorder(shard, ownId, writer);
+      shard.recordOperations(recorder);
+      shard.changes().subscribe(writer);
+      backlog.clear();
+    }
+    if (!peers.containsAll(newPeers)) {
+      committedStable = Stamp.ZERO;
+    }
+    peers = Set.copyOf(newPeers);
+    leaving = false;
+    startTicking();
+  }
+
+  /** Leaves the group. The primary refreshes its stale keys, and then drops journals and marks. */
+  public void switchOff() {
+    peers = Set.of();
+    leaving = true;
+    if (state.isEmpty()) {
+      detach();
+    } else {
+      startTicking();
+    }
+  }
+
+  private void detach() {
+    if (recorder != null) {
+      recorder = null;
+      shard.recordOperations(null);
+      shard.changes().unsubscribe(writer);
+    }
+    state.ownId = JournalState.NO_REGION;
+    leaving = false;
+    backlog.clear();
+  }
+
+  public boolean isOn() {
+    return recorder != null && !leaving;
+  }
+
+  /** Negative outside a group. */
+  public int ownId() {
+    return state.ownId;
+  }
+
+  public Set<Integer> peers() {
+    return peers;
+  }
+
+  // --- marks
+
+  /** The stamp up to which the shard has all operations of that origin in the slot. */
+  public Stamp mark(int origin, int slot) {
+    return state.marks.at(origin, slot);
+  }
+
+  /** The origin's lowest mark in the slots that the shard owns. */
+  public Stamp lowestMark(int origin) {
+    return lowestMark(origin, state.keyspaces.slots().visible());
+  }
+
+  /** {@link Stamp#ZERO} if a slot has no mark yet, and {@link Stamp#MAX} if there are no slots. */
+  public Stamp lowestMark(int origin, SlotSet slots) {
+    return state.marks.lowest(origin, slots);
+  }
+
+  /** A stamp above every own operation so far, and below every later one. Primary only. */
+  public Stamp ownMark() {
+    return writer.nextStamp();
+  }
+
+  /** No operation up to this stamp can arrive any more. It may rest on uncommitted marks. */
+  public Stamp stableTime() {
+    Stamp stable = new Stamp(shard.nowMs(), 0, 0);
+    for (int peer : peers) {
+      stable = Stamp.min(stable, lowestMark(peer));
+    }
+    return stable;
+  }
+
+  /** A stable time that survives a failover; zero unless a heartbeat of this primary committed. */
+  public Stamp committedStableTime() {
+    if (!shard.state().leads()) {
+      return Stamp.ZERO;
+    }
+    updateGeneration();
+    return committedStable;
+  }
+
+  public JournalStats stats() {
+    JournalTable journals = state.journals;
+    return new JournalStats(
+        journals.size(),
+        journals.bytes(),
+        journals.operationBytes(),
+        staleKeys(),
+        refresher.completed(),
+        remote.late(),
+        remote.applied());
+  }
+
+  private long staleKeys() {
+    if (recorder == null || !shard.state().leads()) {
+      return 0;
+    }
+    updateGeneration();
+    boolean unknown = backlog.isScanning() && state.journals.size() > 0;
+    return Math.max(unknown ? 1 : 0, backlog.staleCount() + (refresher.isRunning() ? 1 : 0));
+  }
+
+  // --- other regions' operations
+
+  /** Whether {@link #apply} can run: on a primary that is not paused and whose log keeps up. */
+  public boolean isReady() {
+    return isOn() && mayChangeData();
+  }
+
+  private boolean mayChangeData() {
+    return shard.state() == ShardState.LEADING
+        && shard.hasRoomForWrites()
+        && !shard.limits().dataStill
+        && !shard.limits().logDiskLow;
+  }
+
+  /**
+   * Applies operations and raises the marks, as one atomic batch. Memory limits do not refuse it.
+   *
+   * @param after the operations are all that the origin has in these slots above this stamp
+   * @param operations in order for each slot. Repetitions and those of other slots are skipped
+   * @param mark the operations are complete up to this stamp
+   * @throws IllegalArgumentException if the mark does not cover an operation, or its database does
+   *     not exist. Nothing has changed then
+   */
+  public Applied apply(
+      int origin, SlotSet slots, Stamp after, List<Operation> operations, Stamp mark) {
+    if (origin == state.ownId || (mark.region() != origin && mark.isAfter(Stamp.ZERO))) {
+      throw new IllegalArgumentException("the mark " + mark + " from region " + origin);
+    }
+    if (!isReady()) {
+      return Applied.NOT_READY;
+    }
+    shard.beginTurn();
+    updateGeneration();
+    if (!slots.minus(backlog.owned()).isEmpty()) {
+      return Applied.NOT_OWNED;
+    }
+    Stamp lowest = lowestMark(origin, slots);
+    if (after.isAfter(lowest)) {
+      return Applied.GAP;
+    }
+    if (mark.ms() >= shard.nowMs()) {
+      return Applied.TOO_EARLY;
+    }
+    List<Operation> selected = remote.selectNew(origin, slots, operations, mark);
+    if (!mark.isAfter(lowest)) {
+      return Applied.DONE;
+    }
+    Provenance provenance = new Provenance(Provenance.Cause.REPLICATION, "region " + origin);
+    if (!writes.batch(provenance, () -> applyNew(slots, selected, mark))) {
+      return Applied.NOT_READY;
+    }
+    shard.evictSoon();
+    continueSoon();
+    return Applied.DONE;
+  }
+
+  private void applyNew(SlotSet slots, List<Operation> operations, Stamp mark) {
+    List<Journal> stale = remote.apply(operations);
+    writer.raise(slots, mark);
+    refresher.refreshNow(stale, slice + (long) REFRESH_SHARE * operations.size());
+    // A returning region's operations are stable at once, and must not pile up.
+    settler.settleDue(stableTime(), slice + 2L * operations.size());
+  }
+
+  /**
+   * Adds rows of another region's slot export, as far as they concern these slots.
+   *
+   * @param rows values of {@link JournalEffects#AUX_FIELD}
+   * @return false if the shard is not the primary
+   * @throws IllegalArgumentException if a row is damaged. Nothing has changed then
+   */
+  public boolean importRows(SlotSet slots, List<byte[]> rows) {
+    List<byte[]> selected = JournalRows.select(rows, slots, state.keyspaces);
+    return shard.state() == ShardState.LEADING
+        && writes.batch(
+            COPY,
+            () -> {
+              selected.forEach(writer::addRow);
+              writes.advanceClockPast(state.latestMs());
+            });
+  }
+
+  /** Drops the journals and marks of these slots. Returns false if this is not the primary. */
+  public boolean resetSlots(SlotSet slots) {
+    return importRows(slots, List.of(JournalRows.ofReset(slots)));
+  }
+
+  // --- the background
+
+  private void updateGeneration() {
+    int current = backlog.update();
+    if (current != generation) {
+      generation = current;
+      refresher.abandon();
+      committedStable = Stamp.ZERO;
+      heartbeatMs = 0;
+    }
+  }
+
+  private void startTicking() {
+    if (!ticking) {
+      ticking = true;
+      writes.scheduler().execute(this::tick);
+    }
+  }
+
+  private void tick() {
+    if (leaving && state.isEmpty() && shard.state().showsData()) {
+      detach();
+    }
+    ticking = (recorder != null || leaving) && !writes.isStopped();
+    if (!ticking) {
+      return;
+    }
+    writes.scheduler().schedule(this::tick, TICK_MS);
+    if (!shard.state().leads()) {
+      refresher.abandon();
+      backlog.clear();
+      return;
+    }
+    runSlice();
+    if (isOn() && shard.state() == ShardState.LEADING && shard.hasBudget()) {
+      sendHeartbeatIfDue();
+    }
+  }
+
+  /** Lets the peers' stable time advance although this shard writes nothing. */
+  private void sendHeartbeatIfDue() {
+    shard.beginTurn();
+    updateGeneration();
+    boolean isDue =
+        writer.operationCount() != operationsAtHeartbeat
+            || shard.nowMs() - heartbeatMs >= IDLE_HEARTBEAT_MS;
+    if (isDue && !backlog.owned().isEmpty()) {
+      writes.batch(Provenance.METADATA, this::sendHeartbeat);
+    }
+  }
+
+  private void sendHeartbeat() {
+    Stamp stable = stableTime();
+    Objects.requireNonNull(recorder).publishGroups(stable.ms());
+    writer.raise(backlog.owned(), writer.nextStamp());
+    heartbeatMs = shard.nowMs();
+    operationsAtHeartbeat = writer.operationCount();
+    int sentIn = generation;
+    Set<Integer> sentWith = peers;
+    writes.whenCommitted(
+        () -> {
+          if (generation == sentIn && sentWith.containsAll(peers)) {
+            committedStable = stable;
+          }
+        });
+  }
+
+  private void runSlice() {
+    if (!mayChangeData() || (recorder == null && !leaving) || writes.isStopped()) {
+      return;
+    }
+    updateGeneration();
+    if (leaving && staleKeys() == 0) {
+      if (resetSlots(SlotSet.ALL)) {
+        detach();
+      }
+    } else if (hasWork()) {
+      writes.batch(REFRESH, this::work);
+      continueSoon();
+    }
+  }
+
+  private boolean hasWork() {
+    return backlog.isScanning()
+        || backlog.hasAwaiting()
+        || refresher.isRunning()
+        || backlog.due().hasDue(stableTime().ms());
+  }
+
+  private void work() {
+    Stamp stable = stableTime();
+    writer.settle(backlog.scan(slice), Stamp.MAX);
+    refresher.runSlice(slice, journal -> settler.settle(journal, stable));
+    settler.settleDue(stable, slice);
+  }
+
+  private void continueSoon() {
+    if (!slicePending && hasWork()) {
+      slicePending = true;
+      writes
+          .scheduler()
+          .schedule(
+              () -> {
+                slicePending = false;
+                runSlice();
+              },
+              SLICE_PAUSE_MS);
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package io.engramdb.node.region.journal;
+
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.cluster.SlotHash;
+import io.engramdb.node.region.Operation;
+import io.engramdb.node.region.Stamp;
+import io.engramdb.node.shard.InternalWrites;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the operations of other regions on a primary, each exactly once. */
+final class RemoteOperations {
+  private final JournalState state;
+  private final JournalWriter writer;
+  private final InternalWrites writes;
+  private long applied;
+  private long late;
+
+  RemoteOperations(JournalState state, JournalWriter writer, InternalWrites writes) {
+    this.state = state;
+    this.writer = writer;
+    this.writes = writes;
+  }
+
+  long applied() {
+    return applied;
+  }
+
+  long late() {
+    return late;
+  }
+
+  /** Returns the operations in these slots that are above their marks, and checks them. */
+  List<Operation> selectNew(int origin, SlotSet slots, List<Operation> operations, Stamp mark) {
+    Stamp highest = state.marks.highest(origin, slots);
+    List<Operation> selected = new ArrayList<>(operations.size());
+    for (Operation operation : operations) {
+      Stamp stamp = operation.stamp();
+      if (stamp.region() != origin || stamp.isAfter(mark)) {
+        throw new IllegalArgumentException("the mark " + mark + " does not cover " + stamp);
+      }
+      if (!state.keyspaces.provides(operation.database())) {
+        throw new IllegalArgumentException("there is no database " + operation.database());
+      }
+      int slot = SlotHash.slotOf(operation.key(), 0, operation.key().length);
+      if (slots.contains(slot)
+          && (stamp.isAfter(highest) || stamp.isAfter(state.marks.at(origin, slot)))) {
+        selected.add(operation);
+      }
+    }
+    return selected;
+  }
+
+  /** Applies new operations within a batch, and returns the journals that have become stale. */
+  List<Journal> apply(List<Operation> operations) {
+    List<Journal> stale = new ArrayList<>();
+    for (Operation operation : operations) {
+      writer.expireIfDue(operation.database(), operation.key());
+      if (operation.isGroupUpdate()) {
+        writer.log(operation);
+        run(operation);
+      } else {
+        apply(writer.open(operation.database(), operation.key()), operation, stale);
+      }
+    }
+    applied += operations.size();
+    return stale;
+  }
+
+  private void apply(Journal journal, Operation operation, List<Journal> stale) {
+    if (journal.isVoid(operation.stamp())) {
+      writer.log(operation);
+      return;
+    }
+    List<byte[]> members = operation.members();
+    if (!operation.isPut()) {
+      writer.cover(journal, members);
+    }
+    boolean wasStale = journal.stale && !operation.isPut();
+    boolean runsOnLive =
+        !journal.isLate(operation.stamp()) || commutes(journal, operation.stamp(), members);
+    writer.accept(journal, operation, runsOnLive);
+    if (runsOnLive) {
+      run(operation);
+    } else {
+      late++;
+      if (!wasStale) {
+        stale.add(journal);
+      }
+    }
+  }
+
+  private boolean commutes(Journal journal, Stamp stamp, @Nullable List<byte[]> members) {
+    Base base = journal.base;
+    return base != null
+        && !journal.stale
+        && journal.refresh == null
+        && base.commutes(stamp, members, state.liveFor(base, journal));
+  }
+
+  /** An operation that fails here does nothing, as in every other region. */
+  private void run(Operation operation) {
+    writes.run(operation.database(), operation.command(), operation.stamp().ms());
+  }
+}

@@ -1,0 +1,248 @@
+package io.engramdb.node.region.journal;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.cluster.SlotHash;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.KeyedState;
+import io.engramdb.node.command.ReplyBuffer;
+import io.engramdb.node.commands.AllCommands;
+import io.engramdb.node.commands.TransactionCommands;
+import io.engramdb.node.engine.ExpiryMode;
+import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.MemoryColdStore;
+import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.feature.Features;
+import io.engramdb.node.metrics.NodeMetrics;
+import io.engramdb.node.resp.Resp2ReplyWriter;
+import io.engramdb.node.resp.RespReplyWriter;
+import io.engramdb.node.shard.CommandSet;
+import io.engramdb.node.shard.EffectLog;
+import io.engramdb.node.shard.EffectReader;
+import io.engramdb.node.shard.EffectReader.Effect;
+import io.engramdb.node.shard.ReplayExecutor;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardState;
+import io.engramdb.node.sim.ManualScheduler;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+
+/** A real shard of a region: a primary, a replica, and a log that commits when it is told to. */
+final class RegionShard {
+  static final CommandTable TABLE = table();
+
+  record Entry(long epoch, Bytes bytes) {}
+
+  /** The committed records, and their effects by batch. */
+  final List<Entry> records = new ArrayList<>();
+
+  final List<List<Effect>> batches = new ArrayList<>();
+
+  Shard primary;
+  RegionJournal journal;
+  ManualScheduler scheduler;
+  Keyspaces replica;
+  Consumer<List<Effect>> onCommit = _ -> {};
+
+  private final boolean flash;
+  private final MemoryColdStore store = new MemoryColdStore(Runnable::run);
+  private final ArrayDeque<byte[]> inFlight = new ArrayDeque<>();
+  private final EffectReader reader = new EffectReader();
+  private final ClientState client = new ClientState(1, "127.0.0.1:1", "127.0.0.1:2", 0);
+  private ReplayExecutor replay;
+  private long epoch;
+  private Consumer<RegionJournal> setUp = _ -> {};
+
+  /** The snapshot that the replica is writing, if any. */
+  private Snapshot snapshot;
+
+  private record Snapshot(
+      Keyspaces keys,
+      List<byte[]> rows,
+      KeyedState.Walk walk,
+      int records,
+      int checksum,
+      long timeMs) {}
+
+  /** With flash, every value is cold between commands. */
+  RegionShard(long nowMs, boolean flash) {
+    this.flash = flash;
+    replica = newKeyspaces();
+    replay = new ReplayExecutor(TABLE, replica);
+    failOver(nowMs);
+  }
+
+  private static CommandTable table() {
+    CommandTable.Builder builder = new CommandTable.Builder();
+    AllCommands.dataFamilies(new ValueLimits()).forEach(builder::include);
+    return builder.include(new TransactionCommands()).include(AllCommands.shardInLog()).build();
+  }
+
+  private Keyspaces newKeyspaces() {
+    Keyspaces keyspaces = Features.installed().attach(new Keyspaces(1, SlotHash::slotOf));
+    keyspaces.features().set(FeatureVersion.EXTENSIONS);
+    if (flash) {
+      keyspaces.enableTier(store, MemoryBudget.ofHeap(), true);
+    }
+    return keyspaces;
+  }
+
+  static JournalState stateOf(Keyspaces keyspaces) {
+    return (JournalState) keyspaces.states().find(JournalState.NAME);
+  }
+
+  void switchOn(int id, Set<Integer> peers, int slice) {
+    setUp =
+        each -> {
+          each.slice = slice;
+          each.switchOn(id, peers);
+        };
+    setUp.accept(journal);
+  }
+
+  /** Runs a request, whose words are separated by spaces, and returns the reply on one line. */
+  String run(String request) {
+    return run(Args.of(request.split(" ")));
+  }
+
+  String run(Args request) {
+    ReplyBuffer buffer = new ReplyBuffer();
+    RespReplyWriter writer = new Resp2ReplyWriter();
+    writer.target(buffer);
+    client.authenticated = true;
+    primary.beginTurn();
+    primary.admits(primary.executor().resolve(request), client);
+    primary.executor().execute(primary.executor().resolve(request), request, client, writer);
+    return new String(buffer.array(), buffer.start(), buffer.sizeBytes(), ISO_8859_1)
+        .replaceAll("[$*][0-9]+\r\n", "")
+        .replace("\r\n", " ")
+        .strip();
+  }
+
+  /** Ends the turn, and lets time pass. */
+  void advance(long ms) {
+    scheduler.runReady();
+    scheduler.advance(ms);
+  }
+
+  /** Runs the shard's timers, however far away they are. */
+  void tick() {
+    scheduler.runTimers();
+  }
+
+  /** Commits everything that the primary has executed, and applies it on the replica. */
+  void commit() {
+    scheduler.runReady();
+    while (!primary.isDrained()) {
+      if (inFlight.isEmpty()) {
+        // Group commit waits for more clients, but no time passes here.
+        primary.submitTime();
+      }
+      while (!inFlight.isEmpty()) {
+        byte[] record = inFlight.remove();
+        records.add(new Entry(epoch, Bytes.wrap(record)));
+        if (record.length > 0) {
+          replay.apply(epoch, record);
+          reader.read(epoch, record).forEach(onCommit.andThen(batches::add));
+        }
+        primary.committed(epoch, records.size());
+      }
+      scheduler.runReady();
+    }
+  }
+
+  /** Commits, and compares the replica's data and journals with the primary's. */
+  void checkReplica() {
+    commit();
+    assertEquals(Data.of(primary.keyspaces()), Data.of(replica), "the replica's data");
+    assertEquals(stateOf(primary.keyspaces()).digest(), stateOf(replica).digest(), "its journals");
+  }
+
+  /** Loses the primary with all that is uncommitted. The next one has this wall clock. */
+  void failOver(long wallMs) {
+    inFlight.clear();
+    epoch++;
+    scheduler = new ManualScheduler(wallMs);
+    primary =
+        new Shard(
+            new Shard.Parts(
+                newKeyspaces(),
+                this::append,
+                scheduler,
+                new SplittableRandom(epoch),
+                new NodeMetrics(),
+                1000,
+                MemoryBudget.ofHeap()));
+    primary.start(CommandSet.of(TABLE));
+    journal = RegionJournal.of(primary);
+    setUp.accept(journal);
+    Keyspaces loaded = copyOfKeys(replica);
+    stateOf(loaded).loadRows(stateOf(replica).saveRows());
+    primary.restore(loaded, replay.runningChecksum(), replay.lastStampMs(), records.size());
+    primary.enter(ShardState.CATCHING_UP);
+    primary.enter(ShardState.WAITING_OUT);
+    primary.lead(epoch, null);
+  }
+
+  private EffectLog.Position append(
+      long itsEpoch, long sequence, EffectLog.Kind kind, byte[] bytes, int offset, int length) {
+    int kept = kind == EffectLog.Kind.DATA ? length : 0;
+    inFlight.add(Arrays.copyOfRange(bytes, offset, offset + kept));
+    return new EffectLog.Position(itsEpoch, (long) records.size() + inFlight.size());
+  }
+
+  private Keyspaces copyOfKeys(Keyspaces from) {
+    Keyspaces copy = newKeyspaces();
+    copy.beginCommand(0, ExpiryMode.REPLAY, false);
+    Data.copy(from.database(0), copy.database(0));
+    copy.endCommand();
+    copy.slots().loadRows(from.slots().saveRows());
+    return copy;
+  }
+
+  /** Takes one step of a snapshot. After the last, the replica restarts from it. */
+  void stepSnapshot() {
+    if (snapshot == null) {
+      List<byte[]> rows = new ArrayList<>();
+      KeyedState.Walk walk = stateOf(replica).beginWalk(null, Data.collecting(rows));
+      snapshot =
+          new Snapshot(
+              copyOfKeys(replica),
+              rows,
+              walk,
+              records.size(),
+              replay.runningChecksum(),
+              replay.lastStampMs());
+    } else if (snapshot.walk.step(2)) {
+      replica = snapshot.keys;
+      stateOf(replica).loadRows(snapshot.rows);
+      replay = new ReplayExecutor(TABLE, replica);
+      replay.restore(snapshot.checksum, snapshot.timeMs, snapshot.records);
+      records.subList(snapshot.records, records.size()).stream()
+          .filter(record -> record.bytes.length() > 0)
+          .forEach(record -> replay.apply(record.epoch, record.bytes.array()));
+      snapshot = null;
+    }
+  }
+
+  /** The committed effects from a batch on, apart from those of the journal. */
+  List<String> ordinaryEffects(int fromBatch) {
+    return batches.subList(fromBatch, batches.size()).stream()
+        .flatMap(List::stream)
+        .map(effect -> Args.of(effect.words()))
+        .filter(effect -> JournalEffects.kindOf(effect) == null)
+        .map(Args::toString)
+        .toList();
+  }
+}
