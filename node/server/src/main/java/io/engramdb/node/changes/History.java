@@ -115,11 +115,11 @@ final class History {
     BatchWalk walk = new BatchWalk(view.log(), part.position(), until, memory);
     ShardReply.Builder reply = ShardReply.newBuilder();
     BatchWalk.Visitor collector =
-        (effects, first, _) -> {
-          ShardSlots ownership = SlotCodec.ownership(effects.select(first));
+        (effects, _, end) -> {
+          ShardSlots ownership = SlotCodec.ownership(effects.select(end - 1));
           if (ownership != null) {
             reply.setReached(SlotCodec.isLeaving(ownership, request.getMove()));
-            Move move = SlotCodec.taken(ownership, effects.cause(first));
+            Move move = SlotCodec.taken(ownership, effects.cause(end - 1));
             if (move != null) {
               reply.addTakes(
                   ShardReply.Take.newBuilder()

@@ -86,7 +86,7 @@ final class LogScan implements BatchWalk.Visitor {
       Cause cause = effects.cause(i);
       ShardSlots ownership = SlotCodec.ownership(effect);
       if (ownership != null) {
-        // A change of ownership is a batch of its own.
+        // A change of ownership ends its batch. Only the marks of regions may precede it.
         return follow(ownership, SlotCodec.taken(ownership, cause));
       }
       filter.add(effects, effect, i);
@@ -105,8 +105,8 @@ final class LogScan implements BatchWalk.Visitor {
   private void findOutcome(Move move, int effect) {
     Position here = new Position(walk.position().index(), effect, null);
     BatchWalk.Visitor search =
-        (effects, first, _) -> {
-          ShardSlots ownership = SlotCodec.ownership(effects.select(first));
+        (effects, _, end) -> {
+          ShardSlots ownership = SlotCodec.ownership(effects.select(end - 1));
           if (ownership != null && !SlotCodec.isLeaving(ownership, move.id())) {
             knowsOutcome = true;
             filter.showSlots(slots.common(ownership.visible()));

@@ -1,0 +1,43 @@
+package io.engramdb.node.region.assembly;
+
+import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.extension.ServerFeature;
+import io.engramdb.node.region.group.Region;
+import io.engramdb.node.region.group.RegionGroup;
+import io.engramdb.node.region.journal.RegionJournal;
+import io.engramdb.node.region.link.Links;
+import io.engramdb.node.shard.Shard;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a shard follow the group in its catalog. It must be listed after {@code ChangesFeature}.
+ */
+public final class RegionFeature implements ServerFeature {
+  @Override
+  public List<CommandFamily> install(Host host) {
+    Links links = new Links(host);
+    RegionGroup.listen(
+        host.shard().keyspaces().catalog(),
+        group -> {
+          switchJournal(host.shard(), group);
+          links.follow(group);
+        });
+    return List.of(links.commands());
+  }
+
+  /**
+   * Runs on every node while it applies the group's row or loads a snapshot, so before it can lead
+   * with that state. A new shard imports no slots until it has the catalog.
+   */
+  private static void switchJournal(Shard shard, @Nullable RegionGroup group) {
+    RegionJournal journal = RegionJournal.of(shard);
+    if (group == null) {
+      journal.switchOff();
+    } else {
+      journal.switchOn(
+          group.ownId(), group.peers().stream().map(Region::id).collect(Collectors.toSet()));
+    }
+  }
+}

@@ -1,0 +1,7 @@
+/**
+ * Connects the parts of active-active regions on a node. The design is in {@code node/REGIONS.md}.
+ */
+@NullMarked
+package io.engramdb.node.region.assembly;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,43 @@
+package io.engramdb.node.region.link;
+
+import io.engramdb.node.extension.ServerFeature;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What must be equal in two regions for an operation to have the same result in both. Size limits
+ * are not among it: only the region that takes a write applies them.
+ */
+public final class LinkTerms {
+  private static final String UNSET = "unset";
+
+  private LinkTerms() {}
+
+  /** The terms of this node, by name. Shard thread only. */
+  public static Map<String, String> of(ServerFeature.Host host) {
+    Map<String, String> terms = new TreeMap<>();
+    terms.put("cluster-enabled", host.clusterView() == null ? "no" : "yes");
+    terms.put(
+        "feature-version",
+        Integer.toString(host.shard().keyspaces().features().current().number()));
+    terms.put("databases", Integer.toString(host.shard().keyspaces().count()));
+    return terms;
+  }
+
+  /** Describes the first difference between two regions, or returns null if there is none. */
+  public static @Nullable String mismatch(
+      String name, Map<String, String> terms, String otherName, Map<String, String> otherTerms) {
+    TreeSet<String> all = new TreeSet<>(terms.keySet());
+    all.addAll(otherTerms.keySet());
+    for (String term : all) {
+      String value = terms.getOrDefault(term, UNSET);
+      String otherValue = otherTerms.getOrDefault(term, UNSET);
+      if (!value.equals(otherValue)) {
+        return "%s is %s in %s, but %s in %s".formatted(term, value, name, otherValue, otherName);
+      }
+    }
+    return null;
+  }
+}
