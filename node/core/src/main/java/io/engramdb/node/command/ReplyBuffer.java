@@ -177,6 +177,18 @@ public final class ReplyBuffer {
     }
   }
 
+  /** As {@link #append}, but keeps an array of about one page instead of copying it. */
+  public void adopt(byte[] bytes) {
+    if (store == null || bytes.length < PAGE_BYTES / 8 || bytes.length > PAGE_BYTES) {
+      append(bytes, 0, bytes.length);
+      return;
+    }
+    checkLimit(bytes.length);
+    sealTail();
+    pages.addLast(store.adopt(bytes, inCommand));
+    pagedBytes += bytes.length;
+  }
+
   /** Cuts pages from the start of the value, so that they are equal in every reply. */
   private void appendPages(byte[] bytes, int offset, int length) {
     checkLimit(length);

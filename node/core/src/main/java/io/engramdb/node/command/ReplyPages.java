@@ -80,12 +80,22 @@ public final class ReplyPages {
       known.references++;
       return known;
     }
+    reserve(length, refusable);
+    Page page = new Page(Arrays.copyOfRange(source, offset, offset + length), checksum);
+    byChecksum.put(checksum, page);
+    return page;
+  }
+
+  /** As {@link #of}, for a page that keeps this array and that no other reply shares. */
+  Page adopt(byte[] bytes, boolean refusable) {
+    reserve(bytes.length, refusable);
+    return new Page(bytes, 0);
+  }
+
+  private void reserve(int length, boolean refusable) {
     if (refusable) {
       memory.require(length);
     }
-    Page page = new Page(Arrays.copyOfRange(source, offset, offset + length), checksum);
-    byChecksum.put(checksum, page);
     usedBytes += length + OVERHEAD_BYTES;
-    return page;
   }
 }

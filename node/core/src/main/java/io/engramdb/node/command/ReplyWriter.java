@@ -83,7 +83,10 @@ public interface ReplyWriter {
   /** Text with a format of three letters (txt, mkd); under RESP2 a bulk string. */
   void verbatim(String format, byte[] text);
 
-  /** Appends a reply that another node has written in this protocol. Not inside a script. */
+  /**
+   * Appends a reply that another node has written in this protocol, and may keep the array. Not
+   * inside a script.
+   */
   default void encoded(byte[] reply) {
     throw new IllegalStateException("this writer does not write RESP");
   }

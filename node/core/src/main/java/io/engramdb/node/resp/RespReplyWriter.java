@@ -80,7 +80,7 @@ public abstract sealed class RespReplyWriter implements ReplyWriter
 
   @Override
   public final void encoded(byte[] reply) {
-    raw(reply);
+    out.adopt(reply);
   }
 
   /** Type byte, number, line end. */

@@ -103,7 +103,11 @@ class ReplyPagesTest {
     } else {
       byte[] value = new byte[(int) Math.pow(200_000, choices.nextDouble())];
       choices.nextBytes(value);
-      writer.bulk(value);
+      if (choices.nextBoolean()) {
+        writer.bulk(value);
+      } else {
+        writer.encoded(value);
+      }
     }
     if (choices.nextInt(8) == 0) {
       writer.rewind(start);

@@ -7,6 +7,7 @@ import io.engramdb.node.changes.v1.ShardReply;
 import io.engramdb.node.changes.v1.ShardRequest;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.Numbers;
+import io.engramdb.node.command.ReplyPages;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ final class EventWriter {
   }
 
   private static final int FIRST_CHUNK_BYTES = 1024;
-  private static final int CHUNK_BYTES = 64 << 10;
+  private static final int CHUNK_BYTES = ReplyPages.PAGE_BYTES;
 
   /** More than the fields before the keys can take. */
   private static final int HEAD_BYTES = 512;
