@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.WeakHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,7 @@ public final class Keyspaces {
   private final RandomGenerator random = new SplittableRandom(0);
   private final AccessRecord access = new AccessRecord(random);
   private EvictionSampler eviction;
+  private BooleanSupplier mayEvict = () -> true;
 
   /** The database that has to do something at the end of the command; null for none. */
   private @Nullable Keyspace busy;
@@ -376,7 +378,12 @@ public final class Keyspaces {
   /** As {@link #evictOne}, but none of these keys. */
   public boolean evictOneExcept(Set<RoomMaker.SparedKey> spared) {
     Invariant.check(expiryMode == ExpiryMode.PRIMARY, "eviction off the primary");
-    return eviction.evictOne(nowMs, spared);
+    return mayEvict.getAsBoolean() && eviction.evictOne(nowMs, spared);
+  }
+
+  /** Suspends eviction while the condition is false. */
+  public void evictOnlyIf(BooleanSupplier condition) {
+    mayEvict = condition;
   }
 
   /** Users that the log knows; they are replicated with the data, but are no part of it. */

@@ -44,6 +44,7 @@ final class Journal extends DictNode {
   // For JournalTable.
   long chargedBytes;
   long chargedOperationBytes;
+  boolean exempt;
   int savedByWalk;
   boolean closed;
 

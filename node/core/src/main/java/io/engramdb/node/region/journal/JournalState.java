@@ -62,12 +62,21 @@ final class JournalState implements KeyedState {
   Stamp nextStamp(long nowMs) {
     if (nowMs > latest.ms()) {
       latest = new Stamp(nowMs, 0, ownId);
-    } else if (latest.region() == ownId) {
+    } else if (latest.region() == ownId && latest.counter() < Integer.MAX_VALUE) {
       latest = new Stamp(latest.ms(), latest.counter() + 1, ownId);
     } else {
       latest = new Stamp(latest.ms() + (latest.region() < ownId ? 0 : 1), 0, ownId);
     }
     return latest;
+  }
+
+  /** Separates the own stamps so far from all later ones, also from those of the next primary. */
+  Stamp ownMark() {
+    if (latest.region() == ownId) {
+      return latest;
+    }
+    long ms = latest.region() < ownId ? latest.ms() - 1 : latest.ms();
+    return new Stamp(Math.max(0, ms), Integer.MAX_VALUE, ownId);
   }
 
   void observe(Stamp stamp) {
@@ -217,6 +226,7 @@ final class JournalState implements KeyedState {
         SlotSet slots = JournalRows.readReset(row);
         journals.removeSlots(slots);
         marks.clear(slots);
+ reloads++;
       }
       case JournalRows.MARKS -> {
         JournalRows.SavedMarks saved = JournalRows.readMarks(row);
@@ -318,7 +328,7 @@ final class JournalState implements KeyedState {
     SlotSet slots = Objects.requireNonNullElse(exported, SlotSet.ALL);
     List<Marks.Run> runs = marks.runs();
     if (exported != null && ownId != NO_REGION) {
-      runs.add(new Marks.Run(exported, nextStamp(latest.ms())));
+      runs.add(new Marks.Run(exported, ownMark()));
     }
     if (!runs.isEmpty() || journals.size() > 0) {
       if (exported != null) {
@@ -388,9 +398,9 @@ final class JournalState implements KeyedState {
     return Xxh3.hash64(encoded, encoded.length);
   }
 
-  /** The journals are charged as derived data, so that they count against {@code maxmemory}. */
+  /** The other journals are charged as derived data, so they count against {@code maxmemory}. */
   @Override
   public long heapBytes() {
-    return 0;
+    return journals.exemptBytes();
   }
 }

@@ -27,6 +27,7 @@ final class JournalTable {
   private long size;
   private long bytes;
   private long operationBytes;
+  private long exemptBytes;
   private int walkNumber;
   private @Nullable SavingWalk walk;
 
@@ -96,7 +97,29 @@ final class JournalTable {
     charge(journal, journal.sizeBytes(), journal.operationBytes());
   }
 
+  /** Stops counting a journal against {@code maxmemory}, until its next change. */
+  void exempt(Journal journal) {
+    setExempt(journal, true);
+  }
+
+  long exemptBytes() {
+    return exemptBytes;
+  }
+
+  private void setExempt(Journal journal, boolean exempt) {
+    if (journal.exempt != exempt) {
+      journal.exempt = exempt;
+      addExemptBytes(exempt ? journal.chargedBytes : -journal.chargedBytes);
+    }
+  }
+
+  private void addExemptBytes(long change) {
+    exemptBytes += change;
+    keyspaces.chargeDerived(-change);
+  }
+
   private void charge(Journal journal, long newBytes, long newOperationBytes) {
+    setExempt(journal, false);
     addBytes(newBytes - journal.chargedBytes);
     operationBytes += newOperationBytes - journal.chargedOperationBytes;
     journal.chargedBytes = newBytes;
@@ -148,6 +171,7 @@ final class JournalTable {
     size = 0;
     operationBytes = 0;
     addBytes(-bytes);
+    addExemptBytes(-exemptBytes);
   }
 
   void takeOver(JournalTable other) {
@@ -158,6 +182,7 @@ final class JournalTable {
     operationBytes = other.operationBytes;
     walkNumber = other.walkNumber;
     addBytes(other.bytes);
+    addExemptBytes(other.exemptBytes);
   }
 
   void forEach(Consumer<Journal> visitor) {

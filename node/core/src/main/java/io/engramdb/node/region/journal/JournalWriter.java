@@ -139,6 +139,23 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
     }
   }
 
+  /**
+   * Follows the recorder's PUT. A tombstone may be larger than its key, so if it counted against
+   * {@code maxmemory}, each eviction would cause the next.
+   */
+  @Override
+  public void evicted(int database, byte[] key) {
+    Journal tombstone = state.journals.find(database, key);
+    if (tombstone != null && tombstone.base == null) {
+      state.journals.exempt(tombstone);
+    }
+  }
+
+  /** False while the tombstones of evicted keys fill their share of the heap. */
+  boolean hasRoomForTombstones() {
+    return state.journals.exemptBytes() < shard.memory().budget().overdraftBytes() / 2;
+  }
+
   /** The rebuild needs the memory. */
   @Override
   public void discarded() {

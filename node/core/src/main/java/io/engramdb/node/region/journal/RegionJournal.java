@@ -107,6 +107,7 @@ public final class RegionJournal {
       recorder = new Recorder(shard, ownId, writer);
       shard.recordOperations(recorder);
       shard.changes().subscribe(writer);
+      shard.keyspaces().evictOnlyIf(writer::hasRoomForTombstones);
       backlog.clear();
     }
     if (!peers.containsAll(newPeers)) {
@@ -169,9 +170,9 @@ public final class RegionJournal {
     return state.marks.lowest(origin, slots);
   }
 
-  /** A stamp above every own operation so far, and below every later one. Primary only. */
+  /** A stamp that no own operation so far is after, and that every later one is after. */
   public Stamp ownMark() {
-    return writer.nextStamp();
+    return state.ownMark();
   }
 
   /** No operation up to this stamp can arrive any more. It may rest on uncommitted marks. */

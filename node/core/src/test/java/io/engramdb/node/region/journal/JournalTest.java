@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.KeyedState;
+import io.engramdb.node.engine.EvictionPolicy;
+import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.journal.RegionJournal.Applied;
@@ -56,7 +58,10 @@ class JournalTest {
     assertEquals(Applied.DONE, applyAtA(Stamp.ZERO, operation));
     assertEquals("1", a.run("GET k"));
     assertEquals(operation.stamp(), a.journal.lowestMark(2));
-    assertTrue(a.journal.ownMark().isAfter(operation.stamp()));
+    Stamp mark = a.journal.ownMark();
+    a.run("INCR k");
+    Stamp next = RegionPair.ownOperations(a).getLast().stamp();
+    assertTrue(next.isAfter(operation.stamp()) && next.isAfter(mark));
   }
 
   @Test
@@ -116,6 +121,47 @@ class JournalTest {
     b.run("INCRBY k 1000000");
     pair.converge();
     assertEquals(":" + (written + 1_000_001), a.run("INCR k"));
+  }
+
+  @Test
+  void evictionStopsAtTheLimitAndWaitsForItsTombstonesToSettle() {
+    a.heapBytes = 8 << 20;
+    a.failOver(START_MS);
+    a.run("MSET " + words(0, 5000, i -> "{k}" + i + " v"));
+    pair.converge();
+    Keyspaces keyspaces = a.primary.keyspaces();
+    keyspaces.access().policy = EvictionPolicy.ALLKEYS_RANDOM;
+    a.primary.limitMemory(keyspaces.usedBytes() - 1000);
+    assertEquals("+OK", a.run("SET k v"));
+    assertTrue(keyspaces.keyCount() > 4800, keyspaces.keyCount() + " keys are left");
+
+    a.primary.limitMemory(keyspaces.usedBytes() - keyspaces.dataSizeBytes() / 2);
+    a.commit();
+    assertTrue(a.run("SET k w").startsWith("-OOM"));
+    pair.converge();
+    assertEquals("+OK", a.run("SET k w"));
+  }
+
+  @Test
+  void anUnreadableColdValueLosesNoOperation() {
+    RegionShard shard = new RegionShard(START_MS, true);
+    shard.run("SET k 10");
+    shard.switchOn(1, Set.of(2), RegionPair.SLICE);
+    shard.advance(10);
+    shard.commit();
+    Stamp mark = new Stamp(START_MS + 5, 0, 2);
+    List<Operation> operations =
+        List.of(
+            Operation.of(new Stamp(START_MS, 0, 2), 0, Args.of("INCR", "new")),
+            increment(mark.ms(), 2));
+    shard.store.unreadable = true;
+    assertEquals(
+        Applied.NOT_READY, shard.journal.apply(2, SlotSet.ALL, Stamp.ZERO, operations, mark));
+    shard.store.unreadable = false;
+    shard.rebuild();
+    assertEquals(Applied.DONE, shard.journal.apply(2, SlotSet.ALL, Stamp.ZERO, operations, mark));
+    assertEquals("1 11", shard.run("MGET new k"));
+    shard.checkReplica();
   }
 
   @Test

@@ -49,7 +49,7 @@ final class RegionPair {
   void send(RegionShard from, RegionShard to) {
     List<Operation> operations = ownOperations(from);
     from.primary.beginTurn();
-    Stamp mark = from.journal.ownMark();
+    Stamp mark = RegionShard.stateOf(from.primary.keyspaces()).nextStamp(from.primary.nowMs());
     advance(1);
     assertEquals(
         RegionJournal.Applied.DONE,

@@ -55,8 +55,11 @@ final class RegionShard {
   Keyspaces replica;
   Consumer<List<Effect>> onCommit = _ -> {};
 
+  /** The heap of the next primary. */
+  long heapBytes = 1L << 30;
+
   private final boolean flash;
-  private final MemoryColdStore store = new MemoryColdStore(Runnable::run);
+  final MemoryColdStore store = new MemoryColdStore(Runnable::run);
   private final ArrayDeque<byte[]> inFlight = new ArrayDeque<>();
   private final EffectReader reader = new EffectReader();
   private final ClientState client = new ClientState(1, "127.0.0.1:1", "127.0.0.1:2", 0);
@@ -183,16 +186,35 @@ final class RegionShard {
                 new SplittableRandom(epoch),
                 new NodeMetrics(),
                 1000,
-                MemoryBudget.ofHeap()));
+                new MemoryBudget(heapBytes)));
     primary.start(CommandSet.of(TABLE));
     journal = RegionJournal.of(primary);
     setUp.accept(journal);
-    Keyspaces loaded = copyOfKeys(replica);
-    stateOf(loaded).loadRows(stateOf(replica).saveRows());
-    primary.restore(loaded, replay.runningChecksum(), replay.lastStampMs(), records.size());
+    primary.restore(
+        copyOfReplica(), replay.runningChecksum(), replay.lastStampMs(), records.size());
     primary.enter(ShardState.CATCHING_UP);
     primary.enter(ShardState.WAITING_OUT);
     primary.lead(epoch, null);
+  }
+
+  /** Drops the primary's memory and rebuilds it from the log, as after an aborted script. */
+  void rollBack() {
+    commit();
+    primary.rollback().rollBack();
+    tick();
+    rebuild();
+  }
+
+  /** Ends a rollback. */
+  void rebuild() {
+    primary.adopt(copyOfReplica(), replay);
+    primary.rollback().finish(false);
+  }
+
+  private Keyspaces copyOfReplica() {
+    Keyspaces copy = copyOfKeys(replica);
+    stateOf(copy).loadRows(stateOf(replica).saveRows());
+    return copy;
   }
 
   private EffectLog.Position append(

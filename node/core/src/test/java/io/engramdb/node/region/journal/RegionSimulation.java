@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 
 /**
  * Three regions of one, two and three shards under partitions, reordering, duplicates, clock skew,
- * failovers, restarts and slot moves. The seed determines the run.
+ * failovers, rollbacks, restarts and slot moves. The seed determines the run.
  */
 final class RegionSimulation {
   private static final int STEPS = 1500;
@@ -168,6 +168,8 @@ final class RegionSimulation {
       shard.stepSnapshot();
     } else if (dice < 975) {
       moveSlots(region);
+    } else if (dice < 978) {
+      shard.rollBack();
     } else if (dice < 985) {
       shard.failOver(skewed());
     } else if (dice < 993) {

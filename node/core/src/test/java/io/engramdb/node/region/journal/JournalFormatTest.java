@@ -1,0 +1,55 @@
+package io.engramdb.node.region.journal;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.feature.Features;
+import io.engramdb.node.region.Stamp;
+import io.engramdb.node.shard.ReplayExecutor;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Journals as the first release with regions stored them. The files hold, in hex, the log of one
+ * history with every effect, and the rows of a snapshot at its end. Never regenerate them.
+ */
+class JournalFormatTest {
+  private static final long START_MS = 1_700_000_000_000L;
+
+  private static List<byte[]> stored(String name) throws IOException {
+    try (InputStream in = JournalFormatTest.class.getResourceAsStream("/region/" + name)) {
+      return new String(in.readAllBytes(), US_ASCII).lines().map(HexFormat.of()::parseHex).toList();
+    }
+  }
+
+  @Test
+  void theStoredLogAndTheStoredRowsGiveTheSameJournals() throws IOException {
+    Keyspaces replayed = Features.installed().attach(new Keyspaces(1, null));
+    ReplayExecutor replay = new ReplayExecutor(RegionShard.TABLE, replayed);
+    stored("journal-log.hex").forEach(record -> replay.apply(1, record));
+    JournalState loaded = RegionShard.stateOf(Features.installed().attach(new Keyspaces(1, null)));
+    loaded.loadRows(new ArrayList<>(stored("journal-rows.hex")));
+
+    for (JournalState state : List.of(RegionShard.stateOf(replayed), loaded)) {
+      assertEquals(new Stamp(START_MS + 50, 0, 2), state.marks.at(2, 0));
+      assertEquals(4, state.journals.size());
+      assertEquals(new Stamp(START_MS + 100, 0, 1), journal(state, "deleted").floor);
+      assertEquals(
+          "incr counter", journal(state, "counter").operations().getFirst().command().toString());
+      assertEquals(Set.of(Bytes.utf8("f")), journal(state, "hash").base.named().keySet());
+      assertEquals(START_MS + 70, journal(state, "expired").base.expireAtMs());
+    }
+    assertEquals(RegionShard.stateOf(replayed).digest(), loaded.digest());
+  }
+
+  private static Journal journal(JournalState state, String key) {
+    return state.journals.find(0, key.getBytes(US_ASCII));
+  }
+}
