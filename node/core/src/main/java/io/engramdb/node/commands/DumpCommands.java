@@ -215,6 +215,7 @@ final class DumpCommands implements CommandFamily {
       }
       memory.releaseTo(mark);
       memory.keep(value.sizeBytes());
+      RegionReports.storing(cx, value.sizeBytes());
       // The effect repeats the payload.
       memory.require(value.sizeBytes() + (cx.replaying() ? 0 : args.length(3)));
       return value;

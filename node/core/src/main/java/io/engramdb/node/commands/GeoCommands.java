@@ -318,6 +318,7 @@ final class GeoCommands implements CommandFamily {
     }
     SortedSetValue result = sum.toSortedSet(limits);
     cx.memory().keep(result.sizeBytes());
+    RegionReports.storing(cx, result.sizeBytes());
     int word = query.storeWord;
     Entry present = Typed.find(cx, args, word);
     if (present != null) {

@@ -324,7 +324,7 @@ final class KeyCommands implements CommandFamily {
     if (source == null) {
       throw CommandError.NO_SUCH_KEY;
     }
-    RegionReports.relocating(cx, source);
+    RegionReports.storing(cx, source.sizeBytes());
     return source;
   }
 
@@ -382,7 +382,7 @@ final class KeyCommands implements CommandFamily {
     }
     Value value = source.value();
     cx.memory().grow(source.sizeBytes());
-    RegionReports.relocating(cx, source);
+    RegionReports.storing(cx, source.sizeBytes());
     if (target != null) {
       to.remove(target);
     }
@@ -407,7 +407,7 @@ final class KeyCommands implements CommandFamily {
       reply.integer(0);
       return;
     }
-    RegionReports.relocating(cx, source);
+    RegionReports.storing(cx, source.sizeBytes());
     relocate(cx.db(), source, to, args, 1);
     reply.integer(1);
   }

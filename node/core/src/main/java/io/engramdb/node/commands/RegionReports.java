@@ -42,10 +42,10 @@ final class RegionReports {
     }
   }
 
-  /** Refuses now, rather than after the change, if the value is too large to send. */
-  static void relocating(ExecutionContext cx, Entry source) {
+  /** Requests the memory for the PUT of a value, since a refusal after the change is a rollback. */
+  static void storing(ExecutionContext cx, long valueBytes) {
     if (cx.operations() != null) {
-      cx.memory().require(PUT_COPIES * source.sizeBytes());
+      cx.memory().require(PUT_COPIES * valueBytes);
     }
   }
 

@@ -451,6 +451,7 @@ final class SetCommands implements CommandFamily {
   private static void store(ExecutionContext cx, Args args, SetValue result, ReplyWriter reply) {
     if (result.size() > 0) {
       cx.memory().keep(result.sizeBytes());
+      RegionReports.storing(cx, result.sizeBytes());
       cx.db().put(args.array(), args.offset(1), args.length(1), result);
     } else {
       Entry present = Typed.find(cx, args, 1);

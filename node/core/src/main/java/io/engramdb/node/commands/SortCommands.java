@@ -271,6 +271,7 @@ final class SortCommands implements CommandFamily {
     // The list and its effect.
     cx.memory().keep(bytes);
     cx.memory().require(2 * bytes);
+    RegionReports.storing(cx, bytes);
     Entry present = Typed.find(cx, args, word);
     if (present != null) {
       EffectWords.delete(cx, args, word);

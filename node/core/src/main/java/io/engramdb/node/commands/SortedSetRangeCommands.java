@@ -309,6 +309,7 @@ final class SortedSetRangeCommands implements CommandFamily {
   static void store(ExecutionContext cx, Args args, SortedSetValue result, ReplyWriter reply) {
     if (result.size() > 0) {
       cx.memory().keep(result.sizeBytes());
+      RegionReports.storing(cx, result.sizeBytes());
       cx.db().put(args.array(), args.offset(1), args.length(1), result);
     } else {
       Entry present = Typed.find(cx, args, 1);

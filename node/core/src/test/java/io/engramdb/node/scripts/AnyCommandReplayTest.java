@@ -54,7 +54,7 @@ class AnyCommandReplayTest {
   }
 
   private void step(TestShard shard, List<String> history) {
-    List<String> request = requests.next(shard);
+    List<String> request = requests.next(shard::dump);
     history.add(String.join(" ", request));
     shard.run(TestShard.args(request));
     if (random.nextInt(10) == 0) {

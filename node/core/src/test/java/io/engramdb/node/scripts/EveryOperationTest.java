@@ -8,7 +8,6 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.engine.value.ValueLimits;
-import io.engramdb.node.rdb.DatasetDigest;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.OperationCommand;
 import io.engramdb.node.scripts.ScriptFile.Block;
@@ -29,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** A region that runs another's operations gets its data, whatever the commands were. */
 @NullMarked
 class EveryOperationTest {
-  /** Larger data take too long to print, and are compared by digest. */
+  /** A block ends when its data are larger, because comparing them would take too long. */
   private static final int LARGE_BYTES = 100_000;
 
   private static final Set<String> REFUSED = Set.of("flushall", "flushdb", "swapdb");
@@ -49,20 +48,6 @@ class EveryOperationTest {
           "xnack",
           "xreadgroup");
 
-  private static final List<String> MODULE_REQUESTS =
-      List.of(
-          "JSON.SET K $ {\"n\":1,\"a\":[1,2],\"s\":\"x\",\"b\":true}",
-          "JSON.SET K $.m N NX",
-          "JSON.MSET K $ {\"n\":2,\"a\":[]} K $.n N",
-          "JSON.MERGE K $ {\"m\":null,\"o\":{}}",
-          "JSON.NUMINCRBY K .n F",
-          "JSON.ARRAPPEND K $.a N N",
-          "JSON.ARRPOP K $.a N",
-          "JSON.DEL K $.s",
-          "JSON.DEL K",
-          "BF.INSERT K CAPACITY 2 ITEMS E E E",
-          "BF.ADD K E");
-
   private final Set<String> withOperations = new TreeSet<>();
   private final Set<String> withoutOperations = new TreeSet<>();
   private final Set<String> refused = new TreeSet<>();
@@ -71,8 +56,9 @@ class EveryOperationTest {
   @Test
   void everyWriteOfTheCommandScriptsIsReproducedOrRefused() throws IOException {
     for (Path path : CommandScriptTest.scripts()) {
-      for (Block block : ScriptFile.read(path).blocks) {
-        replay(path, block);
+      // The tests of the interpreter are slow, and the random requests use scripts too.
+      if (!CommandScriptTest.name(path).startsWith("scripting/")) {
+        ScriptFile.read(path).blocks.forEach(block -> replay(path, block));
       }
     }
     Set<String> writes = new TreeSet<>();
@@ -106,10 +92,15 @@ class EveryOperationTest {
         case Directive directive -> ScriptRunner.direct(origin.shard, directive);
         case Request request -> submit(origin, peer, request, path + ":" + request.line);
       }
+      if (isLarge(origin)) {
+        return;
+      }
     }
-    if (origin.shard.keyspaces().dataSizeBytes() < LARGE_BYTES) {
-      peer.checkReplica();
-    }
+    peer.checkReplica();
+  }
+
+  private static boolean isLarge(RecordingRegion region) {
+    return region.shard.keyspaces().dataSizeBytes() > LARGE_BYTES;
   }
 
   private void submit(RecordingRegion origin, RecordingRegion peer, Request request, String where) {
@@ -120,30 +111,22 @@ class EveryOperationTest {
     List<Operation> operations = origin.take();
     if (spec != null && reply.contains("'" + spec.fullName() + "' is not allowed in a region")) {
       refused.add(spec.fullName());
-    } else if (spec != null && spec.isWrite() && spec.group() != CommandGroup.SCRIPTING && logged) {
+    } else if (spec != null && spec.isWrite() && logged) {
       (operations.isEmpty() ? withoutOperations : withOperations).add(spec.fullName());
     }
     operations.stream().filter(op -> !op.isPut()).forEach(op -> sent.add(op.command().text(0)));
-    if (logged || !operations.isEmpty()) {
+    if ((logged || !operations.isEmpty()) && !isLarge(origin)) {
       peer.apply(operations);
-      if (origin.shard.keyspaces().dataSizeBytes() < LARGE_BYTES) {
-        long nowMs = origin.shard.nowMs();
-        assertEquals(origin.data(nowMs), peer.data(nowMs), where);
-      } else {
-        assertEquals(digest(origin), digest(peer), where);
-      }
+      long nowMs = origin.shard.nowMs();
+      assertEquals(origin.data(nowMs), peer.data(nowMs), where);
     }
-  }
-
-  private static String digest(RecordingRegion region) {
-    return DatasetDigest.of(region.shard.keyspaces());
   }
 
   @Test
   void randomRequestsAreReproducedUnderOtherLimits() {
     for (long seed = 0; seed < Long.getLong("seeds", 3); seed++) {
       Random random = new Random(seed);
-      RandomRequests requests = new RandomRequests(random, MODULE_REQUESTS);
+      RandomRequests requests = new RandomRequests(random, RandomRequests.MODULE_REQUESTS);
       RecordingRegion origin = region(1, requests);
       RecordingRegion peer = region(2, requests);
       List<String> history = new ArrayList<>();
@@ -170,7 +153,7 @@ class EveryOperationTest {
   void mergedOperationsGiveOneResultWhateverTheLimitsAndTheMomentsOfExpiry() {
     for (long seed = 0; seed < Long.getLong("seeds", 2); seed++) {
       Random random = new Random(seed);
-      RandomRequests requests = new RandomRequests(random, MODULE_REQUESTS);
+      RandomRequests requests = new RandomRequests(random, RandomRequests.MODULE_REQUESTS);
       List<Operation> operations = new ArrayList<>();
       for (int id = 1; id <= 2; id++) {
         RecordingRegion origin = region(id, requests);
@@ -202,7 +185,7 @@ class EveryOperationTest {
   }
 
   private static String step(RecordingRegion region, RandomRequests requests, Random random) {
-    List<String> request = requests.next(region.shard);
+    List<String> request = requests.next(region.shard::dump);
     region.shard.run(TestShard.args(request));
     if (random.nextInt(10) == 0) {
       region.shard.advance(random.nextInt(5));

@@ -91,21 +91,21 @@ class LateEntriesTest {
     }
     east.ask("XREADGROUP GROUP g c STREAMS s >");
     east.ask("XACK s g 1-1 2-1 3-1 5-1");
-    east.recorder.publishGroups(2);
+    east.recorder.publishGroups(2, (_, _) -> false);
     west.apply(east.take());
     assertEquals("[2-1]", ids(west, "XREADGROUP GROUP g d COUNT 1 STREAMS s >"));
-    east.recorder.publishGroups(2);
+    east.recorder.publishGroups(2, (_, _) -> false);
     assertEquals(List.of(), east.take());
 
-    east.recorder.publishGroups(1000);
+    east.recorder.publishGroups(1000, (_, _) -> false);
     west.apply(east.take());
     assertEquals("[]", ids(west, "XPENDING s g - + 10"));
     assertEquals("[4-1, 5-1]", ids(west, "XREADGROUP GROUP g d STREAMS s >"));
-    east.recorder.publishGroups(1001);
+    east.recorder.publishGroups(1001, (_, _) -> false);
     assertEquals(List.of(), east.take());
 
     east.ask("XGROUP DESTROY s g");
-    east.recorder.publishGroups(1002);
+    east.recorder.publishGroups(1002, (_, _) -> false);
     assertEquals(List.of("XGROUP DESTROY s g"), west.apply(east.take()));
     west.checkReplica();
   }

@@ -4,9 +4,10 @@ import io.engramdb.node.engine.value.ValueLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 
 /** Requests that change keys, drawn at random and often malformed. */
-final class RandomRequests {
+public final class RandomRequests {
 
   private static final int KEYS = 9;
 
@@ -192,6 +193,21 @@ final class RandomRequests {
     "EXEC",
   };
 
+  /** Templates that need the feature version of the extensions. */
+  public static final List<String> MODULE_REQUESTS =
+      List.of(
+          "JSON.SET K $ {\"n\":1,\"a\":[1,2],\"s\":\"x\",\"b\":true}",
+          "JSON.SET K $.m N NX",
+          "JSON.MSET K $ {\"n\":2,\"a\":[]} K $.n N",
+          "JSON.MERGE K $ {\"m\":null,\"o\":{}}",
+          "JSON.NUMINCRBY K .n F",
+          "JSON.ARRAPPEND K $.a N N",
+          "JSON.ARRPOP K $.a N",
+          "JSON.DEL K $.s",
+          "JSON.DEL K",
+          "BF.INSERT K CAPACITY 2 ITEMS E E E",
+          "BF.ADD K E");
+
   /** What is wrong in most places. */
   private static final String[] ODD = {
     "",
@@ -238,7 +254,7 @@ final class RandomRequests {
   private final List<String> templates = new ArrayList<>(List.of(REQUESTS));
 
   /** With further templates in the notation of {@link #REQUESTS}. */
-  RandomRequests(Random random, List<String> more) {
+  public RandomRequests(Random random, List<String> more) {
     this.random = random;
     templates.addAll(more);
   }
@@ -256,9 +272,13 @@ final class RandomRequests {
     limits.stringBytes = 100_000L + random.nextInt(1000);
   }
 
-  /** The next request, which is sometimes wrapped in a script. */
-  List<String> next(TestShard shard) {
-    List<String> request = random.nextInt(12) == 0 ? nonsense() : request(shard);
+  /**
+   * The next request, which is sometimes wrapped in a script.
+   *
+   * @param dump returns a key's DUMP payload with one character per byte, or an empty string
+   */
+  public List<String> next(UnaryOperator<String> dump) {
+    List<String> request = random.nextInt(12) == 0 ? nonsense() : request(dump);
     if (random.nextInt(8) == 0) {
       request.addAll(0, List.of("EVAL", SCRIPTS[random.nextInt(SCRIPTS.length)], "0"));
     }
@@ -281,15 +301,6 @@ final class RandomRequests {
     return words;
   }
 
-  /** What DUMP says of some key, as text of one byte a character; empty if there is none. */
-  private String dump(TestShard shard) {
-    String reply = shard.run(TestShard.args(List.of("DUMP", "k" + random.nextInt(KEYS))));
-    int begin = reply.indexOf("\r\n") + 2;
-    return reply.startsWith("$") && begin < reply.length()
-        ? reply.substring(begin, reply.length() - 2)
-        : "";
-  }
-
   private String library() {
     int number = random.nextInt(3);
     return "#!lua name=lib%d\nredis.register_function('f%d', function(keys, args)"
@@ -297,7 +308,7 @@ final class RandomRequests {
         + " redis.call('incr', 'count') return redis.call('append', keys[1], args[1]) end)";
   }
 
-  private List<String> request(TestShard shard) {
+  private List<String> request(UnaryOperator<String> dump) {
     List<String> words = new ArrayList<>();
     for (String word : templates.get(random.nextInt(templates.size())).split(" ", -1)) {
       words.add(
@@ -308,7 +319,7 @@ final class RandomRequests {
             case "F" -> (random.nextInt(40) - 8) + (random.nextBoolean() ? ".3" : "");
             case "I" -> 1_000_000 + random.nextInt(40) + "-" + random.nextInt(2);
             case "T" -> "" + (random.nextInt(12) - 1);
-            case "D" -> dump(shard);
+            case "D" -> dump.apply("k" + random.nextInt(KEYS));
             case "L" -> library();
             default -> word;
           });

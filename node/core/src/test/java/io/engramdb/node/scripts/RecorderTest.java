@@ -5,12 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.ReplyBuffer;
 import io.engramdb.node.engine.EvictionPolicy;
+import io.engramdb.node.rdb.DatasetDigest;
 import io.engramdb.node.region.Operation;
+import io.engramdb.node.resp.Resp2ReplyWriter;
+import io.engramdb.node.resp.RespReplyWriter;
 import io.engramdb.node.shard.EffectReader.Effect;
 import io.engramdb.node.shard.Provenance;
 import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardState;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -132,6 +142,39 @@ class RecorderTest {
     assertEquals("+OK", region.ask("FLUSHALL"));
     region.ask("SET k v");
     assertEquals("", region.takeCommands());
+  }
+
+  @Test
+  void anOperationThatDoesNotFitIsRefusedBeforeTheChange() {
+    for (int i = 0; i < 8; i++) {
+      String large = (char) ('a' + i) + "*200000";
+      prepare("RPUSH list %1$s; SADD set %1$s; ZADD zset 1 %1$s".formatted(large));
+    }
+    String before = DatasetDigest.of(region.shard.keyspaces());
+    MemoryBudget budget = region.shard.budget();
+    budget.charge(MemoryBudget.Use.CLIENTS, budget.availableBytes() - (2 << 20));
+    for (String request :
+        List.of("RENAME list other", "MOVE set 1", "LTRIM list 1 0", "ZREMRANGEBYLEX zset - +")) {
+      assertTrue(region.ask(request).startsWith("-OOM"), request);
+      assertEquals(ShardState.LEADING, region.shard.shard().state(), request);
+    }
+    assertEquals(List.of(), region.take());
+    assertEquals(before, DatasetDigest.of(region.shard.keyspaces()));
+    assertEquals(":1", region.ask("DEL list"));
+  }
+
+  @Test
+  void aBlockedClientMakesItsOperationWhenItIsServed() {
+    Shard shard = region.shard.shard();
+    Args pop = Args.of("BLMOVE", "k", "j", "LEFT", "RIGHT", "0");
+    assertEquals("", region.shard.run(pop));
+    assertEquals(List.of(), region.take());
+    prepare("RPUSH k a");
+    RespReplyWriter reply = new Resp2ReplyWriter();
+    reply.target(new ReplyBuffer());
+    CommandSpec spec = Objects.requireNonNull(shard.executor().resolve(pop));
+    shard.executor().executeAgain(spec, pop, new ClientState(2, "", "", 0), reply);
+    assertEquals("rpush j a\nlpop k VALUES a", region.takeCommands());
   }
 
   @Test

@@ -237,6 +237,15 @@ final class TestShard {
     return resp;
   }
 
+  /** What DUMP says of a key, as text of one byte a character; empty if there is none. */
+  String dump(String key) {
+    String reply = run(Args.of("DUMP", key));
+    int begin = reply.indexOf("\r\n") + 2;
+    return reply.startsWith("$") && begin < reply.length()
+        ? reply.substring(begin, reply.length() - 2)
+        : "";
+  }
+
   /** Ends the turn. */
   void endTurn() {
     scheduler.runReady();

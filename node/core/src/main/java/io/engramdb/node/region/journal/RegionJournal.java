@@ -354,7 +354,7 @@ public final class RegionJournal {
 
   private void sendHeartbeat() {
     Stamp stable = stableTime();
-    Objects.requireNonNull(recorder).publishGroups(stable.ms());
+    Objects.requireNonNull(recorder).publishGroups(stable.ms(), this::isStale);
     writer.raise(backlog.owned(), writer.nextStamp());
     heartbeatMs = shard.nowMs();
     operationsAtHeartbeat = writer.operationCount();
@@ -366,6 +366,15 @@ public final class RegionJournal {
             committedStable = stable;
           }
         });
+  }
+
+  private boolean isStale(int database, byte[] key) {
+    Journal journal = state.journals.find(database, key);
+    if (journal == null) {
+      return false;
+    }
+    backlog.enter(journal);
+    return journal.stale || journal.refresh != null;
   }
 
   private void runSlice() {

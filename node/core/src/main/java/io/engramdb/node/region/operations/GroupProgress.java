@@ -18,6 +18,7 @@ import io.engramdb.node.region.OperationSink;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,15 +72,19 @@ final class GroupProgress {
 
   /**
    * Records an operation for each group that is new, gone or has advanced. A prefix ends before the
-   * stable time, because an entry with a later id may still arrive, which nobody has consumed.
+   * stable time, because an entry with a later id may still arrive, which nobody has consumed. A
+   * stale stream waits for the same reason.
    */
-  void publish(long stableMs) {
+  void publish(long stableMs, BiPredicate<Integer, byte[]> isStale) {
     StreamId limit = stableMs == 0 ? StreamId.MIN : new StreamId(stableMs, 0).previous();
     for (int left = Math.min(streams.size(), STREAMS_PER_CALL); left > 0; left--) {
       Map.Entry<DatabaseKey, Map<Bytes, StreamId>> next = streams.pollFirstEntry();
-      StreamValue stream = find(next.getKey());
-      if (stream != null && !publish(next.getKey(), stream, next.getValue(), limit)) {
-        streams.put(next.getKey(), next.getValue());
+      DatabaseKey key = next.getKey();
+      StreamValue stream = find(key);
+      if (stream != null
+          && (isStale.test(key.database(), key.array())
+              || !publish(key, stream, next.getValue(), limit))) {
+        streams.put(key, next.getValue());
       }
     }
   }

@@ -22,6 +22,7 @@ import io.engramdb.node.shard.WriteRecorder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,9 +70,13 @@ public final class Recorder implements WriteRecorder {
     return region;
   }
 
-  /** See {@link GroupProgress#publish}. On the primary, between commands. */
-  public void publishGroups(long stableMs) {
-    groups.publish(stableMs);
+  /**
+   * Records the progress of consumer groups. On the primary, between commands.
+   *
+   * @param isStale whether a database's key may still lack operations that have arrived
+   */
+  public void publishGroups(long stableMs, BiPredicate<Integer, byte[]> isStale) {
+    groups.publish(stableMs, isStale);
   }
 
   @Override
