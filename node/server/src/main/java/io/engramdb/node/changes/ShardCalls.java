@@ -22,7 +22,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -50,16 +49,8 @@ final class ShardCalls {
     this.local = local;
   }
 
-  /** The slots of each shard as this node knows them. Only the answers prove ownership. */
   Map<String, SlotSet> owners() {
-    Map<String, SlotSet> owners = new TreeMap<>();
-    ClusterView view = view();
-    if (view != null) {
-      view.shards().forEach(shard -> owners.put(shard.id(), shard.slots()));
-    } else {
-      owners.put(host.shardId(), SlotSet.ALL);
-    }
-    return owners;
+    return host.slotOwners();
   }
 
   boolean isRemoved(String shard) {
@@ -124,7 +115,7 @@ final class ShardCalls {
   }
 
   private CompletableFuture<ShardReply> askPrimary(String shard, ShardRequest request) {
-    Peer primary = primary(shard);
+    Peer primary = host.primaryOf(shard);
     if (primary == null) {
       return completedFuture(new Refusal(Status.NO_PRIMARY, "it has no primary").toReply());
     }
@@ -189,7 +180,7 @@ final class ShardCalls {
     // The timer holds this instead of the reply, whose events would outlive their use.
     AtomicReference<@Nullable CompletableFuture<ShardReply>> open = new AtomicReference<>(reply);
     var _ = reply.thenRun(() -> open.set(null));
-    watch(shard, primary(shard), open);
+    watch(shard, host.primaryOf(shard), open);
     return reply;
   }
 
@@ -201,24 +192,13 @@ final class ShardCalls {
     Runnable check =
         () -> {
           CompletableFuture<ShardReply> reply = open.get();
-          if (reply != null && Objects.equals(primary, primary(shard))) {
+          if (reply != null && Objects.equals(primary, host.primaryOf(shard))) {
             watch(shard, primary, open);
           } else if (reply != null) {
             reply.complete(Refusal.retry("its primary is changing").toReply());
           }
         };
     host.scheduler().schedule(check, WATCH_MS);
-  }
-
-  /** Null if it is unknown or this node. */
-  private @Nullable Peer primary(String shard) {
-    if (shard.equals(host.shardId())) {
-      ShardMember member = host.status().primary();
-      return member == null || member.equals(host.status().self()) ? null : host.peer(member);
-    }
-    ShardDescriptor known = describe(shard);
-    ClusterNode node = known == null || !known.live() ? null : known.primary();
-    return known == null || node == null ? null : host.peer(known, node);
   }
 
   /** The shard's data nodes that seem to run, apart from this one and another. */

@@ -1,6 +1,7 @@
 package io.engramdb.node.extension;
 
 import io.engramdb.node.backup.StoreOpener;
+import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.checkpoint.DiskSpace;
 import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ClusterView;
@@ -23,6 +24,8 @@ import io.engramdb.snapshot.objects.sealed.KeyRing;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -87,6 +90,33 @@ public interface ServerFeature extends Feature {
     public @Nullable Peer peer(ShardDescriptor other, ClusterNode node) {
       String address = news.logAddress(other.id(), node.id());
       return address == null ? null : new Peer(clusterMessages, address);
+    }
+
+    /** The slots of each shard as this node knows them. Only the answers prove ownership. */
+    public Map<String, SlotSet> slotOwners() {
+      Map<String, SlotSet> owners = new TreeMap<>();
+      if (clusterView == null) {
+        owners.put(shardId, SlotSet.ALL);
+      } else {
+        clusterView.get().shards().forEach(each -> owners.put(each.id(), each.slots()));
+      }
+      return owners;
+    }
+
+    /** A shard's primary; null if it is unknown or this node. */
+    public @Nullable Peer primaryOf(String id) {
+      if (id.equals(shardId)) {
+        ShardMember member = status.primary();
+        return member == null || member.equals(status.self()) ? null : peer(member);
+      }
+      List<ShardDescriptor> shards = clusterView == null ? List.of() : clusterView.get().shards();
+      for (ShardDescriptor other : shards) {
+        ClusterNode node = other.primary();
+        if (other.id().equals(id) && other.live() && node != null) {
+          return peer(other, node);
+        }
+      }
+      return null;
     }
 
     /** The other data nodes of all shards whose node ids pass a test. */

@@ -12,6 +12,7 @@ import io.engramdb.node.region.Stamp;
 import io.engramdb.node.shard.KeyChangeListener;
 import io.engramdb.node.shard.Shard;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
   private final Backlog backlog;
   private final EffectRecorder effects;
   private long operationCount;
+  @Nullable IntConsumer observer;
 
   JournalWriter(Shard shard, JournalState state, Backlog backlog, EffectRecorder effects) {
     this.shard = shard;
@@ -103,6 +105,9 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
     JournalEffects.writeOperation(effects, operation);
     state.observe(operation.stamp());
     operationCount++;
+    if (observer != null) {
+      observer.accept(SlotHash.slotOf(operation.key(), 0, operation.key().length));
+    }
   }
 
   /**

@@ -11,6 +11,7 @@ import io.engramdb.node.shard.ShardState;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,6 +128,17 @@ public final class RegionJournal {
     } else {
       startTicking();
     }
+  }
+
+  /** Stays off, but keeps what {@link #importRows} adds, also if it has just left another group. */
+  public void awaitCopy() {
+    peers = Set.of();
+    detach();
+  }
+
+  /** Passes the slot of each operation that this primary logs to an observer; null ends that. */
+  public void observeOperations(@Nullable IntConsumer slots) {
+    writer.observer = slots;
   }
 
   private void detach() {

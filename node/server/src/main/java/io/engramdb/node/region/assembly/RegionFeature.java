@@ -2,13 +2,12 @@ package io.engramdb.node.region.assembly;
 
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.extension.ServerFeature;
-import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.journal.RegionJournal;
 import io.engramdb.node.region.link.Links;
+import io.engramdb.node.region.membership.Membership;
 import io.engramdb.node.shard.Shard;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +23,7 @@ public final class RegionFeature implements ServerFeature {
           switchJournal(host.shard(), group);
           links.follow(group);
         });
-    return List.of(links.commands());
+    return List.of(links.commands(), new Membership(host, links).commands());
   }
 
   /**
@@ -35,9 +34,10 @@ public final class RegionFeature implements ServerFeature {
     RegionJournal journal = RegionJournal.of(shard);
     if (group == null) {
       journal.switchOff();
+    } else if (group.hasJoined()) {
+      journal.switchOn(group.ownId(), group.origins());
     } else {
-      journal.switchOn(
-          group.ownId(), group.peers().stream().map(Region::id).collect(Collectors.toSet()));
+      journal.awaitCopy();
     }
   }
 }

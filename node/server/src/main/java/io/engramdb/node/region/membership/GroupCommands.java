@@ -33,6 +33,12 @@ final class GroupCommands implements CommandFamily {
           "    Store the cluster's group of regions.",
           "LEAVE <group-id> <region-id>",
           "    Make the cluster an ordinary one.",
+          "STATUS",
+          "    Return the state of all shards.",
+          "EXPORT <job> <slots> <offset>",
+          "    Return a part of the keys, journals and marks of one shard.",
+          "DIGEST <job> <slots> <unix-time-ms>",
+          "    Return a digest for each slot of one shard, without the keys that expire by then.",
           "HELP",
           "    Print this help.");
 

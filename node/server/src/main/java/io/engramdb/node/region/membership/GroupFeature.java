@@ -3,6 +3,7 @@ package io.engramdb.node.region.membership;
 import io.engramdb.node.base.Sha256;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.engine.CatalogKind;
+import io.engramdb.node.engine.LoggedState;
 import io.engramdb.node.extension.ServerFeature;
 import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionGroup;
@@ -19,6 +20,11 @@ public final class GroupFeature implements ServerFeature {
   @Override
   public List<CatalogKind> catalogKinds() {
     return List.of(RegionGroup.KIND);
+  }
+
+  @Override
+  public List<LoggedState> newStates() {
+    return List.of(new CopyProgress());
   }
 
   @Override

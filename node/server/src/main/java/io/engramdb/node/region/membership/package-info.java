@@ -1,7 +1,7 @@
 /**
  * What a node does when regions join and leave its group, and the {@code REGIONS} commands with
  * which a tool leads those steps. {@link io.engramdb.node.region.membership.GroupFeature} stores
- * the group.
+ * the group, and {@link io.engramdb.node.region.membership.Membership} acts on it.
  */
 @NullMarked
 package io.engramdb.node.region.membership;

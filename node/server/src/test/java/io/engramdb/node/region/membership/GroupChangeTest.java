@@ -4,12 +4,14 @@ import static io.engramdb.node.region.group.RegionState.ACTIVE;
 import static io.engramdb.node.region.group.RegionState.JOINING;
 import static io.engramdb.node.region.group.RegionState.LEAVING;
 import static io.engramdb.node.region.group.RegionState.REMOVING;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Endpoint;
+import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.engine.CatalogRow;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.feature.Features;
@@ -50,6 +52,17 @@ class GroupChangeTest {
     assertEquals(PAIR, RegionGroup.decode(stored));
     refused("damaged", () -> RegionGroup.decode("not Base64"));
     assertFalse(PAIR.toString().contains("secret"));
+  }
+
+  @Test
+  void theStoredProgressOfACopyCountsForOneMembership() {
+    CopyProgress progress = new CopyProgress();
+    progress.loadRows(List.of("g/1:0-99 200".getBytes(US_ASCII)));
+    progress.adding(PAIR, SlotSet.of(100, 101)).apply().run();
+    assertEquals("g/1:0-101 200", new String(progress.saveRows().getFirst(), US_ASCII));
+    RegionGroup later = new RegionGroup("g", 2, 2, PAIR.regions());
+    assertFalse(progress.hasBegun(later));
+    assertEquals(SlotSet.NONE, progress.copied(later));
   }
 
   @Test

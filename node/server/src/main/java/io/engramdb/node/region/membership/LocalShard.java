@@ -1,0 +1,70 @@
+package io.engramdb.node.region.membership;
+
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.extension.ServerFeature;
+import io.engramdb.node.region.group.RegionGroup;
+import io.engramdb.node.region.journal.RegionJournal;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardState;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** This node's shard and its committed group. Shard thread only. */
+final class LocalShard {
+  private final ServerFeature.Host host;
+  private @Nullable RegionGroup group;
+
+  LocalShard(ServerFeature.Host host) {
+    this.host = host;
+  }
+
+  ServerFeature.Host host() {
+    return host;
+  }
+
+  Shard shard() {
+    return host.shard();
+  }
+
+  Keyspaces keyspaces() {
+    return host.shard().keyspaces();
+  }
+
+  RegionJournal journal() {
+    return RegionJournal.of(host.shard());
+  }
+
+  CopyProgress copyProgress() {
+    return keyspaces().states().get(CopyProgress.class);
+  }
+
+  @Nullable RegionGroup group() {
+    return group;
+  }
+
+  void groupIs(@Nullable RegionGroup committed) {
+    group = committed;
+  }
+
+  boolean isPrimary() {
+    return shard().state() == ShardState.LEADING;
+  }
+
+  void requirePrimary() {
+    if (!isPrimary()) {
+      throw Membership.tryAgain("the primary of a shard is changing");
+    }
+  }
+
+  SlotSet ownedSlots() {
+    return keyspaces().hasSlots()
+        ? Objects.requireNonNullElse(keyspaces().slots().owned(), SlotSet.NONE)
+        : SlotSet.ALL;
+  }
+
+  /** The keys whose operations have left memory, and so are in no export. */
+  long spilledKeys() {
+    return 0;
+  }
+}
