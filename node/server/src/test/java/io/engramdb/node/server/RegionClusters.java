@@ -281,7 +281,7 @@ final class RegionClusters implements AutoCloseable {
           direct(node, "INFO regions").replace("regions_", "").replace("|", "\n"));
     }
 
-    private long stableMs(int node) throws IOException {
+    long stableMs(int node) throws IOException {
       long nowMs = System.currentTimeMillis();
       return nowMs - (long) (1000 * Double.parseDouble("" + info(node).get("stable_age_seconds")));
     }

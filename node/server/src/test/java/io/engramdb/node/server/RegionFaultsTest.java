@@ -109,6 +109,30 @@ class RegionFaultsTest {
         });
   }
 
+  /** The next owner of a released slot may issue stamps below the source's later ones. */
+  @Test
+  void aReleasedSlotGetsNoMarkUntilItsOutcomeIsLogged() throws Exception {
+    Cluster source = regions.start(1, 1);
+    Cluster reader = regions.start(1, 1);
+    regions.link();
+    source.ask("INCR a");
+    reader.await("GET a", "$1|1|");
+    String release =
+        "CLUSTER MIGRATION RELEASE " + TwoShards.slot("a") + " " + "9".repeat(40) + " id";
+    assertEquals("+OK|", source.direct(0, release));
+    long releasedMs = System.currentTimeMillis();
+    for (int i = 1; i <= 2; i++) {
+      assertEquals(":" + i + "|", source.direct(0, "INCR b"));
+      reader.await("GET b", "$1|" + i + "|");
+    }
+    // The second increment follows the first by a round, in which the source waits for the outcome.
+    assertTrue(reader.stableMs(0) < releasedMs + 500, "the mark has passed the release");
+    assertEquals("+OK|", source.direct(0, "CLUSTER MIGRATION RECLAIM id"));
+    source.ask("INCR a");
+    reader.await("GET a", "$1|2|");
+    regions.awaitStable();
+  }
+
   @Test
   void searchIndexesFollowRemoteAndLateWrites() throws Exception {
     Cluster one = regions.start(1, 1);

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -100,7 +102,8 @@ final class Link {
   private void run() {
     try {
       while (!end.isDone() && !pullOnce()) {
-        Thread.sleep(ThreadLocalRandom.current().nextLong(backoffMs / 2, backoffMs));
+        long pauseMs = ThreadLocalRandom.current().nextLong(backoffMs / 2, backoffMs);
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMs));
         if (++attempt % addresses() == 0) {
           backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS);
         }
