@@ -260,7 +260,7 @@ final class RegionSimulation {
     regions.stream().filter(SimRegion::isMoving).forEach(region -> region.endMove(true));
     for (int round = 0; round < 100 && (round < 5 || !isSettled()); round++) {
       for (RegionShard shard : shards()) {
-        shard.tick();
+        finishRefreshes(shard);
         shard.commit();
       }
       regions.forEach(from -> regions.forEach(to -> send(from, to)));
@@ -280,12 +280,16 @@ final class RegionSimulation {
                 shard.journal.stats().journals() == 0 && shard.journal.stableTime().ms() > endMs);
   }
 
-  /** Once it has refreshed, a shard holds what one server would after the same operations. */
-  private void check(SimRegion region, RegionShard shard, Collection<Operation> operations) {
+  private static void finishRefreshes(RegionShard shard) {
     for (int i = 0; i == 0 || (i < 10_000 && shard.journal.stats().staleKeys() > 0); i++) {
       shard.tick();
     }
     assertEquals(0, shard.journal.stats().staleKeys());
+  }
+
+  /** Once it has refreshed, a shard holds what one server would after the same operations. */
+  private void check(SimRegion region, RegionShard shard, Collection<Operation> operations) {
+    finishRefreshes(shard);
     shard.primary.beginTurn();
     Map<String, String> actual = Data.of(shard.primary.keyspaces());
     actual.keySet().stream()

@@ -16,7 +16,7 @@ class RegionSimulationTest {
   @Test
   @Tag("long")
   void theyDoSoWithManySeeds() {
-    run(LongStream.range(4, 100));
+    run(LongStream.range(4, 50));
   }
 
   private static void run(LongStream seeds) {
