@@ -35,6 +35,7 @@ class CommandNamesTest {
           Map.entry(
               "EventCommands", "rewrites effects for a reader that is late or sees only some keys"),
           Map.entry("PartialReplay", "applies commands to only some of their keys"),
+          Map.entry("Difference", "builds the commands that turn one value into another"),
           Map.entry("SlotCodec", "recognizes the effect that logs slot ownership"),
           Map.entry("SourceEntry", "rewrites a source's stream commands in the syntax of clients"),
           Map.entry("StreamPlayer", "rewrites the database numbers in a source's commands"),
