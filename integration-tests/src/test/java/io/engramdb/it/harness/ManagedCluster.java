@@ -73,6 +73,12 @@ public final class ManagedCluster implements AutoCloseable {
     return Command.run(COMMAND_LIMIT, null, Map.of(), words(command));
   }
 
+  /** Runs a command that names its clusters itself. */
+  public Command.Result engram(String command) {
+    List<String> words = words(command);
+    return Command.run(COMMAND_LIMIT, null, Map.of(), words.subList(0, words.size() - 2));
+  }
+
   public String run(String command) {
     return attempt(command).orFail().out();
   }

@@ -73,7 +73,12 @@ final class ClusterOption {
   }
 
   List<HostPort> seeds() {
-    return Stream.of(Objects.requireNonNull(addresses).split(",", -1)).map(this::address).toList();
+    return parse(Objects.requireNonNull(spec), "--cluster", Objects.requireNonNull(addresses));
+  }
+
+  /** Parses an option's value: addresses separated by commas. */
+  static List<HostPort> parse(CommandSpec command, String option, String value) {
+    return Stream.of(value.split(",", -1)).map(text -> address(command, option, text)).toList();
   }
 
   AdminCredentials credentials() {
@@ -103,12 +108,14 @@ final class ClusterOption {
     return Duration.ofSeconds(waitSeconds);
   }
 
-  private HostPort address(String text) {
+  private static HostPort address(CommandSpec command, String option, String text) {
     Matcher parts = ADDRESS.matcher(text.strip());
     int port = parts.matches() ? Integer.parseInt(parts.group(3)) : 0;
     if (port < 1 || port > 65_535) {
       // The text is not repeated, because a URL may contain a password.
-      throw usage("--cluster takes HOST:PORT or [IPv6]:PORT, with a port from 1 to 65535");
+      throw new ParameterException(
+          command.commandLine(),
+          option + " takes HOST:PORT or [IPv6]:PORT, with a port from 1 to 65535");
     }
     return new HostPort(Objects.requireNonNullElse(parts.group(1), parts.group(2)), port);
   }

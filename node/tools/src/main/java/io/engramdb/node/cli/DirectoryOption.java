@@ -3,6 +3,7 @@ package io.engramdb.node.cli;
 import io.engramdb.node.orchestration.Progress;
 import io.engramdb.node.orchestration.local.ClusterDirectory;
 import io.engramdb.node.orchestration.local.LocalCluster;
+import io.engramdb.node.orchestration.local.LocalRegions;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
@@ -20,5 +21,9 @@ final class DirectoryOption {
 
   LocalCluster cluster(Progress progress) {
     return new LocalCluster(path, progress);
+  }
+
+  LocalRegions regions() {
+    return new LocalRegions(path);
   }
 }

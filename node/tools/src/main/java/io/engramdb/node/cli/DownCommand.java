@@ -1,7 +1,11 @@
 package io.engramdb.node.cli;
 
+import io.engramdb.node.orchestration.local.DirectoryLock;
 import io.engramdb.node.orchestration.local.LocalCluster;
+import io.engramdb.node.orchestration.local.LocalRegions;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,13 +46,9 @@ final class DownCommand implements Callable<Integer> {
   long snapshotWaitSeconds = 3600;
 
   @Override
-  public Integer call() {
-    LocalCluster cluster = directory.cluster(output);
-    Duration limit = Duration.ofSeconds(waitSeconds);
+  public Integer call() throws CliException {
     LocalCluster.Stopped result =
-        snapshot
-            ? cluster.stopWithSnapshot(null, Duration.ofSeconds(snapshotWaitSeconds), limit)
-            : cluster.stop(limit);
+        directory.regions().exists() ? stop(directory.regions()) : stop(directory.cluster(output));
     int count = result.stopped().size() + result.killed().size();
     output.result(
         result,
@@ -56,5 +56,28 @@ final class DownCommand implements Callable<Integer> {
             ? "nothing was running"
             : "stopped " + count + " processes; engram up starts them again");
     return ExitCode.OK;
+  }
+
+  private LocalCluster.Stopped stop(LocalCluster cluster) {
+    Duration limit = Duration.ofSeconds(waitSeconds);
+    return snapshot
+        ? cluster.stopWithSnapshot(null, Duration.ofSeconds(snapshotWaitSeconds), limit)
+        : cluster.stop(limit);
+  }
+
+  private LocalCluster.Stopped stop(LocalRegions regions) throws CliException {
+    List<String> stopped = new ArrayList<>();
+    List<String> killed = new ArrayList<>();
+    try (DirectoryLock _ = regions.lock()) {
+      RegionProgress.forEach(
+          regions.regions(),
+          output,
+          (region, progress) -> {
+            LocalCluster.Stopped own = stop(region.cluster(progress));
+            own.stopped().forEach(name -> stopped.add(region.name() + "/" + name));
+            own.killed().forEach(name -> killed.add(region.name() + "/" + name));
+          });
+    }
+    return new LocalCluster.Stopped(stopped, killed);
   }
 }

@@ -22,6 +22,9 @@ final class ExitCode {
   /** {@code get}: the key did not exist. */
   static final int NO_KEY = 2;
 
+  /** {@code region verify}: no difference was found, but not everything was compared. */
+  static final int UNVERIFIED = 2;
+
   /** {@code changes}: the cursor is damaged. */
   static final int CURSOR_INVALID = 4;
 

@@ -7,6 +7,7 @@ import io.engramdb.node.importer.LiveImport;
 import io.engramdb.node.orchestration.local.ClusterDirectory;
 import io.engramdb.node.orchestration.local.ClusterFile;
 import io.engramdb.node.orchestration.local.ClusterMember;
+import io.engramdb.node.orchestration.local.LocalRegions;
 import io.engramdb.node.replication.DatabaseMap;
 import io.engramdb.node.replication.ServerAddress;
 import java.io.IOException;
@@ -279,6 +280,7 @@ final class ImportCommand implements Callable<Integer> {
   private List<ServerAddress> membersOfDirectory() throws CliException {
     ClusterDirectory files = directory.open();
     if (!files.holdsCluster()) {
+      new LocalRegions(files.root()).requireAbsent();
       throw new CliException("there is no cluster in " + files.root() + "; say --to HOST:PORT");
     }
     ClusterFile cluster = files.read();

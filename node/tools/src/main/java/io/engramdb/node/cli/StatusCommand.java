@@ -27,6 +27,9 @@ final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (!remote.isRemote()) {
+      if (directory.regions().exists()) {
+        return RegionsStatus.print(directory.regions(), output);
+      }
       return print(directory.cluster(output).status());
     }
     try (ClusterAccess cluster = remote.connect()) {

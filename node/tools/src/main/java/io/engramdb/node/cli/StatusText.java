@@ -29,12 +29,7 @@ final class StatusText {
     for (MemberReport member : report.members()) {
       rows.add(row(member));
     }
-    int[] widths = new int[TITLES.size()];
-    for (List<String> row : rows) {
-      for (int i = 0; i < widths.length; i++) {
-        widths[i] = Math.max(widths[i], row.get(i).length());
-      }
-    }
+    int[] widths = widths(rows);
     StringBuilder text = new StringBuilder(line(TITLES, widths));
     int next = 1;
     for (ClusterReport.Shard shard : report.shards()) {
@@ -47,6 +42,22 @@ final class StatusText {
       }
     }
     return text.toString();
+  }
+
+  /** Aligns rows of equal length in columns. */
+  static String columns(List<List<String>> rows) {
+    int[] widths = widths(rows);
+    return rows.stream().map(row -> line(row, widths)).collect(Collectors.joining());
+  }
+
+  private static int[] widths(List<List<String>> rows) {
+    int[] widths = new int[rows.getFirst().size()];
+    for (List<String> row : rows) {
+      for (int i = 0; i < widths.length; i++) {
+        widths[i] = Math.max(widths[i], row.get(i).length());
+      }
+    }
+    return widths;
   }
 
   private static String line(List<String> row, int[] widths) {

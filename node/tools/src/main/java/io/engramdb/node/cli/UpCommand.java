@@ -1,11 +1,7 @@
 package io.engramdb.node.cli;
 
 import io.engramdb.node.admin.AdminException;
-import io.engramdb.node.orchestration.ClusterReport;
-import io.engramdb.node.orchestration.EncryptionProgress;
 import io.engramdb.node.orchestration.Poll;
-import io.engramdb.node.orchestration.local.ClusterDirectory;
-import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.orchestration.local.LocalCluster;
 import io.engramdb.node.orchestration.local.Seed;
 import io.engramdb.node.orchestration.local.Supervisor;
@@ -75,9 +71,6 @@ final class UpCommand implements Callable<Integer> {
 
   @Mixin RestoreOptions restoring;
 
-  /** What {@code -o json} prints. */
-  record Result(String directory, String state, List<String> started, ClusterReport report) {}
-
   @Override
   public Integer call() throws CliException {
     options.check();
@@ -85,25 +78,15 @@ final class UpCommand implements Callable<Integer> {
     if (restoring.dryRun) {
       return dryRun();
     }
-    LocalCluster cluster = directory.cluster(output);
-    boolean existed = cluster.exists();
-    boolean changed = existed && update(cluster, seed);
-    if (!existed) {
-      cluster.create(options.forNewCluster(), skipModules ? seed.skippingModules() : seed);
-    }
-    try {
-      start(cluster, changed);
-    } catch (AdminException e) {
-      if (!supervise || !existed) {
-        throw e;
-      }
-      // Such as a lost disk, which the supervisor repairs.
-      output.progress("warning: " + e.getMessage());
-    }
+    seed = skipModules ? seed.skippingModules() : seed;
+    Duration limit = Duration.ofSeconds(waitSeconds);
+    List<Supervisor> supervisors =
+        options.regions != null || directory.regions().exists()
+            ? new RegionsStart(directory.regions(), options, output, limit, supervise).run(seed)
+            : List.of(startCluster(seed, limit));
     if (supervise) {
       output.progress("supervising; Ctrl-C leaves the members running, engram down stops them");
-      Supervisor supervisor = cluster.supervisor();
-      while (supervisor.heal()) {
+      while (heal(supervisors)) {
         Poll.pause(SUPERVISION_INTERVAL);
       }
       output.progress("the cluster was stopped");
@@ -111,58 +94,39 @@ final class UpCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  /** Applies the options to an existing cluster. Returns whether members have to restart. */
-  private boolean update(LocalCluster cluster, Seed seed) throws CliException {
-    if (!seed.equals(Seed.NONE)) {
-      throw new CliException(
-          "there is a cluster in "
-              + directory.open().root()
-              + " already; --from-rdb and --restore are for a new one, in another --dir");
+  private Supervisor startCluster(Seed seed, Duration limit) throws CliException {
+    LocalCluster cluster = directory.cluster(output);
+    ClusterStart start = new ClusterStart(directory.open(), options, output);
+    boolean existed = cluster.exists();
+    if (existed) {
+      ClusterStart.requireNoSeed(seed, directory.open().root());
+      options.requireAgreement(directory.open(), cluster.settings());
+      start.update(options::withChangeable);
+    } else {
+      cluster.create(options.forNewCluster(), seed);
     }
-    options.requireAgreement(directory.open(), cluster.settings());
-    ClusterSettings desired = options.withChangeable(cluster.settings());
-    boolean changed = !desired.equals(cluster.settings());
-    if (changed) {
-      // A refused change must not leave new shards behind.
-      cluster.plan(desired);
+    try {
+      ClusterStart.Result result = start.start(limit, supervise);
+      output.result(result, start.text(result));
+      ExposureWarning.of(cluster.settings().host(), cluster.settings().password())
+          .ifPresent(options.spec.commandLine().getErr()::println);
+    } catch (AdminException e) {
+      if (!supervise || !existed) {
+        throw e;
+      }
+      // Such as a lost disk, which the supervisor repairs.
+      output.progress("warning: " + e.getMessage());
     }
-    if (options.shards != null && options.shards > cluster.settings().shards()) {
-      cluster.addEmptyShards(options.shards);
-      output.progress("new shards have no slots yet: engram rebalance gives them their part");
-    }
-    if (changed) {
-      cluster.update(options.withChangeable(cluster.settings()));
-    }
-    return changed;
+    return cluster.supervisor();
   }
 
-  private void start(LocalCluster cluster, boolean changed) {
-    Duration limit = Duration.ofSeconds(waitSeconds);
-    LocalCluster.Started started = cluster.start(limit);
-    ClusterReport report = started.report();
-    if (changed) {
-      cluster.reconcile(limit);
-      report = ClusterReport.of(cluster.access().observe());
-    } else if (started.names().isEmpty()) {
-      output.progress("every member runs already");
+  /** Takes one step in each cluster. Returns false once all of them have been stopped. */
+  private static boolean heal(List<Supervisor> supervisors) {
+    boolean running = false;
+    for (Supervisor supervisor : supervisors) {
+      running |= supervisor.heal();
     }
-    if (options.dataKeyFile != null) {
-      EncryptionProgress encryption =
-          Poll.value(
-              limit,
-              () -> cluster.status().encryption(),
-              progress -> progress.state() == EncryptionProgress.State.ON);
-      output.progress("Encryption at rest: " + encryption.text());
-    }
-    if (cluster.operation() != null && !supervise) {
-      output.progress("an operation is unfinished; to resume it: engram " + cluster.operation());
-    }
-    ClusterDirectory files = directory.open();
-    output.result(
-        new Result(files.root().toString(), report.state(), started.names(), report),
-        StatusText.verdict(report) + "\n" + ConnectText.of(files, cluster.describe()));
-    ExposureWarning.of(cluster.settings().host(), cluster.settings().password())
-        .ifPresent(options.spec.commandLine().getErr()::println);
+    return running;
   }
 
   private List<StoreUrl> sources() {

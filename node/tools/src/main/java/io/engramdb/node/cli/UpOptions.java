@@ -3,6 +3,7 @@ package io.engramdb.node.cli;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.orchestration.local.ClusterDirectory;
 import io.engramdb.node.orchestration.local.ClusterSettings;
+import io.engramdb.node.orchestration.local.LocalRegions;
 import io.engramdb.node.orchestration.local.ManagedDirectives;
 import io.engramdb.node.orchestration.local.SettingsBuilder;
 import io.engramdb.node.orchestration.local.SettingsCheck;
@@ -69,6 +70,15 @@ final class UpOptions {
         "engram scale changes their number later"
       })
   @Nullable Integer shards;
+
+  @Option(
+      names = "--regions",
+      paramLabel = "N",
+      description = {
+        "start 2 to 5 linked clusters that all take writes, in DIR/region-1 and so on.",
+        "Each region's ports are 100 above those of the one before. A larger N adds regions"
+      })
+  @Nullable Integer regions;
 
   @Option(
       names = "--replicas",
@@ -212,8 +222,14 @@ final class UpOptions {
     if (singleNode && replicas != null && replicas != 0) {
       throw usage("--single-node excludes --replicas");
     }
+    if (regions != null && (regions < LocalRegions.MIN || regions > LocalRegions.MAX)) {
+      throw usage(
+          "--regions is from %d to %d, not %d"
+              .formatted(LocalRegions.MIN, LocalRegions.MAX, regions));
+    }
     SettingsBuilder builder =
         ClusterSettings.builder()
+            .clustersOnMachine(Objects.requireNonNullElse(regions, 1))
             .tls(tls)
             .user(user)
             .password(password)

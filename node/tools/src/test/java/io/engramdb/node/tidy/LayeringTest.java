@@ -603,6 +603,7 @@ class LayeringTest {
           Map.entry(
               "node.cli",
               List.of(
+                  "node.regions",
                   "node.consumer",
                   "node.history",
                   "node.rdb",

@@ -89,7 +89,8 @@ public record BundleDirectory(Path root) {
     }
   }
 
-  private Optional<HostCluster> stored() {
+  /** Returns the plan, if the directory holds bundles. */
+  public Optional<HostCluster> stored() {
     return Files.exists(planFile())
         ? Optional.of(ClusterDirectory.parse(planFile(), HostCluster.class))
         : Optional.empty();

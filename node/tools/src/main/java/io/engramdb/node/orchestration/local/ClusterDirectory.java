@@ -53,6 +53,16 @@ public final class ClusterDirectory {
     return member.address(settings, settings.tls() ? CertificateMaker.authorityFile(tls()) : null);
   }
 
+  /** Returns the addresses of the data nodes, with TLS if they accept it at all. */
+  public List<ServerAddress> securedDataNodes() {
+    ClusterFile cluster = read();
+    Path authority = cluster.settings().acceptsTls() ? CertificateMaker.authorityFile(tls()) : null;
+    return cluster.members().stream()
+        .filter(ClusterMember::holdsData)
+        .map(member -> member.address(cluster.settings(), authority))
+        .toList();
+  }
+
   Path of(ClusterMember member) {
     return root.resolve(member.name());
   }
@@ -132,6 +142,7 @@ public final class ClusterDirectory {
   public ClusterFile read() {
     Path file = root.resolve(CLUSTER_FILE);
     if (!Files.isRegularFile(file)) {
+      new LocalRegions(root).requireAbsent();
       throw new AdminException(
           Reason.NOT_FOUND, "no cluster in " + root + "; make one with: engram up --dir " + root);
     }
@@ -214,7 +225,7 @@ public final class ClusterDirectory {
     write(OPERATION_FILE, operation);
   }
 
-  private void write(String name, Object value) {
+  void write(String name, Object value) {
     Path file = root.resolve(name);
     try {
       writePrivate(file, JSON.writeValueAsString(value) + "\n");

@@ -134,11 +134,8 @@ public final class LocalCluster {
   /** Loads the seed and records the cluster, without starting it. A failure leaves no cluster. */
   public void create(ClusterSettings settings, Seed seed) {
     SettingsCheck.creation(settings);
-    files.requireUsable();
     ClusterFile cluster = ClusterPlan.create(settings);
-    new ClusterKeys(files, cluster).requireUsable();
-    Ports.requireFree(cluster, cluster.members(), List.of());
-    Ports.requireFreeSharedPort(settings);
+    requireResources(files, cluster);
     try {
       DurableDirectories.create(files.root());
     } catch (IOException e) {
@@ -158,6 +155,14 @@ public final class LocalCluster {
       }
       files.write(cluster);
     }
+  }
+
+  /** Checks the directory, the data key and the ports of a cluster that is about to be created. */
+  static void requireResources(ClusterDirectory files, ClusterFile cluster) {
+    files.requireUsable();
+    new ClusterKeys(files, cluster).requireUsable();
+    Ports.requireFree(cluster, cluster.members(), List.of());
+    Ports.requireFreeSharedPort(cluster.settings());
   }
 
   /** Starts the stopped members and waits until the cluster serves. */

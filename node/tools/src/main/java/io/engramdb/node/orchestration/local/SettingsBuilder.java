@@ -33,6 +33,7 @@ public final class SettingsBuilder {
   private boolean singleNode;
   private int endpointPort;
   private int sentinelPort;
+  private int clustersOnMachine = 1;
 
   SettingsBuilder() {}
 
@@ -143,6 +144,12 @@ public final class SettingsBuilder {
     return this;
   }
 
+  /** Divides the default heap among this many clusters. */
+  public SettingsBuilder clustersOnMachine(int value) {
+    clustersOnMachine = value;
+    return this;
+  }
+
   /** Fails with INVALID_ARGUMENT if a value is out of range. */
   public ClusterSettings build() {
     ClusterSettings settings = withLogPort(logPort == null ? port : logPort);
@@ -181,7 +188,7 @@ public final class SettingsBuilder {
         password,
         clusterEnabled,
         electionTimeoutMs,
-        heap == null ? HeapSize.byMachine(Math.max(1, shards)) : heap,
+        heap == null ? HeapSize.byMachine(Math.max(1, shards) * clustersOnMachine) : heap,
         allDirectives(),
         snapshotter,
         shardsPerNode,
