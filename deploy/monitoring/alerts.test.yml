@@ -450,3 +450,56 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="EngramSearchIndexFailed", engram_cluster="shop", instance="a"}', value: 1}
+
+  - name: one shard's link is down and another link is lost; a short outage does not count
+    interval: 1m
+    input_series:
+      - {series: 'up{engram_cluster="shop", instance="a"}', values: 1x70}
+      - {series: 'engram_regions_peer_up{engram_cluster="shop", instance="a", peer="2"}', values: 1x70}
+      - {series: 'engram_regions_peer_up{engram_cluster="shop", instance="b", peer="2"}', values: 0x70}
+      - {series: 'engram_regions_peer_lost{engram_cluster="shop", instance="b", peer="2"}', values: 0x70}
+      - {series: 'engram_regions_peer_lag_seconds{engram_cluster="shop", instance="b", peer="2"}', values: 0+60x70}
+      - {series: 'engram_regions_peer_up{engram_cluster="shop", instance="a", peer="3"}', values: 0x70}
+      - {series: 'engram_regions_peer_lost{engram_cluster="shop", instance="a", peer="3"}', values: 1x70}
+      - {series: 'engram_regions_peer_up{engram_cluster="shop", instance="a", peer="4"}', values: 1x4 0x2 1x60}
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="EngramRegionLinkDown", engram_cluster="shop", peer="2"}', value: 1}
+          - {labels: '{alertname="EngramRegionLinkLost", engram_cluster="shop", peer="3"}', value: 1}
+
+  - name: a link lags and a clock is behind; catching up does not count
+    interval: 1m
+    input_series:
+      - {series: 'up{engram_cluster="shop", instance="a"}', values: 1x70}
+      - {series: 'engram_regions_peer_up{engram_cluster="shop", instance="a", peer="2"}', values: 1x70}
+      - {series: 'engram_regions_peer_lag_seconds{engram_cluster="shop", instance="a", peer="2"}', values: 45x70}
+      - {series: 'engram_regions_peer_clock_skew_seconds{engram_cluster="shop", instance="a", peer="2"}', values: 0.2x70}
+      - {series: 'engram_regions_peer_up{engram_cluster="shop", instance="a", peer="3"}', values: 1x70}
+      - {series: 'engram_regions_peer_lag_seconds{engram_cluster="shop", instance="a", peer="3"}', values: 300-60x4 1x65}
+      - {series: 'engram_regions_peer_clock_skew_seconds{engram_cluster="shop", instance="a", peer="3"}', values: '-2x70'}
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="EngramRegionLagging", engram_cluster="shop", peer="2"}', value: 1}
+          - {labels: '{alertname="EngramRegionClockSkew", engram_cluster="shop", peer="3"}', value: 1}
+
+  - name: journals fill memory while a region is absent; slow growth, none and a burst do not count
+    interval: 1m
+    input_series:
+      - {series: 'up{engram_cluster="shop", instance="a"}', values: 1x70}
+      - {series: 'engram_regions_memory_full_seconds{engram_cluster="shop", instance="a"}', values: 7200-60x70}
+      - {series: 'engram_regions_stable_age_seconds{engram_cluster="shop", instance="a"}', values: 0+60x70}
+      - {series: 'engram_regions_memory_full_seconds{engram_cluster="shop", instance="b"}', values: 90000x70}
+      - {series: 'engram_regions_stable_age_seconds{engram_cluster="shop", instance="b"}', values: 0+60x70}
+      - {series: 'engram_regions_memory_full_seconds{engram_cluster="shop", instance="c"}', values: '-1x70'}
+      - {series: 'engram_regions_stable_age_seconds{engram_cluster="shop", instance="c"}', values: 0+60x70}
+      - {series: 'engram_regions_memory_full_seconds{engram_cluster="shop", instance="d"}', values: 600x70}
+      - {series: 'engram_regions_stable_age_seconds{engram_cluster="shop", instance="d"}', values: 1x70}
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="EngramRegionMemoryFilling", engram_cluster="shop", instance="a"}', value: 1}

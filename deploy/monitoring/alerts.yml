@@ -264,6 +264,58 @@ groups:
           summary: "{{ $labels.instance }} of {{ $labels.engram_cluster }} uses over 90 % of maxclients."
           runbook: docs/monitoring.md#engramconnectionshigh
 
+  - name: engram-regions
+    rules:
+      - alert: EngramRegionLinkDown
+        expr: |
+          min by (engram_cluster, peer) (engram_regions_peer_up) == 0
+          unless max by (engram_cluster, peer) (engram_regions_peer_lost) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.engram_cluster }} does not receive the writes of region {{ $labels.peer }}."
+          runbook: docs/monitoring.md#engramregionlinkdown
+
+      - alert: EngramRegionLinkLost
+        expr: |
+          max by (engram_cluster, peer) (engram_regions_peer_lost) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Region {{ $labels.peer }} no longer has the writes that {{ $labels.engram_cluster }} lacks."
+          runbook: docs/monitoring.md#engramregionlinklost
+
+      - alert: EngramRegionLagging
+        expr: |
+          max by (engram_cluster, peer) (engram_regions_peer_lag_seconds) > 30
+          and min by (engram_cluster, peer) (engram_regions_peer_up) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.engram_cluster }} is more than 30 seconds behind region {{ $labels.peer }}."
+          runbook: docs/monitoring.md#engramregionlagging
+
+      - alert: EngramRegionClockSkew
+        expr: |
+          max by (engram_cluster, peer) (abs(engram_regions_peer_clock_skew_seconds)) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clocks of {{ $labels.engram_cluster }} and region {{ $labels.peer }} differ by more than a second."
+          runbook: docs/monitoring.md#engramregionclockskew
+
+      # Journals also grow in a burst of writes, but shrink again unless a region is absent.
+      - alert: EngramRegionMemoryFilling
+        expr: |
+          min by (engram_cluster, instance) (
+            engram_regions_memory_full_seconds >= 0 and engram_regions_stable_age_seconds > 60
+          ) < 4 * 3600
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "At the current rate, journals fill the memory of {{ $labels.instance }} of {{ $labels.engram_cluster }} within 4 hours."
+          runbook: docs/monitoring.md#engramregionmemoryfilling
+
   - name: engram-monitoring
     rules:
       - alert: EngramNoTargets

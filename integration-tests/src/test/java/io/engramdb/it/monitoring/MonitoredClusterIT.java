@@ -50,8 +50,7 @@ class MonitoredClusterIT {
       try (Prometheus prometheus = new Prometheus(configure(cluster))) {
         await(List.of(6.0), () -> prometheus.values("sum(up)"));
         load(cluster);
-        List<String> queries = new ArrayList<>(MonitoringFiles.dashboardQueries("local"));
-        queries.addAll(MonitoringFiles.alertMetrics());
+        List<String> queries = MonitoringFiles.queries("local", false);
         await(
             List.of(),
             () -> {
@@ -156,8 +155,7 @@ class MonitoredClusterIT {
                     + " group_left (shard_id) engram_member_info)"));
   }
 
-  private static List<String> withoutData(Prometheus prometheus, List<String> queries)
-      throws IOException {
+  static List<String> withoutData(Prometheus prometheus, List<String> queries) throws IOException {
     List<String> empty = new ArrayList<>();
     for (String query : queries) {
       if (prometheus.values(query).isEmpty()) {
@@ -168,7 +166,7 @@ class MonitoredClusterIT {
   }
 
   /** Includes pending alerts, so that the test need not wait for minutes. */
-  private static Set<String> alerts(Prometheus prometheus, String clusters) throws IOException {
+  static Set<String> alerts(Prometheus prometheus, String clusters) throws IOException {
     return prometheus.labels(
         "ALERTS{engram_cluster=~'%s', alertname!~'%s'}".formatted(clusters, ENVIRONMENT),
         "alertname");
@@ -181,7 +179,7 @@ class MonitoredClusterIT {
     return new ObjectMapper().readTree(result.out());
   }
 
-  private static <T> void await(T expected, Callable<T> actual) {
+  static <T> void await(T expected, Callable<T> actual) {
     AtomicReference<T> last = new AtomicReference<>();
     Await.value(
         () -> "expected " + expected + ", got " + last,

@@ -34,13 +34,22 @@ final class MonitoringFiles {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
+  /**
+   * Returns the queries of dashboard and rules: those that only a region answers, or the others.
+   */
+  static List<String> queries(String cluster, boolean ofRegions) throws IOException {
+    return Stream.concat(dashboardQueries(cluster).stream(), alertMetrics().stream())
+        .filter(query -> query.contains("engram_regions_") == ofRegions)
+        .toList();
+  }
+
   /** Returns the metrics that the rules name. */
-  static Set<String> alertMetrics() throws IOException {
+  private static Set<String> alertMetrics() throws IOException {
     return matches("\\b(?!engram_cluster)(engram|redis)_\\w+", read("alerts.yml"));
   }
 
   /** Returns the queries of all panels and variables, with all members of a cluster selected. */
-  static List<String> dashboardQueries(String cluster) throws IOException {
+  private static List<String> dashboardQueries(String cluster) throws IOException {
     JsonNode dashboard = new ObjectMapper().readTree(read("dashboard.json"));
     Stream<String> variables =
         dashboard.path("templating").findValuesAsText("query").stream()
