@@ -173,7 +173,7 @@ public final class CommitPipeline {
   }
 
   /** Number of the newest record that holds anything, sent or not; 0 if there is none. */
-  long newestSequence() {
+  public long newestSequence() {
     return open.isEmpty() ? openSequence - 1 : openSequence;
   }
 

@@ -157,6 +157,16 @@ final class Backlog {
     }
   }
 
+  /** Makes a running refresh begin again, because the journal's base changes. */
+  void interruptRefresh(Journal journal) {
+    if (journal.refresh != null) {
+      journal.refresh = null;
+      journal.differsAnywhere = true;
+      markStale(journal);
+      awaitRefresh(journal);
+    }
+  }
+
   boolean hasAwaiting() {
     return !stale.isEmpty();
   }
@@ -167,7 +177,7 @@ final class Backlog {
       journal.awaitsRefresh = false;
       if (journal.closed) {
         markFresh(journal);
-      } else if (journal.stale) {
+      } else if (journal.stale && !journal.hasGap()) {
         return journal;
       }
     }

@@ -37,6 +37,9 @@ final class Journal extends DictNode {
 
   @Nullable Base base;
 
+  /** Null while all operations that the base lacks are in memory, and all others stable. */
+  @Nullable Spill spill;
+
   private @Nullable List<Operation> operations;
   private boolean unsorted;
   private long operationBytes;
@@ -91,7 +94,8 @@ final class Journal extends DictNode {
 
   long sizeBytes() {
     long baseBytes = base == null ? 0 : base.sizeBytes();
-    return OBJECT_BYTES + HeapCost.ofArray(key.length) + operationBytes + baseBytes;
+    long spillBytes = spill == null ? 0 : spill.sizeBytes();
+    return OBJECT_BYTES + HeapCost.ofArray(key.length) + operationBytes + baseBytes + spillBytes;
   }
 
   private static long bytesOf(Operation operation) {
@@ -102,6 +106,16 @@ final class Journal extends DictNode {
 
   boolean isVoid(Stamp stamp) {
     return !stamp.isAfter(floor);
+  }
+
+  /** Whether an operation with this stamp precedes one that has left memory. */
+  boolean hasSpilled(Stamp stamp) {
+    return spill != null && !stamp.isAfter(spill.spilled);
+  }
+
+  /** Whether the base and the operations in memory do not determine the value. */
+  boolean hasGap() {
+    return spill != null && spill.hasGap();
   }
 
   boolean isLate(Stamp stamp) {
@@ -116,7 +130,9 @@ final class Journal extends DictNode {
   /** Adds an operation that is not void. Unless it is a PUT, the base must cover it. */
   void accept(Operation operation) {
     Stamp stamp = operation.stamp();
-    if (!operation.isPut()) {
+    if (hasSpilled(stamp)) {
+      SpillEffects.leaveInLog(this, stamp);
+    } else if (!operation.isPut()) {
       Invariant.check(base != null, "an operation without a base");
       if (base != null) {
         base.noteOperation(operation);
@@ -125,11 +141,13 @@ final class Journal extends DictNode {
     } else if (isLate(stamp)) {
       floor = stamp;
       base = Base.absent();
+      spill = null;
       removeFirst(countUpTo(stamp));
       append(operation);
     } else {
       floor = stamp;
       base = null;
+      spill = null;
       operations = null;
       operationBytes = 0;
     }
@@ -183,6 +201,7 @@ final class Journal extends DictNode {
     copy.floor = floor;
     copy.newest = newest;
     copy.base = base == null ? null : base.copy();
+    copy.spill = spill == null ? null : spill.copy();
     operations().forEach(copy::append);
     return copy;
   }

@@ -34,6 +34,10 @@ public final class JournalEffects {
     MARK,
     /** {@code key ms removed}: parks the live value, before it or some fields expire. */
     EXPIRE,
+    /** {@code key stable stamp}: the operations up to the stamp leave memory. */
+    SPILL,
+    /** {@code key stable body ...}: folds the next operations of a gap into the base. */
+    REFOLD,
     /** {@code row}: adds one of {@link JournalRows}. */
     ROW;
 
@@ -98,7 +102,8 @@ public final class JournalEffects {
   /** Returns the part of an effect that concerns these slots, or null. */
   static @Nullable Args restrict(Kind kind, Args effect, SlotSet slots) {
     return switch (kind) {
-      case OP, BASE, MEMBERS, EXPIRE -> slots.contains(SlotHash.slotOf(effect, 1)) ? effect : null;
+      case OP, BASE, MEMBERS, EXPIRE, SPILL, REFOLD ->
+          slots.contains(SlotHash.slotOf(effect, 1)) ? effect : null;
       case MARK -> {
         SlotSet common = markSlots(effect).common(slots);
         yield common.isEmpty()

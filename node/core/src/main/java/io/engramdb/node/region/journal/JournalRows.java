@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * RESET    1, slots
  * MARKS    2, the latest stamp, int count, then for each: slots, stamp
  * JOURNAL  3, int flags, int database, key, floor, newest, [base], int count, operation bodies
+ *          [spill]
+ * spill    folded, spilled, anchored, long time, int 1 and the anchor as a base, or int 0
  * base     long deadline, DUMP payload or nothing,
  *          [type name, int count, then for each named member: member, stamp]
  * stamp    long milliseconds, int counter, int region
@@ -44,7 +46,8 @@ final class JournalRows {
 
   private static final int HAS_BASE = 1;
   private static final int IS_PARTIAL = 2;
-  private static final int KNOWN_FLAGS = HAS_BASE | IS_PARTIAL;
+  private static final int HAS_SPILL = 4;
+  private static final int KNOWN_FLAGS = HAS_BASE | IS_PARTIAL | HAS_SPILL;
 
   private static final int STAMP_BYTES = Long.BYTES + 2 * Integer.BYTES;
   private static final int KEY_AT = 1 + 2 * Integer.BYTES;
@@ -88,6 +91,7 @@ final class JournalRows {
   static byte[] ofJournal(Journal journal) {
     Base base = journal.base;
     int flags = base == null ? 0 : HAS_BASE | (base.isPartial() ? IS_PARTIAL : 0);
+    flags |= journal.spill == null ? 0 : HAS_SPILL;
     Writer out = new Writer(JOURNAL).integer(flags).integer(journal.database).bytes(journal.key);
     out.stamp(journal.floor).stamp(journal.newest);
     if (base != null) {
@@ -95,7 +99,18 @@ final class JournalRows {
     }
     out.integer(journal.operationCount());
     journal.operations().forEach(operation -> out.bytes(operation.body()));
+    if (journal.spill != null) {
+      writeSpill(journal.spill, out);
+    }
     return out.toArray();
+  }
+
+  private static void writeSpill(Spill spill, Writer out) {
+    out.stamp(spill.folded).stamp(spill.spilled).stamp(spill.anchored).number(spill.sinceMs);
+    out.integer(spill.anchor == null ? 0 : 1);
+    if (spill.anchor != null) {
+      writeBase(spill.anchor, out);
+    }
   }
 
   private static void writeBase(Base base, Writer out) {
@@ -127,7 +142,20 @@ final class JournalRows {
     for (int left = in.getInt(); left > 0; left--) {
       journal.append(Operation.decode(database, key, bytes(in)));
     }
+    if ((flags & HAS_SPILL) != 0) {
+      journal.spill = readSpill(in, (flags & IS_PARTIAL) != 0, types);
+    }
     return journal;
+  }
+
+  private static Spill readSpill(ByteBuffer in, boolean partial, ModuleTypes types) {
+    Spill spill = new Spill();
+    spill.folded = stamp(in);
+    spill.spilled = stamp(in);
+    spill.anchored = stamp(in);
+    spill.sinceMs = in.getLong();
+    spill.anchor = in.getInt() == 0 ? null : readBase(in, partial, types);
+    return spill;
   }
 
   private static Base readBase(ByteBuffer in, boolean partial, ModuleTypes types) {
@@ -164,17 +192,27 @@ final class JournalRows {
       for (byte[] row : rows) {
         byte[] part = restrict(row, slots);
         if (part != null) {
-          if (part[0] == JOURNAL
-              && !target.provides(readJournal(part, target.modules().types()).database)) {
-            throw new IllegalArgumentException("a journal in a database that does not exist");
-          }
-          selected.add(part);
+          selected.add(part[0] == JOURNAL ? adopt(part, target) : part);
         }
       }
     } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
       throw new IllegalArgumentException("a damaged journal row", e);
     }
     return selected;
+  }
+
+  /** Checks another region's journal. What it has spilled is not in this region's log. */
+  private static byte[] adopt(byte[] row, Keyspaces target) {
+    Journal journal = readJournal(row, target.modules().types());
+    if (!target.provides(journal.database)) {
+      throw new IllegalArgumentException("a journal in a database that does not exist");
+    } else if (journal.hasGap()) {
+      throw new IllegalArgumentException("the source has yet to merge a returned region's writes");
+    } else if (journal.spill != null) {
+      journal.spill.sinceMs = Spill.NOT_IN_LOG;
+      return ofJournal(journal);
+    }
+    return row;
   }
 
   /** Returns the part of a row that concerns these slots, or null. */

@@ -141,6 +141,9 @@ final class JournalState implements KeyedState {
       Value live = liveFor(base, journal);
       journals.edit(journal);
       base.cover(members, live);
+      if (journal.spill != null) {
+        journal.spill.cover(members, live);
+      }
       if (journal.refresh != null) {
         journal.refresh.result().cover(members, live);
       }
@@ -203,7 +206,7 @@ final class JournalState implements KeyedState {
     Base base = journal.base;
     if (!journal.newest.isAfter(stable)) {
       journals.remove(journal);
-    } else if (base != null) {
+    } else if (base != null && SpillEffects.release(journals, journal, stable)) {
       int count = journal.countUpTo(stable);
       journals.edit(journal);
       base.fold(journal.operations().subList(0, count), liveFor(base, journal), scratch(table));
@@ -266,6 +269,8 @@ final class JournalState implements KeyedState {
           expire(journals.open(database, effect.copy(1)), effect.longAt(2), effect.longAt(3) != 0);
       case SETTLE -> replaySettle(database, effect, table);
       case MARK -> raise(JournalEffects.markSlots(effect), JournalEffects.stamp(effect));
+      case SPILL -> new SpillEffects(this, table).replaySpill(database, effect);
+      case REFOLD -> new SpillEffects(this, table).replayRefold(database, effect);
       case ROW -> addRow(effect.copy(1));
     }
   }
@@ -385,6 +390,10 @@ final class JournalState implements KeyedState {
     }
     long digest = Xxh3.hash64(journal.key, journal.key.length) + journal.database;
     digest = 31 * (31 * digest + hashOf(journal.floor)) + hashOf(journal.newest);
+    Spill spill = journal.spill;
+    if (spill != null) {
+      digest = 31 * (31 * digest + hashOf(spill.folded)) + hashOf(spill.spilled) + spill.sinceMs;
+    }
     for (Operation operation : journal.operations()) {
       digest = 31 * digest + hashOf(operation.stamp());
     }

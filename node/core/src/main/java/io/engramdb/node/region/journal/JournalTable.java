@@ -24,6 +24,7 @@ final class JournalTable {
   /** The number of journals in each slot; empty until the first one. */
   private int[] perSlot = {};
 
+  private SpillIndex spills = new SpillIndex();
   private long size;
   private long bytes;
   private long operationBytes;
@@ -41,6 +42,10 @@ final class JournalTable {
 
   long bytes() {
     return bytes;
+  }
+
+  SpillIndex spills() {
+    return spills;
   }
 
   long operationBytes() {
@@ -95,6 +100,7 @@ final class JournalTable {
 
   void weigh(Journal journal) {
     charge(journal, journal.sizeBytes(), journal.operationBytes());
+    spills.update(journal);
   }
 
   /** Stops counting a journal against {@code maxmemory}, until its next change. */
@@ -135,6 +141,7 @@ final class JournalTable {
     edit(journal);
     dictionary(journal.database).remove(journal);
     charge(journal, 0, 0);
+    spills.remove(journal);
     journal.closed = true;
     perSlot[journal.slot]--;
     size--;
@@ -168,6 +175,7 @@ final class JournalTable {
     walk = null;
     databases = new ArrayList<>();
     perSlot = new int[0];
+    spills = new SpillIndex();
     size = 0;
     operationBytes = 0;
     addBytes(-bytes);
@@ -178,6 +186,7 @@ final class JournalTable {
     clear();
     databases = other.databases;
     perSlot = other.perSlot;
+    spills = other.spills;
     size = other.size;
     operationBytes = other.operationBytes;
     walkNumber = other.walkNumber;

@@ -26,6 +26,7 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
   private final EffectRecorder effects;
   private long operationCount;
   @Nullable IntConsumer observer;
+  private long deferredCount;
 
   JournalWriter(Shard shard, JournalState state, Backlog backlog, EffectRecorder effects) {
     this.shard = shard;
@@ -37,6 +38,10 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
   /** The operations that were logged so far, own and remote. */
   long operationCount() {
     return operationCount;
+  }
+
+  long deferredCount() {
+    return deferredCount;
   }
 
   Journal open(int database, byte[] key) {
@@ -129,6 +134,15 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
     if (!runsOnLive) {
       backlog.markStale(journal);
     }
+  }
+
+  /** Logs an operation that precedes a spilled one, and leaves it to a {@link Reread}. */
+  void defer(Journal journal, Operation operation) {
+    log(operation);
+    state.accept(journal, operation);
+    backlog.interruptRefresh(journal);
+    backlog.markStale(journal);
+    deferredCount++;
   }
 
   @Override

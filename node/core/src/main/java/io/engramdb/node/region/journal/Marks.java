@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
@@ -21,6 +22,10 @@ final class Marks {
 
   boolean isEmpty() {
     return origins.isEmpty();
+  }
+
+  Set<Integer> origins() {
+    return origins.keySet();
   }
 
   Stamp at(int origin, int slot) {

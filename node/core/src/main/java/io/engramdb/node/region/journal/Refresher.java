@@ -75,7 +75,10 @@ final class Refresher {
   void refreshNow(List<Journal> journals, long budget) {
     long left = budget;
     for (Journal journal : journals) {
-      if (journal.stale && journal.refresh == null && costOf(journal) <= left) {
+      if (journal.stale
+          && journal.refresh == null
+          && !journal.hasGap()
+          && costOf(journal) <= left) {
         left -= costOf(journal);
         begin(journal);
         advance(journal, journal.operationCount());

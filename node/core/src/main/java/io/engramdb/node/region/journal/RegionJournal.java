@@ -55,6 +55,7 @@ public final class RegionJournal {
   private final Settler settler;
   private final Refresher refresher;
   private final RemoteOperations remote;
+  private final Spiller spiller;
 
   /** Tests lower it, so that short histories take the paths of long ones. */
   int slice = SLICE;
@@ -81,6 +82,7 @@ public final class RegionJournal {
     settler = new Settler(backlog, writer);
     refresher = new Refresher(shard, state, backlog, writer, writes);
     remote = new RemoteOperations(state, writer, writes);
+    spiller = new Spiller(shard, state, backlog, writer, writes, this::peers);
   }
 
   /** Returns the shard's only instance. */
@@ -205,6 +207,10 @@ public final class RegionJournal {
     return committedStable;
   }
 
+  public Spiller spiller() {
+    return spiller;
+  }
+
   public JournalStats stats() {
     JournalTable journals = state.journals;
     return new JournalStats(
@@ -277,6 +283,7 @@ public final class RegionJournal {
     if (!writes.batch(provenance, () -> applyNew(slots, selected, mark))) {
       return Applied.NOT_READY;
     }
+    spiller.run();
     shard.evictSoon();
     continueSoon();
     return Applied.DONE;
@@ -346,6 +353,7 @@ public final class RegionJournal {
       backlog.clear();
       return;
     }
+    spiller.run();
     runSlice();
     if (isOn() && shard.state() == ShardState.LEADING && shard.hasBudget()) {
       sendHeartbeatIfDue();

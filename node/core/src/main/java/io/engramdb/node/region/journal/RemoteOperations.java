@@ -73,6 +73,11 @@ final class RemoteOperations {
       writer.log(operation);
       return;
     }
+    if (journal.hasSpilled(operation.stamp())) {
+      writer.defer(journal, operation);
+      late++;
+      return;
+    }
     List<byte[]> members = operation.members();
     if (!operation.isPut()) {
       writer.cover(journal, members);

@@ -49,7 +49,7 @@ final class Settler {
   /** Returns the number of operations that it folds. */
   private int choose(Journal journal, Stamp stable, List<Journal> chosen) {
     // The end of a refresh settles its journal.
-    if (journal.closed || journal.refresh != null) {
+    if (journal.closed || journal.refresh != null || journal.hasGap()) {
       return 0;
     }
     if (!journal.newest.isAfter(stable)) {

@@ -114,6 +114,12 @@ final class RegionShard {
     setUp.accept(journal);
   }
 
+  /** Makes this primary and all later ones spill after a few operations. */
+  void limitJournals(long allowanceBytes, long graceMs) {
+    setUp = setUp.andThen(each -> each.spiller().limit(allowanceBytes, graceMs, each.slice));
+    setUp.accept(journal);
+  }
+
   /** Runs a request, whose words are separated by spaces, and returns the reply on one line. */
   String run(String request) {
     return run(Args.of(request.split(" ")));

@@ -102,8 +102,12 @@ final class RegionSimulation {
   private final int genericPercent;
   private long wallMs = RegionPair.START_MS;
 
+  /** Has work only after {@link #withTinyMemory}. */
+  final SimRereads rereads;
+
   RegionSimulation(long seed) {
     random = new Random(seed * 0x9E3779B97F4A7C15L);
+    rereads = new SimRereads(new Random(seed));
     boolean flash = seed % 4 == 3;
     int slice = random.nextBoolean() ? 3 : RegionPair.SLICE;
     for (int id = 1; id <= 3; id++) {
@@ -116,6 +120,14 @@ final class RegionSimulation {
     }
     quarters = random.nextInt(1, SimRegion.QUARTERS + 1);
     genericPercent = any(List.of(1, 5, 25));
+  }
+
+  /** Makes operations leave memory before they are stable. */
+  RegionSimulation withTinyMemory() {
+    long allowanceBytes = any(List.of(1, 500, 3000));
+    long graceMs = any(List.of(0, 20, 100));
+    shards().forEach(shard -> shard.limitJournals(allowanceBytes, graceMs));
+    return this;
   }
 
   private long skewed() {
@@ -155,6 +167,7 @@ final class RegionSimulation {
 
   private void step(SimRegion region) {
     RegionShard shard = any(region.shards);
+    rereads.step(shard, region.logged);
     int dice = random.nextInt(1000);
     if (dice < 450) {
       write(region);
@@ -172,6 +185,7 @@ final class RegionSimulation {
       shard.rollBack();
     } else if (dice < 985) {
       shard.failOver(skewed());
+      rereads.forget(shard);
     } else if (dice < 993) {
       isolated.clear();
       regions.stream().filter(_ -> random.nextInt(4) == 0).forEach(isolated::add);
@@ -259,6 +273,7 @@ final class RegionSimulation {
     isolated.clear();
     regions.stream().filter(SimRegion::isMoving).forEach(region -> region.endMove(true));
     for (int round = 0; round < 100 && (round < 5 || !isSettled()); round++) {
+      regions.forEach(each -> each.shards.forEach(shard -> rereads.finish(shard, each.logged)));
       for (RegionShard shard : shards()) {
         finishRefreshes(shard);
         shard.commit();
@@ -289,6 +304,7 @@ final class RegionSimulation {
 
   /** Once it has refreshed, a shard holds what one server would after the same operations. */
   private void check(SimRegion region, RegionShard shard, Collection<Operation> operations) {
+    rereads.finish(shard, region.logged);
     finishRefreshes(shard);
     shard.primary.beginTurn();
     Map<String, String> actual = Data.of(shard.primary.keyspaces());
