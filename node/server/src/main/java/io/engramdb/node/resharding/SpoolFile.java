@@ -21,14 +21,14 @@ import org.jspecify.annotations.NullMarked;
  * is written, read once and cleared, any number of times. One thread.
  */
 @NullMarked
-final class SpoolFile implements Closeable {
+public final class SpoolFile implements Closeable {
   private static final int BLOCK_BYTES = 64 << 10;
 
   private final EphemeralCipher cipher = new EphemeralCipher();
   private final FileChannel file;
   private final OutputStream output;
 
-  SpoolFile(Path directory) throws IOException {
+  public SpoolFile(Path directory) throws IOException {
     file =
         FileChannel.open(
             Files.createTempFile(directory, "slot-import", ".tmp"),
@@ -38,12 +38,12 @@ final class SpoolFile implements Closeable {
     output = new BufferedOutputStream(new BlockWriter(), BLOCK_BYTES);
   }
 
-  OutputStream output() {
+  public OutputStream output() {
     return output;
   }
 
   /** Returns what was written. Reading beyond it fails. */
-  InputStream input() throws IOException {
+  public InputStream input() throws IOException {
     output.flush();
     file.position(0);
     return new BlockReader();

@@ -134,13 +134,24 @@ public final class Spiller {
     if (fixedAllowanceBytes > 0) {
       return fixedAllowanceBytes;
     }
-    long maxBytes = shard.limits().maxMemoryBytes;
-    long limitBytes = maxBytes > 0 ? maxBytes : shard.memory().budget().dataLimitBytes();
-    long freeBytes = limitBytes - state.keyspaces.usedBytes();
     return Math.max(
         Math.clamp(
-            Math.min(limitBytes / 16, freeBytes / 4), MIN_ALLOWANCE_BYTES, MAX_ALLOWANCE_BYTES),
+            Math.min(limitBytes() / 16, freeBytes() / 4), MIN_ALLOWANCE_BYTES, MAX_ALLOWANCE_BYTES),
         ALLOWANCE_PER_JOURNAL_BYTES * state.journals.size());
+  }
+
+  private long limitBytes() {
+    long maxBytes = shard.limits().maxMemoryBytes;
+    return maxBytes > 0 ? maxBytes : shard.memory().budget().dataLimitBytes();
+  }
+
+  private long freeBytes() {
+    return limitBytes() - state.keyspaces.usedBytes();
+  }
+
+  /** Whether waiting for any region would soon refuse writes. */
+  private boolean isUrgent() {
+    return state.journals.operationBytes() > Math.max(limitBytes() / 4, freeBytes());
   }
 
   /**
@@ -193,7 +204,8 @@ public final class Spiller {
     private final long startMs = shard.nowMs();
 
     /** A region that lags by less than the time between two sweeps holds back one allowance. */
-    private final long presentSinceMs = Math.min(sweptAtMs, startMs - graceMs);
+    private final long presentSinceMs =
+        isUrgent() ? startMs : Math.min(sweptAtMs, startMs - graceMs);
 
     Sweep() {
       sweptAtMs = startMs;

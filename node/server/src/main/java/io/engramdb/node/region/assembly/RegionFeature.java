@@ -3,6 +3,7 @@ package io.engramdb.node.region.assembly;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.extension.ServerFeature;
 import io.engramdb.node.region.group.RegionGroup;
+import io.engramdb.node.region.history.HistoryPasses;
 import io.engramdb.node.region.journal.RegionJournal;
 import io.engramdb.node.region.link.Links;
 import io.engramdb.node.region.membership.Membership;
@@ -17,11 +18,13 @@ public final class RegionFeature implements ServerFeature {
   @Override
   public List<CommandFamily> install(Host host) {
     Links links = new Links(host);
+    HistoryPasses passes = new HistoryPasses(host, links);
     RegionGroup.listen(
         host.shard().keyspaces().catalog(),
         group -> {
           switchJournal(host.shard(), group);
           links.follow(group);
+          passes.wake();
         });
     return List.of(links.commands(), new Membership(host, links).commands());
   }
