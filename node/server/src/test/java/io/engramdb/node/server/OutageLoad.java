@@ -13,13 +13,12 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Updates counters, hashes, leaderboards and two kinds of queues, with commands whose effects add
- * up. One round updates every key once. Several regions may run it at the same time.
+ * up. One round updates every key once, in one pipeline. Several regions may run it at the same time.
  */
 @NullMarked
 final class OutageLoad {
   private static final int KINDS = 5;
   private static final int MEMBERS = 4;
-  private static final int PIPELINE = 1000;
 
   private final int keys;
   private final AtomicInteger rounds = new AtomicInteger();
@@ -34,18 +33,15 @@ final class OutageLoad {
     try (RespSocket client = new RespSocket(port)) {
       for (int round = 0; round < count; round++) {
         int job = jobs.incrementAndGet();
-        for (int first = 0; first < keys; first += PIPELINE) {
-          int end = Math.min(keys, first + PIPELINE);
-          StringBuilder requests = new StringBuilder();
-          for (int key = first; key < end; key++) {
-            requests.append(update(key, round, job)).append("\r\n");
-          }
-          client.send(requests.toString());
-          for (int key = first; key < end; key++) {
-            String reply = client.reply();
-            if (reply.startsWith("-")) {
-              fail(update(key, round, job) + " in round " + round + ": " + reply);
-            }
+        StringBuilder requests = new StringBuilder();
+        for (int key = 0; key < keys; key++) {
+          requests.append(update(key, round, job)).append("\r\n");
+        }
+        client.send(requests.toString());
+        for (int key = 0; key < keys; key++) {
+          String reply = client.reply();
+          if (reply.startsWith("-")) {
+            fail(update(key, round, job) + " in round " + round + ": " + reply);
           }
         }
       }

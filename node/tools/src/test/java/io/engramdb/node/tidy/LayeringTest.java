@@ -453,6 +453,7 @@ class LayeringTest {
                   "node.engine",
                   "node.extension",
                   "node.region.group",
+                  "node.region.history",
                   "node.region.journal",
                   "node.region.link",
                   "node.region.membership",
@@ -460,6 +461,19 @@ class LayeringTest {
           Map.entry("node.admin.v1", List.of()),
           Map.entry("node.region.group.v1", List.of()),
           Map.entry("node.region.group", List.of("node.engine", "node.region.group.v1")),
+          Map.entry(
+              "node.region.history",
+              List.of(
+                  "node.changes",
+                  "node.checkpoint",
+                  "node.command",
+                  "node.extension",
+                  "node.metrics",
+                  "node.region",
+                  "node.region.journal",
+                  "node.region.link",
+                  "node.resharding",
+                  "node.shard")),
           Map.entry("node.region.link.v1", List.of()),
           Map.entry(
               "node.region.link",

@@ -2,6 +2,7 @@ package io.engramdb.node.region.journal;
 
 import static io.engramdb.node.region.journal.RegionPair.SLICE;
 import static io.engramdb.node.region.journal.RegionPair.START_MS;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.feature.Features;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.journal.Reread.Slice;
@@ -26,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Region 1 runs here. Region 2 is away, and region 3, if there is one, is present. */
-class SpillTest {
+class SpilledJournalTest {
   private static final int ALLOWANCE_BYTES = 4000;
   private static final int GRACE_MS = 50;
 
@@ -179,16 +181,19 @@ class SpillTest {
   @Test
   void aPassDoesNotContinueOnABaseThatWentBack() {
     switchOn(2, 3);
-    write(300, round -> "APPEND k " + round % 10 + "; APPEND old " + round % 10);
-    receive(2, START_MS + 200, "APPEND old x");
-    receive(3, START_MS + 250, "APPEND other x");
-    receive(3, START_MS + 251, "APPEND k y");
-    Reread first = spiller().reread(0);
-    assertTrue(first.prepare());
-    ArrayDeque<Slice> slices = SimRereads.read(first, log, 10);
-    slices.remove();
-    assertTrue(first.fold(List.copyOf(slices)));
-    assertEquals(1, spiller().waitingKeys());
+    write(300, round -> "APPEND k " + round % 10);
+    receive(3, START_MS + 250, "APPEND k x");
+    receive(2, START_MS + 200);
+    Reread reread = spiller().reread(0);
+    assertTrue(reread.prepare());
+    ArrayDeque<Slice> slices = SimRereads.read(reread, log, 10);
+    for (int i = 0; i < 12; i++) {
+      assertTrue(reread.fold(List.of(slices.remove())));
+    }
+    receive(2, START_MS + 205, "APPEND k y");
+    // A pass that began earlier would be at this slice, which the old mark does not exclude.
+    assertTrue(reread.fold(List.copyOf(SimRereads.read(reread, log, 10)).subList(1, 2)));
+    assertEquals(120, reread.foldedOperations());
     converge();
   }
 
@@ -246,18 +251,30 @@ class SpillTest {
     return RegionShard.stateOf(shard.replica).saveRows();
   }
 
-  /** The row of a hash with f=5 that has spilled 200 increments of f, and has an anchor. */
+  /** The row of a hash with f=5 that has spilled 180 increments of f. */
   @Test
   void theStoredFormStaysReadable() {
-    shard.run("HSET k f 5 g 1");
-    switchOn(2);
-    write(200, _ -> "HINCRBY k f 1");
-    shard.advance(100);
-    System.out.println("ROW " + HexFormat.of().formatHex(rows().getLast()).length());
-    Journal journal = RegionShard.stateOf(shard.replica).journals.find(0, new byte[] {'k'});
-    journal.removeFirst(journal.operationCount());
-    System.out.println("ROW " + HexFormat.of().formatHex(JournalRows.ofJournal(journal)));
-    System.out.println("ROW " + journal.spill.folded + " " + journal.spill.anchored);
+    String row =
+        "030000000700000000000000016b000000000000000000000000000000000000018bcfe5692b0000"
+            + "000100000001ffffffffffffffff00000019100d0d0000000200816602c0b902ff0a00b0543c535c"
+            + "22fc1e00000004484153480000000100000001660000018bcfe5692b000000010000000100000000"
+            + "0000018bcfe5691700000001000000010000018bcfe5691700000001000000010000000000000000"
+            + "00000000000000000000018bcfe5686400000001ffffffffffffffff00000018100c0c0000000200"
+            + "8166020501ff0a0049ce93776736f00900000004484153480000000100000001660000018bcfe568"
+            + "ab0000000100000001";
+    Journal journal =
+        JournalRows.readJournal(HexFormat.of().parseHex(row), Features.installed().valueTypes());
+    assertEquals(new Stamp(START_MS + 279, 1, 1), journal.spill.folded);
+    assertEquals(journal.spill.folded, journal.spill.spilled);
+    assertEquals(Stamp.ZERO, journal.spill.anchored);
+    assertEquals(START_MS + 100, journal.spill.sinceMs);
+    assertEquals("185", fieldOf(journal.base));
+    assertEquals("5", fieldOf(journal.spill.anchor));
+    assertTrue(journal.spill.anchor.isPartial());
+  }
+
+  private static String fieldOf(Base base) {
+    return new String(Members.content(base.value(), new byte[] {'f'}), US_ASCII);
   }
 
   @Test
@@ -283,7 +300,6 @@ class SpillTest {
       }
       folded += simulation.rereads.foldedOperations;
     }
-    System.out.println("FOLDED " + folded);
     assertTrue(folded > 0, "the log was never read again");
   }
 }
