@@ -35,6 +35,9 @@ final class Journal extends DictNode {
   /** The newest operation or expiry. Anything older is late. */
   Stamp newest = Stamp.ZERO;
 
+  /** Operations up to this stamp came with a copy from another region, so the log lacks them. */
+  Stamp copiedThrough = Stamp.ZERO;
+
   @Nullable Base base;
 
   /** Null while all operations that the base lacks are in memory, and all others stable. */
@@ -200,6 +203,7 @@ final class Journal extends DictNode {
     Journal copy = new Journal(database, key, hash);
     copy.floor = floor;
     copy.newest = newest;
+    copy.copiedThrough = copiedThrough;
     copy.base = base == null ? null : base.copy();
     copy.spill = spill == null ? null : spill.copy();
     operations().forEach(copy::append);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * RESET    1, slots
  * MARKS    2, the latest stamp, int count, then for each: slots, stamp
  * JOURNAL  3, int flags, int database, key, floor, newest, [base], int count, operation bodies
- *          [spill]
+ *          [spill], [the newest copied stamp]
  * spill    folded, spilled, anchored, long time, int 1 and the anchor as a base, or int 0
  * base     long deadline, DUMP payload or nothing,
  *          [type name, int count, then for each named member: member, stamp]
@@ -47,7 +47,8 @@ final class JournalRows {
   private static final int HAS_BASE = 1;
   private static final int IS_PARTIAL = 2;
   private static final int HAS_SPILL = 4;
-  private static final int KNOWN_FLAGS = HAS_BASE | IS_PARTIAL | HAS_SPILL;
+  private static final int IS_COPIED = 8;
+  private static final int KNOWN_FLAGS = HAS_BASE | IS_PARTIAL | HAS_SPILL | IS_COPIED;
 
   private static final int STAMP_BYTES = Long.BYTES + 2 * Integer.BYTES;
   private static final int KEY_AT = 1 + 2 * Integer.BYTES;
@@ -92,6 +93,7 @@ final class JournalRows {
     Base base = journal.base;
     int flags = base == null ? 0 : HAS_BASE | (base.isPartial() ? IS_PARTIAL : 0);
     flags |= journal.spill == null ? 0 : HAS_SPILL;
+    flags |= journal.copiedThrough.equals(Stamp.ZERO) ? 0 : IS_COPIED;
     Writer out = new Writer(JOURNAL).integer(flags).integer(journal.database).bytes(journal.key);
     out.stamp(journal.floor).stamp(journal.newest);
     if (base != null) {
@@ -101,6 +103,9 @@ final class JournalRows {
     journal.operations().forEach(operation -> out.bytes(operation.body()));
     if (journal.spill != null) {
       writeSpill(journal.spill, out);
+    }
+    if ((flags & IS_COPIED) != 0) {
+      out.stamp(journal.copiedThrough);
     }
     return out.toArray();
   }
@@ -145,6 +150,7 @@ final class JournalRows {
     if ((flags & HAS_SPILL) != 0) {
       journal.spill = readSpill(in, (flags & IS_PARTIAL) != 0, types);
     }
+    journal.copiedThrough = (flags & IS_COPIED) == 0 ? Stamp.ZERO : stamp(in);
     return journal;
   }
 
@@ -201,7 +207,7 @@ final class JournalRows {
     return selected;
   }
 
-  /** Checks another region's journal. What it has spilled is not in this region's log. */
+  /** Checks another region's journal. Its operations are not in this region's log. */
   private static byte[] adopt(byte[] row, Keyspaces target) {
     Journal journal = readJournal(row, target.modules().types());
     if (!target.provides(journal.database)) {
@@ -210,9 +216,9 @@ final class JournalRows {
       throw new IllegalArgumentException("the source has yet to merge a returned region's writes");
     } else if (journal.spill != null) {
       journal.spill.sinceMs = Spill.NOT_IN_LOG;
-      return ofJournal(journal);
     }
-    return row;
+    journal.copiedThrough = journal.newest;
+    return ofJournal(journal);
   }
 
   /** Returns the part of a row that concerns these slots, or null. */

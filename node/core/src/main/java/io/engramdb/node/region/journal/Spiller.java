@@ -234,12 +234,17 @@ public final class Spiller {
       if (journal.closed || !isWorthSpilling(journal) || !backlog.owned().contains(journal.slot)) {
         return 0;
       }
+      Stamp stable = stableTime(journal.slot);
+      if (journal.copiedThrough.isAfter(Stamp.max(stable, journal.floor))) {
+        // No pass could read these operations again.
+        return 0;
+      }
       int count = Math.min(slice, journal.countUpTo(limitFor(journal)));
       if (count > 0) {
         backlog.enter(journal);
         backlog.interruptRefresh(journal);
         Stamp through = journal.operations().get(count - 1).stamp();
-        effects.spill(writes.effects(), journal, stableTime(journal.slot), through);
+        effects.spill(writes.effects(), journal, stable, through);
         journal.differsAnywhere |= journal.stale;
       }
       return count;

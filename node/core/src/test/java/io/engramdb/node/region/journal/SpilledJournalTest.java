@@ -191,7 +191,7 @@ class SpilledJournalTest {
       assertTrue(reread.fold(List.of(slices.remove())));
     }
     receive(2, START_MS + 205, "APPEND k y");
-    // A pass that began earlier would be at this slice, which the old mark does not exclude.
+    // The old mark does not exclude this slice.
     assertTrue(reread.fold(List.copyOf(SimRereads.read(reread, log, 10)).subList(1, 2)));
     assertEquals(120, reread.foldedOperations());
     converge();
@@ -245,6 +245,34 @@ class SpilledJournalTest {
     List<byte[]> waiting = rows();
     assertThrows(
         IllegalArgumentException.class, () -> newcomer.journal.importRows(SlotSet.ALL, waiting));
+  }
+
+  @Test
+  void aNewRegionKeepsCopiedOperationsUntilTheyAreStable() {
+    switchOn(2);
+    write(20, _ -> "INCR k");
+    RegionShard newcomer = new RegionShard(START_MS + 400, false);
+    assertTrue(newcomer.journal.importRows(SlotSet.ALL, rows()));
+    newcomer.switchOn(3, Set.of(1, 2), SLICE);
+    newcomer.limitJournals(1, 0);
+    newcomer.commit();
+    newcomer.failOver(START_MS + 500);
+    for (int i = 0; i < 5; i++) {
+      newcomer.run("INCR k");
+      newcomer.advance(10);
+      newcomer.tick();
+    }
+    assertEquals(0, newcomer.journal.spiller().spilledKeys());
+    for (int origin = 1; origin <= 2; origin++) {
+      Stamp mark = new Stamp(START_MS + 200, 0, origin);
+      newcomer.journal.apply(origin, SlotSet.ALL, Stamp.ZERO, List.of(), mark);
+    }
+    for (int i = 0; i < 5; i++) {
+      newcomer.run("INCR k");
+      newcomer.advance(10);
+      newcomer.tick();
+    }
+    assertEquals(1, newcomer.journal.spiller().spilledKeys());
   }
 
   private List<byte[]> rows() {
