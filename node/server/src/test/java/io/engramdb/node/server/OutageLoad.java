@@ -13,7 +13,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Updates counters, hashes, leaderboards and two kinds of queues, with commands whose effects add
- * up. One round updates every key once, in one pipeline. Several regions may run it at the same time.
+ * up. One round updates every key once, in one pipeline. Several regions may run it at the same
+ * time.
  */
 @NullMarked
 final class OutageLoad {

@@ -9,6 +9,7 @@ import io.engramdb.node.region.journal.Reread;
 import io.engramdb.node.region.journal.Reread.Slice;
 import io.engramdb.node.region.link.OperationLog;
 import io.engramdb.node.region.link.Segment;
+import io.engramdb.node.shard.Workers;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -86,7 +87,7 @@ final class HistoryPass {
 
   private void repeatOnShard(BooleanSupplier step) throws InterruptedException {
     while (!onShard(() -> CompletableFuture.completedFuture(step.getAsBoolean()))) {
-      Thread.sleep(1);
+      Workers.SYSTEM.pause(1);
     }
   }
 
@@ -103,7 +104,7 @@ final class HistoryPass {
         } else if (!TRANSIENT_ERRORS.contains(error.code()) || attempt == MAX_ATTEMPTS) {
           throw error;
         }
-        Thread.sleep(RETRY_PAUSE_MS);
+        Workers.SYSTEM.pause(RETRY_PAUSE_MS);
       }
     }
   }
