@@ -116,8 +116,8 @@ final class ExportJobs {
     if (local.keyspaces().slots().version() != job.slotsVersion) {
       throw new IOException("slots are moving");
     }
-    if (request.hasExportOffset() && local.spilledKeys() > 0) {
-      throw new IOException("the region still waits for the writes of an absent one");
+    if (request.hasExportOffset() && local.journal().spiller().waitingKeys() > 0) {
+      throw new IOException("the region is still merging the writes of one that was absent");
     }
     if (request.hasDigestHorizonMs()) {
       versions.watch();
@@ -169,7 +169,7 @@ final class ExportJobs {
         .setReady(true)
         .addAllDigests(digests.join())
         .addAllVersions(versions.of(job.slots))
-        .setStale(local.journal().stats().staleKeys() > 0 || local.spilledKeys() > 0)
+        .setStale(local.journal().stats().staleKeys() > 0)
         .build();
   }
 

@@ -62,9 +62,4 @@ final class LocalShard {
         ? Objects.requireNonNullElse(keyspaces().slots().owned(), SlotSet.NONE)
         : SlotSet.ALL;
   }
-
-  /** The keys whose operations have left memory, and so are in no export. */
-  long spilledKeys() {
-    return 0;
-  }
 }
