@@ -229,7 +229,7 @@ final class JournalState implements KeyedState {
         SlotSet slots = JournalRows.readReset(row);
         journals.removeSlots(slots);
         marks.clear(slots);
- reloads++;
+        reloads++;
       }
       case JournalRows.MARKS -> {
         JournalRows.SavedMarks saved = JournalRows.readMarks(row);
