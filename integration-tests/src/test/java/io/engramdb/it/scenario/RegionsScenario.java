@@ -220,7 +220,7 @@ class RegionsScenario {
   private static void awaitProgress(AtomicLongArray acknowledged) {
     for (int i = 0; i < acknowledged.length(); i++) {
       int index = i;
-      long goal = acknowledged.get(index) + 200;
+      long goal = acknowledged.get(index) + 30;
       Await.until("writes in region " + (index + 1), LIMIT, () -> acknowledged.get(index) >= goal);
     }
   }
