@@ -324,3 +324,42 @@ class EngramZones(Server):
     def stop(self) -> None:
         if (self._directory / "cluster.json").exists():
             self._cli("down")
+
+
+class EngramRegion(EngramZones):
+    """The first of two linked regions; the peer's processes do not count as its own."""
+
+    PORTS = 103
+
+    def __init__(self, directory: Path, *flags: str) -> None:
+        self._directory = directory
+        try:
+            self._cli("up", "--regions", "2", "--port", str(free_ports(self.PORTS)), *flags)
+            own, peer = (
+                sorted(region["shards"][0]["nodes"], key=lambda node: node["role"] != "primary")
+                for region in json.loads(self._cli("status", "-o", "json"))["regions"].values()
+            )
+        except BaseException:
+            self.stop()
+            raise
+        self._pids = [node["pid"] for node in own]
+        self.port, self.peer_port = own[0]["port"], peer[0]["port"]
+
+    def await_peer(self) -> None:
+        """Waits until the peer has applied every earlier write."""
+        with resp.Resp(self.port) as own, resp.Resp(self.peer_port) as peer:
+            marker = str(own.ask("INCR", "marker"))
+            await_true(lambda: peer.ask("GET", "marker") == marker, "the peer", START_SECONDS)
+
+    def await_settled(self) -> None:
+        """Waits until neither region has a journal."""
+        self.await_peer()
+        await_true(self._is_settled, "no journal is left", START_SECONDS)
+
+    def _is_settled(self) -> bool:
+        ports = (self.port, self.peer_port)
+        return all(float(resp.info(port)["regions_journals"]) == 0 for port in ports)
+
+    def stop(self) -> None:
+        if (self._directory / "regions.json").exists():
+            self._cli("down")

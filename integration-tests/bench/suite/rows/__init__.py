@@ -15,6 +15,7 @@ from .endpoint import endpoint
 from .flash import flash
 from .hashes import hashes
 from .moves import moves
+from .regions import regions
 from .text import text
 from .vectors import vectors
 from .workloads import distant_zones, one_node, three_zones, tls
@@ -40,6 +41,7 @@ ROWS = [
     Row("encrypted", "three zones with a data key vs without", encrypted_zones),
     Row("changes", "one node with a reader of all changes vs without", followed_node),
     Row("followed", "three zones with a reader of all changes vs without", followed_zones),
+    Row("regions", "three zones with one peer region vs without; lag", regions),
     Row("single", "one data node, log on tmpfs, vs Redis without persistence", single.volatile),
     Row("types", "the same, other commands at pipeline 16", single.types),
     Row("json", "JSON commands vs our own GET and SET: CPU time; memory", documents),
