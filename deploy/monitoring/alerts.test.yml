@@ -503,3 +503,15 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="EngramRegionMemoryFilling", engram_cluster="shop", instance="a"}', value: 1}
+
+  - name: keys wait for a log that is gone; a later pass that finds it ends the wait
+    interval: 1m
+    input_series:
+      - {series: 'up{engram_cluster="shop", instance="a"}', values: 1x70}
+      - {series: 'engram_regions_history_lost_keys{engram_cluster="shop", instance="a"}', values: 3x70}
+      - {series: 'engram_regions_history_lost_keys{engram_cluster="shop", instance="b"}', values: 0x4 3 0x60}
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="EngramRegionKeysDiverged", engram_cluster="shop", instance="a"}', value: 1}

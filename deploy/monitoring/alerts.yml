@@ -285,6 +285,15 @@ groups:
           summary: "Region {{ $labels.peer }} no longer has the writes that {{ $labels.engram_cluster }} lacks."
           runbook: docs/monitoring.md#engramregionlinklost
 
+      - alert: EngramRegionKeysDiverged
+        expr: |
+          max by (engram_cluster, instance) (engram_regions_history_lost_keys) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} of {{ $labels.engram_cluster }} cannot merge other regions' writes to some keys."
+          runbook: docs/monitoring.md#engramregionkeysdiverged
+
       - alert: EngramRegionLagging
         expr: |
           max by (engram_cluster, peer) (engram_regions_peer_lag_seconds) > 30
