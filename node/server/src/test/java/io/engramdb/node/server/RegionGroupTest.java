@@ -116,9 +116,24 @@ class RegionGroupTest {
     check(admin, "ACL SETUSER boss on >p ~* &* +@all; AUTH boss p", "+OK|+OK|");
     check(admin, "CONFIG SET managed-by-control-plane boss", "+OK|");
     RespSocket application = cluster.direct(0);
-    checkContains(application, "REGIONS SET " + group.encode(), "in a managed cluster");
-    checkContains(application, "REGIONS LEAVE g 2", "in a managed cluster");
+    for (String request :
+        List.of("SET " + group.encode(), "LEAVE g 2", "STATUS", "EXPORT 1 0 0", "DIGEST 1 0 0")) {
+      checkContains(application, "REGIONS " + request, "in a managed cluster");
+    }
     checkContains(admin, "REGIONS SET nonsense!", "-ERR the description of the group is damaged");
-    store(group);
+    store(group.with(group.own().with(RegionState.ACTIVE)));
+    checkContains(application, "AUTH (region-1) " + PASSWORD + "; REGIONS EXPORT 1 0 0", "+OK|$");
+  }
+
+  @Test
+  void anExportNeedsValidArgumentsAnActiveRegionAndAllKeys() throws Exception {
+    checkContains(admin, "REGIONS EXPORT 1 0 0", "-ERR this cluster is no active region");
+    store(group.with(group.own().with(RegionState.ACTIVE)));
+    checkContains(admin, "REGIONS EXPORT 1 16384 0", "-ERR slots must be");
+    checkContains(admin, "REGIONS EXPORT 1 0 -1", "-ERR value is out of range");
+    checkContains(admin, "REGIONS EXPORT 1 0 5", "-TRYAGAIN");
+    checkContains(cluster.endpoint(0), "REGIONS DIGEST 2 0-16383 0", "0-16383");
+    check(admin, "ACL SETUSER few on >p ~a* +@all; AUTH few p", "+OK|+OK|");
+    checkContains(admin, "REGIONS EXPORT 3 0 0", "-NOPERM This command needs");
   }
 }

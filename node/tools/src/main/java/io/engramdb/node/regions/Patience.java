@@ -1,5 +1,6 @@
 package io.engramdb.node.regions;
 
+import io.engramdb.node.shard.Workers;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 
@@ -34,7 +35,7 @@ final class Patience {
       return false;
     }
     try {
-      Thread.sleep(pauseMs);
+      Workers.SYSTEM.pause(pauseMs);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted. Repeat the command to continue");

@@ -526,7 +526,8 @@ class LayeringTest {
                   "node.region.group",
                   "node.region.link",
                   "node.region.membership.v1",
-                  "node.replication")),
+                  "node.replication",
+                  "node.shard")),
           Map.entry(
               "node.admin",
               List.of(

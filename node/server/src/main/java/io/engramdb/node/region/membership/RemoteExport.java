@@ -3,6 +3,7 @@ package io.engramdb.node.region.membership;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.region.membership.v1.JobResult;
 import io.engramdb.node.replication.RespClient;
+import io.engramdb.node.shard.Workers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -29,7 +30,7 @@ final class RemoteExport extends InputStream {
     RemoteExport export = new RemoteExport(client, wanted);
     for (long pauseMs = 5; !export.fetch(); pauseMs = Math.min(2 * pauseMs, MAX_POLL_MS)) {
       try {
-        Thread.sleep(pauseMs);
+        Workers.SYSTEM.pause(pauseMs);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException("the node is stopping");
