@@ -169,7 +169,8 @@ final class ExportJobs {
         .setReady(true)
         .addAllDigests(digests.join())
         .addAllVersions(versions.of(job.slots))
-        .setStale(local.journal().stats().staleKeys() > 0)
+        .setStale(
+            local.journal().stats().staleKeys() > 0 || local.journal().spiller().waitingKeys() > 0)
         .build();
   }
 
