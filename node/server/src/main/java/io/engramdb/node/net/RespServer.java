@@ -129,11 +129,13 @@ public final class RespServer {
       InetSocketAddress address,
       int backlog,
       @Nullable TlsContexts tls,
+      boolean tlsOptional,
       boolean reusePort,
       Consumer<Channel> accepted)
       throws IOException {
     ServerBootstrap bootstrap =
-        tcpBootstrap(backlog, tls, parts.sessions())
+        tcpBootstrap(backlog, null, parts.sessions())
+            .childHandler(new ConnectionInitializer(this, tls, tlsOptional, parts.sessions()))
             .option(parts.transport().reusePort(), reusePort)
             .handler(
                 new ChannelInboundHandlerAdapter() {

@@ -46,6 +46,7 @@ public final class SharedPort implements AutoCloseable {
   private final InetSocketAddress address;
   private final int backlog;
   private final @Nullable TlsContexts tls;
+  private final boolean tlsOptional;
   private final PortListeners listeners;
 
   /** Without a way to identify the other listeners, one node at a time has the port. */
@@ -66,11 +67,13 @@ public final class SharedPort implements AutoCloseable {
       InetSocketAddress address,
       int backlog,
       @Nullable TlsContexts tls,
+      boolean tlsOptional,
       long nowNanos) {
     this.server = server;
     this.address = address;
     this.backlog = backlog;
     this.tls = tls;
+    this.tlsOptional = tlsOptional;
     listeners = new PortListeners(address);
     occupiedNanos = nowNanos;
     censusNanos = nowNanos;
@@ -120,7 +123,7 @@ public final class SharedPort implements AutoCloseable {
 
   private void listen(long nowNanos) throws IOException {
     standbyClients.clear();
-    socket = server.bindShared(address, backlog, tls, shared, this::accepted);
+    socket = server.bindShared(address, backlog, tls, tlsOptional, shared, this::accepted);
     nextJoinNanos = nowNanos;
     report(null, nowNanos);
   }

@@ -89,7 +89,8 @@ final class SharedPortService implements AutoCloseable {
         throw new IOException("shared-port must differ from " + other);
       }
     }
-    TlsContexts contexts = configuration.number("tls-port") == 0 ? null : tls.contexts();
+    TlsContexts contexts =
+        configuration.number("tls-port") != 0 || tlsIsOptional() ? tls.contexts() : null;
     ScheduledExecutorService started =
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("shared-port").daemon().factory());
@@ -97,6 +98,10 @@ final class SharedPortService implements AutoCloseable {
     var _ =
         started.scheduleWithFixedDelay(
             () -> update(contexts), 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private boolean tlsIsOptional() {
+    return configuration.number("tls-port") == 0 && configuration.flag("tls-optional");
   }
 
   private void update(@Nullable TlsContexts contexts) {
@@ -119,7 +124,10 @@ final class SharedPortService implements AutoCloseable {
     ports =
         BindAddress.of(bind).stream()
             .map(each -> new InetSocketAddress(each.host(), port))
-            .map(address -> new SharedPort(server, address, backlog, contexts, System.nanoTime()))
+            .map(
+                address ->
+                    new SharedPort(
+                        server, address, backlog, contexts, tlsIsOptional(), System.nanoTime()))
             .toList();
   }
 

@@ -33,7 +33,7 @@ class SharedPortTest {
 
     Node(String name, TransportChoice transport) throws Exception {
       server = new LocalServer(transport, UserRegistry.open(), ConnectionLimits.DEFAULT, null);
-      port = new SharedPort(server.server, address, 511, null, nowNanos);
+      port = new SharedPort(server.server, address, 511, null, false, nowNanos);
       try (RespSocket client = new RespSocket(server.port)) {
         client.ask("SET name " + name);
       }
