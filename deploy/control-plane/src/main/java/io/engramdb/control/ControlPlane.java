@@ -15,12 +15,17 @@ import io.engramdb.control.cluster.ClusterQueries;
 import io.engramdb.control.cluster.ClusterValidator;
 import io.engramdb.control.cluster.ClusterViews;
 import io.engramdb.control.cluster.NodeTypes;
+import io.engramdb.control.cluster.RegionalOperations;
 import io.engramdb.control.event.Events;
 import io.engramdb.control.event.Outbox;
 import io.engramdb.control.event.Topics;
 import io.engramdb.control.lifecycle.ClusterJobs;
 import io.engramdb.control.maintenance.ServiceUpdates;
 import io.engramdb.control.model.Resources;
+import io.engramdb.control.multiregion.Memberships;
+import io.engramdb.control.multiregion.MultiRegionActions;
+import io.engramdb.control.multiregion.MultiRegionParameters;
+import io.engramdb.control.multiregion.RegionLinker;
 import io.engramdb.control.network.SecurityGroupActions;
 import io.engramdb.control.network.SubnetGroupActions;
 import io.engramdb.control.parameter.EngineVersion;
@@ -106,6 +111,7 @@ public final class ControlPlane implements AutoCloseable {
             new Restores(resources, handles, stores, uploads, directory.resolve("staging"), clock),
             new SnapshotController(resources, handles, stores, events, tags, clock),
             new ServiceUpdates(resources, handles, events, clock),
+            new RegionLinker(resources, handles),
             events,
             tags,
             clock);
@@ -113,6 +119,7 @@ public final class ControlPlane implements AutoCloseable {
     store.atomically(() -> ClusterJobs.recordSettledPolicies(resources));
     registerClusterActions(
         stores,
+        new Memberships(resources, settings.region()),
         new NodeTypes(
             requireNonNullElse(settings.nodeTypes(), directory.resolve("node-types.conf"))));
   }
@@ -148,11 +155,13 @@ public final class ControlPlane implements AutoCloseable {
     new ParameterGroupActions(resources, tags, events).register(api);
     new SubnetGroupActions(resources, tags, events, handles::occupiesZone).register(api);
     new SecurityGroupActions(resources).register(api);
+    new MultiRegionParameters(resources.multiRegionParameterGroups(), tags).register(api);
     EngineVersion.register(api);
     UnsupportedActions.register(api);
   }
 
-  private void registerClusterActions(BackupStores stores, NodeTypes nodeTypes) {
+  private void registerClusterActions(
+      BackupStores stores, Memberships memberships, NodeTypes nodeTypes) {
     ClusterValidator validator = new ClusterValidator(resources, nodeTypes);
     ClusterViews views = new ClusterViews(resources, handles, services.updates(), tags);
     SnapshotActions snapshots = new SnapshotActions(resources, stores, events, tags, clock);
@@ -167,12 +176,23 @@ public final class ControlPlane implements AutoCloseable {
             views,
             services.restores(),
             stores,
+            memberships,
             tags,
             clock)
         .register(api);
-    new ClusterChanges(resources, handles, validator, views, snapshots, events, clock)
+    ClusterChanges changes =
+        new ClusterChanges(
+            resources, handles, validator, views, snapshots, memberships, events, clock);
+    changes.register(api);
+    ClusterQueries queries = new ClusterQueries(resources, handles, views, nodeTypes);
+    queries.register(api);
+    new MultiRegionActions(
+            resources,
+            handles.platform(),
+            memberships,
+            new RegionalOperations(changes, queries),
+            tags)
         .register(api);
-    new ClusterQueries(resources, handles, views, nodeTypes).register(api);
   }
 
   /** Starts the background jobs, which resume whatever the store lists as unfinished. */

@@ -97,6 +97,12 @@ public interface PlaneClient {
     return send(request(credentials(), action, json));
   }
 
+  default JsonNode callIn(String region, String action, String json) {
+    return send(
+        new SignedRequests(URI.create(url()), credentials(), Clock.systemUTC(), region)
+            .request(action, json(json).toString().getBytes(UTF_8)));
+  }
+
   /** Returns the error that the call must end with. */
   default ApiException refusal(String action, String json) {
     return assertThrows(ApiException.class, () -> call(action, json), json);

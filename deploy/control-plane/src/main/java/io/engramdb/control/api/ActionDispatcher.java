@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -24,11 +25,11 @@ public final class ActionDispatcher {
   }
 
   private record Action<T>(
-      boolean writes, Class<T> type, Consumer<T> precheck, Function<T, ?> handler) {
-    Supplier<Object> prepare(JsonNode json) {
+      boolean writes, Class<T> type, Consumer<T> precheck, BiFunction<Caller, T, ?> handler) {
+    Supplier<Object> prepare(Caller caller, JsonNode json) {
       T request = RequestParser.bind(json, type);
       precheck.accept(request);
-      return () -> handler.apply(request);
+      return () -> handler.apply(caller, request);
     }
   }
 
@@ -44,7 +45,7 @@ public final class ActionDispatcher {
 
   /** Registers an action that any key may call. */
   public <T> void read(String name, Class<T> request, Function<T, ?> handler) {
-    actions.put(name, new Action<>(false, request, _ -> {}, handler));
+    actions.put(name, new Action<>(false, request, _ -> {}, (_, bound) -> handler.apply(bound)));
   }
 
   /** Registers an action for administrators. The handler holds the store, so it must be quick. */
@@ -55,7 +56,12 @@ public final class ActionDispatcher {
   /** The precheck runs before the transaction and may wait for a cluster. */
   public <T> void write(
       String name, Class<T> request, Consumer<T> precheck, Function<T, ?> handler) {
-    actions.put(name, new Action<>(true, request, precheck, handler));
+    actions.put(name, new Action<>(true, request, precheck, (_, bound) -> handler.apply(bound)));
+  }
+
+  /** Registers an action for administrators whose result depends on the caller. */
+  public <T> void writeWithCaller(String name, Class<T> request, BiFunction<Caller, T, ?> handler) {
+    actions.put(name, new Action<>(true, request, _ -> {}, handler));
   }
 
   /** Redacts a text member wherever it occurs in a response to a read-only key. */
@@ -79,7 +85,7 @@ public final class ActionDispatcher {
         Json.MAPPER.valueToTree(
             action.writes()
                 ? change(caller, name, action, request)
-                : action.prepare(request).get());
+                : action.prepare(caller, request).get());
     if (caller.role() == Role.READ_ONLY) {
       redactions.forEach(
           (member, redaction) -> {
@@ -102,7 +108,7 @@ public final class ActionDispatcher {
         throw ApiException.denied(
             "Access key %s is read-only and cannot call %s.".formatted(caller.accessKeyId(), name));
       }
-      Object response = auditor.commit(caller, name, request, action.prepare(request));
+      Object response = auditor.commit(caller, name, request, action.prepare(caller, request));
       afterWrite.run();
       return response;
     } catch (ApiException e) {

@@ -41,6 +41,7 @@ public final class AuditLog implements ActionDispatcher.Auditor {
   private static final List<String> RESOURCE_MEMBERS =
       List.of(
           "ClusterName",
+          "MultiRegionClusterName",
           "TargetSnapshotName",
           "SnapshotName",
           "UserName",

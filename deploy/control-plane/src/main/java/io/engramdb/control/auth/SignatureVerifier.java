@@ -22,7 +22,7 @@ public final class SignatureVerifier {
       Pattern.compile(
           SigV4.ALGORITHM
               + " +Credential=(?<key>[^/]+)/"
-              + "(?<scope>(?<day>\\d{8})/[^/]+/(?<service>[^/]+)/aws4_request),"
+              + "(?<scope>(?<day>\\d{8})/(?<region>[^/]+)/(?<service>[^/]+)/aws4_request),"
               + " *SignedHeaders=(?<headers>[^,]+), *Signature=(?<signature>[0-9a-f]{64})");
 
   /** The values of a request header, by its case-insensitive name. */
@@ -66,6 +66,11 @@ public final class SignatureVerifier {
       throw invalid("The signature does not match the request. Check the secret access key.");
     }
     return key;
+  }
+
+  /** Returns the region in the scope of a verified signature. */
+  public static String region(Headers headers) {
+    return parse(headers.canonical("authorization")).group("region");
   }
 
   private static Matcher parse(String authorization) {

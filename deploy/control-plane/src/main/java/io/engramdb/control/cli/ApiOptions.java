@@ -34,10 +34,20 @@ final class ApiOptions {
       description = "the authority to trust for HTTPS")
   @Nullable Path authority;
 
+  @Option(
+      names = "--region",
+      paramLabel = "NAME",
+      defaultValue = "${env:AWS_REGION:-" + ControlMain.DEFAULT_REGION + "}",
+      description = "the region to sign for; default: AWS_REGION or " + ControlMain.DEFAULT_REGION)
+  String region = ControlMain.DEFAULT_REGION;
+
   JsonNode call(AwsCredentials key, String action, byte[] request)
       throws IOException, InterruptedException {
     HttpResponse<String> response =
-        send(new SignedRequests(endpoint, key, Clock.systemUTC()).request(action, request).build());
+        send(
+            new SignedRequests(endpoint, key, Clock.systemUTC(), region)
+                .request(action, request)
+                .build());
     if (!response.headers().firstValue("Content-Type").orElse("").startsWith(Json.CONTENT_TYPE)) {
       throw new IOException(
           endpoint + " is not a control plane (HTTP " + response.statusCode() + ")");

@@ -14,8 +14,12 @@ import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 
 /** Signs calls of any action, including those that no SDK knows. */
-public record SignedRequests(URI endpoint, AwsCredentials credentials, Clock clock) {
+public record SignedRequests(URI endpoint, AwsCredentials credentials, Clock clock, String region) {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  public SignedRequests(URI endpoint, AwsCredentials credentials, Clock clock) {
+    this(endpoint, credentials, clock, ControlMain.DEFAULT_REGION);
+  }
 
   public HttpRequest.Builder request(String action, byte[] body) {
     SdkHttpRequest unsigned =
@@ -34,7 +38,7 @@ public record SignedRequests(URI endpoint, AwsCredentials credentials, Clock clo
                         .request(unsigned)
                         .payload(ContentStreamProvider.fromByteArray(body))
                         .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "memorydb")
-                        .putProperty(AwsV4HttpSigner.REGION_NAME, ControlMain.DEFAULT_REGION)
+                        .putProperty(AwsV4HttpSigner.REGION_NAME, region)
                         .putProperty(AwsV4HttpSigner.SIGNING_CLOCK, clock))
             .request();
     HttpRequest.Builder request =

@@ -2,13 +2,13 @@ package io.engramdb.control.cluster;
 
 import io.engramdb.control.api.ActionDispatcher;
 import io.engramdb.control.api.ApiException;
-import io.engramdb.control.api.UnsupportedActions;
 import io.engramdb.control.event.Events;
 import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.Operation;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.RestoreSource;
 import io.engramdb.control.model.Snapshot;
+import io.engramdb.control.multiregion.Memberships;
 import io.engramdb.control.platform.ClusterDriver;
 import io.engramdb.control.platform.ClusterHandles;
 import io.engramdb.control.platform.Outage;
@@ -27,6 +27,7 @@ public record ClusterChanges(
     ClusterValidator validator,
     ClusterViews views,
     SnapshotActions snapshots,
+    Memberships memberships,
     Events events,
     Clock clock) {
 
@@ -74,7 +75,7 @@ public record ClusterChanges(
       @Nullable String finalSnapshotName) {}
 
   public void register(ActionDispatcher api) {
-    api.write("UpdateCluster", Update.class, this::checkWithReconciler, this::update);
+    api.write("UpdateCluster", Update.class, this::check, this::update);
     api.write(
         "FailoverShard",
         Failover.class,
@@ -83,8 +84,14 @@ public record ClusterChanges(
     api.write("DeleteCluster", Delete.class, this::delete);
   }
 
+  private void check(Update request) {
+    Cluster old = resources.runningCluster(request.clusterName());
+    memberships.checkUpdate(old, updated(old, request));
+    checkWithReconciler(request);
+  }
+
   /** Refuses at once what would fail later, such as a size that the data does not fit into. */
-  private void checkWithReconciler(Update request) {
+  void checkWithReconciler(Update request) {
     Cluster old = resources.runningCluster(request.clusterName());
     Cluster cluster = updated(old, request);
     ClusterDriver driver = handles.of(old).driver();
@@ -134,7 +141,7 @@ public record ClusterChanges(
             false));
   }
 
-  private Object update(Update request) {
+  Object update(Update request) {
     Cluster old = resources.runningCluster(request.clusterName());
     Cluster cluster = updated(old, request);
     resources.clusters().put(cluster);
@@ -180,11 +187,11 @@ public record ClusterChanges(
   }
 
   private Object delete(Delete request) {
-    UnsupportedActions.requireSingleRegion(request.multiRegionClusterName());
     Cluster cluster = resources.clusters().get(request.clusterName());
     if (cluster.phase() == Cluster.Phase.DELETING) {
       throw cluster.invalidState("is being deleted already");
     }
+    memberships.checkDeletion(cluster, request.multiRegionClusterName());
     if (resources.isSnapshotting(cluster)) {
       snapshots.cancelFailing(cluster, handles.topology(cluster).outage());
     }

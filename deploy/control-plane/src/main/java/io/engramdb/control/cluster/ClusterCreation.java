@@ -5,15 +5,17 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.engramdb.control.api.ActionDispatcher;
 import io.engramdb.control.api.ApiException;
+import io.engramdb.control.api.Caller;
 import io.engramdb.control.api.Names;
-import io.engramdb.control.api.UnsupportedActions;
 import io.engramdb.control.model.AppliedPolicy;
 import io.engramdb.control.model.Cluster;
+import io.engramdb.control.model.MultiRegionCluster;
 import io.engramdb.control.model.NodeNames;
 import io.engramdb.control.model.Operation;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.RestoreSource;
 import io.engramdb.control.model.SubnetGroup;
+import io.engramdb.control.multiregion.Memberships;
 import io.engramdb.control.parameter.EngineVersion;
 import io.engramdb.control.platform.Platform;
 import io.engramdb.control.snapshot.BackupStores;
@@ -36,6 +38,7 @@ public record ClusterCreation(
     ClusterViews views,
     Restores restores,
     BackupStores stores,
+    Memberships memberships,
     Tags tags,
     Clock clock) {
   private static final int QUOTA = 100;
@@ -76,24 +79,27 @@ public record ClusterCreation(
   record Adopt(String clusterName, @Nullable String directory) {}
 
   public void register(ActionDispatcher api) {
-    api.write("CreateCluster", Create.class, this::create);
+    api.writeWithCaller("CreateCluster", Create.class, this::create);
     api.write("AdoptCluster", Adopt.class, this::adopt);
   }
 
-  private Object create(Create request) {
+  private Object create(Caller caller, Create request) {
     String name = newName(request.clusterName());
-    UnsupportedActions.requireSingleRegion(request.multiRegionClusterName());
+    MultiRegionCluster group = memberships.find(request.multiRegionClusterName());
     RestoreSource source =
         restores.validate(
             request.snapshotName(),
             requireNonNullElse(request.snapshotArns(), List.of()),
             request.restoreFrom());
+    int shards = group == null ? restores.shardCount(source) : group.shards();
     Cluster.Shape shape =
         validator.shape(
-            new Cluster.Shape(
-                "", 0, 0, restores.shardCount(source), 1, false, Cluster.Shape.DEFAULT_WINDOW, 0),
+            new Cluster.Shape("", 0, 0, shards, 1, false, Cluster.Shape.DEFAULT_WINDOW, 0),
             request);
-    EngineVersion version = EngineVersion.resolve(request.engine(), request.engineVersion());
+    EngineVersion version =
+        group == null
+            ? EngineVersion.resolve(request.engine(), request.engineVersion())
+            : EngineVersion.resolve(group.engine(), group.engineVersion());
     Cluster.Options defaults =
         new Cluster.Options(
             "",
@@ -112,7 +118,7 @@ public record ClusterCreation(
             name,
             UUID.randomUUID().toString(),
             now,
-            site(name, shape, request),
+            site(name, shape, request, group == null || group.tls()),
             shape,
             validator.options(defaults, request),
             Cluster.Phase.CREATING,
@@ -120,6 +126,9 @@ public record ClusterCreation(
             new Operation.Create(now, source),
             null);
     platform.requireCapacity(cluster);
+    if (group != null) {
+      memberships.add(group, cluster, caller.region());
+    }
     resources.clusters().put(cluster);
     resources.nodeNames().put(new NodeNames(name, Map.of()));
     resources.policyChanged(List.of(name));
@@ -127,7 +136,7 @@ public record ClusterCreation(
     return views.response(cluster);
   }
 
-  private Cluster.Site site(String name, Cluster.Shape shape, Create request) {
+  private Cluster.Site site(String name, Cluster.Shape shape, Create request, boolean defaultTls) {
     Cluster.Address address = platform.place(name, request.port(), shape);
     ClusterValidator.requireAddressFamily("NetworkType", request.networkType(), address);
     ClusterValidator.requireAddressFamily("IpDiscovery", request.ipDiscovery(), address);
@@ -137,7 +146,7 @@ public record ClusterCreation(
             .referenced(requireNonNullElse(request.subnetGroupName(), SubnetGroup.DEFAULT.name()));
     return new Cluster.Site(
         address,
-        requireNonNullElse(request.tlsEnabled(), true),
+        requireNonNullElse(request.tlsEnabled(), defaultTls),
         subnets.name(),
         request.kmsKeyId(),
         stores.forCluster(name, request.kmsKeyId()),

@@ -83,12 +83,14 @@ public record ClusterQueries(
 
   private AllowedTypes allowedTypes(OneCluster request) {
     Cluster.Shape shape = resources.clusters().get(request.clusterName()).shape();
+    return allowedTypes(shape.nodeType(), shape.heapBytes());
+  }
+
+  AllowedTypes allowedTypes(String nodeType, long heapBytes) {
     AllowedTypes allowed = new AllowedTypes(new ArrayList<>(), new ArrayList<>());
     for (NodeTypes.NodeType type : nodeTypes.all()) {
-      if (!type.name().equals(shape.nodeType())) {
-        (type.heapBytes() < shape.heapBytes()
-                ? allowed.scaleDownNodeTypes()
-                : allowed.scaleUpNodeTypes())
+      if (!type.name().equals(nodeType)) {
+        (type.heapBytes() < heapBytes ? allowed.scaleDownNodeTypes() : allowed.scaleUpNodeTypes())
             .add(type.name());
       }
     }

@@ -29,7 +29,7 @@ public record ClusterValidator(Resources resources, NodeTypes nodeTypes) {
     int retention = requireNonNullElse(request.snapshotRetentionLimit(), old.retentionDays());
     boolean singleNode =
         requireNonNullElse(request.singleNode(), old.singleNode() && replicas == 0);
-    require(shards >= 1, "A cluster has at least one shard.");
+    requireValidShards(shards);
     require(
         replicas >= 0 && replicas <= Math.max(MAX_REPLICAS, old.replicas()),
         "A shard has 0 to " + MAX_REPLICAS + " replicas.");
@@ -38,10 +38,6 @@ public record ClusterValidator(Resources resources, NodeTypes nodeTypes) {
         "SnapshotRetentionLimit is 0 to " + MAX_RETENTION_DAYS + " days.");
     if (singleNode && replicas > 0) {
       throw ApiException.invalidCombination("SingleNode needs 0 replicas.");
-    }
-    if (shards > MAX_SHARDS) {
-      throw new ApiException(
-          "ShardsPerClusterQuotaExceededFault", "A cluster has at most " + MAX_SHARDS + " shards.");
     }
     if (shards * (replicas + 1) > Math.max(MAX_NODES, old.dataNodes())) {
       throw new ApiException(
@@ -67,6 +63,19 @@ public record ClusterValidator(Resources resources, NodeTypes nodeTypes) {
             ? old.snapshotWindow()
             : snapshotWindow(request.snapshotWindow()),
         retention);
+  }
+
+  void requireValidSize(String nodeType, int shards) {
+    nodeTypes.get(nodeType);
+    requireValidShards(shards);
+  }
+
+  private static void requireValidShards(int shards) {
+    require(shards >= 1, "A cluster has at least one shard.");
+    if (shards > MAX_SHARDS) {
+      throw new ApiException(
+          "ShardsPerClusterQuotaExceededFault", "A cluster has at most " + MAX_SHARDS + " shards.");
+    }
   }
 
   Cluster.Options options(Cluster.Options old, ClusterRequest request) {

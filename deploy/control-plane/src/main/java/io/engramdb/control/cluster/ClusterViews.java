@@ -7,6 +7,7 @@ import io.engramdb.control.model.AppliedPolicy;
 import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.InForce;
 import io.engramdb.control.model.Operation;
+import io.engramdb.control.model.RegionalCluster;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.parameter.EngineVersion;
 import io.engramdb.control.platform.ClusterHandle;
@@ -43,6 +44,7 @@ public record ClusterViews(
       @Nullable String statusReason,
       @Nullable OperationView operation,
       @Nullable Map<String, Object> pendingUpdates,
+      @Nullable String multiRegionClusterName,
       int numberOfShards,
       int numReplicasPerShard,
       boolean singleNode,
@@ -111,6 +113,7 @@ public record ClusterViews(
         reason(cluster, topology, pending),
         operation(cluster),
         pendingUpdates(cluster),
+        resources.membershipOf(cluster).map(RegionalCluster::multiRegionCluster).orElse(null),
         shape.shards(),
         shape.replicas(),
         shape.singleNode(),

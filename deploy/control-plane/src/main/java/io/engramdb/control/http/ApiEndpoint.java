@@ -32,14 +32,16 @@ final class ApiEndpoint implements Handler {
     if (context.header("Origin") != null) {
       throw ApiException.denied("Web pages cannot call this endpoint.");
     }
-    AccessKey key = verifier.verify(name -> Collections.list(context.req().getHeaders(name)), body);
+    SignatureVerifier.Headers headers = name -> Collections.list(context.req().getHeaders(name));
+    AccessKey key = verifier.verify(headers, body);
     require(context.queryString() == null, "The request must not have a query string.");
     String target = requireNonNullElse(context.header("X-Amz-Target"), "");
     if (!target.startsWith(ActionDispatcher.TARGET_PREFIX)) {
       throw new ApiException(
           "UnknownOperationException", "X-Amz-Target must be AmazonMemoryDB.ACTION.");
     }
-    Caller caller = new Caller(key.name(), key.role(), context.ip(), "api");
+    Caller caller =
+        new Caller(key.name(), key.role(), context.ip(), "api", SignatureVerifier.region(headers));
     respond(
         context, api.call(caller, target.substring(ActionDispatcher.TARGET_PREFIX.length()), body));
   }

@@ -170,7 +170,11 @@ final class ClusterController {
     if (create.source() != null) {
       services.restores().release(cluster);
     }
-    configureNodes(cluster);
+    // A region refuses transactions during its copy, and an earlier attempt has configured it.
+    if (!services.regions().isJoining(cluster)) {
+      configureNodes(cluster);
+    }
+    services.regions().join(cluster);
     succeed(
         cluster,
         "CreateClusterComplete",
@@ -273,6 +277,7 @@ final class ClusterController {
     if (cluster.site().adoptedFrom() != null) {
       policy.unlock();
     }
+    services.regions().leave(cluster);
     if (delete.finalSnapshot() != null) {
       Snapshot snapshot =
           services
@@ -298,6 +303,7 @@ final class ClusterController {
               resources.policyChanges().delete(cluster.name());
               resources.appliedPolicies().delete(cluster.name());
               resources.nodeNames().delete(cluster.name());
+              resources.regionalClusters().delete(cluster.name());
               resources.clusters().delete(cluster.name());
               services.handles().forget(cluster);
             });

@@ -4,6 +4,7 @@ import io.engramdb.control.event.Events;
 import io.engramdb.control.maintenance.ServiceUpdates;
 import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.Resources;
+import io.engramdb.control.multiregion.RegionLinker;
 import io.engramdb.control.platform.ClusterHandles;
 import io.engramdb.control.snapshot.DailySnapshots;
 import io.engramdb.control.snapshot.Restores;
@@ -32,6 +33,7 @@ public final class ClusterJobs {
       Restores restores,
       SnapshotController snapshots,
       ServiceUpdates updates,
+      RegionLinker regions,
       Events events,
       Tags tags,
       Clock clock) {}

@@ -5,6 +5,7 @@ import io.engramdb.control.store.Store;
 import io.engramdb.control.store.Table;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /** The tables of all resources, and the queries that span several of them. */
@@ -44,6 +45,29 @@ public record Resources(
 
   public Table<NodeNames> nodeNames() {
     return new Table<>(store, "NodeNames", NodeNames.class);
+  }
+
+  public Table<MultiRegionCluster> multiRegionClusters() {
+    return new Table<>(store, "MultiRegionCluster", MultiRegionCluster.class);
+  }
+
+  public Table<MultiRegionParameterGroup> multiRegionParameterGroups() {
+    return new Table<>(store, "MultiRegionParameterGroup", MultiRegionParameterGroup.class);
+  }
+
+  public Table<RegionalCluster> regionalClusters() {
+    return new Table<>(store, "RegionalCluster", RegionalCluster.class);
+  }
+
+  /** Returns nothing for a cluster that has left its Multi-Region cluster, or never had one. */
+  public Optional<RegionalCluster> membershipOf(Cluster cluster) {
+    return regionalClusters().find(cluster.name()).filter(member -> !member.hasLeft());
+  }
+
+  public List<RegionalCluster> regionsOf(String multiRegionCluster) {
+    return regionalClusters().all().stream()
+        .filter(each -> !each.hasLeft() && each.multiRegionCluster().equals(multiRegionCluster))
+        .toList();
   }
 
   /** Users that were deleted while nodes still knew them. */

@@ -14,7 +14,7 @@ public record EngineVersion(
     String engine, String engineVersion, String enginePatchVersion, String parameterGroupFamily) {
   public static final String OLDEST = "6.2";
 
-  static final List<EngineVersion> ALL =
+  public static final List<EngineVersion> ALL =
       List.of(
           new EngineVersion("redis", OLDEST, "6.2.6", "memorydb_redis6"),
           new EngineVersion("redis", "7.0", "7.0.7", "memorydb_redis7"),

@@ -49,7 +49,8 @@ public final class Parameters {
   public static final List<String> NEWER_DIRECTIVES =
       List.of("changes-retention", "search-timeout", "iam-login-keys");
 
-  record View(
+  /** A parameter as the API shows it. */
+  public record View(
       String name,
       String value,
       String description,
@@ -143,6 +144,12 @@ public final class Parameters {
       }
     }
     return defaults;
+  }
+
+  /** Returns the parameters of a family with their default values. */
+  public static List<View> defaults(String family) {
+    ParameterGroup empty = new ParameterGroup("", family, "", Map.of());
+    return definitions(empty).stream().map(each -> each.view(empty)).toList();
   }
 
   static Definition definition(ParameterGroup group, String name) {

@@ -22,6 +22,7 @@ public final class ClusterHandle {
     static final CurrentStep NONE = new CurrentStep("", 0);
   }
 
+  private final String clusterName;
   private final ClusterDriver driver;
   private final DiskEncryption encryption;
   private final NodeNaming names;
@@ -34,6 +35,7 @@ public final class ClusterHandle {
   private volatile CurrentStep current = CurrentStep.NONE;
 
   ClusterHandle(Cluster cluster, Platform platform, NodeNaming names, CallerText callerText) {
+    this.clusterName = cluster.name();
     this.names = names;
     this.callerText = callerText;
     driver =
@@ -42,8 +44,7 @@ public final class ClusterHandle {
             new Progress() {
               @Override
               public void message(String line) {
-                LOG.info("{} {}", cluster.name(), Json.write(line));
-                current = new CurrentStep(line, current.percent());
+                reportStep(line);
               }
 
               @Override
@@ -125,6 +126,11 @@ public final class ClusterHandle {
 
   public CurrentStep currentStep() {
     return current;
+  }
+
+  public void reportStep(String description) {
+    LOG.info("{} {}", clusterName, Json.write(description));
+    current = new CurrentStep(description, current.percent());
   }
 
   public void resetProgress() {

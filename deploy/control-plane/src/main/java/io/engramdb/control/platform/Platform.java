@@ -36,6 +36,11 @@ public interface Platform {
   /** Returns whether members and clients can read the control plane's files. */
   boolean sharesFiles();
 
+  /** Returns whether its drivers have a {@link ClusterDriver#linkAddress}. */
+  default boolean linksRegions() {
+    return false;
+  }
+
   /** Returns a driver, without contacting the cluster. */
   ClusterDriver open(Cluster cluster, Progress progress);
 

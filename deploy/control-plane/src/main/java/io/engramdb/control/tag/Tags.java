@@ -5,6 +5,10 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.engramdb.control.api.ActionDispatcher;
 import io.engramdb.control.api.ApiException;
+import io.engramdb.control.model.Cluster;
+import io.engramdb.control.model.MultiRegionCluster;
+import io.engramdb.control.model.MultiRegionParameterGroup;
+import io.engramdb.control.model.RegionalCluster;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.store.Named;
 import io.engramdb.control.store.Table;
@@ -39,6 +43,7 @@ public final class Tags {
 
   private final Map<String, Table<?>> taggable;
   private final Table<TagSet> sets;
+  private final Table<RegionalCluster> regionalClusters;
   private final String region;
 
   public Tags(Resources resources, String region) {
@@ -55,7 +60,12 @@ public final class Tags {
             "parametergroup",
             resources.parameterGroups(),
             "subnetgroup",
-            resources.subnetGroups());
+            resources.subnetGroups(),
+            "multiregioncluster",
+            resources.multiRegionClusters(),
+            "multiregionparametergroup",
+            resources.multiRegionParameterGroups());
+    this.regionalClusters = resources.regionalClusters();
     this.sets = new Table<>(resources.store(), "Tags", TagSet.class);
     this.region = region;
   }
@@ -67,7 +77,16 @@ public final class Tags {
   }
 
   public String arn(Named resource) {
-    return "arn:aws:memorydb:%s:%s:%s".formatted(region, ACCOUNT, path(resource));
+    return "arn:aws:memorydb:%s:%s:%s".formatted(regionOf(resource), ACCOUNT, path(resource));
+  }
+
+  private String regionOf(Named resource) {
+    return switch (resource) {
+      case MultiRegionCluster _, MultiRegionParameterGroup _ -> "";
+      case Cluster _ ->
+          regionalClusters.find(resource.name()).map(RegionalCluster::region).orElse(region);
+      default -> region;
+    };
   }
 
   public List<Tag> of(Named resource) {

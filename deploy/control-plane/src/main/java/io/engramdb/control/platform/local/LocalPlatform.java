@@ -109,11 +109,16 @@ public final class LocalPlatform implements Platform {
   }
 
   @Override
+  public boolean linksRegions() {
+    return true;
+  }
+
+  @Override
   public ClusterDriver open(Cluster cluster, Progress progress) {
     return new LocalDriver(
         directoryOf(cluster),
         cluster.site().adoptedFrom() != null,
-        new LocalSettings(resources.subnetGroups()),
+        new LocalSettings(resources.subnetGroups(), resources.regionalClusters()),
         progress,
         clock);
   }

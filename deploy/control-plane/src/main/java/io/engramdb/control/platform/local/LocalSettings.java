@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.engramdb.control.auth.AccessKeys;
 import io.engramdb.control.model.Cluster;
+import io.engramdb.control.model.RegionalCluster;
 import io.engramdb.control.model.SubnetGroup;
 import io.engramdb.control.store.Table;
 import io.engramdb.node.config.ConfigTable;
@@ -16,7 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Translates between a cluster of the API and the reconciler's settings. */
-record LocalSettings(Table<SubnetGroup> subnetGroups) {
+record LocalSettings(Table<SubnetGroup> subnetGroups, Table<RegionalCluster> regionalClusters) {
   /** No user of the API can have this name. */
   private static final String MANAGEMENT_USER = "engram_admin";
 
@@ -29,11 +30,16 @@ record LocalSettings(Table<SubnetGroup> subnetGroups) {
     Cluster.Address address = cluster.site().address();
     SettingsBuilder builder = ClusterSettings.builder();
     Optional.ofNullable(cluster.site().dataKeyFile()).ifPresent(builder::dataKeyFile);
+    Map<String, String> directives = new TreeMap<>();
+    directives.put(ClusterSettings.SHARED_PORT, Integer.toString(address.port()));
+    if (!cluster.site().tls() && regionalClusters.find(cluster.name()).isPresent()) {
+      directives.put(ClusterSettings.TLS_OPTIONAL, "yes"); // For the links.
+    }
     return updated(
         builder
             .host(address.host())
             .port(address.port())
-            .directives(Map.of(ClusterSettings.SHARED_PORT, Integer.toString(address.port())))
+            .directives(directives)
             .logPort(address.logPort())
             .endpointPort(address.proxyPort())
             .sentinelPort(address.sentinelPort())

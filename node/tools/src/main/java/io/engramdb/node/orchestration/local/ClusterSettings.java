@@ -61,7 +61,7 @@ public record ClusterSettings(
   public static final String SHARED_PORT = "shared-port";
 
   /** The directive with which plain client ports also accept TLS. */
-  static final String TLS_OPTIONAL = "tls-optional";
+  public static final String TLS_OPTIONAL = "tls-optional";
 
   static final List<String> DEFAULT_ZONES = List.of("a", "b", "c");
 
