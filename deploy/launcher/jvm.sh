@@ -40,6 +40,10 @@ add_server_flags() {
     -XX:+PerfDisableSharedMem
     # Keeps machine code out of the AOT cache, which may be used on another CPU model.
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
+    # AES-GCM uses the CPU's instructions only in optimized code, and works on few, large blocks.
+    # At the usual thresholds, a new process would decrypt tens of megabytes in slow code.
+    -XX:CompileCommand=quiet
+    '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.005'
     -Djava.awt.headless=true
     # Leak sampling would be nine tenths of what a read allocates.
     -Dio.netty.leakDetection.level=disabled
