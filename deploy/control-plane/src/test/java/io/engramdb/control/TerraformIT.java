@@ -50,6 +50,29 @@ class TerraformIT {
     }
   }
 
+  /** The API deletes the regional clusters here, because the provider would idle afterwards. */
+  @Test
+  void multiRegionCluster(@TempDir Path directory) throws IOException {
+    try (ServeProcess serve = ServeProcess.start(directory);
+        InputStream configuration = getClass().getResourceAsStream("/multi-region.tf")) {
+      Files.copy(configuration, directory.resolve("main.tf"));
+      terraform(serve, "init", "-plugin-dir=" + plugins());
+      assertTrue(terraform(serve, "apply", "-auto-approve").contains("3 added, 0 changed"));
+      terraform(serve, "plan", "-detailed-exitcode");
+      assertEquals(
+          List.of("eu-west-1", "us-east-2"),
+          serve
+              .call("DescribeMultiRegionClusters", "{ShowClusterDetails:true}")
+              .findValuesAsText("Region"));
+
+      List<String> clusters = List.of("shop-eu-west-1", "shop-us-east-2");
+      clusters.forEach(name -> serve.call("DeleteCluster", "{ClusterName:'" + name + "'}"));
+      clusters.forEach(serve::awaitDeletion);
+      assertTrue(terraform(serve, "destroy", "-auto-approve").contains("1 destroyed"));
+      assertEquals(List.of(), serve.call("DescribeMultiRegionClusters", "{}").findValues("ARN"));
+    }
+  }
+
   private static String terraform(ServeProcess serve, String command, String flag) {
     return serve
         .run(LIMIT, List.of("terraform", command, flag, "-no-color", "-input=false"))
