@@ -4,6 +4,7 @@ import io.engramdb.node.base.FeatureGate;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.RoomMaker;
+import io.engramdb.node.base.SlotSet;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
@@ -144,6 +145,12 @@ public final class Keyspaces {
   /** Whether keys belong to slots, which is so in cluster mode alone. */
   public boolean hasSlots() {
     return slotted;
+  }
+
+  /** All slots without cluster mode, and none until the log has assigned some. */
+  public SlotSet ownedSlots() {
+    SlotSet owned = slotted ? slots().owned() : SlotSet.ALL;
+    return owned == null ? SlotSet.NONE : owned;
   }
 
   public int count() {

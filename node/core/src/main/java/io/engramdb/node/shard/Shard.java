@@ -189,6 +189,12 @@ public final class Shard {
     return tracker.changes();
   }
 
+  /** {@code maxmemory}, or without it what the heap can hold. */
+  public long dataLimitBytes() {
+    long maxBytes = limits().maxMemoryBytes;
+    return maxBytes > 0 ? maxBytes : memory().budget().dataLimitBytes();
+  }
+
   /** Makes the shard part of a region, or with null an ordinary one. Only between commands. */
   public void recordOperations(@Nullable WriteRecorder recorder) {
     if (replicated.regionRecorder != null) {

@@ -73,12 +73,11 @@ public record HealthReader(
   private Sample sample() {
     Shard shard = durable.shard();
     MemoryBudget budget = shard.memory().budget();
-    long maxBytes = shard.limits().maxMemoryBytes;
     CatalogPort catalog = shard.limits().catalog;
     ColdTier tier = shard.keyspaces().tier();
     return new Sample(
         shard.keyspaces().usedBytes(),
-        maxBytes > 0 ? maxBytes : budget.dataLimitBytes(),
+        shard.dataLimitBytes(),
         budget.heapBytes(),
         status.archive(),
         catalog == null ? null : catalog.state(),

@@ -150,8 +150,8 @@ final class ShardService implements AutoCloseable {
     if (shard.state() != ShardState.LEADING) {
       throw Refusal.retry("its primary is changing");
     }
-    SlotSet owned = shard.keyspaces().hasSlots() ? shard.keyspaces().slots().owned() : SlotSet.ALL;
-    if (owned == null || owned.common(wanted).isEmpty()) {
+    SlotSet owned = shard.keyspaces().ownedSlots();
+    if (owned.common(wanted).isEmpty()) {
       throw Refusal.retry("slots are moving");
     }
     return owned.common(wanted);

@@ -136,22 +136,19 @@ public final class Spiller {
     }
     return Math.max(
         Math.clamp(
-            Math.min(limitBytes() / 16, freeBytes() / 4), MIN_ALLOWANCE_BYTES, MAX_ALLOWANCE_BYTES),
+            Math.min(shard.dataLimitBytes() / 16, freeBytes() / 4),
+            MIN_ALLOWANCE_BYTES,
+            MAX_ALLOWANCE_BYTES),
         ALLOWANCE_PER_JOURNAL_BYTES * state.journals.size());
   }
 
-  private long limitBytes() {
-    long maxBytes = shard.limits().maxMemoryBytes;
-    return maxBytes > 0 ? maxBytes : shard.memory().budget().dataLimitBytes();
-  }
-
   private long freeBytes() {
-    return limitBytes() - state.keyspaces.usedBytes();
+    return shard.dataLimitBytes() - state.keyspaces.usedBytes();
   }
 
   /** Whether waiting for any region would soon refuse writes. */
   private boolean isUrgent() {
-    return state.journals.operationBytes() > Math.max(limitBytes() / 4, freeBytes());
+    return state.journals.operationBytes() > Math.max(shard.dataLimitBytes() / 4, freeBytes());
   }
 
   /**

@@ -2,7 +2,6 @@ package io.engramdb.node.region.link;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.CommandFamily;
-import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.extension.ServerFeature;
 import io.engramdb.node.metrics.MetricSource;
 import io.engramdb.node.region.Stamp;
@@ -117,7 +116,7 @@ public final class Links {
   }
 
   boolean hasSlots() {
-    return !ownedSlots().isEmpty();
+    return !shard.keyspaces().ownedSlots().isEmpty();
   }
 
   /** The peers from which this node should pull now. */
@@ -126,12 +125,6 @@ public final class Links {
     return current == null || !shard.state().leads() || !hasSlots()
         ? List.of()
         : current.peers().stream().filter(peer -> current.pullsFrom(peer.id())).toList();
-  }
-
-  private SlotSet ownedSlots() {
-    Keyspaces keyspaces = shard.keyspaces();
-    SlotSet owned = keyspaces.hasSlots() ? keyspaces.slots().owned() : SlotSet.ALL;
-    return owned == null ? SlotSet.NONE : owned;
   }
 
   private void tick() {
@@ -156,7 +149,8 @@ public final class Links {
     }
     if (ticks++ % TICKS_PER_REPORT == 0) {
       streams.tick();
-      retention.tick(current, shard.state().leads() ? ownedSlots() : SlotSet.NONE, statuses);
+      retention.tick(
+          current, shard.state().leads() ? shard.keyspaces().ownedSlots() : SlotSet.NONE, statuses);
       metrics.sample();
     }
   }
@@ -179,7 +173,13 @@ public final class Links {
     }
     long epoch = shard.pipeline().epoch();
     return new LinkPlan(
-        current.id(), current.own(), peer, origin, ownedSlots(), LinkTerms.of(host), epoch);
+        current.id(),
+        current.own(),
+        peer,
+        origin,
+        shard.keyspaces().ownedSlots(),
+        LinkTerms.of(host),
+        epoch);
   }
 
   private Link start(LinkPlan plan, PeerStatus status) {

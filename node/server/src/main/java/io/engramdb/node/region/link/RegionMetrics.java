@@ -117,9 +117,7 @@ final class RegionMetrics implements MetricSource {
   }
 
   private long freeBytes() {
-    long maxBytes = shard.limits().maxMemoryBytes;
-    long limitBytes = maxBytes > 0 ? maxBytes : shard.memory().budget().dataLimitBytes();
-    return limitBytes - shard.keyspaces().usedBytes();
+    return shard.dataLimitBytes() - shard.keyspaces().usedBytes();
   }
 
   @Override

@@ -193,10 +193,7 @@ final class CopyTarget implements CommandTarget {
   }
 
   private void checkMemory() throws IOException {
-    long maxBytes = shard.limits().maxMemoryBytes;
-    if (shard
-        .keyspaces()
-        .exceeds(maxBytes > 0 ? maxBytes : shard.memory().budget().dataLimitBytes())) {
+    if (shard.keyspaces().exceeds(shard.dataLimitBytes())) {
       throw new IOException("the keys do not fit into this region's memory");
     }
   }

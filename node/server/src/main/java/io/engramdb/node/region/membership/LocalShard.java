@@ -7,7 +7,6 @@ import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.journal.RegionJournal;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** This node's shard and its committed group. Shard thread only. */
@@ -58,8 +57,6 @@ final class LocalShard {
   }
 
   SlotSet ownedSlots() {
-    return keyspaces().hasSlots()
-        ? Objects.requireNonNullElse(keyspaces().slots().owned(), SlotSet.NONE)
-        : SlotSet.ALL;
+    return keyspaces().ownedSlots();
   }
 }
