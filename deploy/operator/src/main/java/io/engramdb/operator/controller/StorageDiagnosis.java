@@ -109,18 +109,29 @@ record StorageDiagnosis(Function<String, Optional<PersistentVolumeClaim>> claims
     }
     String verdict = workload.pod().unschedulable().orElse("");
     // A volume that has served before is not at fault if its machine is gone.
-    Optional<Suspect> data =
-        Optional.ofNullable(workload.claim())
-            .filter(_ -> !workload.member().prepared())
-            .flatMap(claim -> suspect("size.storageClass", claim, verdict));
+    Optional<PersistentVolumeClaim> data =
+        Optional.ofNullable(workload.claim()).filter(_ -> !workload.member().prepared());
     ClusterSpec.DataTiering tiering = workload.inventory().spec().dataTiering();
-    Optional<Suspect> flash =
+    Optional<PersistentVolumeClaim> flash =
         tiering == null || tiering.storageClass().isEmpty()
             ? Optional.empty()
-            : claims
-                .apply(pod.getMetadata().getName() + "-" + MemberPod.FLASH_VOLUME)
-                .flatMap(claim -> suspect("dataTiering.storageClass", claim, verdict));
-    return Stream.concat(data.stream(), flash.stream()).toList();
+            : claims.apply(pod.getMetadata().getName() + "-" + MemberPod.FLASH_VOLUME);
+    // The verdict may be about the younger claim, so the older one must not be blamed alone.
+    if (verdict.contains(UNBOUND) && flash.filter(this::isStillBinding).isPresent()) {
+      return List.of();
+    }
+    return Stream.concat(
+            data.flatMap(claim -> suspect("size.storageClass", claim, verdict)).stream(),
+            flash.flatMap(claim -> suspect("dataTiering.storageClass", claim, verdict)).stream())
+        .toList();
+  }
+
+  private boolean isStillBinding(PersistentVolumeClaim claim) {
+    return !"Bound".equals(claim.getStatus().getPhase()) && age(claim).compareTo(BINDING_TIME) < 0;
+  }
+
+  private Duration age(PersistentVolumeClaim claim) {
+    return Duration.between(Instant.parse(claim.getMetadata().getCreationTimestamp()), now);
   }
 
   private Optional<Suspect> suspect(String field, PersistentVolumeClaim claim, String verdict) {
@@ -135,8 +146,7 @@ record StorageDiagnosis(Function<String, Optional<PersistentVolumeClaim>> claims
     if ("Bound".equals(claim.getStatus().getPhase())) {
       return !followsPod && ELSEWHERE.matcher(verdict).find() ? Cause.MISPLACED : null;
     }
-    Duration age = Duration.between(Instant.parse(claim.getMetadata().getCreationTimestamp()), now);
-    if (age.compareTo(followsPod ? PROVISIONING_TIME : BINDING_TIME) < 0) {
+    if (age(claim).compareTo(followsPod ? PROVISIONING_TIME : BINDING_TIME) < 0) {
       return null;
     }
     if (className.isEmpty()) {

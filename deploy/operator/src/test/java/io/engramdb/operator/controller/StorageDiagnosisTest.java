@@ -97,6 +97,13 @@ class StorageDiagnosisTest {
             .orElseThrow()
             .message();
     assertTrue(message.startsWith(expected), message);
+
+    PersistentVolumeClaim younger = claim("fast", "Pending", flashProvisioning);
+    younger.getMetadata().setCreationTimestamp(CREATED.plusSeconds(11).toString());
+    assertTrue(
+        new StorageDiagnosis(_ -> Optional.of(younger), CREATED.plusSeconds(20))
+            .of(List.of(workload))
+            .isEmpty());
   }
 
   private static PersistentVolumeClaim claim(String name, String phase, String provisioning) {
