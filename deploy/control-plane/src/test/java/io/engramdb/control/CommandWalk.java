@@ -42,6 +42,8 @@ final class CommandWalk {
       cluster delslots 1; cluster delslotsrange 1 2; cluster failover; cluster flushslots
       cluster forget %SHARD%; cluster meet 127.0.0.1 %PORT%; cluster replicate %SHARD%
       cluster reset hard; cluster saveconfig; cluster set-config-epoch 1; cluster setslot 1 stable
+      regions set x; regions leave group 1; regions status; regions export 1 0 0
+      regions digest 1 0 0
       """;
 
   private static final String ALLOWED =
