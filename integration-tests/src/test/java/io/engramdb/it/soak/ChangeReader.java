@@ -22,6 +22,7 @@ final class ChangeReader {
 
   private final Testbed testbed;
   private final Mirror mirror;
+  private boolean started;
   private int nextHost;
   private int rounds;
   private int expiries;
@@ -40,9 +41,11 @@ final class ChangeReader {
   }
 
   /** Reads in the background during a round. */
-  Worker follow() throws IOException {
-    if (rounds++ == 0) {
+  Worker follow(int round) throws IOException {
+    rounds = Math.max(0, round);
+    if (!started) {
       mirror.start("NOW");
+      started = true;
     }
     return Worker.start("changes", 1, _ -> step());
   }

@@ -1,5 +1,6 @@
 package io.engramdb.it.soak;
 
+import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Worker;
 import io.engramdb.it.history.AddChecks;
 import io.engramdb.it.history.HistoryMetrics;
@@ -38,6 +39,7 @@ final class Soak {
 
   void run(SoakOptions options) throws IOException {
     testbed.heal();
+    WarmUp.run(testbed.members(), options.warmUp(), this::runWithoutFault);
     Random random = new Random(options.seed());
     List<Fault> pending = new ArrayList<>();
     long endNs = System.nanoTime() + Duration.ofMinutes(options.minutes()).toNanos();
@@ -47,7 +49,7 @@ final class Soak {
         Collections.shuffle(pending, random);
       }
       runRound(round, pending.removeLast(), new Random(random.nextLong()));
-      if (appendsByRound.size() > RETAINED_ROUNDS) {
+      while (appendsByRound.size() > RETAINED_ROUNDS) {
         checkList(appendsByRound.firstKey());
         testbed.onPrimary("DEL", Load.list(appendsByRound.pollFirstEntry().getKey()));
       }
@@ -77,11 +79,20 @@ final class Soak {
     }
   }
 
+  private void runWithoutFault(int round) throws IOException {
+    Worker reader = changes.follow(round);
+    Load load = new Load(testbed, round, new Random(round));
+    load.awaitWrite();
+    Await.passes(WarmUp.ROUND);
+    load.awaitReads();
+    check(round, load.finish(), reader);
+  }
+
   private void runRound(int round, Fault fault, Random random) throws IOException {
     System.out.printf(
         "%s %4d %-26s",
         Instant.now().truncatedTo(ChronoUnit.SECONDS), round, SoakOptions.label(fault));
-    Worker reader = changes.follow();
+    Worker reader = changes.follow(round);
     Load load = new Load(testbed, round, random);
     if (rotation != null) {
       rotation.advance(testbed);
@@ -92,7 +103,10 @@ final class Soak {
     report.addReads(load.awaitReads());
     List<Operation> history = load.finish();
     System.out.println(report.addRound(fault, history));
+    check(round, history, reader);
+  }
 
+  private void check(int round, List<Operation> history, Worker reader) throws IOException {
     appendsByRound.put(round, history.stream().filter(op -> op.kind() == Kind.ADD).toList());
     checkList(round);
     new LinearizabilityChecker()

@@ -1,5 +1,6 @@
 package io.engramdb.it.soak;
 
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The command line of the soak test. */
 record SoakOptions(
     int minutes,
+    Duration warmUp,
     long seed,
     List<Fault> faults,
     @Nullable Mutation mutation,
@@ -19,10 +21,12 @@ record SoakOptions(
   static final String USAGE =
       """
       Usage: integration-tests/soak [--minutes N] [--seed S] [--faults KIND,...] [--mutation NAME]
-                                    [--flash] [--encryption]
+                                    [--warm-up SECONDS] [--flash] [--encryption]
       Checks that two shards lose no write and serve no stale read under faults.
 
         --minutes N        begin new rounds for this long (default: 10)
+        --warm-up SECONDS  the longest load before the first fault, which ends once the nodes'
+                           compilers are quiet (default: 90)
         --seed S           repeat the faults of an earlier run (default: random)
         --faults KIND,...  only these kinds (default: all)
         --mutation NAME    remove a safeguard, so that the test must fail: %s
@@ -36,6 +40,7 @@ record SoakOptions(
 
   static SoakOptions parse(List<String> arguments) {
     int minutes = 10;
+    int warmUpSeconds = 90;
     long seed = new Random().nextInt(1_000_000);
     List<Fault> faults = List.of(Fault.values());
     Mutation mutation = null;
@@ -56,6 +61,9 @@ record SoakOptions(
             minutes =
                 Integer.parseInt(
                     matching(value, "[1-9][0-9]{0,5}", name + " needs a positive integer"));
+        case "--warm-up" ->
+            warmUpSeconds =
+                Integer.parseInt(matching(value, "[0-9]{1,4}", name + " needs seconds"));
         case "--seed" ->
             seed = Long.parseLong(matching(value, "-?[0-9]{1,18}", name + " needs an integer"));
         case "--faults" ->
@@ -65,7 +73,8 @@ record SoakOptions(
         default -> throw new IllegalArgumentException("unknown option '" + name + "'");
       }
     }
-    return new SoakOptions(minutes, seed, faults, mutation, flash, encryption);
+    return new SoakOptions(
+        minutes, Duration.ofSeconds(warmUpSeconds), seed, faults, mutation, flash, encryption);
   }
 
   static String label(Enum<?> constant) {

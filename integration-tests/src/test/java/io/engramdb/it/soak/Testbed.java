@@ -48,6 +48,11 @@ final class Testbed {
     return hosts;
   }
 
+  /** The hosts that have a node. */
+  List<Host> members() {
+    return List.copyOf(members);
+  }
+
   List<Host> membersOf(int shard) {
     return members.stream().filter(member -> member.shard() == shard).toList();
   }
