@@ -1,44 +1,68 @@
 import assert from "node:assert/strict";
 import { execSync } from "node:child_process";
 import { chromium } from "playwright-core";
+import {
+  DESKTOP,
+  findInaccessible,
+  findMarkup,
+  findOverflow,
+  showView,
+  VIEWS,
+} from "./page-checks.mjs";
 
 export const OPERATION_TIMEOUT_MS = 180_000;
 
 /** Drives the console by roles and labels, and records what must never happen. */
 export class Browser {
-  #violations = [];
+  findings = 0;
 
-  static async launch(url, screenshots) {
+  static async launch(url, screenshots, saveViews) {
     const executablePath = execSync("command -v chromium", { encoding: "utf8" }).trim();
     const browser = await chromium.launch({
       executablePath,
       args: ["--disable-gpu", "--disable-quic"],
     });
     const page = await browser.newPage({
-      viewport: { width: 1280, height: 800 },
+      viewport: DESKTOP,
       locale: "en-US",
       timezoneId: "Europe/Berlin",
       reducedMotion: "reduce",
       permissions: ["clipboard-read", "clipboard-write"],
     });
-    return new Browser(page, url, screenshots);
+    return new Browser(page, url, screenshots, saveViews);
   }
 
-  constructor(page, url, screenshots) {
-    Object.assign(this, { page, url, screenshots, dialog: page.getByRole("dialog") });
-    page.on("pageerror", (error) => this.#violations.push(error.stack));
+  constructor(page, url, screenshots, saveViews) {
+    Object.assign(this, { page, url, screenshots, saveViews, dialog: page.getByRole("dialog") });
+    page.on("pageerror", (error) => this.#report("page error", [error.stack]));
     page.on("request", (request) => {
-      if (new URL(request.url()).origin !== url)
-        this.#violations.push(`outside request: ${request.url()}`);
+      if (new URL(request.url()).origin !== url) this.#report("outside request", [request.url()]);
     });
     page.on("console", (message) => {
-      if (message.text().includes("Content Security Policy")) this.#violations.push(message.text());
+      if (message.text().includes("Content Security Policy"))
+        this.#report("console", [message.text()]);
     });
   }
 
-  async assertNoViolations() {
-    assert.deepEqual(this.#violations, []);
-    assert.equal(await this.page.locator("#injected").count(), 0, "text was rendered as markup");
+  /** A finding fails the walk only at its end, so that one run shows all of them. */
+  #report(place, findings) {
+    this.findings += findings.length;
+    for (const finding of findings) console.log(`FINDING ${place}: ${finding}`);
+  }
+
+  async checkMarkup(place) {
+    this.#report(place, await findMarkup(this.page));
+  }
+
+  /** Calls an action with the browser's session. */
+  async api(action, input = {}) {
+    const { Token } = JSON.parse(await this.page.evaluate("localStorage['engram.session']"));
+    const response = await this.page.request.post(`${this.url}/console/api/${action}`, {
+      headers: { "X-Engram-Token": Token },
+      data: input,
+    });
+    assert(response.ok(), `${action}: ${await response.text()}`);
+    return response.json();
   }
 
   open(path) {
@@ -77,9 +101,7 @@ export class Browser {
   async submitDialog(button, fields, scope = this.page) {
     await this.button(button, scope).click();
     await this.fill(fields, this.dialog);
-    await this.page.screenshot({
-      path: `${this.screenshots}/dialog-${button.replaceAll(" ", "-")}.png`,
-    });
+    await this.capture(`dialog-${button.replaceAll(" ", "-")}`);
     await this.dialog.locator("button.primary").click();
     await this.dialog.waitFor({ state: "detached" });
   }
@@ -91,19 +113,24 @@ export class Browser {
     assert.equal(await badge.innerText(), expected);
   }
 
-  screenshot(name) {
-    return this.page.screenshot({ path: `${this.screenshots}/${name}.png`, fullPage: true });
+  async screenshot(name) {
+    const fullPage = (await this.dialog.count()) === 0;
+    await this.page.screenshot({ path: `${this.screenshots}/${name}.png`, fullPage });
   }
 
-  /** Checks the loaded page and saves a screenshot. */
+  /** Checks the loaded page in every view, and saves screenshots if they were asked for. */
   async capture(name) {
     await this.page.getByRole("status", { name: "Loading" }).first().waitFor({ state: "detached" });
-    await this.screenshot(name);
-    await this.assertNoViolations();
-    assert(
-      await this.page.locator("html").evaluate((root) => root.scrollWidth <= root.clientWidth),
-      `${name} is wider than the window`,
-    );
+    await this.checkMarkup(name);
+    for (const view of VIEWS) {
+      await showView(this.page, view);
+      if (this.saveViews) await this.screenshot(name + view.suffix);
+      this.#report(name + view.suffix, [
+        ...(await findOverflow(this.page)),
+        ...(await findInaccessible(this.page, view.rules)),
+      ]);
+    }
+    await showView(this.page, VIEWS[0]);
   }
 
   close() {

@@ -70,12 +70,6 @@ export async function viewOverview(ui) {
   await ui.see("9 of 9 voters online");
   await ui.see(/(second|minute)s? ago/);
   await ui.capture("overview");
-  const size = ui.page.viewportSize();
-  await ui.page.setViewportSize({ width: 390, height: 800 });
-  await ui.page.emulateMedia({ colorScheme: "dark" });
-  await ui.capture("overview-narrow");
-  await ui.page.setViewportSize(size);
-  await ui.page.emulateMedia({ colorScheme: "light" });
 }
 
 export async function viewActivity(ui) {

@@ -3,11 +3,15 @@ import { MARKUP } from "./data.mjs";
 
 const { ACCESS_KEY_ID, SECRET_ACCESS_KEY } = process.env;
 
-async function switchKey(ui, id, secret) {
-  await ui.button("Sign out").click();
+export async function signIn(ui, id = ACCESS_KEY_ID, secret = SECRET_ACCESS_KEY) {
   await ui.fill({ "Access key ID": id, "Secret access key": secret });
   await ui.button("Sign in").click();
   await ui.button("Sign out").waitFor();
+}
+
+async function switchKey(ui, id, secret) {
+  await ui.button("Sign out").click();
+  await signIn(ui, id, secret);
 }
 
 export async function signInWithKeyboard(ui) {

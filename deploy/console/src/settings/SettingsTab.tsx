@@ -2,6 +2,7 @@ import { Link } from "react-router";
 import { allowListsOf, asRequested, isAdopted, isTiered, useCluster } from "../clusters/cluster";
 import { plural } from "../text/format";
 import { Card } from "../ui/Card";
+import { Copyable } from "../ui/Copyable";
 import { Facts } from "../ui/Facts";
 import { EditSettingsDialog } from "./EditSettingsDialog";
 import { TagsCard } from "./TagsCard";
@@ -38,7 +39,7 @@ export function SettingsTab() {
             "Maintenance window (UTC)": cluster.MaintenanceWindow,
             "Service updates": cluster.AutoMinorVersionUpgrade ? "Automatic" : "Manual",
             "Events go to": cluster.SnsTopicArn,
-            ARN: <code>{cluster.ARN}</code>,
+            ARN: <Copyable label="ARN" text={cluster.ARN} />,
           }}
         />
       </Card>

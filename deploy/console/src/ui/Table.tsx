@@ -13,7 +13,7 @@ interface Props<T> {
 export function Table<T>({ rows, columns, rowKey, actions, empty }: Props<T>) {
   if (rows.length === 0) return empty;
   return (
-    <div className="table">
+    <div className="table" tabIndex={0}>
       <table>
         <thead>
           <tr>

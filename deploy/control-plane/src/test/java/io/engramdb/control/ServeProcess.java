@@ -61,7 +61,7 @@ public final class ServeProcess implements PlaneClient, AutoCloseable {
     restart();
   }
 
-  void restart() throws IOException {
+  public void restart() throws IOException {
     int earlier = output().length();
     process = builder.start();
     PlaneClient.poll(
@@ -69,7 +69,7 @@ public final class ServeProcess implements PlaneClient, AutoCloseable {
     assertTrue(process.isAlive(), this::output);
   }
 
-  void kill() {
+  public void kill() {
     process.destroyForcibly().onExit().join();
   }
 

@@ -1,41 +1,83 @@
 package io.engramdb.control.console;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.engramdb.control.ServeProcess;
-import io.engramdb.it.harness.Command;
 import io.engramdb.it.harness.Settings;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Writer;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs deploy/console/walk in Chromium against {@code engram serve} and real clusters. */
+/**
+ * Runs deploy/console/walk in Chromium against {@code engram serve} and real clusters.
+ *
+ * <p>{@code -Dwalk=FILE[:STEP],...} runs only those parts, on one small cluster. {@code
+ * -Dwalk.screenshots=DIR} saves every page in light, dark and phone width.
+ */
 @Tag("long")
 class ConsoleWalkIT {
+  private static final int WALK_MINUTES = 15;
+
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void managesClustersFromCreationToRestore(@TempDir Path directory) throws Exception {
     try (ServeProcess serve = ServeProcess.start(directory)) {
-      Map<String, String> environment =
-          Map.of(
-              "CONSOLE_URL",
-              serve.url(),
-              "ACCESS_KEY_ID",
-              serve.keyId(),
-              "SECRET_ACCESS_KEY",
-              serve.secret(),
-              "SCREENSHOTS",
-              Settings.target().resolve("screenshots").toString());
-      Command.run(
-              Duration.ofMinutes(15),
-              Settings.root().resolve("deploy/console"),
-              environment,
-              List.of("node", "walk/main.mjs"))
-          .orFail();
+      Process walk = startWalk(serve);
+      CompletableFuture.delayedExecutor(WALK_MINUTES, TimeUnit.MINUTES).execute(walk::destroy);
+      try {
+        String output = answerRequests(walk, serve);
+        assertEquals(0, walk.waitFor(), output);
+      } finally {
+        walk.destroy();
+      }
     }
+  }
+
+  private static Process startWalk(ServeProcess serve) throws IOException {
+    String screenshots = System.getProperty("walk.screenshots");
+    ProcessBuilder builder =
+        new ProcessBuilder("node", "walk/main.mjs")
+            .directory(Settings.root().resolve("deploy/console").toFile())
+            .redirectErrorStream(true);
+    Map<String, String> environment = builder.environment();
+    environment.put("CONSOLE_URL", serve.url());
+    environment.put("SERVE_DIRECTORY", serve.directory().toString());
+    environment.put("ACCESS_KEY_ID", serve.keyId());
+    environment.put("SECRET_ACCESS_KEY", serve.secret());
+    environment.put("PARTS", System.getProperty("walk", ""));
+    environment.put("SAVE_VIEWS", Boolean.toString(screenshots != null));
+    environment.put(
+        "SCREENSHOTS",
+        screenshots == null ? Settings.target().resolve("screenshots").toString() : screenshots);
+    return builder.start();
+  }
+
+  /** Serves the requests of walk/faults.mjs until the walk ends, and returns its output. */
+  private static String answerRequests(Process walk, ServeProcess serve) throws IOException {
+    StringBuilder output = new StringBuilder();
+    try (BufferedReader lines = walk.inputReader();
+        Writer answers = walk.outputWriter()) {
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        System.out.println(line);
+        output.append(line).append('\n');
+        switch (line) {
+          case "harness: kill serve" -> serve.kill();
+          case "harness: start serve" -> serve.restart();
+          default -> {
+            continue;
+          }
+        }
+        answers.append("done\n").flush();
+      }
+    }
+    return output.toString();
   }
 }
