@@ -115,6 +115,7 @@ export class Browser {
 
   async screenshot(name) {
     const fullPage = (await this.dialog.count()) === 0;
+    if (fullPage) await this.page.evaluate("scrollTo(0, 0)");
     await this.page.screenshot({ path: `${this.screenshots}/${name}.png`, fullPage });
   }
 

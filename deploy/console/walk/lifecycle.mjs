@@ -13,8 +13,8 @@ import {
 const confirmation = (name) => ({ [`Type ${name} to confirm`]: name });
 
 async function createSingleNode(ui, Name, status) {
-  await ui.page.getByRole("radio", { name: "Single node" }).check();
-  await ui.fill({ Name, Shards: "1", ACL: "shop-users" });
+  await ui.page.getByRole("radio", { name: "Existing ACL" }).check();
+  await ui.fill({ Name, Shards: "1", "Replicas per shard": "0", ACL: "shop-users" });
   await ui.button("Create cluster").click();
   await ui.page.getByRole("heading", { name: Name }).waitFor();
   await ui.awaitStatus(status);
@@ -41,7 +41,8 @@ async function upload(ui, buffer) {
 export async function createCluster(ui) {
   await ui.open("/clusters");
   await ui.button("Create cluster").click();
-  await ui.page.getByRole("radio", { name: "Two nodes" }).check();
+  await ui.page.getByRole("radio", { name: "Existing ACL" }).check();
+  await ui.page.getByText("More settings").click();
   await ui.button("Add tag").click();
   await ui.fill({
     Name: "shop",

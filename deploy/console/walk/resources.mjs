@@ -7,7 +7,7 @@ export async function createUserAndAcl(ui) {
     Password: PASSWORD,
     "Access string": "on ~* +get",
   });
-  await ui.submitDialog("Edit", { "Access string": "on ~* &* +@all -@admin" }, ui.row("+get"));
+  await ui.submitDialog("Edit", { "Access string": "on ~* &* +@all" }, ui.row("+get"));
   await ui.submitDialog("Create ACL", { Name: "shop-users", app: true });
   await ui.capture("users");
 }

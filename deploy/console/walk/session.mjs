@@ -54,7 +54,7 @@ export async function loseConnection(ui) {
 
 export async function useReadOnlyKey(ui) {
   await ui.open("/credentials");
-  await ui.submitDialog("Create access key", { Role: "read-only", Description: MARKUP });
+  await ui.submitDialog("Create access key", { Description: MARKUP });
   const [id, secret] = (await ui.page.locator("pre").innerText()).match(/(?<= = ).*/g);
   await ui.capture("credentials");
   await switchKey(ui, id, secret);

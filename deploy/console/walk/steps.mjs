@@ -1,3 +1,4 @@
+import * as forms from "./forms.mjs";
 import * as inspection from "./inspection.mjs";
 import * as lifecycle from "./lifecycle.mjs";
 import * as resources from "./resources.mjs";
@@ -26,4 +27,5 @@ export const steps = [
   lifecycle.switchTieringOn,
   lifecycle.uploadBadRdb,
   inspection.viewActivity,
+  ...forms.steps,
 ];

@@ -1,22 +1,42 @@
 import { BellIcon } from "lucide-react";
-import { usePages } from "../api/queries";
 import { useCluster } from "../clusters/cluster";
+import type { Option } from "../forms/fields";
 import { Badge } from "../ui/Badge";
-import { Card } from "../ui/Card";
 import { Empty } from "../ui/Empty";
 import { LoadMore } from "../ui/LoadMore";
 import { Captioned, Table } from "../ui/Table";
 import { Timestamp } from "../ui/Timestamp";
+import { type Filter, Filtered, useFilteredPages } from "./Filtered";
 
 const DAYS = 14;
 
+const SOURCES: Option[] = [
+  ["cluster", "Clusters"],
+  ["user", "Users"],
+  ["acl", "ACLs"],
+  ["parameter-group", "Parameter groups"],
+  ["subnet-group", "Subnet groups"],
+];
+
 export function EventsCard({ clusterName }: { clusterName?: string }) {
-  const query = usePages("DescribeEvents", {
-    Duration: DAYS * 24 * 60,
-    ...(clusterName && { SourceName: clusterName, SourceType: "cluster" }),
+  return (
+    <Filtered
+      placeholder="Name, event or message"
+      choice={clusterName ? undefined : { label: "Source", options: SOURCES }}
+    >
+      {(filter) => <EventsTable clusterName={clusterName} filter={filter} />}
+    </Filtered>
+  );
+}
+
+function EventsTable({ clusterName, filter }: { clusterName?: string; filter: Filter }) {
+  const { query, filtered } = useFilteredPages("DescribeEvents", filter, {
+    StartTime: filter.StartTime ?? 0,
+    SourceName: clusterName,
+    SourceType: clusterName ? "cluster" : filter.choice,
   });
   return (
-    <Card>
+    <>
       <Table
         rows={query.data.pages.flatMap((page) => page.Events)}
         columns={{
@@ -35,13 +55,16 @@ export function EventsCard({ clusterName }: { clusterName?: string }) {
           Message: (event) => event.Message,
         }}
         empty={
-          <Empty icon={BellIcon} title={`No events in the last ${DAYS} days`}>
+          <Empty
+            icon={BellIcon}
+            title={`No ${filtered ? "such " : ""}events in the last ${DAYS} days`}
+          >
             Failovers, replacements, scaling and snapshots are reported here.
           </Empty>
         }
       />
       <LoadMore query={query} />
-    </Card>
+    </>
   );
 }
 

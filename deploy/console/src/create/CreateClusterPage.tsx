@@ -11,23 +11,29 @@ import { TagFields, readTags } from "../forms/TagFields";
 import { Checkbox, DescriptionInput, Input, NameInput, Select } from "../forms/fields";
 import { SizeFields } from "../settings/SizeFields";
 import {
-  AccessFields,
+  AllowListFields,
   BackupFields,
   MaintenanceFields,
   readSettings,
 } from "../settings/settingFields";
 import { Card } from "../ui/Card";
 import { Page } from "../ui/Page";
+import { LoginFields } from "./LoginFields";
 import { SourceFields } from "./SourceFields";
+import { withLogin } from "./login";
 import { readSource, useSourceSettings } from "./source";
 
 export function CreateClusterPage() {
   const navigate = useNavigate();
   const readOnly = useReadOnly();
   const initial = useSourceSettings();
-  const subnetGroups = useList("SubnetGroups");
+  const clusters = useList("Clusters").map((cluster) => cluster.Name);
+  const acls = useList("ACLs").map((acl) => acl.Name);
   async function create(values: FormValues) {
-    const created = await perform<{ Cluster: Cluster }>("CreateCluster", createRequest(values));
+    const request = createRequest(values);
+    const created = await withLogin(values, acls, (ACLName) =>
+      perform<{ Cluster: Cluster }>("CreateCluster", { ...request, ACLName }),
+    );
     await queryClient.refetchQueries({ queryKey: ["Clusters"] });
     await navigate(clusterPath(created.Cluster.Name));
   }
@@ -41,65 +47,90 @@ export function CreateClusterPage() {
       >
         <Card>
           <div className="fields">
-            <NameInput name="ClusterName" maxLength={40} />
+            <NameInput
+              name="ClusterName"
+              maxLength={40}
+              pattern="[A-Za-z](-?[A-Za-z0-9])*"
+              title="Start with a letter, and use only letters, digits and single hyphens between them."
+              taken={clusters}
+            />
             <DescriptionInput />
           </div>
+        </Card>
+        <Card
+          title="Size"
+          description="Every size stores a write on disk before acknowledging it. You can scale later."
+        >
+          <SizeFields initial={initial} />
+        </Card>
+        <Card title="Who can log in">
+          <LoginFields initialAcl={initial.ACLName} />
         </Card>
         <Card title="Initial data">
           <SourceFields />
         </Card>
-        <Card
-          title="Plan and size"
-          description="Every plan stores a write on disk before acknowledging it. You can scale later."
-        >
-          <SizeFields initial={initial} />
-        </Card>
-        <Card title="Access">
-          <div className="fields">
-            <AccessFields initial={initial} />
-            <Select
-              label="Subnet group"
-              name="SubnetGroupName"
-              options={subnetGroups.map((group) => group.Name)}
-              defaultValue={initial.SubnetGroupName ?? "default"}
-              hint="The zones to spread the nodes over."
-            />
-            <Input
-              label="Port"
-              name="Port"
-              type="number"
-              min={1}
-              max={65535}
-              placeholder="Automatic"
-            />
-          </div>
-          <Checkbox
-            label="Require TLS (cannot be changed later)"
-            name="TLSEnabled"
-            defaultChecked={initial.TLSEnabled ?? true}
-          />
-        </Card>
-        <Card title="Backups">
-          <div className="fields">
-            <BackupFields initial={initial} />
-            <BackupKeySelect blank="None" value={initial.KmsKeyId} />
-          </div>
-        </Card>
-        <Card title="Engine and maintenance">
-          <div className="fields">
-            <MaintenanceFields initial={initial} />
-          </div>
-          <Checkbox
-            label="Apply service updates in the maintenance window"
-            name="AutoMinorVersionUpgrade"
-            defaultChecked={initial.AutoMinorVersionUpgrade ?? true}
-          />
-        </Card>
-        <Card title="Tags">
-          <TagFields />
-        </Card>
+        <MoreSettings initial={initial} />
       </Form>
     </Page>
+  );
+}
+
+/** Opens by itself when the settings come from the cluster being restored. */
+function MoreSettings({ initial }: { initial: Partial<Cluster> }) {
+  const subnetGroups = useList("SubnetGroups");
+  const restoring = Object.keys(initial).length > 0;
+  return (
+    <details className="card more" open={restoring}>
+      <summary>
+        <span className="subject">More settings</span>{" "}
+        <span className="muted">
+          Network, backups, engine and tags.
+          {!restoring && " By default, TLS is on and backups are kept for 7 days."}
+        </span>
+      </summary>
+      <div className="stack">
+        <h2>Network</h2>
+        <div className="fields">
+          <AllowListFields initial={initial} />
+          <Select
+            label="Subnet group"
+            name="SubnetGroupName"
+            options={subnetGroups.map((group) => group.Name)}
+            defaultValue={initial.SubnetGroupName ?? "default"}
+            hint="The zones to spread the nodes over."
+          />
+          <Input
+            label="Port"
+            name="Port"
+            type="number"
+            min={1}
+            max={65535}
+            placeholder="Automatic"
+          />
+        </div>
+        <Checkbox
+          label="Require TLS (cannot be changed later)"
+          name="TLSEnabled"
+          defaultChecked={initial.TLSEnabled ?? true}
+        />
+        <h2>Backups</h2>
+        <div className="fields">
+          <BackupFields initial={initial} />
+          <BackupKeySelect blank="None" value={initial.KmsKeyId} />
+        </div>
+        <h2>Engine and maintenance</h2>
+        <div className="fields pairs">
+          <MaintenanceFields initial={initial} />
+        </div>
+        <Checkbox
+          label="Apply service updates in the maintenance window"
+          name="AutoMinorVersionUpgrade"
+          defaultChecked={initial.AutoMinorVersionUpgrade ?? true}
+        />
+        <h2>Tags</h2>
+        <TagFields />
+      </div>
+    </details>
   );
 }
 

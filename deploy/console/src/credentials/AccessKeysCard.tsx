@@ -4,14 +4,21 @@ import { useList } from "../api/queries";
 import type { AccessKey } from "../api/types";
 import { ActionDialog } from "../forms/ActionDialog";
 import { DeleteDialog } from "../forms/DeleteDialog";
-import { DescriptionInput, Select } from "../forms/fields";
+import { Select } from "../forms/fields";
 import { formatDuration } from "../text/format";
 import { Badge } from "../ui/Badge";
 import { Card } from "../ui/Card";
 import { CodeBlock } from "../ui/CodeBlock";
+import { Copyable } from "../ui/Copyable";
 import { Notice } from "../ui/Notice";
 import { Captioned, Table } from "../ui/Table";
 import { Timestamp } from "../ui/Timestamp";
+import {
+  AccessKeyFields,
+  LoginScopeFields,
+  readLoginScope,
+  readAccessKey,
+} from "./AccessKeyFields";
 
 const describeLogins = ({ UserNames, ClusterNames = [] }: AccessKey) =>
   UserNames && `As ${UserNames.join(", ")} to ${ClusterNames.join(", ")}`;
@@ -23,16 +30,15 @@ export function AccessKeysCard() {
   return (
     <Card
       title="Access keys"
-      description="For this console, the AWS CLI and Terraform."
+      description="For this console, the AWS CLI and Terraform, and for applications that log in with tokens."
       actions={
         <ActionDialog
           label="Create access key"
           variant="primary"
           done="Access key created"
-          onSubmit={(values) => issue("CreateAccessKey", values.filled("Role", "Description"))}
+          onSubmit={(values) => issue("CreateAccessKey", readAccessKey(values))}
         >
-          <Select label="Role" name="Role" options={["read-only", "administrator"]} />
-          <DescriptionInput />
+          <AccessKeyFields />
         </ActionDialog>
       }
     >
@@ -50,7 +56,7 @@ export function AccessKeysCard() {
         columns={{
           ID: (key) => (
             <Captioned caption={key.Description}>
-              <code>{key.AccessKeyId}</code>
+              <Copyable label="access key ID" text={key.AccessKeyId} />
             </Captioned>
           ),
           Role: (key) => (
@@ -61,8 +67,21 @@ export function AccessKeysCard() {
           Created: (key) => <Timestamp seconds={key.CreateTime} />,
           Expires: (key) => (key.ExpireTime ? <Timestamp seconds={key.ExpireTime} /> : "Never"),
         }}
-        actions={({ AccessKeyId }) => (
+        actions={({ AccessKeyId, ...key }) => (
           <>
+            {key.Role === "login" && (
+              <ActionDialog
+                label="Edit"
+                title={`Edit ${AccessKeyId}`}
+                submit="Save"
+                done="Access key saved"
+                onSubmit={(values) =>
+                  perform("UpdateAccessKey", { AccessKeyId, ...readLoginScope(values) })
+                }
+              >
+                <LoginScopeFields clusterNames={key.ClusterNames} userNames={key.UserNames} />
+              </ActionDialog>
+            )}
             <ActionDialog
               label="Rotate"
               title={`Rotate ${AccessKeyId}`}
@@ -85,7 +104,9 @@ export function AccessKeysCard() {
               />
             </ActionDialog>
             <DeleteDialog name={AccessKeyId} action="DeleteAccessKey" member="AccessKeyId">
-              Its console sessions end at once.
+              {key.Role === "login"
+                ? "Its tokens stop working. Open connections stay."
+                : "Its console sessions end at once."}
             </DeleteDialog>
           </>
         )}

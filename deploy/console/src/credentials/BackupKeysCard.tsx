@@ -5,6 +5,7 @@ import { ActionDialog } from "../forms/ActionDialog";
 import { DeleteDialog } from "../forms/DeleteDialog";
 import { DescriptionInput, NameInput } from "../forms/fields";
 import { Card } from "../ui/Card";
+import { Copyable } from "../ui/Copyable";
 import { Empty } from "../ui/Empty";
 import { Captioned, Table } from "../ui/Table";
 
@@ -29,7 +30,7 @@ export function BackupKeysCard() {
         rowKey={(key) => key.KeyId}
         columns={{
           Name: (key) => <Captioned caption={key.Description}>{key.KeyId}</Captioned>,
-          File: (key) => <code>{key.File}</code>,
+          File: (key) => <Copyable label="path" text={key.File} />,
         }}
         actions={(key) => <DeleteDialog name={key.KeyId} action="DeleteBackupKey" member="KeyId" />}
         empty={

@@ -1,9 +1,10 @@
 import { useMutation } from "@tanstack/react-query";
 import { LoaderCircleIcon } from "lucide-react";
-import { type ReactNode, useEffect, useRef } from "react";
+import { type ReactNode, useEffect, useRef, useState } from "react";
 import { queryClient } from "../api/queries";
 import { Notice } from "../ui/Notice";
 import { FormValues } from "./FormValues";
+import { FieldErrors, useFieldErrors } from "./fieldErrors";
 
 interface Props {
   submit: string;
@@ -20,8 +21,13 @@ const FOCUSABLE = "input:not([type=radio]), input:checked, select, textarea, but
 /** Submits once at a time, and keeps the input if the request fails. */
 export function Form({ submit, danger, disabled, onSubmit, onDone, onCancel, children }: Props) {
   const form = useRef<HTMLFormElement>(null);
-  const { mutate, isPending, error } = useMutation({
+  const { errors, listeners, validate, showRefusal } = useFieldErrors();
+  const [failure, setFailure] = useState<string>();
+  const { mutate, isPending } = useMutation({
     mutationFn: onSubmit,
+    onError: ({ message }) => {
+      if (form.current && !showRefusal(form.current, message)) setFailure(message);
+    },
     onSuccess: async () => {
       await queryClient.invalidateQueries();
       onDone?.();
@@ -32,14 +38,19 @@ export function Form({ submit, danger, disabled, onSubmit, onDone, onCancel, chi
     <form
       ref={form}
       className="stack"
+      noValidate
+      {...listeners}
       onSubmit={(event) => {
         event.preventDefault();
-        if (!isPending) mutate(new FormValues(new FormData(event.currentTarget)));
+        if (isPending) return;
+        setFailure(undefined);
+        if (validate(event.currentTarget))
+          mutate(new FormValues(new FormData(event.currentTarget)));
       }}
     >
-      {children}
+      <FieldErrors value={errors}>{children}</FieldErrors>
 
-      {error && <Notice tone="bad">{error.message}</Notice>}
+      {failure && <Notice tone="bad">{failure}</Notice>}
       <div className="row end">
         {onCancel && (
           <button type="button" onClick={onCancel}>

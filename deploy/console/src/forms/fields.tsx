@@ -1,60 +1,87 @@
-import { type ComponentProps, type ReactNode, useId } from "react";
+import { type ComponentProps, type ReactNode, use, useEffect, useId, useState } from "react";
+import { FieldErrors } from "./fieldErrors";
 
 interface Labelled {
   label: string;
   hint?: ReactNode;
+  /** Replaces the hint, and keeps the form from being submitted. */
+  error?: string | false;
+  /** A small button beside the label. */
+  action?: ReactNode;
 }
 
-type Control = (attributes: { id: string; "aria-describedby"?: string }) => ReactNode;
+type Control = (attributes: {
+  id: string;
+  "aria-describedby"?: string;
+  "aria-invalid"?: boolean;
+}) => ReactNode;
 
-function Field({ label, hint, control }: Labelled & { control: Control }) {
+function Field({ label, hint, error, action, control }: Labelled & { control: Control }) {
   const id = useId();
+  const found = use(FieldErrors)[id];
+  const problem = error || found;
+  const note = problem ?? hint;
+  useEffect(() => {
+    (document.getElementById(id) as HTMLInputElement | null)?.setCustomValidity(error || "");
+  }, [id, error]);
   return (
     <div className="field">
       <label htmlFor={id}>{label}</label>
-      {control({ id, "aria-describedby": hint ? `${id}-hint` : undefined })}
-      {hint && <small id={`${id}-hint`}>{hint}</small>}
+      {control({
+        id,
+        "aria-describedby": note ? `${id}-hint` : undefined,
+        "aria-invalid": problem ? true : undefined,
+      })}
+      {action && <span className="field-action">{action}</span>}
+      {note && (
+        <small id={`${id}-hint`} role={problem ? "alert" : undefined}>
+          {note}
+        </small>
+      )}
     </div>
   );
 }
 
-export function Input({ label, hint, ...rest }: Labelled & ComponentProps<"input">) {
+export function Input({ label, hint, error, action, ...rest }: Labelled & ComponentProps<"input">) {
   return (
     <Field
-      label={label}
-      hint={hint}
+      {...{ label, hint, error, action }}
       control={(ids) => <input autoComplete="off" spellCheck={false} {...ids} {...rest} />}
     />
   );
 }
 
-export function TextArea({ label, hint, ...rest }: Labelled & ComponentProps<"textarea">) {
+export function TextArea({
+  label,
+  hint,
+  error,
+  action,
+  ...rest
+}: Labelled & ComponentProps<"textarea">) {
   return (
     <Field
-      label={label}
-      hint={hint}
+      {...{ label, hint, error, action }}
       control={(ids) => <textarea rows={3} spellCheck={false} {...ids} {...rest} />}
     />
   );
 }
 
-type SelectProps = Labelled &
-  ComponentProps<"select"> & {
-    options: (string | [value: string, text: string])[];
-    blank?: string;
-  };
+export type Option = string | [value: string, text: string, disabled?: boolean];
 
-export function Select({ label, hint, options, blank, ...rest }: SelectProps) {
-  const pairs = options.map((option) => (typeof option === "string" ? [option, option] : option));
+type SelectProps = Labelled & ComponentProps<"select"> & { options: Option[]; blank?: string };
+
+export function Select({ label, hint, error, action, options, blank, ...rest }: SelectProps) {
+  const rows = options.map((option): Exclude<Option, string> =>
+    typeof option === "string" ? [option, option] : option,
+  );
   return (
     <Field
-      label={label}
-      hint={hint}
+      {...{ label, hint, error, action }}
       control={(ids) => (
         <select {...ids} {...rest}>
           {blank && <option value="">{blank}</option>}
-          {pairs.map(([value, text]) => (
-            <option key={value} value={value}>
+          {rows.map(([value, text, disabled]) => (
+            <option key={value} value={value} disabled={disabled}>
               {text}
             </option>
           ))}
@@ -93,16 +120,25 @@ export function CheckList({ label, hint, name, options, selected = [] }: CheckLi
   );
 }
 
-export function NameInput(props: Partial<Labelled> & ComponentProps<"input">) {
-  const rule = "A letter, then letters, digits and hyphens.";
+type NameProps = Partial<Labelled> & ComponentProps<"input"> & { taken?: string[] };
+
+export function NameInput({ taken = [], onChange, ...rest }: NameProps) {
+  // The list is kept as it was, because polling adds the new name before the form closes.
+  const [existing] = useState(taken);
+  const [name, setName] = useState("");
   return (
     <Input
       label="Name"
-      hint={rule}
-      title={rule}
+      hint="A letter, then letters, digits and hyphens."
+      title="Start with a letter, and use only letters, digits and hyphens."
       required
       pattern="[A-Za-z][A-Za-z0-9\-]*"
-      {...props}
+      error={existing.some((each) => each.toLowerCase() === name) && "This name is taken."}
+      onChange={(event) => {
+        setName(event.target.value.toLowerCase());
+        onChange?.(event);
+      }}
+      {...rest}
     />
   );
 }

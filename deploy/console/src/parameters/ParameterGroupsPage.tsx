@@ -36,7 +36,7 @@ export function ParameterGroupsPage() {
             )
           }
         >
-          <NameInput name="ParameterGroupName" />
+          <NameInput name="ParameterGroupName" taken={groups.map((group) => group.Name)} />
           <Select
             label="Family"
             name="Family"

@@ -1,100 +1,89 @@
 import { SearchIcon } from "lucide-react";
 import { useState } from "react";
 import { useParams } from "react-router";
-import { perform } from "../api/client";
 import { useList } from "../api/queries";
-import type { Parameter } from "../api/types";
-import { ActionDialog } from "../forms/ActionDialog";
-import type { FormValues } from "../forms/FormValues";
-import { Input } from "../forms/fields";
+import { Checkbox, Input } from "../forms/fields";
+import { Badge } from "../ui/Badge";
 import { Card } from "../ui/Card";
 import { Empty } from "../ui/Empty";
 import { Page } from "../ui/Page";
 import { Captioned, Table } from "../ui/Table";
+import { ParameterActions, Value } from "./ParameterActions";
 import { isDefaultGroup } from "./ParameterGroupsPage";
+import type { Parameter } from "./parameter";
 
 export function ParametersPage() {
   const { name = "" } = useParams();
   const [filter, setFilter] = useState("");
-  const parameters = useList("Parameters", { ParameterGroupName: name });
-  const builtIn = isDefaultGroup(name);
+  const [onlyChanged, setOnlyChanged] = useState(false);
+  const all = useList("Parameters", { ParameterGroupName: name }) as Parameter[];
+  const shown = all.filter(
+    ({ Name, Description = "", Modified }) =>
+      (Modified || !onlyChanged) &&
+      `${Name} ${Description}`.toLowerCase().includes(filter.trim().toLowerCase()),
+  );
+  const effective = shown.filter((parameter) => parameter.HasEffect);
+  const ignored = shown.filter((parameter) => !parameter.HasEffect);
   return (
     <Page
       title={name}
       parent={{ to: "/parameters", label: "Parameter groups" }}
       description={
-        builtIn
+        isDefaultGroup(name)
           ? "Built-in groups cannot be changed. Create a group and select it in the cluster's settings."
-          : "Changes apply at once to every cluster that uses this group."
+          : "Changes apply without a restart to every cluster that uses this group."
       }
     >
       <Card>
         <Input
           label="Filter"
           type="search"
+          placeholder="Name or description"
           value={filter}
           onChange={(event) => setFilter(event.target.value)}
         />
-        <Table
-          rows={parameters.filter((parameter) =>
-            parameter.Name.includes(filter.trim().toLowerCase()),
-          )}
-          rowKey={(parameter) => parameter.Name}
-          columns={{
-            Parameter: (parameter) => (
-              <Captioned caption={parameter.Description}>{parameter.Name}</Captioned>
-            ),
-            Value: (parameter) => <code>{parameter.Value}</code>,
-          }}
-          actions={
-            builtIn
-              ? undefined
-              : (parameter) => <ParameterActions group={name} parameter={parameter} />
-          }
-          empty={<Empty icon={SearchIcon} title="No parameters match" />}
+        <Checkbox
+          label={`Only changed parameters (${all.filter((each) => each.Modified).length})`}
+          checked={onlyChanged}
+          onChange={(event) => setOnlyChanged(event.target.checked)}
         />
+        <ParameterTable group={name} rows={effective} />
+        {shown.length === 0 && <Empty icon={SearchIcon} title="No parameters match" />}
       </Card>
+      {ignored.length > 0 && (
+        <Card
+          title="Without effect"
+          description="Engram accepts these, so that existing configurations keep working."
+        >
+          <ParameterTable group={name} rows={ignored} />
+        </Card>
+      )}
     </Page>
   );
 }
 
-function ParameterActions({ group, parameter }: { group: string; parameter: Parameter }) {
-  const save = (values: FormValues) =>
-    perform("UpdateParameterGroup", {
-      ParameterGroupName: group,
-      ParameterNameValues: [
-        { ParameterName: parameter.Name, ParameterValue: values.text("Value") },
-      ],
-    });
-  const reset = () =>
-    perform("ResetParameterGroup", { ParameterGroupName: group, ParameterNames: [parameter.Name] });
+function ParameterTable({ group, rows }: { group: string; rows: Parameter[] }) {
   return (
-    <>
-      <ActionDialog
-        label="Edit"
-        title={parameter.Name}
-        submit="Save"
-        done="Parameter saved"
-        onSubmit={save}
-      >
-        <p>{parameter.Description}</p>
-        <Input
-          label="Value"
-          name="Value"
-          defaultValue={parameter.Value}
-          hint={
-            parameter.AllowedValues && `Allowed: ${parameter.AllowedValues.replaceAll(",", ", ")}`
-          }
-        />
-      </ActionDialog>
-      <ActionDialog
-        label="Reset"
-        title={`Reset ${parameter.Name}`}
-        done="Parameter reset"
-        onSubmit={reset}
-      >
-        <p>The parameter returns to its default value.</p>
-      </ActionDialog>
-    </>
+    <Table
+      rows={rows}
+      rowKey={(parameter) => parameter.Name}
+      columns={{
+        Parameter: ({ Name, Description }) => (
+          <Captioned caption={Description?.replace(/ No effect: .*/, "")}>{Name}</Captioned>
+        ),
+        Value: (parameter) => (
+          <>
+            <Value text={parameter.Value} />{" "}
+            {parameter.Modified && <Badge tone="busy">changed</Badge>}
+          </>
+        ),
+        Default: (parameter) => <Value text={parameter.DefaultValue} />,
+      }}
+      actions={
+        isDefaultGroup(group)
+          ? undefined
+          : (parameter) => <ParameterActions group={group} parameter={parameter} />
+      }
+    />
   );
 }

@@ -11,7 +11,6 @@ interface Props {
 
 export function AccessFields({ initial, ownUsers }: Props & { ownUsers?: boolean }) {
   const acls = useList("ACLs");
-  const groups = useList("SecurityGroups");
   return (
     <>
       <Select
@@ -23,14 +22,20 @@ export function AccessFields({ initial, ownUsers }: Props & { ownUsers?: boolean
         defaultValue={initial.ACLName}
         hint="The users who can log in. open-access needs no password."
       />
-      <CheckList
-        label="Allow lists"
-        name="SecurityGroupIds"
-        options={groups.map((group) => group.SecurityGroupId)}
-        selected={allowListsOf(initial)}
-        hint="With none, every address may connect. Manage them under Network."
-      />
+      <AllowListFields initial={initial} />
     </>
+  );
+}
+
+export function AllowListFields({ initial }: Props) {
+  return (
+    <CheckList
+      label="Allow lists"
+      name="SecurityGroupIds"
+      options={useList("SecurityGroups").map((group) => group.SecurityGroupId)}
+      selected={allowListsOf(initial)}
+      hint="With none, every address may connect. Manage them under Network."
+    />
   );
 }
 

@@ -31,7 +31,9 @@ export function Table<T>({ rows, columns, rowKey, actions, empty }: Props<T>) {
           {rows.map((row, index) => (
             <tr key={rowKey?.(row) ?? index}>
               {Object.entries(columns).map(([heading, cell]) => (
-                <td key={heading}>{cell(row)}</td>
+                <td key={heading} data-heading={heading}>
+                  {cell(row)}
+                </td>
               ))}
               {actions && (
                 <td>

@@ -11,19 +11,20 @@ import { Card } from "../ui/Card";
 import { Captioned, Table } from "../ui/Table";
 
 export function AclsCard() {
+  const acls = useList("ACLs");
   return (
     <Card
       title="ACLs"
       description="An ACL is a set of users. Each cluster has one."
       actions={
         <ActionDialog label="Create ACL" done="ACL created" onSubmit={create}>
-          <NameInput name="ACLName" />
+          <NameInput name="ACLName" taken={acls.map((acl) => acl.Name)} />
           <UserChoice />
         </ActionDialog>
       }
     >
       <Table
-        rows={useList("ACLs")}
+        rows={acls}
         rowKey={(acl) => acl.Name}
         columns={{
           Name: (acl) => <Captioned>{acl.Name}</Captioned>,

@@ -2,24 +2,12 @@ import { useState } from "react";
 import type { User } from "../api/types";
 import { type FormValues, nonEmpty } from "../forms/FormValues";
 import { Input, Select } from "../forms/fields";
+import { PASSWORD_RULES, PasswordInput } from "./PasswordInput";
 
 export function UserFields({ user }: { user?: User }) {
   const [type, setType] = useState(user ? "" : "password");
-  const password = {
-    name: "Passwords",
-    type: "password",
-    autoComplete: "new-password",
-    minLength: 16,
-  };
   return (
     <>
-      <Input
-        label="Access string"
-        name="AccessString"
-        required
-        defaultValue={user?.AccessString ?? "on ~* &* +@all -@admin"}
-        hint="Redis ACL rules. For example, “on ~cart:* +@read” can only read carts."
-      />
       <Select
         label="Authentication"
         name="Type"
@@ -31,16 +19,22 @@ export function UserFields({ user }: { user?: User }) {
         value={type}
         onChange={(event) => setType(event.target.value)}
       />
-      {type === "password" && (
-        <div className="fields">
-          <Input label="Password" required hint="16 to 128 characters." {...password} />
-          <Input
-            label="Second password"
-            hint="Optional. Both work during a rotation."
-            {...password}
-          />
-        </div>
+      {type === "password" && <PasswordInput />}
+      {type === "password" && user && (
+        <Input
+          label="Previous password, to keep it working"
+          placeholder="Optional"
+          hint="For a rotation: both passwords work until you save the user with only one."
+          {...PASSWORD_RULES}
+        />
       )}
+      <Input
+        label="Access string"
+        name="AccessString"
+        required
+        defaultValue={user?.AccessString ?? "on ~* &* +@all"}
+        hint="Redis ACL rules. For example, “on ~cart:* +@read” can only read carts."
+      />
     </>
   );
 }

@@ -10,6 +10,7 @@ import { Captioned, Table } from "../ui/Table";
 import { UserFields, readUser } from "./UserFields";
 
 export function UsersCard() {
+  const users = useList("Users");
   return (
     <Card
       title="Users"
@@ -21,13 +22,13 @@ export function UsersCard() {
           done="User created"
           onSubmit={(values) => perform("CreateUser", readUser(values))}
         >
-          <NameInput name="UserName" />
+          <NameInput name="UserName" taken={users.map((user) => user.Name)} />
           <UserFields />
         </ActionDialog>
       }
     >
       <Table
-        rows={useList("Users")}
+        rows={users}
         rowKey={(user) => user.Name}
         columns={{
           Name: (user) => <Captioned caption={user.Authentication.Type}>{user.Name}</Captioned>,

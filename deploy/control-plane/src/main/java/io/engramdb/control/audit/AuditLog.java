@@ -5,6 +5,7 @@ import static io.engramdb.control.api.ApiException.require;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.engramdb.control.api.ActionDispatcher;
+import io.engramdb.control.api.ApiException;
 import io.engramdb.control.api.Caller;
 import io.engramdb.control.api.Json;
 import io.engramdb.control.api.Names;
@@ -14,6 +15,7 @@ import io.engramdb.control.event.Topics;
 import io.engramdb.control.store.HashChain;
 import io.engramdb.control.store.HashChain.Head;
 import io.engramdb.control.store.HashChain.Link;
+import io.engramdb.control.store.JsonFilter;
 import io.engramdb.control.store.Store;
 import java.time.Clock;
 import java.time.Duration;
@@ -63,6 +65,26 @@ public final class AuditLog implements ActionDispatcher.Auditor {
       JsonNode request,
       String outcome) {}
 
+  record Describe(
+      @Nullable String search,
+      @Nullable Boolean succeeded,
+      @Nullable Instant startTime,
+      @Nullable Instant endTime,
+      @Nullable Integer maxResults,
+      @Nullable String nextToken)
+      implements Paged {
+    JsonFilter filter() {
+      if (startTime != null && endTime != null && startTime.isAfter(endTime)) {
+        throw ApiException.invalidCombination("StartTime is after EndTime.");
+      }
+      JsonFilter filter = JsonFilter.ALL.containing(search).between("Time", startTime, endTime);
+      // A change of data has an entry "started" before the one with its result.
+      return succeeded == null
+          ? filter
+          : filter.comparing("Outcome", succeeded, "ok").comparing("Outcome", false, "started");
+    }
+  }
+
   /** The request of {@code VerifyAuditLog}. */
   public record Verify(@Nullable String expectedHead) {}
 
@@ -77,16 +99,18 @@ public final class AuditLog implements ActionDispatcher.Auditor {
   }
 
   public void register(ActionDispatcher api) {
-    api.read("DescribeAuditLog", Paged.All.class, this::describe);
+    api.read("DescribeAuditLog", Describe.class, this::describe);
     api.read("VerifyAuditLog", Verify.class, this::verify);
   }
 
-  private Object describe(Paged request) {
+  private Object describe(Describe request) {
     String last = request.lastKey();
     require(last.matches("\\d{0,18}"), "NextToken is from another action.");
     List<Link> links =
         chain.newestBefore(
-            last.isEmpty() ? Long.MAX_VALUE : Long.parseLong(last), request.pageSize() + 1);
+            last.isEmpty() ? Long.MAX_VALUE : Long.parseLong(last),
+            request.pageSize() + 1,
+            request.filter());
     return request.firstPage(
         "Entries", links, link -> Long.toString(link.sequence()), AuditLog::view);
   }

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The actions that describe clusters and node types. */
@@ -70,7 +69,10 @@ public record ClusterQueries(
     api.read("DescribeClusters", Describe.class, this::describe);
     api.read("DescribeClusterHealth", OneCluster.class, this::health);
     api.read("ListAllowedNodeTypeUpdates", OneCluster.class, this::allowedTypes);
-    api.read("DescribeNodeTypes", Paged.All.class, _ -> Map.of("NodeTypes", nodeTypes.all()));
+    api.read(
+        "DescribeNodeTypes",
+        Paged.All.class,
+        _ -> NodeTypeCatalog.of(nodeTypes, handles.platform()));
   }
 
   private Object describe(Describe request) {

@@ -11,6 +11,7 @@ import io.engramdb.control.api.Paged;
 import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.store.Journal;
+import io.engramdb.control.store.JsonFilter;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,10 +23,11 @@ import org.slf4j.LoggerFactory;
 
 /** Records events, in the caller's transaction if there is one, and queues their notifications. */
 public final class Events {
+  public static final int MAX_MESSAGE_CHARS = 2000;
+
   private static final Logger LOG = LoggerFactory.getLogger(Events.class);
   private static final Duration RETENTION = Duration.ofDays(14);
   private static final int MAX_EVENTS = 100_000;
-  private static final int MAX_MESSAGE_CHARS = 2000;
   private static final int DEFAULT_MINUTES = 60;
 
   record Describe(
@@ -34,6 +36,7 @@ public final class Events {
       @Nullable Instant startTime,
       @Nullable Instant endTime,
       @Nullable Integer duration,
+      @Nullable String search,
       @Nullable Integer maxResults,
       @Nullable String nextToken)
       implements Paged {}
@@ -110,6 +113,11 @@ public final class Events {
             ? "%"
             : Journal.literal(Names.abbreviate(request.sourceName(), MAX_MESSAGE_CHARS));
     return journal.page(
-        request, "Events", type + "/" + source, requireNonNullElse(start, end.minus(length)), end);
+        request,
+        "Events",
+        type + "/" + source,
+        requireNonNullElse(start, end.minus(length)),
+        end,
+        JsonFilter.ALL.containing(request.search()));
   }
 }

@@ -140,9 +140,11 @@ public final class ParameterGroupActions {
   }
 
   private Response save(ParameterGroup group, Map<String, String> values) {
-    groups.put(new ParameterGroup(group.name(), group.family(), group.description(), values));
+    ParameterGroup changed =
+        new ParameterGroup(group.name(), group.family(), group.description(), values);
+    groups.put(changed);
     resources.policyChanged(clusters(group));
-    String message = "The parameters of " + group.name() + " were changed.";
+    String message = ChangeMessage.of(group, changed);
     events.add(Event.SourceType.PARAMETER_GROUP, group.name(), "ParametersChanged", message);
     clusters(group)
         .forEach(

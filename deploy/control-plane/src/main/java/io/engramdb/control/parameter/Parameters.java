@@ -56,7 +56,10 @@ public final class Parameters {
       String description,
       String dataType,
       String allowedValues,
-      String minimumEngineVersion) {}
+      String minimumEngineVersion,
+      String defaultValue,
+      boolean modified,
+      boolean hasEffect) {}
 
   /** A parameter, which is a whole directive or one field of the buffer limits. */
   record Definition(String name, String initial, Parameter directive) {
@@ -90,27 +93,33 @@ public final class Parameters {
     }
 
     View view(ParameterGroup group) {
+      String allowed = allowedValues();
       return new View(
           name,
           valueIn(group),
-          hasEffect()
-              ? "Applied without a restart."
-              : "No effect: Engram lacks the mechanism that it tunes.",
-          initial.matches("-?\\d+") ? "integer" : "string",
-          isBufferField()
-              ? "0-" + (name.endsWith("seconds") ? Integer.MAX_VALUE : "")
-              : allowedValues(),
-          EngineVersion.OLDEST);
+          Descriptions.of(name)
+              + (hasEffect() ? "" : " No effect: Engram lacks the mechanism that it tunes."),
+          allowed.matches("-?\\d+-\\d*") ? "integer" : "string",
+          allowed,
+          EngineVersion.OLDEST,
+          initial,
+          group.values().containsKey(name),
+          hasEffect());
     }
 
     /** Converts the directive's description to MemoryDB's notation: {@code a,b} or {@code 1-9}. */
     private String allowedValues() {
-      return directive
-          .type()
-          .describe()
-          .replaceFirst(".*, (-?\\d+) to (\\d+)", "$1-$2")
-          .replace("-" + Long.MAX_VALUE, "-")
-          .replaceAll(", | or ", ",");
+      if (isBufferField()) {
+        return "0-" + (name.endsWith("seconds") ? Integer.MAX_VALUE : "");
+      }
+      String text =
+          directive
+              .type()
+              .describe()
+              .replaceFirst(".*, (-?\\d+) to (\\d+)", "$1-$2")
+              .replace("-" + Long.MAX_VALUE, "-");
+      String choices = text.replaceAll(", | or ", ",");
+      return choices.contains(" ") ? text : choices;
     }
   }
 

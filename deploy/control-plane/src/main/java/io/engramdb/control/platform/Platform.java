@@ -1,6 +1,7 @@
 package io.engramdb.control.platform;
 
 import io.engramdb.control.model.Cluster;
+import io.engramdb.node.base.FlashSizing;
 import io.engramdb.node.orchestration.Progress;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,16 @@ public interface Platform {
 
   /** Refuses a shape for which there is not enough memory, or no ports. */
   void requireCapacity(Cluster cluster);
+
+  /** Returns the memory that the data nodes of one cluster may need, or null for no limit. */
+  default @Nullable Long memoryLimitBytes() {
+    return null;
+  }
+
+  /** Returns what a data node counts towards that limit. */
+  static long nodeMemoryBytes(long heapBytes, boolean tiered) {
+    return heapBytes + (tiered ? FlashSizing.nativeBytes(heapBytes) : 0);
+  }
 
   /** Describes a cluster that is to be adopted under this name. */
   Found inspect(String name, @Nullable String directory);

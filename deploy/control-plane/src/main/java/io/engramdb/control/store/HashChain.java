@@ -7,6 +7,7 @@ import io.engramdb.node.security.SigV4;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,6 +28,9 @@ public final class HashChain {
 
   /** Entries can be large, so they are read in batches. */
   private static final int BATCH_SIZE = 200;
+
+  /** A search holds the store for this many entries at a time, so that changes need not wait. */
+  private static final int SEARCH_WINDOW = 5000;
 
   /** Names an entry, and through its hash all entries before it. */
   public record Head(long sequence, String hash) {
@@ -151,8 +155,32 @@ public final class HashChain {
     return links("WHERE sequence BETWEEN ? AND ? ORDER BY sequence LIMIT ?", from, to, BATCH_SIZE);
   }
 
-  public List<Link> newestBefore(long sequence, int limit) {
-    return links("WHERE sequence < ? ORDER BY sequence DESC LIMIT ?", sequence, limit);
+  public List<Link> newestBefore(long sequence, int limit, JsonFilter filter) {
+    List<Link> found = new ArrayList<>();
+    long end = sequence;
+    while (found.size() < limit && end > Long.MIN_VALUE) {
+      long start = windowBefore(end);
+      found.addAll(
+          links(
+              "AS entry WHERE sequence >= ? AND sequence < ? AND %s ORDER BY sequence DESC LIMIT ?"
+                  .formatted(filter.condition()),
+              filter.arguments(List.of(start, end), limit - found.size())));
+      end = start;
+    }
+    return found;
+  }
+
+  /** Returns the first number of the search window, which is open if it has the oldest entry. */
+  private long windowBefore(long end) {
+    return number(
+        """
+        SELECT coalesce(
+          (SELECT sequence FROM audit WHERE sequence < ? ORDER BY sequence DESC LIMIT 1 OFFSET ?),
+          ?)
+        """,
+        end,
+        SEARCH_WINDOW - 1,
+        Long.MIN_VALUE);
   }
 
   private List<Link> links(String condition, Object... arguments) {

@@ -36,23 +36,32 @@ public final class Journal<T> {
 
   /** Returns a response with the newest entries first. The topic pattern is that of SQL's LIKE. */
   public Map<String, Object> page(
-      Paged request, String member, String topicPattern, Instant from, Instant to) {
+      Paged request,
+      String member,
+      String topicPattern,
+      Instant from,
+      Instant to,
+      JsonFilter filter) {
     String last = request.lastKey();
     require(last.matches("\\d{0,18}"), "NextToken is from another action.");
     List<Entry<T>> entries =
         store.query(
             this::read,
             """
-            SELECT id, json FROM entries
+            SELECT id, json FROM entries AS entry
             WHERE journal = ? AND id < ? AND time_ms BETWEEN ? AND ? AND topic LIKE ? ESCAPE '!'
+              AND %s
             ORDER BY id DESC LIMIT ?
-            """,
-            name,
-            last.isEmpty() ? Long.MAX_VALUE : Long.parseLong(last),
-            from.toEpochMilli(),
-            to.toEpochMilli(),
-            topicPattern,
-            request.pageSize() + 1);
+            """
+                .formatted(filter.condition()),
+            filter.arguments(
+                List.of(
+                    name,
+                    last.isEmpty() ? Long.MAX_VALUE : Long.parseLong(last),
+                    from.toEpochMilli(),
+                    to.toEpochMilli(),
+                    topicPattern),
+                request.pageSize() + 1));
     return request.firstPage(member, entries, entry -> Long.toString(entry.id()), Entry::value);
   }
 

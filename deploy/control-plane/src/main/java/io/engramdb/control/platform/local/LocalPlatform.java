@@ -9,7 +9,6 @@ import io.engramdb.control.model.Resources;
 import io.engramdb.control.platform.ClusterDriver;
 import io.engramdb.control.platform.Platform;
 import io.engramdb.node.admin.AdminException;
-import io.engramdb.node.base.FlashSizing;
 import io.engramdb.node.orchestration.Progress;
 import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.orchestration.local.Launcher;
@@ -50,10 +49,8 @@ public final class LocalPlatform implements Platform {
   @Override
   public void requireCapacity(Cluster cluster) {
     Cluster.Shape shape = cluster.shape();
-    long memory =
-        ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
-    long nodeBytes =
-        shape.heapBytes() + (shape.isTiered() ? FlashSizing.nativeBytes(shape.heapBytes()) : 0);
+    long memory = memoryLimitBytes();
+    long nodeBytes = Platform.nodeMemoryBytes(shape.heapBytes(), shape.isTiered());
     if (nodeBytes > memory / shape.dataNodes()) {
       throw new ApiException(
           "InsufficientClusterCapacityFault",
@@ -65,6 +62,11 @@ public final class LocalPlatform implements Platform {
                   memory >> 20));
     }
     ports.requireRoom(cluster);
+  }
+
+  @Override
+  public Long memoryLimitBytes() {
+    return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
   }
 
   @Override
