@@ -7,6 +7,7 @@ import { BackupsTab } from "./backups/BackupsTab";
 import { SnapshotsPage } from "./backups/SnapshotsPage";
 import { ClusterPage } from "./clusters/ClusterPage";
 import { ClustersPage } from "./clusters/ClustersPage";
+import { CommandsTab } from "./commands/CommandsTab";
 import { CreateClusterPage } from "./create/CreateClusterPage";
 import { AccessKeysCard } from "./credentials/AccessKeysCard";
 import { BackupKeysCard } from "./credentials/BackupKeysCard";
@@ -18,6 +19,7 @@ import { SubnetGroupsCard } from "./network/SubnetGroupsCard";
 import { OverviewTab } from "./overview/OverviewTab";
 import { ParameterGroupsPage } from "./parameters/ParameterGroupsPage";
 import { ParametersPage } from "./parameters/ParametersPage";
+import { SearchTab } from "./search/SearchTab";
 import { SettingsTab } from "./settings/SettingsTab";
 import { NotFoundPage } from "./shell/NotFoundPage";
 import { Shell } from "./shell/Shell";
@@ -39,6 +41,8 @@ export function App() {
           <Route path="metrics" element={<MetricsTab />} />
           <Route path="slow-log" element={<SlowLogTab />} />
           <Route path="keys" element={<KeysTab />} />
+          <Route path="search" element={<SearchTab />} />
+          <Route path="commands" element={<CommandsTab />} />
           <Route path="backups" element={<BackupsTab />} />
           <Route path="events" element={<EventsTab />} />
           <Route path="settings" element={<SettingsTab />} />

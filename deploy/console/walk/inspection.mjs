@@ -4,26 +4,6 @@ import { connect, MARKUP } from "./data.mjs";
 const LITERAL = JSON.stringify(MARKUP);
 const ONE_LINE = MARKUP.replace("\n", "\\n");
 
-export async function browseKeys(ui) {
-  const python = await connect(ui, "shop");
-  python(
-    `client.hset('odd:' + ${LITERAL}, 'note', ${LITERAL}); client.set(b'odd:\\xff\\0', '€' * 2**20)`,
-  );
-  await ui.open("/clusters/shop/keys");
-  await ui.see("keys so far");
-  await ui.fill({ "Key pattern": "odd:*" });
-  await ui.page.keyboard.press("Enter");
-  await ui.see(/^2 keys$/);
-  await ui.page.getByText("odd:\\xff\\x00").click();
-  await ui.see("€… (3 MiB in total)");
-  await ui.button("Load more").click();
-  await ui.see(/^€{10000,}…/);
-  await ui.page.getByText(ONE_LINE).click();
-  await ui.row("note").waitFor();
-  assert.equal(await ui.row("note").locator("pre").last().textContent(), MARKUP);
-  await ui.capture("keys");
-}
-
 export async function watchMetrics(ui) {
   const python = await connect(ui, "shop");
   const figure = (name) => ui.page.getByRole("region", { name }).locator(".figure");

@@ -1,5 +1,6 @@
 import * as forms from "./forms.mjs";
 import * as inspection from "./inspection.mjs";
+import * as keys from "./keys.mjs";
 import * as lifecycle from "./lifecycle.mjs";
 import * as resources from "./resources.mjs";
 import * as session from "./session.mjs";
@@ -12,7 +13,7 @@ export const steps = [
   resources.createNetworkAndKey,
   lifecycle.createCluster,
   lifecycle.addCustomers,
-  inspection.browseKeys,
+  ...keys.steps,
   inspection.watchMetrics,
   inspection.editSettings,
   lifecycle.failOver,

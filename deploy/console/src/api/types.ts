@@ -132,12 +132,6 @@ export interface Excerpt {
   Length: number;
 }
 
-export interface KeySummary {
-  Name: Excerpt;
-  Shard: string;
-  Type?: string;
-}
-
 export interface NodeCounters {
   Name: string;
   Shard: string;
@@ -225,13 +219,5 @@ export interface Responses extends Listings {
   DescribeSlowLog: {
     Results: { Node: string; Time: number; Micros: number; Arguments: Excerpt[]; Client: string }[];
     Unreachable: string[];
-  };
-  ScanKeys: { Keys: KeySummary[] };
-  ReadKey: {
-    Type: string;
-    Length: number;
-    TtlMillis: number;
-    MemoryBytes: number;
-    Rows: Excerpt[][];
   };
 }

@@ -20,6 +20,8 @@ const TABS = {
   Metrics: "/metrics",
   "Slow log": "/slow-log",
   Keys: "/keys",
+  Search: "/search",
+  "Command line": "/commands",
   Backups: "/backups",
   Events: "/events",
   Settings: "/settings",

@@ -1,69 +1,103 @@
-import { EyeIcon, LockIcon } from "lucide-react";
+import { EyeIcon } from "lucide-react";
 import { type SyntheticEvent, useState } from "react";
+import { useSearchParams } from "react-router";
 import { queryClient } from "../api/queries";
-import { useReadOnly } from "../api/session";
-import type { KeySummary } from "../api/types";
 import { useCluster } from "../clusters/cluster";
-import { Input } from "../forms/fields";
+import { Input, Select } from "../forms/fields";
 import { Boundary } from "../ui/Boundary";
 import { Card } from "../ui/Card";
 import { Empty } from "../ui/Empty";
-import { KeyList } from "./KeyList";
-import { KeyValue } from "./KeyValue";
+import { AdministratorsOnly } from "./AdministratorsOnly";
+import { KeyDetails } from "./KeyDetails";
+import { KeyList, type Search } from "./KeyList";
+import { CreateKeyDialog, type KeyListener } from "./keyDialogs";
+import { KEY_TYPES } from "./keyTypes";
+import { prefixSearch } from "./pattern";
+import "./keys.css";
 
 export function KeysTab() {
-  const cluster = useCluster();
-  const [pattern, setPattern] = useState("");
-  const [search, setSearch] = useState({ pattern: "*", count: 0 });
-  const [selected, setSelected] = useState<KeySummary>();
-  if (useReadOnly())
-    return (
-      <Card>
-        <Empty icon={LockIcon} title="Browsing data needs an administrator key">
-          A read-only access key shows settings and metrics, but not the data in a cluster.
-        </Empty>
-      </Card>
-    );
+  return (
+    <AdministratorsOnly task="Browsing data">
+      <KeyBrowser />
+    </AdministratorsOnly>
+  );
+}
 
+function KeyBrowser() {
+  const cluster = useCluster();
+  const [parameters, setParameters] = useSearchParams();
+  const selected = keyIn(parameters);
+  const [text, setText] = useState("");
+  const [search, setSearch] = useState<Search>({ id: 0, text: "", type: "", edits: new Map() });
+
+  function start(change: Partial<Search>) {
+    queryClient.removeQueries({ queryKey: ["ScanKeys"] });
+    setSearch({ ...search, id: search.id + 1, text, edits: new Map(), ...change });
+  }
+  const select = (name: string) => setParameters({ key: btoa(name) });
+  const onChange: KeyListener = (name, type) => {
+    setSearch((last) => ({ ...last, edits: new Map(last.edits).set(name, type) }));
+    if (type) select(name);
+  };
   function submit(event: SyntheticEvent) {
     event.preventDefault();
-    queryClient.removeQueries({ queryKey: ["ScanKeys"] });
-    setSearch({ pattern: pattern || "*", count: search.count + 1 });
-    setSelected(undefined);
+    start({});
   }
   return (
     <div className="key-browser">
-      <Card>
-        <form role="search" className="inline-fields" onSubmit={submit}>
+      <Card
+        title="Keys"
+        actions={<CreateKeyDialog clusterName={cluster.Name} onChange={onChange} />}
+      >
+        <form role="search" className="key-search" onSubmit={submit}>
           <Input
-            label="Key pattern"
+            label="Find keys"
             type="search"
-            placeholder="customer:*"
-            value={pattern}
-            onChange={(event) => setPattern(event.target.value)}
+            placeholder="Words, or a pattern such as cart:*"
+            value={text}
+            onChange={(event) => setText(event.target.value)}
+          />
+          <Select
+            label="Type"
+            blank="All types"
+            options={Object.entries(KEY_TYPES).map(([type, { label }]) => [type, label])}
+            value={search.type}
+            onChange={(event) => start({ type: event.target.value })}
           />
           <button>Search</button>
         </form>
-        <Boundary key={search.count}>
+        <Boundary key={search.id}>
           <KeyList
             clusterName={cluster.Name}
-            pattern={search.pattern}
+            search={search}
             selected={selected}
-            onSelect={setSelected}
+            onSelect={select}
+            onNarrow={(prefix) => {
+              setText(prefixSearch(prefix));
+              start({ text: prefixSearch(prefix) });
+            }}
           />
         </Boundary>
       </Card>
-      <Card title="Value">
-        {selected ? (
-          <Boundary key={selected.Name.Base64}>
-            <KeyValue clusterName={cluster.Name} summary={selected} />
-          </Boundary>
-        ) : (
+      {selected === undefined ? (
+        <Card>
           <Empty icon={EyeIcon} title="Select a key">
-            The browser never changes data.
+            Its value and its history appear here.
           </Empty>
-        )}
-      </Card>
+        </Card>
+      ) : (
+        <KeyDetails key={selected} clusterName={cluster.Name} name={selected} onChange={onChange} />
+      )}
     </div>
   );
+}
+
+function keyIn(parameters: URLSearchParams) {
+  const base64 = parameters.get("key");
+  try {
+    // A plus sign that was not URL-encoded arrives as a space.
+    return base64 === null ? undefined : atob(base64.replaceAll(" ", "+"));
+  } catch {
+    return undefined;
+  }
 }

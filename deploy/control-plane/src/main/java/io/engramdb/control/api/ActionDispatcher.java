@@ -22,6 +22,8 @@ public final class ActionDispatcher {
     void refused(Caller caller, String action, JsonNode request, String errorType);
 
     void add(Caller caller, String action, String resource, String outcome);
+
+    void append(Caller caller, String action, String resource, JsonNode request, String outcome);
   }
 
   private record Action<T>(
@@ -100,6 +102,11 @@ public final class ActionDispatcher {
   /** Records something that is not an action, such as a login. */
   public void audit(Caller caller, String action, String resource, String outcome) {
     auditor.add(caller, action, resource, outcome);
+  }
+
+  /** As above, with details that contain no secrets. */
+  public void audit(Caller caller, String action, String resource, Object details, String outcome) {
+    auditor.append(caller, action, resource, Json.MAPPER.valueToTree(details), outcome);
   }
 
   private Object change(Caller caller, String name, Action<?> action, JsonNode request) {

@@ -184,7 +184,8 @@ public final class AuditLog implements ActionDispatcher.Auditor {
     }
   }
 
-  private void append(
+  @Override
+  public void append(
       Caller caller, String action, String resource, JsonNode request, String outcome) {
     chain.append(entry(caller, action, resource, request, outcome));
   }

@@ -11,9 +11,15 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClusterAccess(
     List<Node> nodes, @Nullable Path caFile, @Nullable String user, @Nullable String password) {
-  /** A data node. */
+  /** A data node, with the slots of its shard. */
   public record Node(
-      String name, String shard, String host, int port, boolean primary, boolean online) {}
+      String name,
+      String shard,
+      String slots,
+      String host,
+      int port,
+      boolean primary,
+      boolean online) {}
 
   @Override
   public String toString() {

@@ -19,6 +19,7 @@ public record ClusterLocator(Resources resources, ClusterHandles handles) {
             new ClusterAccess.Node(
                 handles.of(cluster).names().of(node.name()),
                 shard.name(),
+                shard.slots(),
                 node.address(),
                 node.port(),
                 node.isPrimary(),

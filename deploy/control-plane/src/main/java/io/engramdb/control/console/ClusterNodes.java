@@ -1,6 +1,8 @@
 package io.engramdb.control.console;
 
 import io.engramdb.control.cluster.ClusterAccess;
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.cluster.SlotHash;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableSet;
@@ -28,10 +30,35 @@ final class ClusterNodes {
     return new TreeSet<>(access.nodes().stream().map(ClusterAccess.Node::shard).toList());
   }
 
+  /** Returns the shard that owned the key's slot when the cluster was last observed. */
+  String shardOf(byte[] key) throws IOException {
+    int slot = SlotHash.slotOf(key, 0, key.length);
+    for (ClusterAccess.Node node : access.nodes()) {
+      if (SlotSet.parseOrNone(node.slots()).contains(slot)) {
+        return node.shard();
+      }
+    }
+    if (shards().size() == 1) {
+      return shards().first();
+    }
+    throw new IOException("no shard serves slot " + slot);
+  }
+
   NodeConnection connectToPrimary(String shard) throws IOException {
+    return new NodeConnection(access, primary(shard));
+  }
+
+  ClusterAccess.Node anyPrimary() throws IOException {
+    return access.nodes().stream()
+        .filter(ClusterAccess.Node::primary)
+        .findFirst()
+        .orElseThrow(() -> new IOException("no shard has a primary"));
+  }
+
+  ClusterAccess.Node primary(String shard) throws IOException {
     for (ClusterAccess.Node node : access.nodes()) {
       if (node.primary() && node.shard().equals(shard)) {
-        return new NodeConnection(access, node);
+        return node;
       }
     }
     throw new IOException("shard " + shard + " has no primary");

@@ -17,6 +17,24 @@ record ConsoleRequest(JsonNode json) {
     }
   }
 
+  boolean has(String member) {
+    return json.hasNonNull(member);
+  }
+
+  long number(String member, long least, long greatest, long absent) {
+    if (!has(member)) {
+      return absent;
+    }
+    JsonNode number = json.path(member);
+    if (!(number.isInt() || number.isLong())
+        || number.asLong() < least
+        || number.asLong() > greatest) {
+      throw ApiException.invalid(
+          "%s must be a whole number from %d to %d.".formatted(member, least, greatest));
+    }
+    return number.asLong();
+  }
+
   String text(String member) {
     if (!json.path(member).isTextual()) {
       throw ApiException.invalid(member + " must be a string.");

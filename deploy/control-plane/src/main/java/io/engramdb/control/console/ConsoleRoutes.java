@@ -14,18 +14,22 @@ import io.javalin.http.Handler;
 import java.io.IOException;
 import java.util.Map;
 
-/** The console's HTTP routes. All changes go through the same dispatcher as the signed API. */
+/**
+ * The console's HTTP routes. Changes of resources go through the same dispatcher as the signed API.
+ */
 public final class ConsoleRoutes {
   private final ActionDispatcher api;
   private final Uploads uploads;
   private final ConsoleLogin login;
   private final NodeQueries queries;
+  private final DataActions data;
 
   public ConsoleRoutes(ControlPlane plane) {
     api = plane.api();
     uploads = plane.uploads();
     login = new ConsoleLogin(plane.accessKeys(), api, new Sessions(plane.clock()));
     queries = new NodeQueries(plane.locator());
+    data = new DataActions(api, plane.locator());
   }
 
   public void register(RoutesConfig routes) {
@@ -54,6 +58,9 @@ public final class ConsoleRoutes {
     Caller caller = login.authenticate(context);
     String action = context.pathParam("action");
     byte[] body = RequestBodies.read(context);
+    if (data.handles(action)) {
+      return data.call(caller, action, body);
+    }
     return queries.handles(action)
         ? queries.call(caller, action, body)
         : api.call(caller, action, body);

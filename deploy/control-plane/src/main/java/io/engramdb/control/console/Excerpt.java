@@ -2,7 +2,9 @@ package io.engramdb.control.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 
 /**
  * A byte string, or its beginning.
@@ -19,6 +21,12 @@ record Excerpt(String base64, long length) {
   static Excerpt of(String text) {
     byte[] bytes = text.getBytes(UTF_8);
     return of(bytes, bytes.length);
+  }
+
+  static List<Excerpt> beginnings(List<byte[]> strings, int maxBytes) {
+    return strings.stream()
+        .map(each -> of(Arrays.copyOf(each, Math.min(each.length, maxBytes)), each.length))
+        .toList();
   }
 
   byte[] bytes() {

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads one page of a key's value, without changing its eviction rank. */
 final class KeyReader {
+  static final String JSON = "ReJSON-RL";
+
+  private static final String BLOOM_FILTER = "MBbloom--";
   private static final int MAX_PAGE_ELEMENTS = 100;
   private static final int TARGET_PAGE_BYTES = 1 << 20;
   private static final Map<String, String> LENGTH_COMMANDS =
@@ -17,8 +20,12 @@ final class KeyReader {
           "string", "STRLEN", "list", "LLEN", "hash", "HLEN", "set", "SCARD", "zset", "ZCARD",
           "stream", "XLEN");
 
-  /** A page. The length counts bytes of a string and elements of other types. */
+  /**
+   * A page. The length counts bytes of a string and elements of a collection. A JSON document has
+   * neither length nor rows; {@link ValueReader} reads it.
+   */
   record Page(
+      String shard,
       String type,
       long length,
       long ttlMillis,
@@ -41,15 +48,17 @@ final class KeyReader {
     key = request.base64("Key");
     type = node.call("TYPE", key).text();
     String lengthCommand = LENGTH_COMMANDS.get(type);
-    if (lengthCommand == null) {
+    if (type.equals("none")) {
       throw new ApiException(404, "KeyNotFound", "The key no longer exists.");
     }
-    length = node.call(lengthCommand, key).number();
+    length = lengthCommand == null ? 0 : node.call(lengthCommand, key).number();
     memoryBytes = node.call("MEMORY", "USAGE", key).number();
   }
 
   static Page read(ClusterNodes nodes, ConsoleRequest request) throws IOException {
-    try (NodeConnection primary = nodes.connectToPrimary(request.text("Shard"))) {
+    String shard =
+        request.has("Shard") ? request.text("Shard") : nodes.shardOf(request.base64("Key"));
+    try (NodeConnection primary = nodes.connectToPrimary(shard)) {
       primary.call("CLIENT", "NO-TOUCH", "ON");
       return new KeyReader(primary, request).page();
     }
@@ -63,9 +72,12 @@ final class KeyReader {
           case "zset" -> sortedSet();
           case "hash" -> scan("HSCAN", 2);
           case "set" -> scan("SSCAN", 1);
-          default -> stream();
+          case "stream" -> stream();
+          case BLOOM_FILTER -> new Slice(rows(node.call("BF.INFO", key), 2), null);
+          default -> new Slice(List.of(), null);
         };
     return new Page(
+        node.node().shard(),
         type,
         length,
         node.call("PTTL", key).number(),
@@ -77,7 +89,7 @@ final class KeyReader {
   /** Requests fewer elements if they are large, because the node has to send them whole. */
   private int pageSize() {
     long elementBytes = 1 + memoryBytes / Math.max(1, length);
-    if (elementBytes > NodeConnection.MAX_TRANSFER_BYTES) {
+    if (elementBytes > ReplyReader.MAX_TRANSFER_BYTES) {
       throw NodeConnection.tooLarge();
     }
     return Math.clamp(TARGET_PAGE_BYTES / elementBytes, 1, MAX_PAGE_ELEMENTS);

@@ -1,5 +1,7 @@
 package io.engramdb.control.console;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.engramdb.control.api.ApiException;
 import java.io.IOException;
 import java.time.Duration;
@@ -10,65 +12,121 @@ import org.jspecify.annotations.Nullable;
 /** Lists the keys that match a pattern, shard by shard, with bounded work for each page. */
 final class KeyScanner {
   private static final int PAGE_SIZE = 100;
+  private static final int MAX_PAGE_SIZE = 10_000;
+  private static final int MAX_PAGE_BYTES = 2 << 20;
+
+  /** So many names of the greatest length fit into one reply. */
+  private static final int MAX_SCAN_COUNT = 400;
+
   private static final int MAX_PATTERN_LENGTH = 4096;
   private static final int MAX_SCANS = 10_000;
-  private static final Duration TIME_LIMIT = Duration.ofSeconds(2);
+  private static final Duration TIME_LIMIT = Duration.ofSeconds(1);
 
   /** A key. It has no type if its name is too long to be returned whole. */
   record KeySummary(Excerpt name, String shard, @Nullable String type) {}
 
-  record Page(List<KeySummary> keys, @Nullable String nextToken) {}
+  /**
+   * A page.
+   *
+   * @param examined about how many keys were compared with the pattern
+   * @param total the keys of the cluster; only on a first page, and if all shards answer
+   */
+  record Page(
+      List<KeySummary> keys, long examined, @Nullable Long total, @Nullable String nextToken) {}
 
-  private final String pattern;
+  private final byte[] pattern;
+  private final @Nullable String type;
+  private final int pageSize;
+  private final int scanCount;
   private final List<KeySummary> keys = new ArrayList<>();
   private final long startNanos = System.nanoTime();
   private int scans;
+  private long pageBytes;
 
-  private KeyScanner(String pattern) {
-    this.pattern = pattern;
+  private KeyScanner(ConsoleRequest request) {
+    pattern =
+        request.has("PatternBase64")
+            ? request.base64("PatternBase64")
+            : request.text("Pattern").getBytes(UTF_8);
+    if (pattern.length > 4 * MAX_PATTERN_LENGTH
+        || (request.has("Pattern") && request.text("Pattern").length() > MAX_PATTERN_LENGTH)) {
+      throw ApiException.invalid("A pattern has at most " + MAX_PATTERN_LENGTH + " characters.");
+    }
+    type = request.has("Type") ? request.text("Type") : null;
+    pageSize = (int) request.number("MaxResults", 1, MAX_PAGE_SIZE, PAGE_SIZE);
+    scanCount = Math.min(pageSize, MAX_SCAN_COUNT);
   }
 
   static Page scan(ClusterNodes nodes, ConsoleRequest request) throws IOException {
-    String pattern = request.text("Pattern");
-    if (pattern.length() > MAX_PATTERN_LENGTH) {
-      throw ApiException.invalid("A pattern has at most " + MAX_PATTERN_LENGTH + " characters.");
-    }
     String[] position = request.nextToken("\\d+:\\d{1,20}", ":0").split(":", 2);
-    return new KeyScanner(pattern).scanFrom(nodes, position[0], position[1]);
+    KeyScanner scanner = new KeyScanner(request);
+    String nextToken = scanner.scanFrom(nodes, position[0], position[1]);
+    return new Page(
+        scanner.keys,
+        (long) scanner.scans * scanner.scanCount,
+        request.has("NextToken") ? null : total(nodes),
+        nextToken);
   }
 
-  private Page scanFrom(ClusterNodes nodes, String firstShard, String firstCursor)
+  private static @Nullable Long total(ClusterNodes nodes) {
+    long total = 0;
+    for (String shard : nodes.shards()) {
+      try (NodeConnection primary = nodes.connectToPrimary(shard)) {
+        total += primary.call("DBSIZE").number();
+      } catch (IOException unavailable) {
+        return null;
+      }
+    }
+    return total;
+  }
+
+  /** Returns the token of the next page. */
+  private @Nullable String scanFrom(ClusterNodes nodes, String firstShard, String firstCursor)
       throws IOException {
     for (String shard : nodes.shards().tailSet(firstShard)) {
       String cursor = shard.equals(firstShard) ? firstCursor : "0";
       try (NodeConnection primary = nodes.connectToPrimary(shard)) {
         do {
           if (isPageComplete()) {
-            return new Page(keys, shard + ":" + cursor);
+            return shard + ":" + cursor;
           }
           cursor = scanOnce(primary, cursor);
         } while (!cursor.equals("0"));
       }
     }
-    return new Page(keys, null);
+    return null;
   }
 
   private boolean isPageComplete() {
-    return keys.size() >= PAGE_SIZE
+    return keys.size() >= pageSize
+        || pageBytes >= MAX_PAGE_BYTES
         || scans >= MAX_SCANS
         || (scans > 0 && System.nanoTime() - startNanos > TIME_LIMIT.toNanos());
   }
 
   private String scanOnce(NodeConnection primary, String cursor) throws IOException {
     scans++;
-    Reply reply = primary.call("SCAN", cursor, "MATCH", pattern, "COUNT", PAGE_SIZE);
-    for (Excerpt name : reply.at(1).values()) {
-      byte[] bytes = name.bytes();
-      String type = bytes.length < name.length() ? null : primary.call("TYPE", bytes).text();
-      if (!"none".equals(type)) {
-        keys.add(new KeySummary(name, primary.node().shard(), type));
+    Reply reply =
+        type == null
+            ? primary.call("SCAN", cursor, "MATCH", pattern, "COUNT", scanCount)
+            : primary.call("SCAN", cursor, "MATCH", pattern, "COUNT", scanCount, "TYPE", type);
+    List<Excerpt> names = reply.at(1).values();
+    for (Excerpt name : names) {
+      if (type == null && isWhole(name)) {
+        primary.send("TYPE", name.bytes());
+      }
+    }
+    for (Excerpt name : names) {
+      String found = !isWhole(name) ? null : type == null ? primary.receive().text() : type;
+      if (!"none".equals(found)) {
+        keys.add(new KeySummary(name, primary.node().shard(), found));
+        pageBytes += name.base64().length();
       }
     }
     return reply.at(0).text();
+  }
+
+  private static boolean isWhole(Excerpt name) {
+    return name.length() <= NodeConnection.MAX_STRING_BYTES;
   }
 }

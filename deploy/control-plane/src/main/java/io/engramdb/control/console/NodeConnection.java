@@ -5,13 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.engramdb.control.api.ApiException;
 import io.engramdb.control.cluster.ClusterAccess;
 import io.engramdb.node.replication.RespClient;
-import io.engramdb.node.replication.RespInput;
 import io.engramdb.node.replication.ServerAddress;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * A connection to a data node for one query. It keeps only the beginning of long strings: Redis has
@@ -19,28 +17,42 @@ import java.util.Map;
  */
 final class NodeConnection implements AutoCloseable {
   static final int MAX_STRING_BYTES = 16 << 10;
-  static final long MAX_TRANSFER_BYTES = 64 << 20;
 
   private static final int MAX_RETAINED_BYTES = 8 << 20;
-  private static final int ELEMENT_OVERHEAD_BYTES = 64;
   private static final int TIMEOUT_MS = 3000;
+  private static final Pattern TEMPORARY_ERROR =
+      Pattern.compile("(BUSY|CLUSTERDOWN|LOADING|MASTERDOWN|READONLY|TRYAGAIN) ");
+
+  /** An error reply that a repetition would get too. */
+  static final class Refusal extends IOException {
+    Refusal(String message) {
+      super(message);
+    }
+
+    boolean is(String code) {
+      return String.valueOf(getMessage()).startsWith(code + " ");
+    }
+  }
 
   private final ClusterAccess.Node node;
   private final RespClient client;
-  private long retainedBytes;
 
   NodeConnection(ClusterAccess access, ClusterAccess.Node node) throws IOException {
+    this(
+        node,
+        new ServerAddress(
+            node.host(),
+            node.port(),
+            access.caFile() != null,
+            access.caFile(),
+            access.user(),
+            access.password()),
+        TIMEOUT_MS);
+  }
+
+  NodeConnection(ClusterAccess.Node node, ServerAddress address, int timeoutMs) throws IOException {
     this.node = node;
-    client =
-        RespClient.connect(
-            new ServerAddress(
-                node.host(),
-                node.port(),
-                access.caFile() != null,
-                access.caFile(),
-                access.user(),
-                access.password()),
-            TIMEOUT_MS);
+    client = RespClient.connect(address, timeoutMs);
   }
 
   ClusterAccess.Node node() {
@@ -54,56 +66,48 @@ final class NodeConnection implements AutoCloseable {
 
   /** Sends byte arrays unchanged and other arguments as text. */
   Reply call(Object... arguments) throws IOException {
+    send(arguments);
+    return receive();
+  }
+
+  /** Buffers a request of a pipeline. */
+  void send(Object... arguments) throws IOException {
     client.send(
         Arrays.stream(arguments)
             .map(each -> each instanceof byte[] bytes ? bytes : each.toString().getBytes(UTF_8))
             .toArray(byte[][]::new));
+  }
+
+  /** Returns false if no reply begins within that time. */
+  boolean awaitReply(int waitMs) throws IOException {
     client.flush();
-    return read(client.input());
+    return client.awaitInput(waitMs);
   }
 
-  private Reply read(RespInput input) throws IOException {
-    String line = input.line();
-    if (line.isEmpty()) {
-      throw new IOException("malformed reply");
-    }
-    retain(ELEMENT_OVERHEAD_BYTES);
-    String rest = line.substring(1);
-    return switch (line.charAt(0)) {
-      case '+', ':' -> new Reply(Excerpt.of(rest), List.of());
-      case '$' -> new Reply(readString(input, RespClient.number(rest, Long.MAX_VALUE)), List.of());
-      case '*' -> {
-        List<Reply> elements = new ArrayList<>();
-        for (long left = RespClient.number(rest, Long.MAX_VALUE); left > 0; left--) {
-          elements.add(read(input));
-        }
-        yield new Reply(Excerpt.EMPTY, elements);
-      }
-      default ->
-          throw new IOException(
-              rest.startsWith("MOVED") ? "the key has moved; search again" : rest);
-    };
-  }
-
-  private Excerpt readString(RespInput input, long length) throws IOException {
-    if (length < 0) {
-      return Excerpt.EMPTY;
-    }
-    if (length > MAX_TRANSFER_BYTES - input.taken()) {
+  Reply receive() throws IOException {
+    ReplyReader reader = new ReplyReader(0, MAX_STRING_BYTES, MAX_RETAINED_BYTES);
+    Reply reply = receive(reader);
+    if (reader.hasStopped()) {
       throw tooLarge();
     }
-    int kept = (int) Math.min(length, MAX_STRING_BYTES);
-    retain(kept);
-    Excerpt excerpt = Excerpt.of(input.bytes(kept), length);
-    input.skipNBytes(length - kept + "\r\n".length());
-    return excerpt;
+    return successful(reply);
   }
 
-  private void retain(int bytes) {
-    retainedBytes += bytes;
-    if (retainedBytes > MAX_RETAINED_BYTES) {
-      throw tooLarge();
+  /** Also returns errors, and replies that the reader has cut short. */
+  Reply receive(ReplyReader reader) throws IOException {
+    client.flush();
+    return reader.read(client.input());
+  }
+
+  static Reply successful(Reply reply) throws IOException {
+    if (reply.kind() != Reply.Kind.ERROR) {
+      return reply;
     }
+    String error = reply.text();
+    if (error.startsWith("MOVED")) {
+      throw new IOException("the key has moved; try again");
+    }
+    throw TEMPORARY_ERROR.matcher(error).lookingAt() ? new IOException(error) : new Refusal(error);
   }
 
   static ApiException tooLarge() {

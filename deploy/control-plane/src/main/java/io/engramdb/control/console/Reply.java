@@ -4,8 +4,25 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 
-/** A RESP reply: a value or an array. Nil is the empty value. */
-record Reply(Excerpt value, List<Reply> elements) {
+/**
+ * A RESP reply: a value or an array. Nil is the empty value.
+ *
+ * @param omitted the number of an array's elements that were not read
+ */
+record Reply(Kind kind, Excerpt value, List<Reply> elements, long omitted) {
+  enum Kind {
+    STATUS,
+    ERROR,
+    INTEGER,
+    STRING,
+    NIL,
+    ARRAY
+  }
+
+  Reply(Kind kind, Excerpt value) {
+    this(kind, value, List.of(), 0);
+  }
+
   String text() {
     return new String(value.bytes(), UTF_8);
   }

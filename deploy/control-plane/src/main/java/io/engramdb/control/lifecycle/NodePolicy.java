@@ -35,10 +35,13 @@ record NodePolicy(PolicyPlan plan, @Nullable List<String> allowList, ManagementU
         Set.copyOf(Objects.requireNonNullElse(plan.goal().directives(), List.of())));
   }
 
-  /** Lifts the restrictions of applications. */
+  /** Lifts the restrictions of applications, and removes the console's user. */
   static void unlock(MemberClient client) {
     if (client.hasDirective(ManagerLocks.CONTROL_PLANE)) {
       client.call(configSet(Map.of(ManagerLocks.CONTROL_PLANE, "")));
+    }
+    if (client.call("ACL", "GETUSER", ConsoleUser.NAME) != null) {
+      client.call(MemberClient.revocation(ConsoleUser.NAME));
     }
   }
 
@@ -48,10 +51,15 @@ record NodePolicy(PolicyPlan plan, @Nullable List<String> allowList, ManagementU
     if (allowList != null) {
       names.add(ALLOW_LIST);
     }
-    return MemberSettings.read(
-        client,
-        user -> plan.policy().users() != null && (manager.isOwned() || !manager.hasName(user)),
-        names);
+    MemberSettings settings =
+        MemberSettings.read(
+            client,
+            user -> plan.policy().users() != null && (manager.isOwned() || !manager.hasName(user)),
+            names);
+    // Any other definition of the console's user is drift, and is revoked.
+    Map<String, String> users = new TreeMap<>(settings.users());
+    users.values().removeIf(ConsoleUser.of(plan.cluster(), manager.login())::isIntact);
+    return new MemberSettings(users, settings.directives());
   }
 
   void write(MemberClient client, MemberSettings present) throws IOException {

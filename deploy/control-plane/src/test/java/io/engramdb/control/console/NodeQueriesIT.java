@@ -141,6 +141,12 @@ class NodeQueriesIT {
     assertTrue(after.path("CommitMicros").asLong() > before.path("CommitMicros").asLong());
   }
 
+  @Test
+  void hasNoHistoryWithoutAnArchive() throws Exception {
+    assertEquals("{}", console.call("DescribeKeyHistory", read("any")).toString());
+    assertEquals(400, console.status("RestoreKey", read("any")));
+  }
+
   private static Map<String, String> scan(String pattern) {
     return Map.of("ClusterName", "shop", "Pattern", pattern);
   }

@@ -9,7 +9,7 @@ import io.engramdb.node.command.Args;
  *
  * <p>Words are decoded in place, because the decoded form is never longer.
  */
-final class InlineWords {
+public final class InlineWords {
 
   private InlineWords() {}
 
@@ -18,7 +18,7 @@ final class InlineWords {
    *
    * @return false if a quote is not closed or text follows a closing quote
    */
-  static boolean split(byte[] line, int start, int lineEnd, Args args) {
+  public static boolean split(byte[] line, int start, int lineEnd, Args args) {
     int end = start;
     while (end < lineEnd && line[end] != 0) {
       end++;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts between bytes and the text of command lines and terminals, without loss. */
 @NullMarked
-final class BinaryText {
+public final class BinaryText {
   private static final String ESCAPED = "\\\"\n\r\t";
   private static final String ESCAPES = "\\\"nrt";
   private static final HexFormat HEX = HexFormat.of();
@@ -62,7 +62,7 @@ final class BinaryText {
   }
 
   /** Quotes only where redis-cli would need it. */
-  static String word(byte[] bytes) {
+  public static String word(byte[] bytes) {
     for (byte each : bytes) {
       if (each <= ' ' || each == 0x7f || each == '"' || each == '\'' || each == '\\') {
         return quoted(bytes);

@@ -31,26 +31,26 @@ import org.jspecify.annotations.Nullable;
  * keys such commands connect, and a second pass keeps the key's group.
  */
 final class PartialReplay {
-  private static final int HEAP_SHARE_PERCENT = 75;
-
   private final ValueLimits limits = new ValueLimits();
   private final Features features = Features.installed();
   private final CommandTable table = PointInTime.table(limits, features);
-  private final long maxBytes = Runtime.getRuntime().maxMemory() / 100 * HEAP_SHARE_PERCENT;
+  private final long maxBytes;
   private final KeyGroups groups = new KeyGroups();
   private final ShardLog log;
   private Predicate<byte[]> kept;
   private boolean crossed;
 
-  private PartialReplay(ShardLog log, Predicate<byte[]> kept) {
+  private PartialReplay(ShardLog log, Predicate<byte[]> kept, long maxBytes) {
+    this.maxBytes = maxBytes;
     this.log = log;
     this.kept = kept;
   }
 
   /** Returns keyspaces that have the key, if it existed, and the shard's replicated states. */
-  static Keyspaces run(ShardLog log, byte[] key) throws IOException {
+  static Keyspaces run(ShardLog log, byte[] key, long maxBytes) throws IOException {
     int slot = CommandKeys.slotOf(key);
-    PartialReplay replay = new PartialReplay(log, each -> CommandKeys.slotOf(each) == slot);
+    PartialReplay replay =
+        new PartialReplay(log, each -> CommandKeys.slotOf(each) == slot, maxBytes);
     Keyspaces state = replay.pass(log.initialSlots().kept().contains(slot));
     if (!replay.crossed) {
       return state;

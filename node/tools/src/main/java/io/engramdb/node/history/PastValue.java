@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The value that a key had at a time. */
 public final class PastValue {
+  private static final int HEAP_SHARE_PERCENT = 75;
+
   private final Value value;
   private final long expireAtMs;
   private final long timeMs;
@@ -40,7 +42,15 @@ public final class PastValue {
   public static @Nullable PastValue read(
       ClusterArchive archive, ClusterArchive.Period moment, int database, byte[] key)
       throws IOException {
-    Keyspaces state = ownerState(archive.logs(moment), key);
+    long maxBytes = Runtime.getRuntime().maxMemory() / 100 * HEAP_SHARE_PERCENT;
+    return read(archive, moment, database, key, maxBytes);
+  }
+
+  /** As above, but fails if the keys that it has to rebuild exceed {@code maxBytes}. */
+  public static @Nullable PastValue read(
+      ClusterArchive archive, ClusterArchive.Period moment, int database, byte[] key, long maxBytes)
+      throws IOException {
+    Keyspaces state = ownerState(archive.logs(moment), key, maxBytes);
     ReplicationSource source = state.source();
     if (source.isLoading()) {
       throw new IOException(
@@ -60,7 +70,8 @@ public final class PastValue {
   }
 
   /** While a slot is handed over, no shard owns it, and its source still has the current keys. */
-  private static Keyspaces ownerState(List<ShardLog> logs, byte[] key) throws IOException {
+  private static Keyspaces ownerState(List<ShardLog> logs, byte[] key, long maxBytes)
+      throws IOException {
     int slot = CommandKeys.slotOf(key);
     List<ShardLog> likelyFirst = new ArrayList<>();
     for (ShardLog log : logs) {
@@ -68,7 +79,7 @@ public final class PastValue {
     }
     Keyspaces fallback = null;
     for (ShardLog log : likelyFirst) {
-      Keyspaces state = PartialReplay.run(log, key);
+      Keyspaces state = PartialReplay.run(log, key, maxBytes);
       SlotSet owned = state.slots().owned();
       ShardSlots.Move leaving = state.slots().leaving();
       if (owned != null && owned.contains(slot)) {

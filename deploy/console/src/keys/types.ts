@@ -1,0 +1,47 @@
+import type { Excerpt } from "../api/types";
+
+export interface KeySummary {
+  Name: Excerpt;
+  /** Absent if the name is too long to be sent whole. */
+  Type?: string;
+}
+
+export interface KeyPage {
+  Shard: string;
+  Type: string;
+  Length: number;
+  TtlMillis: number;
+  MemoryBytes: number;
+  Rows: Excerpt[][];
+  NextToken?: string;
+}
+
+/** Has no members if the cluster has no archive. */
+export interface KeyHistoryPage {
+  FromMillis?: number;
+  ToMillis?: number;
+  FollowsGap?: boolean;
+  Current?: boolean;
+  Changes?: { TimeMillis: number; Cause: string; Words: Excerpt[]; OmittedWords: number }[];
+  NextToken?: string;
+}
+
+export interface PastValue {
+  Type: string;
+  Rows: Excerpt[][];
+  Omitted: number;
+}
+
+/** The members by which every request names a key. */
+export interface KeyAddress {
+  ClusterName: string;
+  Key: string;
+}
+
+declare module "../api/types" {
+  interface Responses {
+    ScanKeys: { Keys: KeySummary[]; Examined: number; Total?: number };
+    ReadKey: KeyPage;
+    ReadValue: Excerpt;
+  }
+}

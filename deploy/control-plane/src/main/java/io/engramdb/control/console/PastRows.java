@@ -1,0 +1,133 @@
+package io.engramdb.control.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.engramdb.node.command.Doubles;
+import io.engramdb.node.feature.Features;
+import io.engramdb.node.rdb.ModuleDecoder;
+import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.RdbKey;
+import io.engramdb.snapshot.rdb.RdbVisitor;
+import io.engramdb.snapshot.rdb.StreamId;
+import io.engramdb.snapshot.rdb.StreamProducers;
+import io.engramdb.snapshot.rdb.StreamState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Collects the beginning of a past value, in the rows that {@link KeyReader} has for its type. */
+final class PastRows implements RdbVisitor {
+  private static final int MAX_ROWS = 100;
+
+  private final List<List<Excerpt>> rows = new ArrayList<>();
+  private String type = "none";
+  private long rowCount;
+
+  /** The beginning of a value, and how many further rows it has. */
+  record Preview(String type, List<List<Excerpt>> rows, long omitted) {}
+
+  Preview preview() {
+    return new Preview(type, rows, rowCount - rows.size());
+  }
+
+  private void add(byte[]... cells) {
+    if (rowCount++ < MAX_ROWS) {
+      rows.add(Excerpt.beginnings(List.of(cells), NodeConnection.MAX_STRING_BYTES));
+    }
+  }
+
+  private void single(String newType, byte[] value) {
+    type = newType;
+    rowCount = 1;
+    rows.add(Excerpt.beginnings(List.of(value), ValueReader.WINDOW_BYTES));
+  }
+
+  private static byte[] text(Object value) {
+    return value.toString().getBytes(UTF_8);
+  }
+
+  @Override
+  public void string(RdbKey key, byte[] value) {
+    single("string", value);
+  }
+
+  @Override
+  public void module(RdbKey key, ModuleData data) throws IOException {
+    byte[] description = new ModuleDecoder(Features.installed().valueTypes()).describe(data);
+    single(data.module(), description == null ? new byte[0] : description);
+  }
+
+  @Override
+  public void beginList(RdbKey key, long count) {
+    type = "list";
+  }
+
+  @Override
+  public void element(byte[] element) {
+    add(text(rowCount), element);
+  }
+
+  @Override
+  public void beginSet(RdbKey key, long count) {
+    type = "set";
+  }
+
+  @Override
+  public void member(byte[] member) {
+    add(member);
+  }
+
+  @Override
+  public void beginSortedSet(RdbKey key, long count) {
+    type = "zset";
+  }
+
+  @Override
+  public void scoredMember(byte[] member, double score) {
+    add(member, Doubles.bytes(score));
+  }
+
+  @Override
+  public void beginHash(RdbKey key, long count, boolean mayExpire) {
+    type = "hash";
+  }
+
+  @Override
+  public void field(byte[] field, byte[] value, long expireAtMs) {
+    add(field, value);
+  }
+
+  @Override
+  public void beginStream(RdbKey key, long count) {
+    type = "stream";
+  }
+
+  @Override
+  public void streamEntry(long ms, long sequence, byte[][] fieldsAndValues) {
+    byte[] id = text(new StreamId(ms, sequence));
+    for (int i = 0; i < fieldsAndValues.length; i += 2) {
+      add(id, fieldsAndValues[i], fieldsAndValues[i + 1]);
+    }
+  }
+
+  @Override
+  public void streamState(StreamState state) {}
+
+  @Override
+  public void group(byte[] name, StreamId lastDelivered, long entriesRead) {}
+
+  @Override
+  public void consumer(byte[] name, long seenMs, long activeMs) {}
+
+  @Override
+  public void released() {}
+
+  @Override
+  public void pending(long ms, long sequence, long deliveryMs, long deliveries) {}
+
+  @Override
+  public void producers(StreamProducers producers) {}
+
+  @Override
+  public void endKey() {}
+}
