@@ -58,6 +58,8 @@ final class CommandWalk {
       ft.config set default_dialect 2; engram admin; engram archive; engram config; engram members
       latency doctor; latency graph command; latency histogram; latency history command
       latency latest; latency reset; module list; pfdebug encoding k; pfselftest
+      hotkeys start metrics 1 cpu; hotkeys get; hotkeys stop; hotkeys reset
+      keystats bigkeys; keystats bigslots; keystats hotslots
       slowlog get; slowlog len; slowlog reset; flushall; flushdb; function flush; script flush
       """;
 

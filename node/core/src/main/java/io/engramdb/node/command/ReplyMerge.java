@@ -16,6 +16,8 @@ public enum ReplyMerge {
   MINIMUM,
   /** One array with the elements of all arrays. */
   CONCATENATE,
+  /** As {@link #CONCATENATE}, without the replies that are null; null if all are. */
+  CONCATENATE_NON_NULL,
   /** One array with a bulk string, integer or null for each key, in the order of the request. */
   KEY_ORDER,
   /** A random one of the replies that are not null. */
@@ -24,6 +26,8 @@ public enum ReplyMerge {
   ANY_SUCCESS,
   /** The newest entries of all slow logs. */
   SLOW_LOG,
+  /** The entries with the greatest second elements. The count is given as for a slow log. */
+  RANKING,
   /** The newest entries of all ACL logs. */
   ACL_LOG,
   /** The statistics of a shard that is running a function, if there is one. */

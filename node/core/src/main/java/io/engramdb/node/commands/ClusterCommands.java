@@ -42,7 +42,7 @@ import java.util.stream.IntStream;
  */
 public final class ClusterCommands implements CommandFamily {
 
-  static final CommandError DISABLED =
+  public static final CommandError DISABLED =
       CommandError.err("This instance has cluster support disabled");
   private static final CommandError INVALID_SLOT = CommandError.err("Invalid slot");
   private static final CommandError INVALID_SLOT_OR_COUNT =
@@ -77,8 +77,8 @@ public final class ClusterCommands implements CommandFamily {
           "    The replicas of a primary.",
           "SHARDS",
           "    Shards with their slots and nodes.",
-          "SLOT-STATS (SLOTSRANGE <first> <last>|ORDERBY KEY-COUNT [LIMIT <n>] [ASC|DESC])",
-          "    How many keys the slots of this node's shard hold.",
+          "SLOT-STATS (SLOTSRANGE <first> <last>|ORDERBY <metric> [LIMIT <n>] [ASC|DESC])",
+          "    Keys of each slot; with cluster-slot-stats-enabled also memory, CPU and traffic.",
           "SLOTS",
           "    Ranges of slots with the nodes that serve them.");
 
@@ -139,10 +139,6 @@ public final class ClusterCommands implements CommandFamily {
         .add(ON_ANCHOR, Restriction.NONE);
     table.other("shards", "7.0.0", 2, inCluster(this::shards)).flags(STALE).add(ON_ANCHOR);
     table.other("slots", "3.0.0", 2, this::slots).flags(STALE, ENGRAM_ONLY).add(ON_ANCHOR);
-    table
-        .other("slot-stats", "8.2.0", -4, inCluster(SlotStats::reply))
-        .flags(LOADING, STALE)
-        .add(ON_ANCHOR);
     table
         .other(
             "help",

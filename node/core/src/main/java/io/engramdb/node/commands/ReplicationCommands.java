@@ -258,12 +258,12 @@ final class ReplicationCommands implements CommandFamily {
 
   private static SlotSet slots(Args args, int place) {
     if (args.length(place) > MAX_SLOT_FILTER_BYTES) {
-      throw SlotStats.INVALID_SLOT;
+      throw SlotCommands.INVALID_SLOT;
     }
     try {
       return SlotSet.parse(args.text(place));
     } catch (IllegalArgumentException e) {
-      throw SlotStats.INVALID_SLOT;
+      throw SlotCommands.INVALID_SLOT;
     }
   }
 

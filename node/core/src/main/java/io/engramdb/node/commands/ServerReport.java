@@ -57,6 +57,7 @@ final class ServerReport {
           "stats",
           "replication",
           "cpu",
+          "hotkeys",
           "modules",
           "errorstats",
           "cluster",

@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
  * <p>RELEASE, RECLAIM and TAKEN are ours: what the shard that takes slots says to the one that has
  * them. See {@code io.engramdb.node.resharding}.
  */
-final class SlotCommands {
+public final class SlotCommands {
+
+  static final CommandError INVALID_SLOT = CommandError.err("Invalid or out of range slot");
 
   private static final CommandError NOT_OWNER =
       CommandError.err("this shard does not have these slots");
@@ -111,8 +113,8 @@ final class SlotCommands {
     }
     SlotSet all = SlotSet.NONE;
     for (int i = FIRST; i < args.count(); i += 2) {
-      int first = SlotStats.slot(args, i);
-      int last = SlotStats.slot(args, i + 1);
+      int first = slot(args, i);
+      int last = slot(args, i + 1);
       if (first > last) {
         throw CommandError.err(
             "start slot number " + first + " is greater than end slot number " + last);
@@ -185,7 +187,7 @@ final class SlotCommands {
     try {
       slots = SlotSet.parse(args.text(FIRST));
     } catch (IllegalArgumentException e) {
-      throw SlotStats.INVALID_SLOT;
+      throw INVALID_SLOT;
     }
     ShardSlots present = context.keyspaces().slots();
     SlotSet owned = view.ownShard().slots();
@@ -223,5 +225,14 @@ final class SlotCommands {
     decide(context, owned, leaving, present.arriving());
     moves().changed();
     reply.ok();
+  }
+
+  /** Parses an argument as the number of a slot. */
+  public static int slot(Args args, int word) {
+    long slot = args.longAt(word, INVALID_SLOT);
+    if (slot < 0 || slot >= SlotSet.COUNT) {
+      throw INVALID_SLOT;
+    }
+    return (int) slot;
   }
 }

@@ -57,6 +57,6 @@ record SourceInfo(MetricSource source, String prefix, BiConsumer<String, Object>
   }
 
   private void line(String name, Object value) {
-    lines.accept(prefix + name, value);
+    lines.accept(source.infoField(prefix + name), value);
   }
 }

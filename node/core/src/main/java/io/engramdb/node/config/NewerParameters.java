@@ -31,7 +31,6 @@ final class NewerParameters {
     t.integer("cluster-slot-migration-write-pause-timeout", 10000, -1, LONG)
         .withoutEffect()
         .hidden();
-    t.words("cluster-slot-stats-enabled", "no").withoutEffect().hidden();
     t.bool("hide-user-data-from-log", false).withoutEffect().hidden();
     t.bool("key-memory-histograms", false).withoutEffect().hidden();
     t.integer("lookahead", 16, -1, LONG).withoutEffect().hidden();

@@ -274,6 +274,7 @@ final class RedisParameters {
         .tunable();
     t.integer("latency-monitor-threshold", 0, 0, LONG).tunable();
     t.bool("latency-tracking", true).tunable();
+    t.row("cluster-slot-stats-enabled", SpecialTypes.slotStatistics(), "no").tunable();
     t.row(
             "latency-tracking-info-percentiles",
             SpecialTypes.percentiles("latency-tracking-info-percentiles"),

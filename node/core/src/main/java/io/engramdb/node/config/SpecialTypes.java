@@ -215,6 +215,26 @@ final class SpecialTypes {
     };
   }
 
+  /** {@code yes}, {@code no}, or some of {@code cpu}, {@code net} and {@code mem}. */
+  static ParameterType slotStatistics() {
+    List<String> kinds = List.of("cpu", "net", "mem");
+    ParameterType word = ParameterType.oneOf("no", "yes", "cpu", "net", "mem");
+    return new SeveralWords("yes, no, or some of cpu, net, mem") {
+      @Override
+      public String canonical(String value) throws ConfigException {
+        List<String> given = new ArrayList<>();
+        for (String each : value.strip().split("\\s+", -1)) {
+          given.add(word.canonical(each));
+        }
+        List<String> chosen = kinds.stream().filter(given::contains).toList();
+        if (given.contains("yes") || chosen.equals(kinds)) {
+          return "yes";
+        }
+        return chosen.isEmpty() ? "no" : String.join(" ", chosen);
+      }
+    };
+  }
+
   /** Members of a shard, separated by semicolons; see {@link MemberSetting}. */
   static ParameterType members() {
     return new SeveralWords("members: name and key=value settings, separated by ;") {

@@ -34,6 +34,17 @@ public final class KeyInspector {
     return database.table().scan(cursor, visitor);
   }
 
+  /** As {@link #scan(long, Consumer)}, for up to that many buckets, which it prefetches. */
+  public long scan(long cursor, int buckets, Consumer<Entry> visitor) {
+    database.table().preloadScan(cursor, buckets);
+    long next = cursor;
+    int left = buckets;
+    do {
+      next = scan(next, visitor);
+    } while (next != 0 && --left > 0);
+    return next;
+  }
+
   /** The share of a walk that precedes a cursor, which counts with its bits reversed. */
   public static double progress(long cursor) {
     return (Long.reverse(cursor) >>> 1) / (double) Long.MAX_VALUE;
@@ -42,6 +53,11 @@ public final class KeyInspector {
   /** When the key expires, in Unix milliseconds; {@link Long#MAX_VALUE} if it does not. */
   public long keyDueMs(Entry entry) {
     return entry.expires() ? database.expireAtMs(entry) : Long.MAX_VALUE;
+  }
+
+  /** Whether the key, or every field of its hash, has expired at that time. */
+  public boolean isExpired(Entry entry, long timeMs) {
+    return keyDueMs(entry) <= timeMs || (entry.fieldsExpire() && entry.allFieldsAreDue(timeMs));
   }
 
   /** When the next field of its hash expires; {@link Long#MAX_VALUE} if none does. */

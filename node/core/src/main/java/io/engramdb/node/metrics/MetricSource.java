@@ -12,6 +12,11 @@ public interface MetricSource {
   /** The name of the INFO section, in lower case. */
   String section();
 
+  /** Spells {@code SECTION_NAME} for INFO, where a field must be named as in Redis. */
+  default String infoField(String name) {
+    return name;
+  }
+
   void report(Sink sink);
 
   /** Clears the counters, for CONFIG RESETSTAT. */

@@ -91,6 +91,8 @@ public final class CommandExecutor implements TransactionPort {
   /** Set while a linearizable read runs on a replica. */
   private @Nullable ReadBarrier barrier;
 
+  private @Nullable CommandMeter meter;
+
   CommandExecutor(
       Keyspaces keyspaces,
       AccessTracker tracker,
@@ -126,6 +128,11 @@ public final class CommandExecutor implements TransactionPort {
 
   void recordOperations(@Nullable WriteRecorder recorder) {
     context.recorder = recorder;
+  }
+
+  /** Reports the cost of commands from now on; null ends that. */
+  public void meter(@Nullable CommandMeter newMeter) {
+    meter = newMeter;
   }
 
   void enter(ShardState newState) {
@@ -426,7 +433,7 @@ public final class CommandExecutor implements TransactionPort {
     memory.begin(batchHasChanged, reclaims);
     executing = true;
     try {
-      run(spec, args, client, reply);
+      runMetered(spec, args, client, reply);
     } finally {
       executing = false;
       memory.end();
@@ -474,7 +481,19 @@ public final class CommandExecutor implements TransactionPort {
     }
   }
 
-  private void run(CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {
+  private void runMetered(CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {
+    CommandMeter active = meter;
+    int mark = active == null ? 0 : reply.mark();
+    long elapsedNanos = run(spec, args, client, reply);
+    if (active != null && !repeats() && !outcome.isUnfinished()) {
+      active.record(spec, args, elapsedNanos, reply.mark() - mark);
+      // The next command of a pipeline must not be charged for the meter.
+      clockNanos = System.nanoTime();
+    }
+  }
+
+  /** Returns the time that the command took, in nanoseconds. */
+  private long run(CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {
     keyspaces.beginCommand(nowMs, stateCheck.expiryMode(spec), !client.noTouch || spec.isTouch());
     long startNanos = clockedRequests > 0 ? clockNanos : System.nanoTime();
     CommandError failure = context.invoke(spec, args, reply);
@@ -485,15 +504,17 @@ public final class CommandExecutor implements TransactionPort {
       outcome.error = failure;
     }
     clockNanos = System.nanoTime();
+    long elapsedNanos = clockNanos - startNanos;
     if (repeats()) {
-      return;
+      return elapsedNanos;
     }
     if (!outcome.isUnfinished()) {
-      listener.executed(spec, args, client, clockNanos - startNanos, failure);
+      listener.executed(spec, args, client, elapsedNanos, failure);
     }
     if (!resuming && outcome.missingBytes == 0) {
       listener.dispatched(spec, args, client);
     }
+    return elapsedNanos;
   }
 
   private void requireMemory(CommandSpec spec, Args args, ClientState client) {
@@ -584,7 +605,7 @@ public final class CommandExecutor implements TransactionPort {
       listener.rejected(spec, refusal);
       reply.error(refusal);
     } else {
-      run(spec, args, client, reply);
+      runMetered(spec, args, client, reply);
     }
   }
 

@@ -3,7 +3,6 @@ package io.engramdb.node.commands;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -112,45 +111,6 @@ class ClusterCommandsTest {
     String text = "-ERR Invalid slot or number of keys";
     assertEquals(text, harness.run("CLUSTER", "GETKEYSINSLOT", "1", "-1"));
     assertEquals(text, harness.run("CLUSTER", "GETKEYSINSLOT", "99999", "1"));
-  }
-
-  @Test
-  void slotsAreShownWithTheirKeys() {
-    harness.run("SET", "a", "1");
-    harness.run("SET", "{a}b", "1");
-    harness.run("SET", "b", "1");
-    String[] most = {"CLUSTER", "SLOT-STATS", "ORDERBY", "KEY-COUNT", "LIMIT", "3"};
-    String keys = "*2 $9 key-count ";
-    assertEquals(
-        "*3 *2 :15495 " + keys + ":2 *2 :3300 " + keys + ":1 *2 :0 " + keys + ":0",
-        harness.run(most));
-    assertEquals(
-        "*1 *2 :0 %1 $9 key-count :0",
-        harness.run3("CLUSTER", "SLOT-STATS", "ORDERBY", "key-count", "ASC", "LIMIT", "1"));
-    assertEquals(
-        "*2 *2 :3299 " + keys + ":0 *2 :3300 " + keys + ":1",
-        harness.run("CLUSTER", "SLOT-STATS", "SLOTSRANGE", "3299", "3300"));
-  }
-
-  @Test
-  void whatSlotStatsDoesNotUnderstandItRefusesAsRedis() {
-    Map<String, String> refusals =
-        Map.of(
-            "SLOTSRANGE 0",
-                "unknown subcommand or wrong number of arguments for 'slot-stats'. Try CLUSTER"
-                    + " HELP.",
-            "SLOTSRANGE 2 1", "Start slot number 2 is greater than end slot number 1",
-            "SLOTSRANGE 2 16384", "Invalid or out of range slot",
-            "ORDERBY CPU-USEC", "Unrecognized sort metric for ORDERBY.",
-            "ORDERBY KEY-COUNT ASC DESC", "Multiple filters of the same type are disallowed.",
-            "ORDERBY KEY-COUNT LIMIT 1 LIMIT 1",
-                "Multiple filters of the same type are disallowed.",
-            "ORDERBY KEY-COUNT LIMIT 0",
-                "Limit has to lie in between 1 and 16384 (maximum number of slots).",
-            "ORDERBY KEY-COUNT LIMIT", "syntax error");
-    refusals.forEach(
-        (words, text) ->
-            assertEquals("-ERR " + text, harness.run(("CLUSTER SLOT-STATS " + words).split(" "))));
   }
 
   @ParameterizedTest

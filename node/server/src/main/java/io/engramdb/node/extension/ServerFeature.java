@@ -7,6 +7,7 @@ import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ClusterView;
 import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.command.ProcessStatus;
 import io.engramdb.node.command.ShardMember;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.config.ConfigScope;
@@ -62,6 +63,7 @@ public interface ServerFeature extends Feature {
       ShardStatus status,
       Predicate<ShardMember> online,
       ShardMetrics metrics,
+      ProcessStatus process,
       @Nullable Supplier<ClusterView> clusterView,
       ClusterNews news,
       Supplier<ReadBarrier> readBarriers,

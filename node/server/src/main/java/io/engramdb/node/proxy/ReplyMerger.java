@@ -29,14 +29,22 @@ final class ReplyMerger {
       case SUM -> Replies.reduce(Replies.of(parts), Long::sum);
       case MINIMUM -> Replies.reduce(Replies.of(parts), Math::min);
       case CONCATENATE -> Replies.concatenate(Replies.collected(parts));
+      case CONCATENATE_NON_NULL -> concatenateNonNull(parts);
       case KEY_ORDER -> () -> new MergedValues(Replies.collected(parts), partOfKey);
       case RANDOM -> random(new ArrayList<>(Replies.of(parts)));
       case ANY_SUCCESS -> anySuccess(new ArrayList<>(Replies.of(parts)));
-      case SLOW_LOG -> Replies.newest(Replies.of(parts), logEntries, entry -> entry.get(1));
+      case SLOW_LOG, RANKING ->
+          Replies.newest(Replies.of(parts), logEntries, entry -> entry.get(1));
       case ACL_LOG -> aclLog(Replies.of(parts), logEntries);
       case RUNNING_FUNCTION ->
           Replies.prefer(Replies.of(parts), reply -> Replies.text(reply).contains("duration_ms"));
     };
+  }
+
+  private static List<byte[]> concatenateNonNull(List<Request> parts) {
+    List<CollectedReply> arrays =
+        Replies.collected(parts).stream().filter(reply -> reply.start()[0] == '*').toList();
+    return arrays.isEmpty() ? Replies.of(parts.subList(0, 1)) : Replies.concatenate(arrays);
   }
 
   private static List<byte[]> random(List<byte[]> replies) {

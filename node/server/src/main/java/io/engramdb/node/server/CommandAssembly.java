@@ -54,7 +54,7 @@ record CommandAssembly(ShardServices services, CommandSet commands) {
             services,
             storage.valueLimits(),
             context.features(),
-            FeatureAssembly.install(context, storage, peers, clients, status),
+            FeatureAssembly.install(context, storage, peers, clients, status, services.process()),
             restoreSockets,
             users,
             clients.sessions(),

@@ -2,6 +2,7 @@ package io.engramdb.node.server;
 
 import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.command.ProcessStatus;
 import io.engramdb.node.extension.ServerFeature;
 import io.engramdb.node.feature.Feature;
 import java.util.ArrayList;
@@ -20,7 +21,8 @@ final class FeatureAssembly {
       StorageAssembly storage,
       PeerAssembly peers,
       ClientAssembly clients,
-      ShardPicture status) {
+      ShardPicture status,
+      ProcessStatus process) {
     ServerFeature.Host host =
         new ServerFeature.Host(
             storage.shard(),
@@ -33,6 +35,7 @@ final class FeatureAssembly {
             status,
             member -> isOnline(status.view().find(member.nodeId())),
             context.metrics(),
+            process,
             context.clusterEnabled() ? status::view : null,
             peers.news(),
             peers.barriers()::request,

@@ -138,6 +138,7 @@ class ManagedClusterTest {
   void noDirectiveOfAccessIsOpenToApplications() {
     for (Parameter each : ConfigTable.standard().rows()) {
       if (each.use() == Parameter.Use.LIVE
+          && !each.name().equals("cluster-slot-stats-enabled")
           && each.name().matches("(tls|iam|managed|master|sentinel|cluster)-?.*|.*(port|bind).*")) {
         assertRefused(other.ask("CONFIG SET " + each.name() + " 1"), "concerns access or safety");
       }

@@ -421,6 +421,17 @@ class LayeringTest {
                   "node.search.results",
                   "node.security",
                   "node.shard")),
+          Map.entry(
+              "node.hotkeys",
+              with(
+                  engine(),
+                  "node.cluster",
+                  "node.command",
+                  "node.commands",
+                  "node.config",
+                  "node.extension",
+                  "node.metrics",
+                  "node.shard")),
           Map.entry("node.changes.v1", List.of()),
           Map.entry(
               "node.changes",

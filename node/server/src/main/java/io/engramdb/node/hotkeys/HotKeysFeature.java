@@ -1,0 +1,25 @@
+package io.engramdb.node.hotkeys;
+
+import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.extension.ServerFeature;
+import io.engramdb.node.shard.Shard;
+import java.util.List;
+
+/** Registers {@code HOTKEYS}, {@code KEYSTATS} and {@code CLUSTER SLOT-STATS}. */
+public final class HotKeysFeature implements ServerFeature {
+  @Override
+  public List<CommandFamily> install(Host host) {
+    Shard shard = host.shard();
+    TrafficMeter traffic = new TrafficMeter(shard, host.scheduler(), host.process());
+    SizeScanner sizes = new SizeScanner(shard, host.scheduler());
+    SlotStats slotStats = new SlotStats(host.clusterView(), traffic, sizes);
+    if (host.clusterView() != null) {
+      host.config()
+          .followText(
+              "cluster-slot-stats-enabled",
+              value -> host.scheduler().execute(() -> slotStats.enable(value)));
+    }
+    host.metrics().sources().add(traffic);
+    return List.of(new HotKeysCommands(traffic), new KeyStatsCommands(traffic, sizes), slotStats);
+  }
+}
