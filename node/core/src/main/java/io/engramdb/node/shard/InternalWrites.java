@@ -36,6 +36,15 @@ public final class InternalWrites {
     return shard.isStopped();
   }
 
+  /**
+   * Whether a batch may change keys now: on a primary that is not paused, and whose log keeps up.
+   */
+  public boolean mayChangeData() {
+    return shard.state() == ShardState.LEADING
+        && shard.hasRoomForInternalWrites()
+        && !shard.limits().dataStill;
+  }
+
   /** The open record. During a client's command, effects join that command's batch. */
   public EffectRecorder effects() {
     return pipeline.recorder();

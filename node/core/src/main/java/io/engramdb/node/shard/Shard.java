@@ -380,6 +380,11 @@ public final class Shard {
     return storageKeepsUp() && !heldKeys.isThrottled();
   }
 
+  /** The same for writes that no client has sent. They wait while the log's disk is low, too. */
+  public boolean hasRoomForInternalWrites() {
+    return hasRoomForWrites() && !limits.logDiskLow;
+  }
+
   private boolean storageKeepsUp() {
     return hasBudget() && (tier == null || !tier.delaysWrites());
   }

@@ -127,7 +127,7 @@ final class BatchRunner implements CommitWaiter {
       batch.done.completeExceptionally(new EndedException());
       return;
     }
-    boolean room = shard.hasRoomForWrites() && !shard.limits().logDiskLow;
+    boolean room = shard.hasRoomForInternalWrites();
     // CLIENT PAUSE stops what changes data; a copy is taken to its end, since nobody may read it.
     boolean paused = shard.limits().dataStill && !shard.keyspaces().source().isLoading();
     if (shard.state() != ShardState.LEADING || !room || paused) {

@@ -412,7 +412,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
       done.completeExceptionally(new IOException("canceled, or the last changes took too long"));
       return;
     }
-    boolean room = shard.hasRoomForWrites() && !shard.limits().logDiskLow;
+    boolean room = shard.hasRoomForInternalWrites();
     if (shard.state() != ShardState.LEADING || !room || shard.limits().slotImportsPaused) {
       scheduler.schedule(() -> runHere(task, commands, done), LOOK_AGAIN_MS);
       return;

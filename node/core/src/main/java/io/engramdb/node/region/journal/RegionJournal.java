@@ -236,14 +236,7 @@ public final class RegionJournal {
 
   /** Whether {@link #apply} can run: on a primary that is not paused and whose log keeps up. */
   public boolean isReady() {
-    return isOn() && mayChangeData();
-  }
-
-  private boolean mayChangeData() {
-    return shard.state() == ShardState.LEADING
-        && shard.hasRoomForWrites()
-        && !shard.limits().dataStill
-        && !shard.limits().logDiskLow;
+    return isOn() && writes.mayChangeData();
   }
 
   /**
@@ -398,7 +391,7 @@ public final class RegionJournal {
   }
 
   private void runSlice() {
-    if (!mayChangeData() || (recorder == null && !leaving) || writes.isStopped()) {
+    if (!writes.mayChangeData() || (recorder == null && !leaving) || writes.isStopped()) {
       return;
     }
     updateGeneration();

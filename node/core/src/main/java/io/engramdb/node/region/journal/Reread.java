@@ -8,7 +8,6 @@ import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.shard.Provenance;
 import io.engramdb.node.shard.Shard;
-import io.engramdb.node.shard.ShardState;
 import java.util.BitSet;
 import java.util.List;
 
@@ -136,10 +135,7 @@ public final class Reread {
   /** Folds what belongs in a gap, as one batch. Returns false if the shard cannot do so now. */
   public boolean fold(List<Slice> batch) {
     return isValid()
-        && shard.state() == ShardState.LEADING
-        && shard.hasRoomForWrites()
-        && !shard.limits().dataStill
-        && !shard.limits().logDiskLow
+        && spiller.writes.mayChangeData()
         && spiller.writes.batch(Provenance.METADATA, () -> batch.forEach(this::fold));
   }
 

@@ -217,7 +217,7 @@ final class CopyTarget implements CommandTarget {
       done.completeExceptionally(new IOException("the primary, its slots or its group changed"));
       return;
     }
-    if (!local.isPrimary() || !shard.hasRoomForWrites() || shard.limits().logDiskLow) {
+    if (!local.isPrimary() || !shard.hasRoomForInternalWrites()) {
       local.host().scheduler().schedule(() -> runOnShard(step, done), RETRY_MS);
       return;
     }
