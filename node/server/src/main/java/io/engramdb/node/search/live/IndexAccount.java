@@ -40,8 +40,7 @@ final class IndexAccount {
 
   /** Above this, writers wait. */
   long queueLimitBytes() {
-    long maxBytes = context.shard().limits().maxMemoryBytes;
-    long dataBytes = maxBytes > 0 ? maxBytes : context.memory().dataLimitBytes();
+    long dataBytes = context.shard().dataLimitBytes();
     return Math.clamp(dataBytes / QUEUE_DIVISOR, MIN_QUEUE_BYTES, MAX_QUEUE_BYTES);
   }
 
