@@ -112,16 +112,14 @@ public final class RespServer {
   public ListeningSocket bind(
       String host, int port, int backlog, @Nullable TlsContexts tls, SessionFactory sessions)
       throws IOException {
-    return opened(tcpBootstrap(backlog, tls, sessions), new InetSocketAddress(host, port));
+    return opened(tcpBootstrap(backlog, tls, false, sessions), new InetSocketAddress(host, port));
   }
 
   /** Binds a port that serves both plain and TLS connections. */
   public ListeningSocket bindWithOptionalTls(String host, int port, int backlog, TlsContexts tls)
       throws IOException {
-    ServerBootstrap bootstrap =
-        tcpBootstrap(backlog, null, parts.sessions())
-            .childHandler(new ConnectionInitializer(this, tls, true, parts.sessions()));
-    return opened(bootstrap, new InetSocketAddress(host, port));
+    return opened(
+        tcpBootstrap(backlog, tls, true, parts.sessions()), new InetSocketAddress(host, port));
   }
 
   /** Binds a {@link SharedPort}, and reports each connection that it accepts. */
@@ -134,8 +132,7 @@ public final class RespServer {
       Consumer<Channel> accepted)
       throws IOException {
     ServerBootstrap bootstrap =
-        tcpBootstrap(backlog, null, parts.sessions())
-            .childHandler(new ConnectionInitializer(this, tls, tlsOptional, parts.sessions()))
+        tcpBootstrap(backlog, tls, tlsOptional, parts.sessions())
             .option(parts.transport().reusePort(), reusePort)
             .handler(
                 new ChannelInboundHandlerAdapter() {
@@ -149,8 +146,8 @@ public final class RespServer {
   }
 
   private ServerBootstrap tcpBootstrap(
-      int backlog, @Nullable TlsContexts tls, SessionFactory sessions) {
-    return bootstrap(backlog, tls, sessions)
+      int backlog, @Nullable TlsContexts tls, boolean tlsOptional, SessionFactory sessions) {
+    return bootstrap(backlog, tls, tlsOptional, sessions)
         .channel(parts.transport().serverChannel())
         .option(ChannelOption.SO_REUSEADDR, true)
         .childOption(ChannelOption.TCP_NODELAY, true);
@@ -164,12 +161,13 @@ public final class RespServer {
    */
   public ListeningSocket bind(Path file, int backlog) throws IOException {
     ServerBootstrap bootstrap =
-        bootstrap(backlog, null, parts.sessions()).channel(parts.transport().fileServerChannel());
+        bootstrap(backlog, null, false, parts.sessions())
+            .channel(parts.transport().fileServerChannel());
     return opened(bootstrap, parts.transport().fileAddress(file));
   }
 
   private ServerBootstrap bootstrap(
-      int backlog, @Nullable TlsContexts tls, SessionFactory sessions) {
+      int backlog, @Nullable TlsContexts tls, boolean tlsOptional, SessionFactory sessions) {
     return new ServerBootstrap()
         .group(parts.loop())
         .option(ChannelOption.SO_BACKLOG, backlog)
@@ -177,7 +175,7 @@ public final class RespServer {
         .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, ReplyOutput.CHANNEL_BYTES)
         .childOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadSizer(inputBudget(sessions)))
-        .childHandler(new ConnectionInitializer(this, tls, false, sessions));
+        .childHandler(new ConnectionInitializer(this, tls, tlsOptional, sessions));
   }
 
   private ListeningSocket opened(ServerBootstrap bootstrap, SocketAddress address)
