@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /** Waits for conditions that only a commit can make true. Shard thread only. */
-final class CommitWatch {
+public final class CommitWatch {
   private static final long CONFIRM_MS = 1000;
 
   private record Waiter(BooleanSupplier condition, CompletableFuture<Boolean> result) {}
@@ -23,7 +23,7 @@ final class CommitWatch {
   private final Set<Waiter> waiters = new LinkedHashSet<>();
   private boolean scheduled;
 
-  CommitWatch(ServerFeature.Host host) {
+  public CommitWatch(ServerFeature.Host host) {
     this.host = host;
     durable = host.durable();
     durable.onApplied(this::applied);
@@ -79,7 +79,7 @@ final class CommitWatch {
   }
 
   /** Completes when everything that this shard has executed by now is applied on this node. */
-  CompletableFuture<Void> confirm() {
+  public CompletableFuture<Void> confirm() {
     Shard shard = host.shard();
     CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
     if (shard.state() == ShardState.LEADING) {

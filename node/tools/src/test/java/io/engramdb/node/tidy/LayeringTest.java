@@ -511,6 +511,7 @@ class LayeringTest {
           Map.entry(
               "node.region.membership",
               List.of(
+                  "node.changes",
                   "node.checkpoint",
                   "node.cluster",
                   "node.command",

@@ -1,5 +1,6 @@
 package io.engramdb.node.region.membership;
 
+import io.engramdb.node.changes.CommitWatch;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.extension.ServerFeature;
@@ -20,7 +21,9 @@ public final class Membership {
     primaries = new Primaries(host, this::answer);
     RegionCopy copy = new RegionCopy(shard, primaries);
     Relays relays = new Relays(shard, links);
-    reporter = new ShardReporter(shard, links, () -> copy.problem() + relays.problem());
+    reporter =
+        new ShardReporter(
+            shard, new CommitWatch(host), links, () -> copy.problem() + relays.problem());
     jobs = new ExportJobs(shard);
     RegionGroup.listen(
         host.shard().keyspaces().catalog(),

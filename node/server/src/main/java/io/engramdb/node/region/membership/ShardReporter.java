@@ -1,8 +1,8 @@
 package io.engramdb.node.region.membership;
 
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.changes.CommitWatch;
 import io.engramdb.node.checkpoint.Genesis;
-import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.group.RegionGroup;
@@ -13,7 +13,6 @@ import io.engramdb.node.region.link.PeerStatus;
 import io.engramdb.node.region.membership.v1.LinkReport;
 import io.engramdb.node.region.membership.v1.MarkRange;
 import io.engramdb.node.region.membership.v1.ShardReport;
-import io.engramdb.node.shard.Shard;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -22,37 +21,21 @@ import java.util.function.Supplier;
  * Describes a primary's shard. A report leaves like a read, once it is committed: a removal drops a
  * region because of the marks in it. Shard thread only.
  */
-record ShardReporter(LocalShard local, Links links, Supplier<String> problem) {
-  private static final long COMMIT_POLL_MS = 2;
-  private static final int COMMIT_POLLS = 1000;
+record ShardReporter(LocalShard local, CommitWatch commits, Links links, Supplier<String> problem) {
 
   CompletableFuture<ShardReport> report() {
     local.requirePrimary();
-    Shard shard = local.shard();
-    shard.beginTurn();
-    CompletableFuture<ShardReport> committed = new CompletableFuture<>();
-    release(
-        new Unconfirmed(describe(), shard.pipeline().epoch(), shard.leaseKeeper().readPoint()),
-        COMMIT_POLLS,
-        committed);
-    return committed;
-  }
-
-  private record Unconfirmed(ShardReport report, long epoch, ShardControl.ReadPoint point) {}
-
-  private void release(Unconfirmed read, int pollsLeft, CompletableFuture<ShardReport> committed) {
-    Shard shard = local.shard();
-    shard.beginTurn();
-    if (pollsLeft == 0 || !local.isPrimary() || shard.pipeline().epoch() != read.epoch()) {
-      committed.completeExceptionally(Membership.tryAgain("a shard cannot commit"));
-    } else if (shard.leaseKeeper().mayTell(read.point())) {
-      committed.complete(read.report());
-    } else {
-      local
-          .host()
-          .scheduler()
-          .schedule(() -> release(read, pollsLeft - 1, committed), COMMIT_POLL_MS);
-    }
+    local.shard().beginTurn();
+    ShardReport report = describe();
+    return commits
+        .confirm()
+        .handle(
+            (_, failure) -> {
+              if (failure != null) {
+                throw Membership.tryAgain("a shard cannot commit");
+              }
+              return report;
+            });
   }
 
   private ShardReport describe() {
