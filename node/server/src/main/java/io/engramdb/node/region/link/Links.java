@@ -1,5 +1,6 @@
 package io.engramdb.node.region.link;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.extension.ServerFeature;
@@ -28,6 +29,9 @@ public final class Links {
   private static final long TICK_MS = 50;
   private static final int TICKS_PER_REPORT = 20;
 
+  /** What the plans of links depend on, besides the group. */
+  private record Tenure(boolean leads, long epoch, long slotsVersion, FeatureVersion version) {}
+
   private final ServerFeature.Host host;
   private final Shard shard;
   private final LinkCounters counters = new LinkCounters();
@@ -41,6 +45,7 @@ public final class Links {
   private final Set<Link> running = ConcurrentHashMap.newKeySet();
 
   private @Nullable RegionGroup group;
+  private @Nullable Tenure tenure;
   private boolean ticking;
   private long ticks;
   private volatile boolean stopped;
@@ -135,7 +140,16 @@ public final class Links {
       return;
     }
     host.scheduler().schedule(this::tick, TICK_MS);
-    closeOutdatedLinks();
+    Tenure now =
+        new Tenure(
+            shard.state().leads(),
+            shard.pipeline().epoch(),
+            shard.keyspaces().slots().version(),
+            shard.keyspaces().features().current());
+    if (!now.equals(tenure)) {
+      tenure = now;
+      closeOutdatedLinks();
+    }
     for (Region peer : pulledPeers()) {
       boolean isRunning =
           running.stream().map(Link::plan).anyMatch(p -> p.origin() == peer.id() && !p.isRelay());
