@@ -2,9 +2,9 @@ package io.engramdb.node.changes;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
-import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.Numbers;
+import io.engramdb.node.command.WrittenKeys;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.feed.RedisDialect;
 import io.engramdb.node.shard.EffectReader.Effect;
@@ -116,25 +116,15 @@ final class EventCommands {
   /** Returns a DEL of the shown keys that a command has written; null if it has only read them. */
   static @Nullable Args removalOfResults(CommandSpec spec, Args effect, IntPredicate shown) {
     List<byte[]> words = new ArrayList<>(List.of(DEL));
-    for (KeySpec keys : spec.keys()) {
-      keys.visit(
-          effect,
-          place -> {
-            if (!keys.flags().contains(KeyFlag.RO) && shown.test(place)) {
-              words.add(effect.copy(place));
-            }
-          });
-    }
+    WrittenKeys.visit(
+        spec,
+        effect,
+        place -> {
+          if (shown.test(place)) {
+            words.add(effect.copy(place));
+          }
+        });
     return words.size() == 1 ? null : Args.of(words.toArray(byte[][]::new));
-  }
-
-  /** The database in which a command writes. */
-  static int resultDatabase(CommandSpec spec, Args effect, int selected) {
-    int database = selected;
-    for (int i = 3; spec.name().equals("copy") && i + 1 < effect.count(); i++) {
-      database = effect.is(i, "DB") ? (int) effect.longAt(i + 1) : database;
-    }
-    return database;
   }
 
   private static byte[][] words(Args command) {

@@ -11,6 +11,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.GlobPattern;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.WrittenKeys;
 import io.engramdb.node.shard.RecordBatches;
 import java.util.Arrays;
 import java.util.List;
@@ -163,11 +164,7 @@ final class EventFilter implements ScanOutput {
     }
     Args removal = EventCommands.removalOfResults(spec, effect, shown);
     if (removal != null) {
-      write(
-          removal,
-          EventCommands.resultDatabase(spec, effect, database),
-          EventCause.RESET,
-          position);
+      write(removal, WrittenKeys.database(spec, effect, database), EventCause.RESET, position);
     }
   }
 

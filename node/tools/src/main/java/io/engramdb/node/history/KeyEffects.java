@@ -5,8 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
-import io.engramdb.node.command.KeyFlag;
-import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.WrittenKeys;
 import io.engramdb.node.commands.CommandKeys;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.value.ValueLimits;
@@ -58,19 +57,8 @@ final class KeyEffects {
       case "flushdb" -> here;
       case "swapdb" -> isDatabase(words[1]) || isDatabase(words[2]);
       case "move" -> Arrays.equals(words[1], key) && (here || isDatabase(words[2]));
-      case "copy" -> Arrays.equals(words[2], key) && copiesHere(words, here);
-      default -> here && mentionsKey(words) && writesKey(Args.of(words));
+      default -> mentionsKey(words) && writesKey(Args.of(words), effect.database());
     };
-  }
-
-  private boolean copiesHere(byte[][] words, boolean sourceIsHere) {
-    boolean result = sourceIsHere;
-    for (int i = 3; i + 1 < words.length; i++) {
-      if (new String(words[i], US_ASCII).equalsIgnoreCase("DB")) {
-        result = isDatabase(words[i + 1]);
-      }
-    }
-    return result;
   }
 
   private boolean isDatabase(byte[] number) {
@@ -86,13 +74,11 @@ final class KeyEffects {
     return false;
   }
 
-  private boolean writesKey(Args effect) {
+  private boolean writesKey(Args effect, int selected) {
     CommandSpec spec = table.resolve(effect);
     boolean[] writes = {false};
-    for (KeySpec keys : spec == null ? List.<KeySpec>of() : spec.keys()) {
-      if (!keys.flags().contains(KeyFlag.RO)) {
-        keys.visit(effect, place -> writes[0] |= effect.equals(place, key));
-      }
+    if (spec != null && WrittenKeys.database(spec, effect, selected) == database) {
+      WrittenKeys.visit(spec, effect, place -> writes[0] |= effect.equals(place, key));
     }
     return writes[0];
   }
