@@ -12,6 +12,7 @@ import io.engramdb.node.region.membership.v1.ShardReport;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -58,6 +59,14 @@ final class ClusterState {
 
   long keys() {
     return sum(ShardReport::getKeys);
+  }
+
+  /** Describes the keys that cannot converge, if there are any. */
+  Optional<String> lostKeys() {
+    long count = sum(ShardReport::getLostKeys);
+    return count == 0
+        ? Optional.empty()
+        : Optional.of(count + " keys lack writes of other regions, because their log is gone");
   }
 
   int copiedSlots() {

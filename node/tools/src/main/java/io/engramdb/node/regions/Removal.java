@@ -4,6 +4,7 @@ import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.group.RegionState;
+import io.engramdb.node.region.membership.v1.ShardReport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -137,7 +138,24 @@ final class Removal {
     }
   }
 
+  /** Only a member retains the log from which it merges a returned region's writes. */
+  private void awaitMerge(ClusterClient cluster) throws IOException {
+    if (cluster.refresh().sum(ShardReport::getMergingKeys) > 0) {
+      clusters.report("Waiting until " + cluster + " has merged the writes that it has received");
+      clusters.await(
+          cluster,
+          "has not merged the writes that it has received",
+          state -> state.sum(ShardReport::getMergingKeys) == 0,
+          state -> -state.sum(ShardReport::getMergingKeys));
+    }
+    cluster
+        .state()
+        .lostKeys()
+        .ifPresent(text -> clusters.report("warning: " + cluster + ": " + text));
+  }
+
   private void leave(ClusterClient cluster) throws IOException {
+    awaitMerge(cluster);
     RegionGroup group = cluster.group();
     cluster.leave();
     clusters.report(

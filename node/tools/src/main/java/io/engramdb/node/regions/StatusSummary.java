@@ -37,6 +37,7 @@ final class StatusSummary {
           .filter(problem -> !problem.isEmpty())
           .distinct()
           .forEach(problem -> problems.add(member + ": " + problem));
+      member.state().lostKeys().ifPresent(text -> problems.add(member + ": " + text));
       if (members.stream().anyMatch(other -> hasDropped(other.group(), member.group().ownId()))) {
         problems.add(member + " was removed from the group, but has not left it");
       }

@@ -1,4 +1,5 @@
 package io.engramdb.node.server;
+import java.util.ArrayList;
 
 import static io.engramdb.node.server.RegionClusters.until;
 import static java.util.Objects.requireNonNull;
@@ -258,6 +259,29 @@ class RegionAdminTest {
         "1=region-1 active, 2=region-2 active, 4=region-3 active",
         members(admin.add(list(one, two, three))));
     regions.await("MGET a b", "*2|$1|3|$1|2|");
+  }
+
+  @Test
+  void aGroupEndsOnlyAfterItsRegionsHaveMergedAnOutageFromTheirLogs() throws Exception {
+    Cluster one = regions.start(2, 1, "maxmemory 12mb");
+    Cluster two = regions.start(1, 1, "maxmemory 12mb");
+    regions.link();
+    regions.awaitStable();
+    one.cut();
+    two.cut();
+    OutageLoad load = new OutageLoad(100);
+    load.run(two.nodes.endpointPort(0), 8);
+    while (one.info(0).get("history_spilled_keys").equals("0")) {
+      load.run(one.nodes.endpointPort(0), 40);
+    }
+    one.heal();
+    two.heal();
+
+    List<String> steps = new ArrayList<>();
+    admin(30, steps::add).remove(list(one, two), Set.of("region-2"), false);
+
+    load.check(one.nodes.endpointPort(0));
+    assertTrue(steps.stream().anyMatch(step -> step.contains("has merged")), steps::toString);
   }
 
   /** Interrupts a change at each of its steps once, and runs it again until it completes. */

@@ -72,6 +72,7 @@ public final class RegionJournal {
   private long heartbeatMs;
   private long operationsAtHeartbeat;
   private Stamp committedStable = Stamp.ZERO;
+  private long lostKeys;
 
   private RegionJournal(Shard shard, JournalState state) {
     this.shard = shard;
@@ -121,7 +122,7 @@ public final class RegionJournal {
     startTicking();
   }
 
-  /** Leaves the group. The primary refreshes its stale keys, and then drops journals and marks. */
+  /** Leaves the group. The primary merges what it can, and then drops journals and marks. */
   public void switchOff() {
     peers = Set.of();
     leaving = true;
@@ -217,19 +218,35 @@ public final class RegionJournal {
         journals.size(),
         journals.bytes(),
         journals.operationBytes(),
-        staleKeys(),
+        staleKeys(0),
         refresher.completed(),
         remote.late(),
         remote.applied());
   }
 
-  private long staleKeys() {
+  /** Notes how many of the keys that wait for a {@link Reread} need a log that is gone. */
+  public void noteLostKeys(long count) {
+    lostKeys = count;
+  }
+
+  /** The keys that lack a late operation, and cannot get it. */
+  public long lostKeys() {
+    return shard.state().leads() ? Math.min(lostKeys, spiller.waitingKeys()) : 0;
+  }
+
+  /** The keys that lack a late operation, and will get it. */
+  public long mergingKeys() {
+    return staleKeys(lostKeys());
+  }
+
+  private long staleKeys(long ignored) {
     if (recorder == null || !shard.state().leads()) {
       return 0;
     }
     updateGeneration();
     boolean unknown = backlog.isScanning() && state.journals.size() > 0;
-    return Math.max(unknown ? 1 : 0, backlog.staleCount() + (refresher.isRunning() ? 1 : 0));
+    long known = backlog.staleCount() + (refresher.isRunning() ? 1 : 0);
+    return Math.max(unknown ? 1 : 0, known - ignored);
   }
 
   // --- other regions' operations
@@ -395,7 +412,7 @@ public final class RegionJournal {
       return;
     }
     updateGeneration();
-    if (leaving && staleKeys() == 0) {
+    if (leaving && mergingKeys() == 0) {
       if (resetSlots(SlotSet.ALL)) {
         detach();
       }

@@ -130,6 +130,23 @@ class SpilledJournalTest {
   }
 
   @Test
+  void aShardThatLeavesWaitsForTheLogUnlessThatIsGone() {
+    switchOn(2);
+    write(300, _ -> "INCR k");
+    receive(2, START_MS + 103, "INCRBY k 1000");
+    shard.journal.switchOff();
+    write(3, _ -> "GET k");
+    assertEquals(1, shard.journal.mergingKeys());
+    assertEquals(1, spiller().waitingKeys());
+
+    shard.journal.noteLostKeys(1);
+    write(3, _ -> "GET k");
+    assertEquals("300", shard.run("GET k"));
+    assertEquals(List.of(), RegionShard.stateOf(shard.replica).saveRows());
+    assertEquals("+OK", shard.run("FLUSHALL"));
+  }
+
+  @Test
   void thePresentRegionsKeepConvergingWithoutTheLog() {
     switchOn(2, 3);
     for (int round = 1; round <= 500; round++) {

@@ -45,7 +45,7 @@ public final class HistoryPasses {
   private long passes;
   private long failures;
   private long foldedOperations;
-  private long lostKeys;
+
   private volatile boolean stopped;
   private volatile @Nullable Thread worker;
 
@@ -83,7 +83,10 @@ public final class HistoryPasses {
   private void startIfDue() {
     Spiller spiller = spiller();
     schedule.observe(shard.nowMs(), spiller.waitingKeys(), spiller.deferredOperations());
-    lostKeys = shard.state().leads() ? Math.min(lostKeys, spiller.waitingKeys()) : 0;
+
+    RegionJournal journal = RegionJournal.of(shard);
+    // The count falls as keys are overwritten, and must not rise with the next keys that wait.
+    journal.noteLostKeys(journal.lostKeys());
     int sortBytes = shard.memory().budget().queueLimitBytes(MAX_SORT_BYTES);
     if (worker == null
         && shard.state() == ShardState.LEADING
@@ -137,13 +140,14 @@ public final class HistoryPasses {
   }
 
   private void noteLostKeys(long count) {
-    if (count > lostKeys) {
+    RegionJournal journal = RegionJournal.of(shard);
+    if (count > journal.lostKeys()) {
       LOG.error(
           "{} keys lack writes of other regions, because the log that is needed to merge them is"
               + " gone. Overwrite these keys, or remove this region and add it again",
           count);
     }
-    lostKeys = count;
+    journal.noteLostKeys(count);
   }
 
   private long neededFromMs() {
@@ -164,7 +168,10 @@ public final class HistoryPasses {
         "history_waiting_keys",
         "Keys whose late operations are merged once the log has been read again",
         (double) spiller.waitingKeys());
-    sink.gauge("history_lost_keys", "Waiting keys whose log is gone", (double) lostKeys);
+    sink.gauge(
+        "history_lost_keys",
+        "Waiting keys whose log is gone",
+        (double) RegionJournal.of(shard).lostKeys());
     sink.counter("history_passes", "Completed passes over the log", passes);
     sink.counter("history_failures", "Passes that could not read or sort the log", failures);
     sink.counter("history_operations", "Operations that passes have merged", foldedOperations);

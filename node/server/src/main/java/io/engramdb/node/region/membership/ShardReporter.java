@@ -64,6 +64,8 @@ record ShardReporter(LocalShard local, CommitWatch commits, Links links, Supplie
         .setGroup(group.withoutPasswords().encode())
         .setJournals(stats.journals())
         .setStaleKeys(stats.staleKeys())
+        .setMergingKeys(local.journal().mergingKeys())
+        .setLostKeys(local.journal().lostKeys())
         .setCopyBegun(copy.hasBegun(group))
         .setCopiedSlots(copy.copied(group).common(local.ownedSlots()).toString())
         .setProblem(problem.get());
