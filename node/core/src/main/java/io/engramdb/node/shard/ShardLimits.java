@@ -4,6 +4,7 @@ import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.EndpointScope;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Limits that change while the shard runs. Shard thread only. */
@@ -44,6 +45,9 @@ public final class ShardLimits {
 
   /** Null unless the cluster is joining or leaving a group of regions. */
   public @Nullable RegionTransition regionTransition;
+
+  /** Returns null unless the cluster is a region. */
+  public Supplier<@Nullable RegionHealth> regionHealth = () -> null;
 
   /** Scripts may call every command. */
   public boolean scriptsMayAll;

@@ -3,6 +3,7 @@ package io.engramdb.node.admin;
 import io.engramdb.node.admin.v1.CatalogInfo;
 import io.engramdb.node.admin.v1.FlashStatus;
 import io.engramdb.node.admin.v1.MemberStatus;
+import io.engramdb.node.admin.v1.RegionStatus;
 import io.engramdb.node.base.FeatureGate;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.ArchiveStatus;
@@ -15,6 +16,7 @@ import io.engramdb.node.encryption.EncryptionStatus;
 import io.engramdb.node.engine.ColdStore;
 import io.engramdb.node.engine.ColdTier;
 import io.engramdb.node.engine.TierStats;
+import io.engramdb.node.shard.RegionHealth;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.txlog.api.LogMembership;
 import java.time.Duration;
@@ -38,7 +40,8 @@ public record HealthReader(
       long heapBytes,
       ArchiveStatus archive,
       @Nullable CatalogState catalog,
-      @Nullable TierStats tier) {}
+      @Nullable TierStats tier,
+      @Nullable RegionHealth region) {}
 
   MemberStatus.Builder addTo(MemberStatus.Builder result) {
     Sample sample = invoker.call(this::sample);
@@ -50,6 +53,9 @@ public record HealthReader(
     }
     if (sample.tier() != null) {
       result.setFlash(describe(sample.tier()));
+    }
+    if (sample.region() != null) {
+      result.setRegion(describe(sample.region()));
     }
     if (dataKeys.isEnabled()) {
       EncryptionStatus encryption = dataKeys.status();
@@ -81,7 +87,8 @@ public record HealthReader(
         budget.heapBytes(),
         status.archive(),
         catalog == null ? null : catalog.state(),
-        tier == null ? null : tier.stats());
+        tier == null ? null : tier.stats(),
+        shard.limits().regionHealth.get());
   }
 
   private boolean isPromotable() {
@@ -103,6 +110,21 @@ public record HealthReader(
         .setMinimumMemoryBytes(tier.minimumMemoryBytes())
         .setFillRatio(tier.fillRatio())
         .setDiskFull(tier.space() == ColdStore.Space.FULL);
+  }
+
+  private static RegionStatus.Builder describe(RegionHealth region) {
+    RegionStatus.Builder status =
+        RegionStatus.newBuilder().setLostKeys(region.lostKeys()).setKeepsLog(region.keepsLog());
+    for (RegionHealth.Link link : region.links()) {
+      status
+          .addLinksBuilder()
+          .setPeer(link.peer())
+          .setState(link.state())
+          .setReason(link.reason())
+          .setLagMs(link.lagMs())
+          .setClockSkewMs(link.skewMs());
+    }
+    return status;
   }
 
   private static CatalogInfo.Builder describe(CatalogState catalog) {

@@ -22,6 +22,7 @@ public enum Check {
   CLOCKS,
   VERSIONS,
   CATALOG,
+  REGIONS,
   MONITORING;
 
   @JsonValue
@@ -50,6 +51,7 @@ public enum Check {
       case CLOCKS -> observation.wholeCluster(OperationRules.clocks(observation));
       case VERSIONS -> observation.wholeCluster(OperationRules.versions(observation));
       case CATALOG -> observation.eachShard(OperationRules::catalog);
+      case REGIONS -> observation.eachShard(RegionRules::links);
       case MONITORING -> observation.eachServer(OperationRules::monitoring);
     };
   }

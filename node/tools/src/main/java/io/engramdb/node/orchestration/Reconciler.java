@@ -44,6 +44,7 @@ public final class Reconciler {
   private boolean idle = true;
   private int done;
   private String obstacle = "";
+  private @Nullable RegionHold hold;
   private String reportedObstacle = "";
   private long reportedNanos;
 
@@ -74,6 +75,9 @@ public final class Reconciler {
       if (step != null) {
         steps.add(step);
       }
+      if (hold != null && hold.needsOperator()) {
+        throw new AdminException(Reason.UNAVAILABLE, "cannot " + obstacle);
+      }
       if (step != null && !(step instanceof Step.StartMembers)) {
         advancedNanos = nanoTime.getAsLong();
       } else if (step == null
@@ -89,6 +93,7 @@ public final class Reconciler {
   /** Executes at most one step. */
   public Round advance(Goal goal) {
     List<ShardView> shards = tracker.views(provisioner.inventory(), access.observe());
+    hold = null;
     shards.forEach(this::checkStarts);
     List<Step> plan = withDueStarts(Planner.plan(goal, shards));
     if (idle) {
@@ -116,7 +121,13 @@ public final class Reconciler {
           done,
           done + (int) plan.stream().filter(each -> !(each instanceof Step.Wait)).count());
     }
-    return execute(step, shards);
+    if (step instanceof Step.RemoveShard remove) {
+      ShardView drained = ShardView.named(shards, remove.shard());
+      hold = drained.phase() == Phase.DELETING ? null : RegionHold.of(drained, shards);
+    }
+    return hold == null
+        ? execute(step, shards)
+        : blocked(step.description() + ": " + hold.reason());
   }
 
   /** Returns what blocked the last round that completed no step. */

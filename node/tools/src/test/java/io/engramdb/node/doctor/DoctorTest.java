@@ -11,10 +11,12 @@ import io.engramdb.node.admin.v1.Diagnostics;
 import io.engramdb.node.admin.v1.MemberInfo;
 import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.admin.v1.MemberStatus;
+import io.engramdb.node.admin.v1.RegionLink;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.orchestration.ObservedCluster;
 import io.engramdb.node.orchestration.ObservedMember;
 import io.engramdb.node.orchestration.ObservedShard;
+import io.engramdb.node.region.link.LinkState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,6 +102,34 @@ class DoctorTest {
     expect(Check.CATALOG, WARN, status -> status.addOtherShardsBuilder().setId("other"));
     expectOfFacts(Check.MONITORING, WARN, facts -> facts.setMetricsEnabled(false));
     expectOfFacts(Check.MONITORING, WARN, facts -> facts.setScrapedUnixMs(NOW - HOUR));
+  }
+
+  @Test
+  void regions() {
+    expectOfLink(PASS, link -> link.setLagMs(30_000).setClockSkewMs(-1000));
+    expectOfLink(WARN, link -> link.setLagMs(30_001));
+    expectOfLink(WARN, link -> link.setClockSkewMs(-1001));
+    for (LinkState state : LinkState.values()) {
+      Outcome outcome =
+          switch (state) {
+            case UP -> PASS;
+            case CONNECTING, DOWN -> WARN;
+            case REFUSED, STOPPED, LOST -> FAIL;
+          };
+      expectOfLink(outcome, link -> link.setState(state.text()));
+    }
+    expect(Check.REGIONS, FAIL, status -> status.getRegionBuilder().setLostKeys(1));
+  }
+
+  /** Changes the second of two links. */
+  private static void expectOfLink(Outcome outcome, Consumer<RegionLink.Builder> change) {
+    expect(
+        Check.REGIONS,
+        outcome,
+        status -> {
+          status.getRegionBuilder().addLinksBuilder().setState("up");
+          change.accept(status.getRegionBuilder().addLinksBuilder().setState("up"));
+        });
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.engramdb.node.admin.v1.MemberInfo;
 import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.admin.v1.RegionStatus;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.orchestration.Placement.Position;
 import io.engramdb.snapshot.store.SnapshotStore;
@@ -80,6 +81,7 @@ final class ModelCluster implements Provisioner, ClusterAccess {
   Runnable afterChange = () -> {};
 
   int awaitedReaders;
+  RegionStatus region = RegionStatus.getDefaultInstance();
 
   private Goal.Layout layout;
   private int names;
@@ -175,6 +177,7 @@ final class ModelCluster implements Provisioner, ClusterAccess {
         MemberStatus.newBuilder()
             .setPid(node.starts)
             .setAwaitedReaders(primary ? 0 : awaitedReaders)
+            .setRegion(region)
             .setMaxMemoryBytes(maxMemoryBytes)
             .setCommitIndex(10L - node.lag)
             .setAppliedIndex(10L - node.lag)

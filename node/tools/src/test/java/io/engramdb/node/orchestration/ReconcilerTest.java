@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.admin.v1.RegionStatus;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.orchestration.Placement.Position;
 import io.engramdb.node.orchestration.Provisioner.Condition;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -195,6 +197,32 @@ class ReconcilerTest {
     ModelCluster.Group drained = List.copyOf(model.groups.values()).getLast();
     assertEquals(List.of(SlotSet.NONE, true), List.of(drained.slots, drained.inCatalog));
     model.awaitedReaders = 0;
+    assertReaches(model, "1 2 20");
+  }
+
+  @Test
+  void aDrainedShardStaysForOtherRegionsAndAnAbsentOneEndsTheWait() {
+    ModelCluster model = new ModelCluster(layout("2 2 20"));
+    RegionStatus.Builder region = RegionStatus.newBuilder().setKeepsLog(true);
+    region.addLinksBuilder().setPeer("eu").setState("up").setLagMs(60_000);
+    model.region = region.build();
+    Reconciler reconciler = reconciler(model);
+    Goal goal = model.desire(layout("1 2 20"));
+    for (int i = 0; i < 100; i++, nanos += 1_000_000_000) {
+      reconciler.advance(goal);
+    }
+    assertTrue(reconciler.obstacle().contains("regions are still reading"), reconciler.obstacle());
+
+    region.addLinksBuilder().setPeer("us").setState("down").setLagMs(60_000);
+    model.region = region.build();
+    AdminException failure =
+        assertThrows(AdminException.class, () -> reconciler.run(goal, Duration.ofHours(1)));
+    assertTrue(failure.getMessage().contains("that is away: us. "), failure.getMessage());
+    assertTrue(failure.isRetryable());
+    ModelCluster.Group drained = List.copyOf(model.groups.values()).getLast();
+    assertEquals(List.of(SlotSet.NONE, true), List.of(drained.slots, drained.inCatalog));
+
+    model.region = region.setKeepsLog(false).build();
     assertReaches(model, "1 2 20");
   }
 

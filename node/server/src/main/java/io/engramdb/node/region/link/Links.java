@@ -59,6 +59,7 @@ public final class Links {
     retention = new RegionRetention(host);
     metrics = new RegionMetrics(shard, this, counters, retention);
     host.metrics().sources().add(metrics);
+    shard.limits().regionHealth = metrics::health;
     host.onStop(
         () -> {
           stopped = true;

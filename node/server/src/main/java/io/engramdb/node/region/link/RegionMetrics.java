@@ -1,15 +1,16 @@
 package io.engramdb.node.region.link;
 
 import io.engramdb.node.metrics.MetricSource;
-import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.journal.JournalStats;
 import io.engramdb.node.region.journal.RegionJournal;
+import io.engramdb.node.shard.RegionHealth;
 import io.engramdb.node.shard.Shard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** {@code INFO regions}. Only a primary with slots reports on links. Shard thread only. */
 final class RegionMetrics implements MetricSource {
@@ -38,6 +39,27 @@ final class RegionMetrics implements MetricSource {
     forecast.sample(shard.nowMs(), journal.stableTime().ms(), journal.stats().bytes());
   }
 
+  /** The facts for the admin API; null outside a group. */
+  @Nullable RegionHealth health() {
+    return links.group() == null
+        ? null
+        : new RegionHealth(
+            links.pulledPeers().stream().map(this::describe).toList(),
+            RegionJournal.of(shard).lostKeys(),
+            retention.delaysRemoval());
+  }
+
+  private RegionHealth.Link describe(Region peer) {
+    PeerStatus status = links.status(peer.id());
+    PeerStatus.Condition condition = status.condition();
+    return new RegionHealth.Link(
+        peer.name(), condition.state().text(), condition.reason(), lagMs(peer), status.skewMs);
+  }
+
+  private long lagMs(Region peer) {
+    return ageMs(RegionJournal.of(shard).lowestMark(peer.id()).ms(), peer.sinceMs());
+  }
+
   @Override
   public String section() {
     return "regions";
@@ -59,11 +81,13 @@ final class RegionMetrics implements MetricSource {
     sink.gauge(
         "stable_age_seconds",
         "Age of the time up to which this shard has the operations of all regions",
-        hasPeers && links.hasSlots() ? age(RegionJournal.of(shard).stableTime().ms(), sinceMs) : 0);
+        hasPeers && links.hasSlots()
+            ? ageMs(RegionJournal.of(shard).stableTime().ms(), sinceMs) / 1e3
+            : 0);
     sink.gauge(
         "retained_seconds",
         "Age of the oldest operations that a region needs from this log",
-        hasPeers ? age(retention.keptFromMs(), sinceMs) : 0);
+        hasPeers ? ageMs(retention.keptFromMs(), sinceMs) / 1e3 : 0);
     reportJournals(sink, group == null ? NO_JOURNALS : RegionJournal.of(shard).stats());
     sink.gauge(
         "memory_full_seconds",
@@ -88,7 +112,7 @@ final class RegionMetrics implements MetricSource {
   private void reportPeer(Sink sink, Region peer) {
     PeerStatus status = links.status(peer.id());
     PeerStatus.Condition condition = status.condition();
-    Stamp mark = RegionJournal.of(shard).lowestMark(peer.id());
+
     sink.text("name", "The peer's name", peer.name());
     sink.text("state", "The state of the link", condition.state().text());
     sink.text("reason", "Why the link is not up", condition.reason());
@@ -100,7 +124,7 @@ final class RegionMetrics implements MetricSource {
     sink.gauge(
         "lag_seconds",
         "Age of the time up to which this shard has the peer's operations",
-        age(mark.ms(), peer.sinceMs()));
+        lagMs(peer) / 1e3);
     sink.gauge("clock_skew_seconds", "The peer's clock minus this node's", status.skewMs / 1e3);
     sink.counter("operations", "Operations received from the peer", status.operations.sum());
     sink.counter("received_bytes", "Size of those operations", status.receivedBytes.sum());
@@ -112,8 +136,8 @@ final class RegionMetrics implements MetricSource {
   }
 
   /** A time that is still 0 counts from the registration of the region that it waits for. */
-  private double age(long timeMs, long sinceMs) {
-    return Math.max(0, shard.nowMs() - (timeMs == 0 ? sinceMs : timeMs)) / 1e3;
+  private long ageMs(long timeMs, long sinceMs) {
+    return Math.max(0, shard.nowMs() - (timeMs == 0 ? sinceMs : timeMs));
   }
 
   private long freeBytes() {

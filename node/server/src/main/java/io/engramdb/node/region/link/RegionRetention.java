@@ -13,7 +13,6 @@ import io.engramdb.node.region.link.v1.RetentionReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +39,6 @@ final class RegionRetention {
     this.host = host;
     host.memberMessages().onShardThread(REPORT, (_, report) -> add(report));
     host.clusterMessages().onShardThread(REPORT, (_, report) -> add(report));
-    IntSupplier consumers = host.shard().limits().awaitedReaders;
-    host.shard().limits().awaitedReaders = () -> consumers.getAsInt() + (delaysRemoval() ? 1 : 0);
   }
 
   void follow(@Nullable RegionGroup group) {
@@ -115,7 +112,7 @@ final class RegionRetention {
   }
 
   /** Without an archive, a scale-in must keep a drained shard until no region needs its log. */
-  private boolean delaysRemoval() {
+  boolean delaysRemoval() {
     ShardSlots slots = host.shard().keyspaces().slots();
     if (membership == null || !slots.kept().isEmpty() || host.status().archive().configured()) {
       return false;
