@@ -123,6 +123,11 @@ public interface ShardStatus {
   /** Whether the log disk is below its reserve. */
   boolean logDiskLow();
 
+  /** Whether the cluster is copying the data of a group of regions. */
+  default boolean joinsRegions() {
+    return false;
+  }
+
   Failover failover();
 
   /** The link of this primary to the server that it follows; null if there is none. */

@@ -140,7 +140,8 @@ final class ReplicationCommands implements CommandFamily {
     if (services.cluster() != null) {
       throw CommandError.err("REPLICAOF not allowed in cluster mode.");
     }
-    if (context.operations() != null && !(args.is(1, "NO") && args.is(2, "ONE"))) {
+    boolean isRegion = context.operations() != null || services.status().joinsRegions();
+    if (isRegion && !(args.is(1, "NO") && args.is(2, "ONE"))) {
       throw CommandError.NO_SOURCE_IN_REGION;
     }
     if (services.status().failover() != ShardStatus.Failover.NONE) {

@@ -31,6 +31,7 @@ public final class ReplicatedCommands extends HandlerContext {
   private static final byte[] REPLICAOF = "REPLICAOF".getBytes(StandardCharsets.US_ASCII);
 
   private final RequestCosts costs;
+  private final ShardLimits limits;
   private final CommitPipeline pipeline;
   private final AtomicBatch batch;
   private final TransactionPort transactions;
@@ -45,6 +46,7 @@ public final class ReplicatedCommands extends HandlerContext {
 
   ReplicatedCommands(
       Shard.Parts parts,
+      ShardLimits limits,
       CommitPipeline pipeline,
       TransactionPort transactions,
       CommandMemory memory,
@@ -52,6 +54,7 @@ public final class ReplicatedCommands extends HandlerContext {
       KeyChanges changes) {
     super(parts.keyspaces(), memory, parts.random(), changes);
     costs = new RequestCosts(memory);
+    this.limits = limits;
     this.pipeline = pipeline;
     batch = new AtomicBatch(pipeline, keyspaces, rollback);
     this.transactions = transactions;
@@ -71,7 +74,7 @@ public final class ReplicatedCommands extends HandlerContext {
    * @return why one of them can't be run, or null
    */
   public @Nullable CommandError run(List<Effect> commands, List<String> known, long turnMs) {
-    if (regionRecorder != null) {
+    if (regionRecorder != null || limits.copiesRegion()) {
       return CommandError.NO_SOURCE_IN_REGION;
     }
     int effectsBefore = pipeline.recorder().effectCount();

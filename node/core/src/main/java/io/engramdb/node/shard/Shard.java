@@ -138,7 +138,8 @@ public final class Shard {
     heldKeys = new HeldKeys(keyspaces);
     parts.budget().roomMaker(new DataShrinker(this, scheduler));
     tier = keyspaces.tier() instanceof ColdTier cold ? new ShardTier(this, scheduler, cold) : null;
-    replicated = new ReplicatedCommands(parts, pipeline, executor, memory, rollback, changes());
+    replicated =
+        new ReplicatedCommands(parts, limits, pipeline, executor, memory, rollback, changes());
     AccessTracker unused = new AccessTracker(keyspaces, dirty, watched, blocked);
     CommandMemory detached = new CommandMemory(new MemoryBudget(parts.budget().heapBytes()));
     busyDesk = new BusyDesk(executor(parts, unused, detached));

@@ -37,6 +37,10 @@ record ChangesCommands(ChangesNode node) implements CommandFamily {
           "    Return a cursor for the committed writes of the whole cluster.",
           "READ <cursor> [COUNT <count>] [BLOCK <milliseconds>]",
           "    Return the next cursor and the events after this one.",
+          "LINK <handshake>",
+          "    Open a stream of this region's writes. Only other regions use it.",
+          "PULL <stream> <sequence>",
+          "    Return the next page of such a stream.",
           "HELP",
           "    Print this help.");
 

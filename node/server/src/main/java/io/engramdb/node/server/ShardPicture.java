@@ -388,6 +388,11 @@ public final class ShardPicture implements ShardStatus {
   }
 
   @Override
+  public boolean joinsRegions() {
+    return shard().limits().copiesRegion();
+  }
+
+  @Override
   public Failover failover() {
     if (!durable.isHandingOver()) {
       return Failover.NONE;

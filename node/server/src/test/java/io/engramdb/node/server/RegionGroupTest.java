@@ -3,6 +3,7 @@ package io.engramdb.node.server;
 import static io.engramdb.node.server.EndpointCluster.check;
 import static io.engramdb.node.server.EndpointCluster.checkContains;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.net.Eventually;
@@ -16,6 +17,8 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -109,6 +112,21 @@ class RegionGroupTest {
     checkContains(cluster.direct(0), login, "-WRONGPASS");
     Eventually.holds(
         "the links are closed", () -> !admin.ask("CLIENT LIST").contains("user=(region-1)"));
+  }
+
+  @Test
+  void theHelpNamesEverySubcommand() throws Exception {
+    for (String container : List.of("changes", "regions")) {
+      String help = admin.ask(container + " HELP");
+      List<String> names =
+          Pattern.compile("\\d\\|" + container + "\\|([a-z]+)\\|")
+              .matcher(admin.ask("COMMAND LIST FILTERBY PATTERN " + container + "?*"))
+              .results()
+              .map(match -> match.group(1).toUpperCase(Locale.ROOT))
+              .toList();
+      assertTrue(names.size() >= 5, names::toString);
+      names.forEach(name -> assertTrue(help.contains("|+" + name), name));
+    }
   }
 
   @Test

@@ -1,5 +1,4 @@
 package io.engramdb.node.server;
-import java.util.ArrayList;
 
 import static io.engramdb.node.server.RegionClusters.until;
 import static java.util.Objects.requireNonNull;
@@ -12,6 +11,7 @@ import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.region.group.RegionAccess;
 import io.engramdb.node.region.group.RegionGroup;
+import io.engramdb.node.region.group.RegionState;
 import io.engramdb.node.regions.GroupStatus;
 import io.engramdb.node.regions.RegionAdmin;
 import io.engramdb.node.regions.RegionCluster;
@@ -21,6 +21,7 @@ import io.engramdb.node.server.RegionClusters.Cluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -322,6 +323,20 @@ class RegionAdminTest {
     Set<String> both = Set.of("region-2", "region-3");
     assertEquals("", interruptingEachStep(each -> each.remove(all, both, false)).groupId());
     assertEquals("$1|2|$1|3|", one.ask("GET n") + two.ask("GET n"));
+  }
+
+  @Test
+  void aRegionFollowsNoServerFromTheMomentItJoins() throws Exception {
+    Cluster one = regions.start(1, 1, STANDALONE);
+    Cluster two = regions.start(1, 1, STANDALONE);
+    RegionGroup group = regions.groupOf(two);
+    String follow = "REPLICAOF 127.0.0.1 " + one.nodes.arguments.clientPorts[0];
+    for (RegionState state :
+        List.of(RegionState.JOINING, RegionState.ACTIVE, RegionState.LEAVING)) {
+      two.describe(group.with(group.own().with(state)));
+      String reply = two.direct(0, follow);
+      assertTrue(reply.contains("not allowed in a region"), state + ": " + reply);
+    }
   }
 
   @Test
