@@ -16,7 +16,9 @@ import io.engramdb.node.engine.value.StreamId;
 import io.engramdb.node.engine.value.StreamValue;
 import io.engramdb.node.engine.value.ValueLimits;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -30,8 +32,8 @@ public final class LateEntries {
   public static final int SEQUENCE_MODULUS = 8;
 
   private static final String ANY_ORDER = "ANYORDER";
-  private static final int ID_WORD = 3;
-  private static final int FIELDS_WORD = 4;
+  static final int ID_WORD = 3;
+  static final int FIELDS_WORD = 4;
 
   private static final CommandError TAKEN = CommandError.err("the stream has an entry of this ID");
 
@@ -49,15 +51,16 @@ public final class LateEntries {
 
   /** {@code XADD key ANYORDER id field value ...}. */
   public static byte[][] request(byte[] key, StreamId id, StreamFields fields) {
-    byte[][] words = new byte[FIELDS_WORD + 2 * fields.pairs()][];
-    words[0] = EffectWords.XADD;
-    words[1] = key;
-    words[2] = ANY_ORDER.getBytes(US_ASCII);
-    words[ID_WORD] = id.text();
-    for (int word = FIELDS_WORD; word < words.length; word++) {
-      words[word] = fields.word(word - FIELDS_WORD).copy();
-    }
-    return words;
+    List<byte[]> words =
+        IntStream.range(0, 2 * fields.pairs()).mapToObj(word -> fields.word(word).copy()).toList();
+    return request(key, id.text(), words);
+  }
+
+  static byte[][] request(byte[] key, byte[] id, List<byte[]> fieldsAndValues) {
+    List<byte[]> words = new ArrayList<>(FIELDS_WORD + fieldsAndValues.size());
+    Collections.addAll(words, EffectWords.XADD, key, ANY_ORDER.getBytes(US_ASCII), id);
+    words.addAll(fieldsAndValues);
+    return words.toArray(byte[][]::new);
   }
 
   /** Every argument of an operation that could be the id of an entry that it adds or deletes. */

@@ -42,7 +42,7 @@ final class EventCommands {
       case "hgetdel", "xnack" -> true;
       // No older command keeps the expiry time of a field.
       case "hsetex" -> !effect.is(2, "KEEPTTL");
-      case "xadd" -> effect.is(2, "IDMP");
+      case "xadd" -> effect.is(2, "IDMP") || effect.is(2, "ANYORDER");
       case "restore" -> {
         int footer =
             effect.offset(PAYLOAD_PLACE) + effect.length(PAYLOAD_PLACE) - PAYLOAD_FOOTER_BYTES;
@@ -52,10 +52,14 @@ final class EventCommands {
     };
   }
 
-  List<Args> translate(Args effect) {
-    List<Effect> translated = new ArrayList<>();
-    dialect.translate(new Effect(0, words(effect)), translated);
-    return translated.stream().map(each -> Args.of(each.words())).toList();
+  /** Returns null if no commands have the same result. */
+  @Nullable List<Args> translate(Args effect) {
+    try {
+      List<Effect> translated = dialect.translate(List.of(new Effect(0, words(effect))));
+      return translated.stream().map(each -> Args.of(each.words())).toList();
+    } catch (RedisDialect.UnsayableException e) {
+      return null;
+    }
   }
 
   /**

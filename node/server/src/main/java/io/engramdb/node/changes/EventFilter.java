@@ -16,7 +16,6 @@ import io.engramdb.node.shard.RecordBatches;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Turns effects into the events that one reader may see and wants. One thread. */
@@ -144,25 +143,42 @@ final class EventFilter implements ScanOutput {
     if (shown < keyCount) {
       addPartly(spec, effect, database, cause, position);
     } else if (commands.needsTranslation(spec, effect)) {
-      List<Args> translated = commands.translate(effect);
-      for (int i = 0; i < translated.size(); i++) {
-        write(translated.get(i), database, cause, i == 0 ? position : sparePosition);
-      }
+      addTranslated(spec, effect, database, cause, position, sparePosition);
     } else {
       Args command = commands.withLiveExpiry(spec, effect, timeMs);
       out.keyed(position, database, cause, command, places, keyCount);
     }
   }
 
-  private void addPartly(
-      CommandSpec spec, Args effect, int database, EventCause cause, long position) {
-    IntPredicate shown = place -> shows(effect, place);
-    Args share = EventCommands.shareOf(spec, effect, shown);
-    if (share != null) {
-      write(share, database, cause, position);
+  private void addTranslated(
+      CommandSpec spec,
+      Args effect,
+      int database,
+      EventCause cause,
+      long position,
+      long sparePosition) {
+    List<Args> translated = commands.translate(effect);
+    if (translated == null) {
+      addReset(spec, effect, database, position);
       return;
     }
-    Args removal = EventCommands.removalOfResults(spec, effect, shown);
+    for (int i = 0; i < translated.size(); i++) {
+      write(translated.get(i), database, cause, i == 0 ? position : sparePosition);
+    }
+  }
+
+  private void addPartly(
+      CommandSpec spec, Args effect, int database, EventCause cause, long position) {
+    Args share = EventCommands.shareOf(spec, effect, place -> shows(effect, place));
+    if (share == null) {
+      addReset(spec, effect, database, position);
+    } else {
+      write(share, database, cause, position);
+    }
+  }
+
+  private void addReset(CommandSpec spec, Args effect, int database, long position) {
+    Args removal = EventCommands.removalOfResults(spec, effect, place -> shows(effect, place));
     if (removal != null) {
       write(removal, WrittenKeys.database(spec, effect, database), EventCause.RESET, position);
     }

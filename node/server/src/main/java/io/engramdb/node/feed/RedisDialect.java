@@ -1,5 +1,6 @@
 package io.engramdb.node.feed;
 
+import io.engramdb.node.commands.InsertionScript;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.rdb.ValueDump;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class RedisDialect {
   /** What can't be said in the commands that the replica knows. */
-  static final class UnsayableException extends RuntimeException {
+  public static final class UnsayableException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     UnsayableException(String message) {
@@ -30,6 +31,8 @@ public final class RedisDialect {
 
   /** The first id in an effect XNACK. */
   private static final int FIRST_RELEASED = 6;
+
+  private static final int MAX_INSERTIONS = 10_000;
 
   private final ValueLimits limits = new ValueLimits();
   private final boolean fieldsExpire;
@@ -47,8 +50,43 @@ public final class RedisDialect {
     return new String(effect.words()[0], StandardCharsets.ISO_8859_1).toUpperCase(Locale.ROOT);
   }
 
-  /** Adds the commands that have the same result as an effect. */
-  public void translate(Effect effect, List<Effect> to) {
+  /** Returns the commands that have the same result as some effects of one batch. */
+  public List<Effect> translate(List<Effect> effects) {
+    List<Effect> to = new ArrayList<>(effects.size());
+    for (int at = 0; at < effects.size(); ) {
+      List<byte[][]> insertions = insertionsAt(effects, at);
+      if (insertions.isEmpty()) {
+        translate(effects.get(at), to);
+      } else {
+        to.add(new Effect(effects.get(at).database(), InsertionScript.call(insertions)));
+      }
+      at += Math.max(1, insertions.size());
+    }
+    return to;
+  }
+
+  /** Consecutive late entries of a stream share a script, which moves the newer ones only once. */
+  private static List<byte[][]> insertionsAt(List<Effect> effects, int from) {
+    Effect first = effects.get(from);
+    List<byte[][]> insertions = new ArrayList<>();
+    for (int at = from; at < effects.size() && insertions.size() < MAX_INSERTIONS; at++) {
+      Effect next = effects.get(at);
+      byte[][] words = next.words();
+      if (!name(next).equals("XADD")
+          || !is(words[2], "ANYORDER")
+          || next.database() != first.database()
+          || !Arrays.equals(words[1], first.words()[1])) {
+        break;
+      }
+      if (!InsertionScript.canRun(words)) {
+        throw new UnsayableException("XADD: no script can insert this entry of another region");
+      }
+      insertions.add(words);
+    }
+    return insertions;
+  }
+
+  private void translate(Effect effect, List<Effect> to) {
     byte[][] words = effect.words();
     String name = name(effect);
     switch (name) {

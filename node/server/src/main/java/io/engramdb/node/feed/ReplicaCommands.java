@@ -96,10 +96,8 @@ final class ReplicaCommands {
 
   /** Says effects that belong together. */
   void say(List<Effect> effects) {
-    List<Effect> said = new ArrayList<>(effects.size());
-    for (Effect each : effects) {
-      translate(each, said);
-    }
+    List<Effect> sent = effects.stream().filter(each -> isSent(each.words())).toList();
+    List<Effect> said = ofThisMake ? sent : dialect.translate(sent);
     if (said.isEmpty()) {
       return;
     }
@@ -114,19 +112,6 @@ final class ReplicaCommands {
     if (said.size() > 1) {
       request(word("EXEC"));
     }
-  }
-
-  /** In commands of Redis 7.0, or if fields may expire, of 7.4. */
-  private void translate(Effect effect, List<Effect> to) {
-    byte[][] words = effect.words();
-    if (!isSent(words)) {
-      return;
-    }
-    if (ofThisMake) {
-      to.add(effect);
-      return;
-    }
-    dialect.translate(effect, to);
   }
 
   /** Each shard has its own users, source, feature version and states. The last two have no row. */

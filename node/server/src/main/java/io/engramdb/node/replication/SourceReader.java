@@ -3,6 +3,7 @@ package io.engramdb.node.replication;
 import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.command.SourceStatus;
 import io.engramdb.node.command.SourceStatus.Link;
+import io.engramdb.node.commands.InsertionScript;
 import io.engramdb.node.replication.BatchRunner.Position;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbLimits;
@@ -170,7 +171,14 @@ final class SourceReader implements Runnable {
       downSinceMs = 0;
       lastError = "";
       StreamPlayer player = new StreamPlayer(target, ALL_DATABASES, connected.offset(), selected);
-      play(connected, player.translating(new SourceDialect(login, this::warn)));
+      SourceDialect dialect = new SourceDialect(login, this::warn);
+      // A shard runs no script for its source, but can insert a region's late entries itself.
+      player.translating(
+          (database, words) ->
+              InsertionScript.isCall(words)
+                  ? InsertionScript.insertions(words)
+                  : dialect.apply(database, words));
+      play(connected, player);
     } finally {
       link = null;
     }

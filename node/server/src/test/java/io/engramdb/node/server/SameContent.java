@@ -21,6 +21,13 @@ final class SameContent {
    */
   static void check(TextClient one, TextClient other, int databases, String what)
       throws IOException {
+    check(one, other, databases, what, true);
+  }
+
+  /** The same; {@code details} are the functions, and the groups and counters of streams. */
+  static void check(
+      TextClient one, TextClient other, int databases, String what, boolean details)
+      throws IOException {
     for (int i = 0; i < databases; i++) {
       if (databases > 1) {
         one.call("SELECT", "" + i);
@@ -37,12 +44,14 @@ final class SameContent {
             other.call("DEBUG", "DIGEST-VALUE", key).strip(),
             which);
         assertEquals(one.call("PEXPIRETIME", key), other.call("PEXPIRETIME", key), which);
-        if (one.call("TYPE", key).equals("stream")) {
+        if (details && one.call("TYPE", key).equals("stream")) {
           assertEquals(stream(one, key), stream(other, key), which);
         }
       }
     }
-    assertEquals(libraries(one), libraries(other), what);
+    if (details) {
+      assertEquals(libraries(one), libraries(other), what);
+    }
   }
 
   /** Keys that live for moments only go at different moments. */

@@ -2,6 +2,7 @@ package io.engramdb.node.importer;
 
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.commands.CommandKeys;
+import io.engramdb.node.commands.InsertionScript;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.replication.CommandTarget;
 import io.engramdb.node.replication.ImportException;
@@ -267,6 +268,9 @@ public final class ImportTarget implements CommandTarget, AutoCloseable {
   }
 
   private List<byte[]> keysOf(byte[][] words) {
+    if (InsertionScript.isCall(words)) {
+      return List.of(InsertionScript.keyOf(words));
+    }
     // A channel of a slot is where its subscribers are.
     boolean channel = words.length > 1 && SourceLink.name(words).equals("SPUBLISH");
     return channel ? List.of(words[1]) : keys.of(words);

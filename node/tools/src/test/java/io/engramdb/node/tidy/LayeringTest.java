@@ -266,6 +266,7 @@ class LayeringTest {
           Map.entry(
               "node.replication",
               List.of(
+                  "node.commands",
                   "node.feature",
                   "node.engine.value",
                   "node.metrics",

@@ -132,6 +132,13 @@ public final class StreamValue extends Value {
   public void append(StreamId id, StreamFields fields, ValueLimits limits) {
     Invariant.check(id.compareTo(lastId) > 0, "an id that is not behind the last one");
     StreamBlock block = blocks.last();
+    if (block != null && block.places() > block.count() && id.compareTo(lastPlace(block)) <= 0) {
+      // XSETID has lowered the last id below a deleted entry, which would hide this one.
+      List<StreamEntry> entries = entriesOf(block);
+      removeBlock(block);
+      addBlock(entries);
+      block = null;
+    }
     if (block != null && isFull(block, fields, limits)) {
       contentBytes -= block.sizeBytes();
       block.close();
@@ -163,8 +170,7 @@ public final class StreamValue extends Value {
     List<StreamEntry> entries = new ArrayList<>();
     StreamBlock block = blockOf(id);
     if (block != null) {
-      StreamId last = block.idAt(block.previousEntry(block.end()));
-      entries = StreamEntry.read(this, block.idAt(block.firstEntry()), last);
+      entries = entriesOf(block);
       removeBlock(block);
     }
     entries.add(StreamEntry.copyOf(id, fields));
@@ -176,6 +182,14 @@ public final class StreamValue extends Value {
     length++;
     entriesAdded = counted(entriesAdded);
     firstId = edge(true);
+  }
+
+  private static StreamId lastPlace(StreamBlock block) {
+    return block.idAt(block.previousEntry(block.end()));
+  }
+
+  private List<StreamEntry> entriesOf(StreamBlock block) {
+    return StreamEntry.read(this, block.idAt(block.firstEntry()), lastPlace(block));
   }
 
   private void addBlock(List<StreamEntry> entries) {
