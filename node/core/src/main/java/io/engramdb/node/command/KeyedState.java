@@ -4,7 +4,7 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.ReplicatedState;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -21,12 +21,18 @@ public interface KeyedState extends ReplicatedState {
     void add(byte[] row);
 
     /**
-     * Adds a row that is too large to encode on the shard thread.
+     * Adds rows that are too large to encode on the shard thread.
      *
-     * @param row may be called later, on any thread
+     * @param rows may be called later, on any thread
      * @param heapBytes what it holds until then
      */
-    void addLater(Supplier<byte[]> row, long heapBytes);
+    void addLater(Rows rows, long heapBytes);
+  }
+
+  /** Rows that must be loaded in their order. */
+  @FunctionalInterface
+  interface Rows {
+    void writeTo(Consumer<byte[]> sink);
   }
 
   /** Emits the rows as they were when it began, while the state keeps changing. */

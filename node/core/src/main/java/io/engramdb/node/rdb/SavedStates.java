@@ -8,6 +8,7 @@ import io.engramdb.node.engine.UnknownStateException;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ public final class SavedStates {
   private static final String ORIGINAL_PREFIX = "engram-";
 
   private final Map<String, List<byte[]>> rowsByState = new LinkedHashMap<>();
+  private final Set<String> ignored = new HashSet<>();
 
   /** Saves the selected states. The result does not follow their later changes. */
   public static SavedStates of(ReplicatedStates states, Predicate<ReplicatedState> selected) {
@@ -58,6 +60,11 @@ public final class SavedStates {
     return ((ORIGINAL.contains(state) ? ORIGINAL_PREFIX : PREFIX) + state).getBytes(US_ASCII);
   }
 
+  /** From now on, {@link #add} drops the rows of these states. */
+  public void ignore(List<? extends ReplicatedState> states) {
+    states.forEach(state -> ignored.add(state.name()));
+  }
+
   /** Collects an AUX field of a file; returns false if it is no row of a state. */
   public boolean add(byte[] field, byte[] row) {
     String text = new String(field, US_ASCII);
@@ -69,7 +76,9 @@ public final class SavedStates {
     if (prefix.equals(ORIGINAL_PREFIX) && !ORIGINAL.contains(name)) {
       return false;
     }
-    addRow(name, row);
+    if (!ignored.contains(name)) {
+      addRow(name, row);
+    }
     return true;
   }
 

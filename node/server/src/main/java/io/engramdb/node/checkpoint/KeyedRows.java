@@ -6,12 +6,13 @@ import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.rdb.SavedStates;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class KeyedRows {
-  private record LargeRow(String state, Supplier<byte[]> row, long heapBytes) {}
+  private record LargeRow(String state, KeyedState.Rows rows, long heapBytes) {}
 
   private final RdbVisitor writer;
   private final Consumer<String> onFailure;
@@ -64,9 +65,25 @@ final class KeyedRows {
   void writeLarge(Runnable beforeRow) throws IOException {
     while (!large.isEmpty()) {
       LargeRow next = large.remove();
-      beforeRow.run();
-      SavedStates.write(next.state(), List.of(next.row().get()), writer);
+      try {
+        next.rows()
+            .writeTo(
+                row -> {
+                  beforeRow.run();
+                  write(next.state(), row);
+                });
+      } catch (UncheckedIOException e) {
+        throw Objects.requireNonNull(e.getCause());
+      }
       largeBytes.addAndGet(-next.heapBytes());
+    }
+  }
+
+  private void write(String state, byte[] row) {
+    try {
+      SavedStates.write(state, List.of(row), writer);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -96,9 +113,9 @@ final class KeyedRows {
     }
 
     @Override
-    public void addLater(Supplier<byte[]> row, long heapBytes) {
+    public void addLater(KeyedState.Rows rows, long heapBytes) {
       if (!abandoned) {
-        large.add(new LargeRow(state, row, heapBytes));
+        large.add(new LargeRow(state, rows, heapBytes));
         largeBytes.addAndGet(heapBytes);
       }
     }

@@ -1,5 +1,6 @@
 package io.engramdb.node.checkpoint;
 
+import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.rdb.RdbToKeyspace;
@@ -31,6 +32,8 @@ public final class PartialSnapshot {
       LoadedSnapshot.File file, Predicate<byte[]> selected, RdbToKeyspace loader, Keyspaces into)
       throws IOException {
     SnapshotHead.Reader head = new SnapshotHead.Reader();
+    // They may be as large as all keys.
+    head.states().ignore(KeyedState.allOf(into));
     SeedFilter filter = new SeedFilter(List.of(loader), Integer.MAX_VALUE, Long.MIN_VALUE);
     filter.route(key -> selected.test(key.name()) ? 0 : -1);
     filter.onAux(head::aux);

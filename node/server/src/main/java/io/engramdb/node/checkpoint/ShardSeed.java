@@ -2,6 +2,7 @@ package io.engramdb.node.checkpoint;
 
 import io.engramdb.node.base.DataCapacity;
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.engine.CatalogTable;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.ReplicatedStates;
@@ -185,8 +186,11 @@ public final class ShardSeed {
         Runtime.getRuntime().maxMemory() / DUPLICATE_CHECK_SHARE / RdbLimits.TRACKED_SIZE_BYTES;
     MemberSet seen = new MemberSet((int) Math.min(RdbLimits.MAX_TRACKED, tracked));
     filter.compare(key -> seen.add(key.name(), key.database()));
-    ReplicatedStates known = terms.features().attach(Keyspaces.growing()).states();
+    Keyspaces empty = terms.features().attach(Keyspaces.growing());
+    ReplicatedStates known = empty.states();
     SavedStates states = new SavedStates();
+    // They may be as large as the keys, and do not survive a restore.
+    states.ignore(KeyedState.allOf(empty));
     filter.onAux(states::add);
     ModuleTypes moduleTypes = terms.features().valueTypes();
     filter.convertModules(moduleTypes);

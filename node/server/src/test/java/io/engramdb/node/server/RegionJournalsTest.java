@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class RegionJournalsTest {
   private static final String READ =
-      "GETRANGE {b}large 400000 -1; HMGET {b}hash f g; JSON.GET {b}json; EXISTS {b}deleted; DBSIZE";
+      "GETRANGE {b}large 4000000 -1; HMGET {b}hash f g; JSON.GET {b}json; EXISTS {b}deleted;"
+          + " DBSIZE";
 
   @Test
   void journalsSurviveSnapshotsAndASlotMove(@TempDir Path root) throws Exception {
@@ -23,7 +24,7 @@ class RegionJournalsTest {
       Cluster moving = regions.start(2, 1);
       Cluster earlier = regions.start(1, 1);
       regions.link();
-      earlier.ask("SETRANGE {b}large 400000 x; HSET {b}hash f 1 g 2; JSON.SET {b}json $ [1]");
+      earlier.ask("SETRANGE {b}large 4000000 x; HSET {b}hash f 1 g 2; JSON.SET {b}json $ [1]");
       regions.await(READ, "$1|x|*2|$1|1|$1|2|$3|[1]|:0|:3|");
       moving.cut();
       earlier.cut();

@@ -105,6 +105,34 @@ final class Base {
     return copy;
   }
 
+  /** Whether it has no value, or as a partial base no member. */
+  boolean isEmpty() {
+    return value == null || (named != null && Members.count(value) == 0);
+  }
+
+  /** A copy without content, to which {@link #addPiece} and {@link #addNames} add that again. */
+  Base outline() {
+    return named == null
+        ? new Base(null, expireAtMs)
+        : partial(
+            Members.newCollection(Objects.requireNonNull(value).type()),
+            expireAtMs,
+            new HashMap<>());
+  }
+
+  void addPiece(Value piece) {
+    if (value == null) {
+      value = piece;
+    } else {
+      ValuePieces.join(value, piece);
+    }
+  }
+
+  void addNames(Map<Bytes, Stamp> members) {
+    Objects.requireNonNull(named).putAll(members);
+    namedBytes += members.keySet().stream().mapToLong(Base::bytesOfName).sum();
+  }
+
   /** Whether the live value may change in these members; null stands for all. */
   boolean covers(@Nullable List<byte[]> members) {
     Map<Bytes, Stamp> names = named;

@@ -9,6 +9,7 @@ import io.engramdb.node.region.Stamp;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -200,13 +201,19 @@ final class Journal extends DictNode {
 
   /** A copy of the replicated part, which another thread may read. */
   Journal copy() {
+    Journal copy = outline(Base::copy);
+    operations().forEach(copy::append);
+    return copy;
+  }
+
+  /** A copy without the operations, whose bases this function makes. */
+  Journal outline(UnaryOperator<Base> bases) {
     Journal copy = new Journal(database, key, hash);
     copy.floor = floor;
     copy.newest = newest;
     copy.copiedThrough = copiedThrough;
-    copy.base = base == null ? null : base.copy();
-    copy.spill = spill == null ? null : spill.copy();
-    operations().forEach(copy::append);
+    copy.base = base == null ? null : bases.apply(base);
+    copy.spill = spill == null ? null : spill.copy(bases);
     return copy;
   }
 }

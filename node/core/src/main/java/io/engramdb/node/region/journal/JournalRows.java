@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * MARKS    2, the latest stamp, int count, then for each: slots, stamp
  * JOURNAL  3, int flags, int database, key, floor, newest, [base], int count, operation bodies
  *          [spill], [the newest copied stamp]
+ * PART     4, see {@link JournalParts}
  * spill    folded, spilled, anchored, long time, int 1 and the anchor as a base, or int 0
  * base     long deadline, DUMP payload or nothing,
  *          [type name, int count, then for each named member: member, stamp]
@@ -43,6 +44,7 @@ final class JournalRows {
   static final byte RESET = 1;
   static final byte MARKS = 2;
   static final byte JOURNAL = 3;
+  static final byte PART = 4;
 
   private static final int HAS_BASE = 1;
   private static final int IS_PARTIAL = 2;
@@ -121,9 +123,9 @@ final class JournalRows {
   private static void writeBase(Base base, Writer out) {
     Value value = base.value();
     Map<Bytes, Stamp> named = base.named();
-    boolean isEmpty = value == null || (named != null && Members.count(value) == 0);
+
     out.number(base.expireAtMs());
-    out.bytes(value == null || isEmpty ? NOTHING : ValueDump.encode(value));
+    out.bytes(value == null || base.isEmpty() ? NOTHING : ValueDump.encode(value));
     if (value != null && named != null) {
       out.bytes(value.type().name().getBytes(US_ASCII)).integer(named.size());
       named.forEach((member, newest) -> out.bytes(member.array()).stamp(newest));
@@ -166,7 +168,8 @@ final class JournalRows {
 
   private static Base readBase(ByteBuffer in, boolean partial, ModuleTypes types) {
     long expireAtMs = in.getLong();
-    Value value = readValue(bytes(in), types);
+    byte[] payload = bytes(in);
+    Value value = payload.length == 0 ? null : decode(payload, types);
     if (!partial) {
       return new Base(value, expireAtMs);
     }
@@ -178,10 +181,7 @@ final class JournalRows {
     return Base.partial(value == null ? Members.newCollection(type) : value, expireAtMs, named);
   }
 
-  private static @Nullable Value readValue(byte[] payload, ModuleTypes types) {
-    if (payload.length == 0) {
-      return null;
-    }
+  static Value decode(byte[] payload, ModuleTypes types) {
     ValueLimits limits = new ValueLimits();
     limits.stringBytes = Long.MAX_VALUE;
     try {
@@ -197,6 +197,9 @@ final class JournalRows {
     try {
       for (byte[] row : rows) {
         byte[] part = restrict(row, slots);
+        if (part != null && part[0] == PART) {
+          var _ = JournalParts.read(part, target.modules().types());
+        }
         if (part != null) {
           selected.add(part[0] == JOURNAL ? adopt(part, target) : part);
         }
@@ -226,7 +229,7 @@ final class JournalRows {
     return switch (row[0]) {
       case RESET -> ofReset(readReset(row).common(slots));
       case MARKS -> ofMarks(readMarks(row), slots);
-      case JOURNAL -> {
+      case JOURNAL, PART -> {
         byte[] key = bytes(ByteBuffer.wrap(row).position(KEY_AT));
         yield slots.contains(SlotHash.slotOf(key, 0, key.length)) ? row : null;
       }
@@ -258,11 +261,11 @@ final class JournalRows {
     return new Stamp(in.getLong(), in.getInt(), in.getInt());
   }
 
-  private static ByteBuffer content(byte[] row) {
+  static ByteBuffer content(byte[] row) {
     return ByteBuffer.wrap(row).position(1);
   }
 
-  private static byte[] bytes(ByteBuffer in) {
+  static byte[] bytes(ByteBuffer in) {
     int length = in.getInt();
     if (length < 0 || length > in.remaining()) {
       throw new IllegalArgumentException("a damaged journal row");
@@ -272,7 +275,7 @@ final class JournalRows {
     return bytes;
   }
 
-  private static final class Writer {
+  static final class Writer {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
     Writer(byte kind) {
@@ -298,6 +301,10 @@ final class JournalRows {
     Writer stamp(Stamp stamp) {
       out.writeBytes(encode(stamp));
       return this;
+    }
+
+    int sizeBytes() {
+      return out.size();
     }
 
     byte[] toArray() {

@@ -16,6 +16,7 @@ import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.journal.JournalEffects.Kind;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
@@ -245,8 +246,19 @@ final class JournalState implements KeyedState {
         journals.add(journal);
         observe(journal.newest);
       }
+      case JournalRows.PART -> addPart(JournalParts.read(row, keyspaces.modules().types()));
       default -> throw JournalRows.unknownKind(row);
     }
+  }
+
+  private void addPart(JournalParts.Part part) {
+    Journal journal = journals.find(part.database(), part.key().array());
+    if (journal == null) {
+      throw new IllegalArgumentException("a part of a journal that does not exist");
+    }
+    journals.edit(journal);
+    part.addition().accept(journal);
+    journals.weigh(journal);
   }
 
   // --- replay and slot moves
@@ -349,7 +361,7 @@ final class JournalState implements KeyedState {
     List<byte[]> rows = new ArrayList<>();
     if (!isEmpty()) {
       rows.add(JournalRows.ofMarks(new JournalRows.SavedMarks(latest, marks.runs()), SlotSet.ALL));
-      journals.forEach(journal -> rows.add(JournalRows.ofJournal(journal)));
+      journals.forEach(journal -> JournalParts.write(journal, journals.partBytes, rows::add));
     }
     return rows;
   }
@@ -361,6 +373,7 @@ final class JournalState implements KeyedState {
     latest = Stamp.ZERO;
     reloads++;
     // Rows are released one by one, because they may be as large as the journals.
+    Collections.reverse(rows);
     while (!rows.isEmpty()) {
       addRow(rows.removeLast());
     }

@@ -18,6 +18,9 @@ final class JournalTable {
   /** A larger journal is encoded by the snapshot thread. */
   private static final long LARGE_BYTES = 256 << 10;
 
+  /** Tests lower it, so that small journals are stored as large ones are. */
+  int partBytes = JournalParts.PART_BYTES;
+
   private final Keyspaces keyspaces;
   private List<Dictionary<Journal>> databases = new ArrayList<>();
 
@@ -254,9 +257,9 @@ final class JournalTable {
       journal.savedByWalk = walkNumber;
       if (journal.chargedBytes > LARGE_BYTES) {
         Journal copy = journal.copy();
-        sink.addLater(() -> JournalRows.ofJournal(copy), journal.chargedBytes);
+        sink.addLater(rows -> JournalParts.write(copy, partBytes, rows), journal.chargedBytes);
       } else {
-        sink.add(JournalRows.ofJournal(journal));
+        JournalParts.write(journal, partBytes, sink::add);
       }
     }
 

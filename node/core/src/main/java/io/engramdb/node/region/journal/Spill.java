@@ -3,6 +3,7 @@ package io.engramdb.node.region.journal;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.region.Stamp;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,11 +77,11 @@ final class Spill {
     return OBJECT_BYTES + (anchor == null ? 0 : anchor.sizeBytes());
   }
 
-  Spill copy() {
+  Spill copy(UnaryOperator<Base> bases) {
     Spill copy = new Spill();
     copy.folded = folded;
     copy.spilled = spilled;
-    copy.anchor = anchor == null ? null : anchor.copy();
+    copy.anchor = anchor == null ? null : bases.apply(anchor);
     copy.anchored = anchored;
     copy.sinceMs = sinceMs;
     return copy;

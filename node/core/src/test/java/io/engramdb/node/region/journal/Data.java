@@ -20,7 +20,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 
 /** Describes and copies the keys of database 0. */
 final class Data {
@@ -87,8 +86,8 @@ final class Data {
       }
 
       @Override
-      public void addLater(Supplier<byte[]> row, long heapBytes) {
-        rows.add(row.get());
+      public void addLater(KeyedState.Rows later, long heapBytes) {
+        later.writeTo(rows::add);
       }
     };
   }

@@ -49,6 +49,18 @@ class JournalFormatTest {
     assertEquals(RegionShard.stateOf(replayed).digest(), loaded.digest());
   }
 
+  /** The file has the same journals, each stored as a large one is. */
+  @Test
+  void theStoredPartsGiveTheSameJournals() throws IOException {
+    List<List<String>> saved = new ArrayList<>();
+    for (String name : List.of("journal-rows.hex", "journal-parts.hex")) {
+      JournalState state = RegionShard.stateOf(Features.installed().attach(new Keyspaces(1, null)));
+      state.loadRows(new ArrayList<>(stored(name)));
+      saved.add(state.saveRows().stream().map(HexFormat.of()::formatHex).sorted().toList());
+    }
+    assertEquals(saved.getFirst(), saved.getLast());
+  }
+
   private static Journal journal(JournalState state, String key) {
     return state.journals.find(0, key.getBytes(US_ASCII));
   }

@@ -96,6 +96,8 @@ final class RegionShard {
     Keyspaces keyspaces = Features.installed().attach(new Keyspaces(1, SlotHash::slotOf));
     keyspaces.features().set(FeatureVersion.EXTENSIONS);
     if (flash) {
+      // These shards also store every journal in parts.
+      stateOf(keyspaces).journals.partBytes = 1;
       keyspaces.enableTier(store, MemoryBudget.ofHeap(), true);
     }
     return keyspaces;
