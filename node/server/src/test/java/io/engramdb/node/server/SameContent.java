@@ -25,8 +25,7 @@ final class SameContent {
   }
 
   /** The same; {@code details} are the functions, and the groups and counters of streams. */
-  static void check(
-      TextClient one, TextClient other, int databases, String what, boolean details)
+  static void check(TextClient one, TextClient other, int databases, String what, boolean details)
       throws IOException {
     for (int i = 0; i < databases; i++) {
       if (databases > 1) {
