@@ -13,8 +13,8 @@
   <description>Multi-process tests: kills, pauses, full disks, histories</description>
 
   <properties>
-    <!-- Which scenarios run; one alone: -Dscenarios=NoLoss. S3 takes minutes and runs by name only. -->
-    <scenarios>[A-Za-z]+</scenarios>
+    <!-- Which scenarios run; one alone: -Dscenarios=NoLoss. -->
+    <scenarios>[A-Za-z0-9]+</scenarios>
   </properties>
 
   <dependencies>
