@@ -11,6 +11,7 @@ import { CommandsTab } from "./commands/CommandsTab";
 import { CreateClusterPage } from "./create/CreateClusterPage";
 import { AccessKeysCard } from "./credentials/AccessKeysCard";
 import { BackupKeysCard } from "./credentials/BackupKeysCard";
+import { HotKeysTab } from "./hotkeys/HotKeysTab";
 import { KeysTab } from "./keys/KeysTab";
 import { MetricsTab } from "./metrics/MetricsTab";
 import { SlowLogTab } from "./metrics/SlowLogTab";
@@ -40,6 +41,7 @@ export function App() {
           <Route index element={<OverviewTab />} />
           <Route path="metrics" element={<MetricsTab />} />
           <Route path="slow-log" element={<SlowLogTab />} />
+          <Route path="hot-keys" element={<HotKeysTab />} />
           <Route path="keys" element={<KeysTab />} />
           <Route path="search" element={<SearchTab />} />
           <Route path="commands" element={<CommandsTab />} />

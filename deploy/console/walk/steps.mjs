@@ -1,4 +1,5 @@
 import * as forms from "./forms.mjs";
+import * as hotkeys from "./hotkeys.mjs";
 import * as inspection from "./inspection.mjs";
 import * as keys from "./keys.mjs";
 import * as lifecycle from "./lifecycle.mjs";
@@ -15,6 +16,7 @@ export const steps = [
   lifecycle.addCustomers,
   ...keys.steps,
   inspection.watchMetrics,
+  ...hotkeys.steps,
   inspection.editSettings,
   lifecycle.failOver,
   lifecycle.scaleOut,

@@ -19,6 +19,7 @@ const TABS = {
   Overview: "",
   Metrics: "/metrics",
   "Slow log": "/slow-log",
+  "Hot keys": "/hot-keys",
   Keys: "/keys",
   Search: "/search",
   "Command line": "/commands",

@@ -37,17 +37,21 @@ final class DataActions {
     this.locator = locator;
     KeyArchive archive = new KeyArchive();
     actions =
-        Map.of(
-            "DescribeIndexes", forAnyKey(SearchIndexes::describe),
-            "ExplainQuery", forAnyKey(SearchIndexes::explain),
-            "QueryIndex", readingData(SearchIndexes::query),
-            "ReadValue", readingData(ValueReader::read),
-            "DescribeKeyHistory", readingData(archive::history),
-            "ReadPastKey", readingData(archive::value),
-            "RestoreKey", changingData(archive::restore),
-            "EditKey", changingData(KeyEdit::new),
-            "RenameKey", changingData(KeyRename::new),
-            "RunCommands", changingData(CommandRun::new));
+        Map.ofEntries(
+            Map.entry("DescribeIndexes", forAnyKey(SearchIndexes::describe)),
+            Map.entry("ExplainQuery", forAnyKey(SearchIndexes::explain)),
+            Map.entry("QueryIndex", readingData(SearchIndexes::query)),
+            Map.entry("ReadValue", readingData(ValueReader::read)),
+            Map.entry("DescribeKeyHistory", readingData(archive::history)),
+            Map.entry("ReadPastKey", readingData(archive::value)),
+            Map.entry("RestoreKey", changingData(archive::restore)),
+            Map.entry("EditKey", changingData(KeyEdit::new)),
+            Map.entry("RenameKey", changingData(KeyRename::new)),
+            Map.entry("RunCommands", changingData(CommandRun::new)),
+            Map.entry("StartHotKeys", changingData(HotKeys::start)),
+            Map.entry("StopHotKeys", changingData(HotKeys::stop)),
+            Map.entry(
+                "FindLargestKeys", readingData(request -> LargestKeys.find(request.nodes()))));
     api.redactForReadOnly(DataChange.KEYS, _ -> "(redacted)");
   }
 

@@ -36,7 +36,8 @@ record NodeCounters(
 
   /** Left out, so that monitoring does not appear as load on an idle cluster. */
   private static final Pattern MANAGEMENT =
-      Pattern.compile("cmdstat_(acl|auth|client|cluster|config|engram|hello|info|slowlog)\\b");
+      Pattern.compile(
+          "cmdstat_(acl|auth|client|cluster|config|engram|hello|hotkeys|info|keystats|slowlog)\\b");
 
   private static final Pattern COMMAND_STATS = Pattern.compile("calls=(\\d+),usec=(\\d+)");
 

@@ -25,6 +25,8 @@ final class NodeQueries {
           (nodes, _, _) -> nodes.survey(node -> List.of(NodeCounters.read(node))),
           "DescribeSlowLog",
           (nodes, _, mayReadData) -> SlowLog.read(nodes, mayReadData),
+          "DescribeHotKeys",
+          (nodes, _, mayReadData) -> HotKeys.describe(nodes, mayReadData),
           "ScanKeys",
           readingData((nodes, request, _) -> KeyScanner.scan(nodes, request)),
           "ReadKey",

@@ -1,0 +1,12 @@
+import { SizeCards } from "./SizeCards";
+import { TrackingCards } from "./TrackingCards";
+import "./hotkeys.css";
+
+export function HotKeysTab() {
+  return (
+    <>
+      <TrackingCards />
+      <SizeCards />
+    </>
+  );
+}
