@@ -180,7 +180,8 @@ final class ServeCommand implements Callable<Integer> {
         Open that address and sign in with the access key in %2$s, or use the AWS CLI:
 
           export AWS_SHARED_CREDENTIALS_FILE='%3$s'
-          export AWS_REGION=%4$s AWS_ENDPOINT_URL_MEMORYDB=%1$s
+          export AWS_REGION=%4$s AWS_DEFAULT_REGION=%4$s
+          export AWS_ENDPOINT_URL_MEMORYDB=%1$s
           aws memorydb create-cluster --cluster-name demo --node-type db.t4g.small \\
               --acl-name open-access
 
