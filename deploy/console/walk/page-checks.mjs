@@ -1,4 +1,5 @@
 // What every page must satisfy in every view. Each check returns its findings as text.
+import assert from "node:assert/strict";
 import axe from "axe-core";
 
 export const DESKTOP = { width: 1280, height: 800 };
@@ -49,3 +50,17 @@ export const findOverflow = (page) =>
 /** Looks for the element of data.mjs's MARKUP. */
 export const findMarkup = async (page) =>
   (await page.locator("#injected").count()) > 0 ? ["text was rendered as markup"] : [];
+
+/** A step that shows that each check can fail. */
+export async function detectPlantedFaults(ui) {
+  await ui.open("/");
+  await ui.page.locator("body").evaluate((body) => {
+    const nameless = body.appendChild(body.ownerDocument.createElement("button"));
+    nameless.id = "injected";
+    nameless.style.width = "2000px";
+  });
+  assert.match(String(await findInaccessible(ui.page)), /button-name/);
+  assert.match(String(await findOverflow(ui.page)), /too wide/);
+  assert.match(String(await findMarkup(ui.page)), /markup/);
+  await ui.page.reload();
+}

@@ -24,10 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 class ConsoleWalkIT {
-  private static final int WALK_MINUTES = 15;
+  private static final int WALK_MINUTES = 25;
 
   @Test
-  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void managesClustersFromCreationToRestore(@TempDir Path directory) throws Exception {
     try (ServeProcess serve = ServeProcess.start(directory)) {
       Process walk = startWalk(serve);
