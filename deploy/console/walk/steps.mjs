@@ -3,11 +3,13 @@ import * as hotkeys from "./hotkeys.mjs";
 import * as inspection from "./inspection.mjs";
 import * as keys from "./keys.mjs";
 import * as lifecycle from "./lifecycle.mjs";
+import { detectPlantedFaults } from "./page-checks.mjs";
 import * as resources from "./resources.mjs";
 import * as session from "./session.mjs";
 
 /** Each step builds on the ones before it. */
 export const steps = [
+  detectPlantedFaults,
   session.signInWithKeyboard,
   resources.createUserAndAcl,
   resources.createParameters,
