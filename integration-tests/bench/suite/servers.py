@@ -128,18 +128,24 @@ def redis_always(directory: Path) -> Redis:
 
 
 class RedisWithReplicas(Server):
-    """A Redis primary and two replicas, all with appendfsync always."""
+    """A Redis primary and two replicas, by default all with appendfsync always."""
 
-    name = "redis-wait"
-
-    def __init__(self, directory: Path) -> None:
+    def __init__(
+        self,
+        directory: Path,
+        name: str = "redis-wait",
+        flags: tuple[str, ...] = ALWAYS_FLAGS,
+        program: str = "redis-server",
+    ) -> None:
+        self.name = name
         self._members: list[Redis] = []
         try:
-            self._members.append(Redis("primary", directory / "primary", *ALWAYS_FLAGS))
+            self._members.append(Redis("primary", directory / "primary", *flags, program=program))
             self.port = self._members[0].port
+            following = (*flags, "--replicaof", "127.0.0.1", str(self.port))
             for number in (1, 2):
-                flags = (*ALWAYS_FLAGS, "--replicaof", "127.0.0.1", str(self.port))
-                self._members.append(Redis("replica", directory / f"replica{number}", *flags))
+                home = directory / f"replica{number}"
+                self._members.append(Redis("replica", home, *following, program=program))
             await_true(self._in_step, "replicas of Redis", START_SECONDS)
         except BaseException:
             self.stop()

@@ -14,6 +14,7 @@ from .encryption import three_zones as encrypted_zones
 from .endpoint import endpoint
 from .flash import flash
 from .hashes import hashes
+from .levels import async_level, sync_level
 from .moves import moves
 from .regions import regions
 from .text import text
@@ -37,6 +38,8 @@ ROWS = [
     Row("tls", "one node over TLS vs Valkey", tls, (*VALKEY, "openssl")),
     Row("quorum", "three zones vs one node of the faster peer", three_zones, VALKEY),
     Row("distance", "the same with a round trip of 1 ms between zones", distant_zones, VALKEY),
+    Row("waitaof", "three zones vs Valkey with two replicas and WAITAOF 1 1", sync_level, VALKEY),
+    Row("async", "three zones, async, vs Valkey alone and with two replicas", async_level, VALKEY),
     Row("encryption", "one node with a data key vs without", encrypted_node),
     Row("encrypted", "three zones with a data key vs without", encrypted_zones),
     Row("changes", "one node with a reader of all changes vs without", followed_node),

@@ -23,6 +23,10 @@ final class Descriptions {
       active-expire-effort: In Redis, how much CPU time goes into finding expired keys.
       activedefrag: In Redis, whether memory is defragmented in the background.
       activerehashing: In Redis, whether idle time is used to resize the table of keys.
+      async-max-lag-ms: Milliseconds of writes of async connections that a failure can lose. 0: \
+      all connections are sync.
+      async-users: Users whose connections get replies before their writes are durable, unless \
+      they choose otherwise.
       busy-reply-threshold: Milliseconds that a script may run before other clients get BUSY and \
       may kill it.
       changes-retention: How long nodes keep their log for change capture. 0: until it is compacted.

@@ -28,7 +28,8 @@ public final class Parameters {
       """
       acllog-max-len active-defrag-cycle-max active-defrag-cycle-min active-defrag-ignore-bytes
       active-defrag-max-scan-fields active-defrag-threshold-lower active-defrag-threshold-upper
-      active-expire-effort activedefrag activerehashing busy-reply-threshold changes-retention
+      active-expire-effort activedefrag activerehashing async-max-lag-ms async-users
+      busy-reply-threshold changes-retention
       hash-max-listpack-entries hash-max-listpack-value hll-sparse-max-bytes latency-tracking
       lazyfree-lazy-eviction lazyfree-lazy-expire lazyfree-lazy-server-del lazyfree-lazy-user-del
       lfu-decay-time lfu-log-factor list-compress-depth list-max-listpack-size maxmemory-policy
@@ -47,7 +48,12 @@ public final class Parameters {
 
   /** The directives that clusters of earlier releases lack. */
   public static final List<String> NEWER_DIRECTIVES =
-      List.of("changes-retention", "search-timeout", "iam-login-keys");
+      List.of(
+          "async-max-lag-ms",
+          "async-users",
+          "changes-retention",
+          "search-timeout",
+          "iam-login-keys");
 
   /** A parameter as the API shows it. */
   public record View(

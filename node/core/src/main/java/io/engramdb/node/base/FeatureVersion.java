@@ -61,6 +61,11 @@ public enum FeatureVersion {
     return isAtLeast(EXTENSIONS);
   }
 
+  /** Whether every endpoint closes a client whose early replies may have been lost. */
+  public boolean supportsEarlyRepliesToEndpoints() {
+    return isAtLeast(EXTENSIONS);
+  }
+
   /** Whether log records may carry an origin and a cause. */
   public boolean supportsRecordOrigin() {
     return isAtLeast(EXTENSIONS);

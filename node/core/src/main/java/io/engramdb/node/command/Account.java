@@ -14,6 +14,11 @@ public interface Account {
   /** Whether the user may run this request even if it read every key (SORT's BY and GET). */
   boolean readsEveryKey(Args args);
 
+  /** Whether {@code async-users} lists this user. */
+  default boolean isAsyncByDefault() {
+    return false;
+  }
+
   /** Whether this is an application's user in a managed cluster. */
   default boolean isRestricted() {
     return false;

@@ -57,6 +57,8 @@ public final class ClientState {
   /** CLIENT CONSISTENCY LINEARIZABLE was sent. */
   public boolean linearizable;
 
+  public Durability durability = Durability.DEFAULT;
+
   /** The current request is a linearizable read, which a replica serves without READONLY. */
   public boolean inLinearizableRead;
 
@@ -149,6 +151,13 @@ public final class ClientState {
   /** Whether a replica serves the current request if it only reads. */
   public boolean readsOnReplica() {
     return readOnlyAllowed || inLinearizableRead;
+  }
+
+  /** Whether replies may leave before the commit. */
+  public boolean isAsync() {
+    return durability == Durability.DEFAULT
+        ? account != null && account.isAsyncByDefault()
+        : durability == Durability.ASYNC;
   }
 
   /** Whether this is an application in a managed cluster. */

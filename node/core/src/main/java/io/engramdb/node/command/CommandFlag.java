@@ -50,6 +50,8 @@ public enum CommandFlag {
   ENGRAM_ONLY,
   /** Has an effect that no other flag shows, so the endpoint never sends it twice. */
   NOT_REPEATABLE,
+  /** See {@link CommandSpec#isAlwaysSync}. */
+  ALWAYS_SYNC,
   /** Its first argument is a channel, for which the user needs permission. */
   PUBLISHES,
   /** All its arguments are such channels. */

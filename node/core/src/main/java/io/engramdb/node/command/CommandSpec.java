@@ -40,6 +40,7 @@ public final class CommandSpec {
   private final boolean fast;
   private final int firstKeyPlace;
   private final boolean logged;
+  private final boolean alwaysSync;
   private final boolean onlyReads;
   private final Function<Args, DeclaredEffect> declared;
   private final RowTraits traits;
@@ -92,6 +93,12 @@ public final class CommandSpec {
             && !flags.contains(CommandFlag.MAY_REPLICATE);
     this.fast = flags.contains(CommandFlag.FAST);
     this.logged = logged;
+    this.alwaysSync =
+        logged
+            || (write && group == CommandGroup.SCRIPTING)
+            || flags.contains(CommandFlag.ADMIN)
+            || flags.contains(CommandFlag.CHANGES_CATALOG)
+            || flags.contains(CommandFlag.ALWAYS_SYNC);
     this.declared = declared;
     this.traits = traits;
     this.restriction =
@@ -249,6 +256,14 @@ public final class CommandSpec {
   /** Whether the command changes what is replicated but is no key: only a primary runs it. */
   public boolean isLogged() {
     return logged;
+  }
+
+  /**
+   * Whether the reply waits for the commit on an async connection too, and for that of everything
+   * that the connection was told before.
+   */
+  public boolean isAlwaysSync() {
+    return alwaysSync;
   }
 
   /** Whether this request may change what replicas have, or say something to their clients. */

@@ -24,6 +24,7 @@ import io.engramdb.node.command.CommandHandler;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.CommandTable.Builder.Row;
 import io.engramdb.node.command.ConnectedClient;
+import io.engramdb.node.command.Durability;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
@@ -51,6 +52,8 @@ public final class ClientCommands implements CommandFamily {
           "    Declare what the client supports. REDIRECT: replicas redirect it to the primary.",
           "CONSISTENCY [LINEARIZABLE|DEFAULT]",
           "    Set or show whether replicas serve this connection without staleness.",
+          "DURABILITY [SYNC|ASYNC]",
+          "    Set or show whether replies wait until the writes are durable.",
           "GETNAME",
           "    The name that this connection has been given.",
           "GETREDIR",
@@ -117,6 +120,9 @@ public final class ClientCommands implements CommandFamily {
     plain(table, "consistency", "7.2.0", -2, ClientCommands::consistency)
         .flags(CommandFlag.NO_MULTI)
         .add(KEYLESS, Routing.of(Policy.SETTING));
+    plain(table, "durability", "7.2.0", -2, ClientCommands::durability)
+        .flags(CommandFlag.NO_MULTI)
+        .add(KEYLESS, Routing.of(Policy.SETTING));
     plain(table, "getname", "2.6.9", 2, ClientCommands::getName).add(KEYLESS, Routing.ANY_NODE);
     plain(table, "id", "5.0.0", 2, ClientCommands::id).add(KEYLESS, Routing.of(Policy.LISTEN));
     plain(table, "info", "6.2.0", 2, this::info).add(ON_ANCHOR);
@@ -157,6 +163,18 @@ public final class ClientCommands implements CommandFamily {
       reply.bulk(context.client().linearizable ? "linearizable" : "default");
     } else if (args.count() == 3 && (args.is(2, "LINEARIZABLE") || args.is(2, "DEFAULT"))) {
       context.client().linearizable = args.is(2, "LINEARIZABLE");
+      reply.ok();
+    } else {
+      throw CommandError.SYNTAX;
+    }
+  }
+
+  /** {@code CLIENT DURABILITY [SYNC|ASYNC]}; reply: OK, or the level; no effects; O(1). */
+  private static void durability(ExecutionContext context, Args args, ReplyWriter reply) {
+    if (args.count() == 2) {
+      reply.bulk(context.client().isAsync() ? "async" : "sync");
+    } else if (args.count() == 3 && (args.is(2, "SYNC") || args.is(2, "ASYNC"))) {
+      context.client().durability = args.is(2, "SYNC") ? Durability.SYNC : Durability.ASYNC;
       reply.ok();
     } else {
       throw CommandError.SYNTAX;

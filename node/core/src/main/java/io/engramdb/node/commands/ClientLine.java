@@ -33,6 +33,9 @@ final class ClientLine {
       // Valkey's field. Other clients keep the exact line of Redis 7.2.
       field(out, "capa", "r");
     }
+    if (state.isAsync()) {
+      field(out, "durability", "async");
+    }
     field(out, "db", state.database);
     field(out, "sub", state.subscriptions.of(Kind.CHANNEL).size());
     field(out, "psub", state.subscriptions.of(Kind.PATTERN).size());

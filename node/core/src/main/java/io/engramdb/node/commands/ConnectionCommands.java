@@ -22,6 +22,7 @@ import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.CompatibleVersion;
+import io.engramdb.node.command.Durability;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
@@ -306,6 +307,7 @@ public final class ConnectionCommands implements CommandFamily {
     }
     client.readOnlyAllowed = false;
     client.linearizable = false;
+    client.durability = Durability.DEFAULT;
     client.asking = false;
     client.noTouch = false;
     client.noEvict = false;

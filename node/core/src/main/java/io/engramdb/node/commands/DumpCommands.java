@@ -2,6 +2,7 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.AclCategory.DANGEROUS;
 import static io.engramdb.node.command.AclCategory.KEYSPACE;
+import static io.engramdb.node.command.CommandFlag.ALWAYS_SYNC;
 import static io.engramdb.node.command.CommandFlag.ASKING;
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.EventClass.GENERIC;
@@ -83,7 +84,8 @@ final class DumpCommands implements CommandFamily {
             List.of(KeySpec.key(1).with(OW, UPDATE)),
             EFFECTS,
             this::restore)
-        .flags(DENYOOM)
+        // The source of a MIGRATE deletes its key when it gets the reply.
+        .flags(DENYOOM, ALWAYS_SYNC)
         .categories(DANGEROUS)
         .add(STORES, events(Shape.RESTORE, GENERIC, "restore"));
     // As MIGRATE of a cluster's node sends it.
@@ -96,7 +98,7 @@ final class DumpCommands implements CommandFamily {
             List.of(KeySpec.key(1).with(OW, UPDATE)),
             EFFECTS,
             this::restore)
-        .flags(DENYOOM, ASKING)
+        .flags(DENYOOM, ASKING, ALWAYS_SYNC)
         .categories(KEYSPACE, DANGEROUS)
         .add(STORES, events(Shape.RESTORE, GENERIC, "restore"));
   }

@@ -1,6 +1,7 @@
 package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.AclCategory.DANGEROUS;
+import static io.engramdb.node.command.CommandFlag.ALWAYS_SYNC;
 import static io.engramdb.node.command.CommandFlag.MOVABLE_KEYS;
 import static io.engramdb.node.command.CommandFlag.NOT_QUEUED;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
@@ -121,7 +122,7 @@ public final class MigrateCommands implements CommandFamily {
                 places.getLast().with(RW, ACCESS, DELETE, INCOMPLETE)),
             EFFECTS,
             this::migrate)
-        .flags(MOVABLE_KEYS, NOT_QUEUED)
+        .flags(MOVABLE_KEYS, NOT_QUEUED, ALWAYS_SYNC)
         .categories(DANGEROUS)
         .add(CHANGES, KeyEvents.NONE, Secrets.ofOptions(5, Map.of("AUTH", 1, "AUTH2", 2)));
   }

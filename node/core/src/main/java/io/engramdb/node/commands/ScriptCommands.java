@@ -1,6 +1,7 @@
 package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.ALLOW_BUSY;
+import static io.engramdb.node.command.CommandFlag.ALWAYS_SYNC;
 import static io.engramdb.node.command.CommandFlag.ENGRAM_ONLY;
 import static io.engramdb.node.command.CommandFlag.FROM_SOURCE;
 import static io.engramdb.node.command.CommandFlag.MAY_REPLICATE;
@@ -95,7 +96,7 @@ public final class ScriptCommands implements CommandFamily {
     table.within(script);
     table
         .other("load", "2.6.0", 3, this::load)
-        .flags(NOSCRIPT, STALE, FROM_SOURCE, ENGRAM_ONLY)
+        .flags(NOSCRIPT, STALE, FROM_SOURCE, ENGRAM_ONLY, ALWAYS_SYNC)
         .add(KEYLESS, Routing.allShards(FIRST), MemoryCost.STORED);
     table
         .other("exists", "2.6.0", -3, this::exists)
@@ -107,7 +108,7 @@ public final class ScriptCommands implements CommandFamily {
         .add(KEYLESS, Routing.allShards(ANY_SUCCESS));
     table
         .other("flush", "2.6.0", -2, this::flush)
-        .flags(NOSCRIPT, FROM_SOURCE, ENGRAM_ONLY, NOT_REPEATABLE)
+        .flags(NOSCRIPT, FROM_SOURCE, ENGRAM_ONLY, NOT_REPEATABLE, ALWAYS_SYNC)
         .add(KEYLESS, Routing.allShards(FIRST));
     table
         .other("kill", "2.6.0", 2, this::kill)

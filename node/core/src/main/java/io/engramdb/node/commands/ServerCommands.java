@@ -2,6 +2,7 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.ADMIN;
 import static io.engramdb.node.command.CommandFlag.ALLOW_BUSY;
+import static io.engramdb.node.command.CommandFlag.ALWAYS_SYNC;
 import static io.engramdb.node.command.CommandFlag.FAST;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
@@ -129,10 +130,11 @@ public final class ServerCommands implements CommandFamily {
     table.group(CommandGroup.CONNECTION, FeatureVersion.INITIAL);
     table
         .other("wait", "3.0.0", 3, wait::waitCopies)
+        .flags(ALWAYS_SYNC)
         .add(KEYLESS, Routing.of(Policy.WAIT, MINIMUM));
     table
         .other("waitaof", "7.2.0", 4, wait::waitDisk)
-        .flags(NOSCRIPT)
+        .flags(NOSCRIPT, ALWAYS_SYNC)
         .add(KEYLESS, Routing.of(Policy.WAIT, MINIMUM));
   }
 

@@ -11,8 +11,8 @@ import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.command.ShardStatus;
 
 /**
- * WAIT and WAITAOF. A write's own reply already means that a majority has it on disk; these tell
- * how many do, and wait for more. Shard thread only.
+ * WAIT and WAITAOF. The session sends their replies only when a majority has the client's writes on
+ * disk; these tell how many do, and wait for more. Shard thread only.
  */
 final class WaitCommands {
 

@@ -26,6 +26,8 @@ final class AccessParameters {
     t.bool("sentinel-use-endpoint", false);
     t.row("linearizable-read-users", new WordList("user names"), "");
     t.integer("linearizable-read-timeout-ms", 2000, 100, 60_000).tunable();
+    t.row("async-users", new WordList("user names"), "");
+    t.integer("async-max-lag-ms", 250, 0, 10_000);
     t.row("client-allow-list", new IpRanges(), "");
     t.row("managed-by-control-plane", new WordList("a login and its locks"), "");
     t.row("managed-by-operator", new WordList("a login and its locks"), "");

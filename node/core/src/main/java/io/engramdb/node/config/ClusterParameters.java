@@ -16,6 +16,8 @@ public final class ClusterParameters {
       Set.of(
           PASSWORD,
           "acl-pubsub-default",
+          "async-max-lag-ms",
+          "async-users",
           "bf.bloom-memory-usage-limit",
           "busy-reply-threshold",
           "changes-retention",

@@ -1,6 +1,7 @@
 package io.engramdb.node.security;
 
 import io.engramdb.node.command.Management;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,9 @@ public final class AclSettings {
 
   /** The directive {@code sentinel-auth}. */
   public volatile boolean sentinelAuth;
+
+  /** The directive {@code async-users}. */
+  public volatile Set<String> asyncUsers = Set.of();
 
   /** The directives {@code managed-by-*}; null unless the cluster is managed. */
   public volatile @Nullable Management management;

@@ -51,6 +51,11 @@ public final class UserAccount implements Account {
   }
 
   @Override
+  public boolean isAsyncByDefault() {
+    return !ofMember && registry.settings().asyncUsers.contains(name());
+  }
+
+  @Override
   public boolean isRestricted() {
     Management management = registry.settings().management;
     return management != null && !ofMember && !management.isManager(name());

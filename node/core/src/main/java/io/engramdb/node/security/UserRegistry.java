@@ -229,6 +229,10 @@ public final class UserRegistry {
 
   /** The client is that user from now on, and has logged in. */
   public synchronized void become(ClientState client, User user) {
+    if (!user.name().equals(client.user)) {
+      // The new user may lack the permission for CLIENT DURABILITY.
+      client.durability = client.durability.withoutAsync();
+    }
     client.user = user.name();
     client.account =
         accounts.computeIfAbsent(

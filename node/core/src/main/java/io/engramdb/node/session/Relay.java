@@ -28,6 +28,12 @@ public interface Relay {
    */
   byte[] replyHeader(int replyBytes, @Nullable CommandError rejection);
 
+  /**
+   * Tells the endpoint, with the next {@link #replyHeader}, that replies may precede their commit.
+   * Returns false if they must not.
+   */
+  boolean announceEarlyReply();
+
   /** Returns the bytes that precede a push; valid until the next call. */
   byte[] pushHeader(int pushBytes);
 

@@ -16,8 +16,11 @@ final class ReplyQueue {
   private static final int INITIAL_SEGMENTS = 4;
   private static final long NOT_HELD = Long.MAX_VALUE;
 
-  /** Longs per segment: start position, needed record, record that replaces the lease. */
-  private static final int FIELDS = 3;
+  /** Longs per segment: start position, needed record, record that replaces the lease, level. */
+  private static final int FIELDS = 4;
+
+  private static final long SYNC = 0;
+  private static final long EARLY = 1;
 
   private final ReplyBuffer buffer;
   private long[] segments = new long[INITIAL_SEGMENTS * FIELDS];
@@ -83,13 +86,24 @@ final class ReplyQueue {
    * @param leaseBarrier record whose commit replaces a valid lease; 0 if no lease is needed
    */
   void close(long startPosition, long needed, long leaseBarrier) {
+    add(startPosition, needed, leaseBarrier, SYNC);
+  }
+
+  /** As {@link #close}, for a reply that {@link #releasableEarly} need not keep. */
+  void closeEarly(long startPosition, long needed, long leaseBarrier) {
+    add(startPosition, needed, leaseBarrier, EARLY);
+  }
+
+  private void add(long startPosition, long needed, long leaseBarrier, long level) {
     if (count == 0) {
       if (needed == 0 && leaseBarrier == 0) {
         return;
       }
     } else {
       int last = at(count - 1);
-      if (segments[last + 1] == needed && segments[last + 2] == leaseBarrier) {
+      if (segments[last + 1] == needed
+          && segments[last + 2] == leaseBarrier
+          && segments[last + 3] == level) {
         return;
       }
     }
@@ -100,6 +114,7 @@ final class ReplyQueue {
     segments[next] = startPosition;
     segments[next + 1] = needed;
     segments[next + 2] = leaseBarrier;
+    segments[next + 3] = level;
   }
 
   private void grow() {
@@ -120,15 +135,31 @@ final class ReplyQueue {
 
   /** Bytes from the start that may leave now. */
   int releasable(long committedSequence) {
+    return releasable(committedSequence, false);
+  }
+
+  private int releasable(long committedSequence, boolean early) {
     while (count > 0) {
       int head = at(0);
-      if (segments[head + 1] > committedSequence || segments[head + 2] > committedSequence) {
+      if ((segments[head + 1] > committedSequence || segments[head + 2] > committedSequence)
+          && !(early && segments[head + 3] == EARLY)) {
         return (int) (Math.min(segments[head], heldFrom) - takenBytes);
       }
       first = (first + 1) % (segments.length / FIELDS);
       count--;
     }
     return (int) Math.min(buffer.sizeBytes(), heldFrom - takenBytes);
+  }
+
+  /** As {@link #releasable}, while the lease is valid and early replies may leave. */
+  int releasableEarly(long committedSequence) {
+    leaseSeen();
+    return releasable(committedSequence, true);
+  }
+
+  /** Whether the oldest waiting reply may leave early. */
+  boolean isFirstEarly() {
+    return count > 0 && segments[at(0) + 3] == EARLY;
   }
 
   /** The record that the oldest waiting reply needs next; only if something waits. */

@@ -55,6 +55,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
 
   private final ClientState client;
   private final ReplyQueue replies;
+  private final EarlyReplies earlyReplies;
   private final Shard shard;
   private final CommandExecutor executor;
   private final ReplyWriters writers;
@@ -89,6 +90,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     this.connection = connection;
     this.client = client;
     this.replies = new ReplyQueue(registry.pages());
+    this.earlyReplies = new EarlyReplies(shard, client, replies, registry.asyncMetrics);
     this.shard = shard;
     this.executor = shard.executor();
     this.writers = writers;
@@ -384,6 +386,16 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     }
   }
 
+  /** Holds all further output until the replies that may have left early are committed. */
+  public void awaitEarlyReplies() {
+    earlyReplies.fence(replies.endPosition());
+  }
+
+  /** Makes the reply of the running always-sync command wait for the early replies of all. */
+  void includeEarlyRepliesOfOthers() {
+    earlyReplies.include(shard.lossWindow().uncommittedSequence());
+  }
+
   private void beginActivity() {
     shard.beginTurn();
     if (!activeInTurn) {
@@ -422,6 +434,9 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     memoryWait = null;
     DeferredReply deferred = outcome.deferred;
     if (deferred != null) {
+      if (outcome.alwaysSync) {
+        awaitEarlyReplies();
+      }
       defer(deferred);
       return;
     }
@@ -466,6 +481,11 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     if (silenced) {
       writer.rewind(mark);
     }
+    long needed = Math.max(outcome.neededSequence, neededByMessages(outcome));
+    boolean early = earlyReplies.admit(outcome, needed, relay);
+    if (outcome.alwaysSync) {
+      earlyReplies.fence(start);
+    }
     if (outcome.catalogCalls != null) {
       awaitCatalog(new CatalogReplies(replies, start, mark, outcome.catalogCalls), start, silenced);
     } else {
@@ -477,7 +497,11 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
       shard.leaseKeeper().want();
       barrier = shard.pipeline().openSequence();
     }
-    replies.close(start, Math.max(outcome.neededSequence, neededByMessages(outcome)), barrier);
+    if (early) {
+      replies.closeEarly(start, needed, barrier);
+    } else {
+      replies.close(start, needed, barrier);
+    }
     client.settling |= outcome.changesWhenCommitted;
     shard.runEnded();
     if (registry.limits().limitsReplies()) {
@@ -783,7 +807,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
       return;
     }
     long committed = shard.pipeline().committedSequence();
-    int bytes = replies.releasable(committed);
+    int bytes = earlyReplies.releasable(committed);
     if (bytes > 0) {
       send(bytes);
     }
@@ -845,7 +869,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     }
     closeAfterRedirect = true;
     int settled = replies.releasable(shard.pipeline().committedSequence());
-    if (replies.isWaiting()) {
+    if (earlyReplies.mayBeLost() || replies.isWaiting()) {
       // What waits may or may not be in the log: the client must not take silence for an answer.
       // That holds for a client that wants no replies as well: its later writes may depend on it.
       doom();

@@ -8,6 +8,7 @@ import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.ReplyPages;
+import io.engramdb.node.metrics.MetricSource;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import java.util.ArrayList;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class SessionRegistry implements ClientDirectory {
 
   private static final long LOGIN_CHECK_MS = 1000;
+
+  final AsyncMetrics asyncMetrics;
 
   private final Shard shard;
   private final ShardScheduler scheduler;
@@ -57,6 +60,7 @@ public final class SessionRegistry implements ClientDirectory {
     this.greeting = greeting;
     limits = new OutputLimits(shard.metrics());
     memory = new ClientMemory(byId.values(), shard.metrics(), shard.memory().budget());
+    asyncMetrics = new AsyncMetrics(byId.values(), shard.lossWindow());
     pages = new ReplyPages(shard.memory());
     sentinelClients = new SentinelClients(shard, () -> false);
   }
@@ -122,6 +126,10 @@ public final class SessionRegistry implements ClientDirectory {
 
   Relay.Handshake handshake() {
     return handshake;
+  }
+
+  public MetricSource asyncMetrics() {
+    return asyncMetrics;
   }
 
   public ReplyPages pages() {
@@ -247,6 +255,11 @@ public final class SessionRegistry implements ClientDirectory {
     ClientPause pause = caller.isRestricted() ? applicationPause : generalPause;
     pause.extend(untilMs, writesOnly, shard.nowMs());
     pausesChanged();
+    // Backups and cut-overs take the reply to mean that every acknowledged write is in the log.
+    Session pausing = byId.get(caller.id);
+    if (pausing != null) {
+      pausing.includeEarlyRepliesOfOthers();
+    }
     scheduler.schedule(() -> resumeAfter(pause), Math.max(1, untilMs - shard.nowMs()));
   }
 

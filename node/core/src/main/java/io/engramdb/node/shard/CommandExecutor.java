@@ -652,6 +652,7 @@ public final class CommandExecutor implements TransactionPort {
     void prepare(CommandSpec spec, Args args) {
       requireMemory(spec, args, client);
       batch.includes(spec);
+      outcome.alwaysSync |= spec.isAlwaysSync();
     }
 
     @Override

@@ -67,6 +67,12 @@ public final class CommitPipeline {
 
     /** A record was refused by the log: this node can append nothing more in this epoch. */
     void refused();
+
+    /** Whether the open record, whose first effect has this age, should wait for more effects. */
+    boolean delaysOpenRecord(long ageNanos);
+
+    /** Somebody has begun to wait for the open record. */
+    void openRecordAwaited();
   }
 
   /** What is done when a record is committed. */
@@ -102,6 +108,9 @@ public final class CommitPipeline {
   private boolean refused;
   private long lastStampMs;
   private boolean timerRuns;
+
+  /** No later than the execution of the open record's first effect. */
+  private long openSinceNanos;
 
   public CommitPipeline(
       EffectLog log,
@@ -149,6 +158,21 @@ public final class CommitPipeline {
   }
 
   // --- recording
+
+  void beginTurn(long nowNanos) {
+    if (open.isEmpty()) {
+      openSinceNanos = nowNanos;
+    }
+  }
+
+  /** At least the age of the oldest uncommitted effect; 0 if everything is committed. */
+  long uncommittedNanos(long nowNanos) {
+    PendingRecord oldest = inFlight.isEmpty() ? ready.peekFirst() : inFlight.peekFirst();
+    if (oldest != null) {
+      return nowNanos - oldest.executedNanos;
+    }
+    return open.isEmpty() ? 0 : nowNanos - openSinceNanos;
+  }
 
   /** The open record, where commands record their effects. */
   RecordBuffer recorder() {
@@ -226,12 +250,16 @@ public final class CommitPipeline {
     if (!open.isEmpty()) {
       sealOpen();
     }
+    openSinceNanos = scheduler.nanoTime();
     // Nothing is open, so the waiters of the open number wait for this very record.
     enqueue(kind, bytes, bytes.length, true);
   }
 
   private boolean isTimeToSeal() {
     long nowNanos = scheduler.nanoTime();
+    if (listener.delaysOpenRecord(nowNanos - openSinceNanos)) {
+      return false;
+    }
     if (group.mayLeave(open.effectCount(), inFlight.size(), nowNanos)) {
       return true;
     }
@@ -263,6 +291,7 @@ public final class CommitPipeline {
       flags = 0;
     }
     seal(open.detach(), flags | EffectCodec.LAST_PART, effects, labeled);
+    openSinceNanos = scheduler.nanoTime();
     ready.getLast().changeNumber = keyChanges.recordEnded();
   }
 
@@ -281,6 +310,7 @@ public final class CommitPipeline {
     PendingRecord record =
         new PendingRecord(
             openSequence, kind, bytes, length, completes, waiters, runningChecksum, lastStampMs);
+    record.executedNanos = openSinceNanos;
     ready.addLast(record);
     readyBytes += length;
     if (completes) {
@@ -364,6 +394,7 @@ public final class CommitPipeline {
         committedSequence,
         openSequence);
     if (sequence == openSequence) {
+      listener.openRecordAwaited();
       return openWaiters;
     }
     for (PendingRecord record : inFlight) {

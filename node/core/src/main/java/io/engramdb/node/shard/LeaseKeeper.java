@@ -11,6 +11,7 @@ public final class LeaseKeeper {
 
   private final Lease lease;
   private final CommitPipeline pipeline;
+  private final LossWindow lossWindow;
   private final ClientScheduler clients;
   private final ShardScheduler scheduler;
   private final Supplier<ShardState> state;
@@ -22,11 +23,13 @@ public final class LeaseKeeper {
   LeaseKeeper(
       Lease lease,
       CommitPipeline pipeline,
+      LossWindow lossWindow,
       ClientScheduler clients,
       ShardScheduler scheduler,
       Supplier<ShardState> state) {
     this.lease = lease;
     this.pipeline = pipeline;
+    this.lossWindow = lossWindow;
     this.clients = clients;
     this.scheduler = scheduler;
     this.state = state;
@@ -49,6 +52,9 @@ public final class LeaseKeeper {
   public boolean mayTell(ShardControl.ReadPoint point) {
     boolean valid = lease.isValid(scheduler.nanoTime());
     wanted |= !valid;
+    if (point.newest() == pipeline.openSequence()) {
+      lossWindow.endDelay();
+    }
     long committed = pipeline.committedSequence();
     return state.get() == ShardState.LEADING
         && (committed >= point.next() || (valid && committed >= point.newest()));

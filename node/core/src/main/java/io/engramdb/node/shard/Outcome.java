@@ -19,6 +19,9 @@ public final class Outcome {
   /** The reply shows data without a record of its own: the lease must be checked. */
   public boolean needsLease;
 
+  /** A command that is always sync has run, alone or in a transaction or script. */
+  public boolean alwaysSync;
+
   /** The error that was answered, or null. */
   public @Nullable CommandError error;
 
@@ -63,6 +66,7 @@ public final class Outcome {
     missingBytes = 0;
     neededSequence = 0;
     needsLease = false;
+    alwaysSync = false;
     deferred = null;
     blocked = null;
     changesWhenCommitted = false;

@@ -30,6 +30,9 @@ final class PendingRecord {
   long index;
   long submittedNanos;
 
+  /** No later than the execution of its first effect. */
+  long executedNanos;
+
   PendingRecord(
       long sequence,
       Kind kind,

@@ -78,6 +78,7 @@ public final class Shard {
   private final EvictionCycle eviction;
   private final Lease lease;
   private final LeaseKeeper leaseKeeper;
+  private final LossWindow lossWindow;
   private final CommandMemory memory;
   private final ReplayExecutor replay;
   private final ReplicatedCommands replicated;
@@ -129,7 +130,8 @@ public final class Shard {
             changes(),
             keyspaces.features(),
             new PipelineEvents());
-    leaseKeeper = new LeaseKeeper(lease, pipeline, clients, scheduler, this::state);
+    lossWindow = new LossWindow(this, scheduler);
+    leaseKeeper = new LeaseKeeper(lease, pipeline, lossWindow, clients, scheduler, this::state);
     replay = new ReplayExecutor(commands.table(), keyspaces, memory, changes());
     deferrals = new Deferrals(scheduler, new DeferralHost());
     expiry = new ActiveExpiry(this, scheduler);
@@ -277,6 +279,10 @@ public final class Shard {
 
   public LeaseKeeper leaseKeeper() {
     return leaseKeeper;
+  }
+
+  public LossWindow lossWindow() {
+    return lossWindow;
   }
 
   public ClientScheduler clients() {
@@ -468,6 +474,7 @@ public final class Shard {
       inTurn = true;
       turnCount++;
       turnStartNanos = scheduler.nanoTime();
+      pipeline.beginTurn(turnStartNanos);
       readClock();
       scheduler.execute(endTurnTask);
     }
@@ -610,6 +617,7 @@ public final class Shard {
     demotedAtMs = clock.readMs();
     tracker.follow();
     lease.drop();
+    lossWindow.endEpoch();
     watched.breakAll();
     pipeline.forgetWaiters();
     clients.leadershipLost();
@@ -653,6 +661,10 @@ public final class Shard {
   /** Runs the task once, as soon as a primary has sent all that it has executed. */
   public void whenSent(Runnable task) {
     whenSent = task;
+  }
+
+  boolean awaitsSending() {
+    return whenSent != null;
   }
 
   private void runIfSent() {
@@ -835,6 +847,16 @@ public final class Shard {
     @Override
     public void refused() {
       listener.appendRefused();
+    }
+
+    @Override
+    public boolean delaysOpenRecord(long ageNanos) {
+      return lossWindow.delaysOpenRecord(ageNanos);
+    }
+
+    @Override
+    public void openRecordAwaited() {
+      lossWindow.endDelay();
     }
   }
 

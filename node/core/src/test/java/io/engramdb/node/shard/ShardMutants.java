@@ -16,6 +16,11 @@ public final class ShardMutants {
     scheduler.execute(endTurn);
   }
 
+  /** A lease that never ends. */
+  public static boolean isValid(Lease lease, long nowNanos) {
+    return true;
+  }
+
   /** Makes the change at once. */
   public static void whenCommitted(CommitPipeline pipeline, Runnable change) {
     change.run();

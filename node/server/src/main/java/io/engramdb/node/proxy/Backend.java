@@ -39,6 +39,9 @@ final class Backend implements Link.Listener, FrameReader.Handler {
   boolean halfClosed;
   boolean deliversPublished;
 
+  /** Whether the client may have got replies that a failure of this primary would undo. */
+  boolean repliedEarly;
+
   /** Whether the shard has another primary now. */
   boolean replaced;
 
@@ -132,18 +135,37 @@ final class Backend implements Link.Listener, FrameReader.Handler {
 
   /** Queues a command again. The client has its reply, so it belongs to a completed operation. */
   private void replay(Transaction.Entry entry) {
+    preloadScripts(entry.spec(), entry.args());
+    sendIgnoringReply(entry.args());
+  }
+
+  private void sendIgnoringReply(Args args) {
     Operation done = Operation.output();
     done.silent = true;
     done.complete = true;
     done.delivered = true;
-    preloadScripts(entry.spec(), entry.args());
     pending.add(new Request(done, Request.NOWHERE));
-    link.send(entry.args());
+    link.send(args);
+  }
+
+  /** Asks a primary that the client is leaving to confirm its early replies. */
+  void confirmIfLeaving() {
+    if (repliedEarly
+        && (replaced || route.slots().isEmpty())
+        && pending.isEmpty()
+        && !halfClosed
+        && !refused
+        && end == null) {
+      dispatcher.trackLocalReads();
+      sendIgnoringReply(Control.SYNC.with());
+    }
   }
 
   void halfClose() {
     if (!halfClosed) {
       halfClosed = true;
+      // Replies that are still on their way may be early, and the link takes nothing later.
+      sendIgnoringReply(Control.SYNC.with());
       link.halfClose();
     }
   }
@@ -253,6 +275,8 @@ final class Backend implements Link.Listener, FrameReader.Handler {
       case BLOCKED -> blocked(pending.getFirst(), Words.unpack(payload));
       case UNTRUSTED -> untrusted = true;
       case REFUSED -> refused = true;
+      case EARLY -> repliedEarly = true;
+      case COMMITTED -> repliedEarly = false;
       case NOT_PRIMARY -> end(End.NOT_PRIMARY);
       case OUT_OF_MEMORY -> end(End.OUT_OF_MEMORY);
       case KILLED -> end(End.KILLED);

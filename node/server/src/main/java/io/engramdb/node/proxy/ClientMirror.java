@@ -32,8 +32,9 @@ final class ClientMirror {
   }
 
   void update(byte[] newSettings) {
-    settings = newSettings;
     ClientSettings.decode(newSettings, state);
+    // Encoded again, because a primary of an earlier release drops the fields that it lacks.
+    settings = ClientSettings.encode(state);
     caching &= state.tracking != null;
   }
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.Durability;
 import io.engramdb.node.command.TrackingState;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,8 @@ final class ClientSettings {
             Words.of(client.noTouch),
             Words.of(client.noEvict),
             Words.of(client.monitoring),
-            client.tracking == null ? new byte[0] : encodeTracking(client.tracking)));
+            client.tracking == null ? new byte[0] : encodeTracking(client.tracking),
+            Words.of(client.durability.name())));
   }
 
   /** Sets the fields only: the account, monitoring and tracking still need to be registered. */
@@ -49,6 +51,11 @@ final class ClientSettings {
     client.noEvict = Words.flag(words, at++);
     client.monitoring = Words.flag(words, at++);
     client.tracking = words.length(at) == 0 ? null : decodeTracking(Words.unpack(words.copy(at)));
+    // A primary of an earlier release omits the level, also after RESET or another login.
+    client.durability =
+        ++at < words.count()
+            ? Durability.valueOf(words.text(at))
+            : client.durability.withoutAsync();
   }
 
   private static byte[] encodeTracking(TrackingState tracking) {

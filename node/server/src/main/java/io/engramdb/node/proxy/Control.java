@@ -19,7 +19,7 @@ enum Control {
   INVALIDATE,
   /** Adds a text to the script cache. */
   SCRIPT,
-  /** Gets an empty reply, which confirms all earlier controls. */
+  /** Gets an empty reply, which confirms all earlier controls and early replies. */
   SYNC,
   /** Ends a {@link Frame#REFUSED}, the transaction and all watches. */
   RESUME,

@@ -147,6 +147,7 @@ final class Dispatcher {
     }
     for (int i = backends.all.size() - 1; i >= 0 && !client.isClosed(); i--) {
       Backend backend = backends.all.get(i);
+      backend.confirmIfLeaving();
       if (backend.end == null && backend.isRetired()) {
         backend.end(Backend.End.NOT_PRIMARY);
       }
@@ -266,6 +267,7 @@ final class Dispatcher {
     boolean abandoned = backend.halfClosed && !backend.pending.isEmpty();
     if (killed
         || unknownOutcome
+        || backend.repliedEarly
         || abandoned
         || mirror.replicates
         || (partial != null && partial.streaming)) {

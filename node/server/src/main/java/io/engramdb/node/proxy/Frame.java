@@ -26,6 +26,10 @@ enum Frame {
   NOT_PRIMARY('N'),
   /** No unanswered request has run, and the oldest does not fit into memory. The link ends. */
   OUT_OF_MEMORY('M'),
+  /** Further replies may precede their commit, so the client must not outlive a failed link. */
+  EARLY('E'),
+  /** Everything that the replies so far depend on is committed. Ends {@link #EARLY}. */
+  COMMITTED('D'),
   /** The server has disconnected the client on purpose. */
   KILLED('K'),
   HEARTBEAT('H');

@@ -46,6 +46,7 @@ final class RelayedSession implements Relay {
   private boolean fenced;
   private boolean ended;
   private boolean demoted;
+  private boolean announcedEarly;
 
   // These describe the current request.
   private Policy policy = Policy.KEYED;
@@ -127,6 +128,7 @@ final class RelayedSession implements Relay {
       case SCRIPT -> host.parts.cacheScript().accept(args.bytes(Control.FIRST));
       case SYNC -> {
         if (!fenced) {
+          confirmEarlyReplies();
           session.signal(Frame.REPLY.encode());
         }
       }
@@ -181,6 +183,24 @@ final class RelayedSession implements Relay {
     byte[] frames = changes.toByteArray();
     changes = null;
     return frames;
+  }
+
+  @Override
+  public boolean announceEarlyReply() {
+    if (!announcedEarly
+        && shard.keyspaces().features().current().supportsEarlyRepliesToEndpoints()) {
+      announcedEarly = true;
+      report(Frame.EARLY.encode());
+    }
+    return announcedEarly;
+  }
+
+  private void confirmEarlyReplies() {
+    if (announcedEarly) {
+      announcedEarly = false;
+      session.awaitEarlyReplies();
+      session.signal(Frame.COMMITTED.encode());
+    }
   }
 
   private void reportSettings() {
@@ -241,6 +261,7 @@ final class RelayedSession implements Relay {
   private void end(Frame reason) {
     if (!ended) {
       ended = true;
+      confirmEarlyReplies();
       session.signal(reason.encode());
     }
   }

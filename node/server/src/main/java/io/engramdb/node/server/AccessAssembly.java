@@ -67,6 +67,16 @@ final class AccessAssembly {
     context.scope().followFlag("sentinel-auth", on -> users.settings().sentinelAuth = on);
   }
 
+  static void configureDurability(ShardContext context, Shard shard, UserRegistry users) {
+    String directive = "async-users";
+    context
+        .scope()
+        .follow(
+            () -> users.settings().asyncUsers = userNames(context.configuration(), directive),
+            directive);
+    context.scope().followNumber("async-max-lag-ms", shard.lossWindow()::setMaxLagMs);
+  }
+
   /** Prepares the state of each new connection. */
   static Consumer<ClientState> greeting(ShardContext context, UserRegistry users) {
     String sentinelSuffix = ":" + context.configuration().number("sentinel-port");

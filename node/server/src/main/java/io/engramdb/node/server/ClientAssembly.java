@@ -34,6 +34,8 @@ record ClientAssembly(
         new SessionRegistry(
             shard, context.scheduler(), new RespWriters(), AccessAssembly.greeting(context, users));
     AccessAssembly.configureLogins(context, users);
+    AccessAssembly.configureDurability(context, shard, users);
+    context.metrics().sources().add(sessions.asyncMetrics());
     sessions.serveReplicaReads(AccessAssembly.replicaReads(context, shard, peers.barriers()));
     sessions.expectSentinelClients(() -> AccessAssembly.sentinelNamesClientPort(context, shard));
     context.tasks().add(sessions::closeExpiredLogins);

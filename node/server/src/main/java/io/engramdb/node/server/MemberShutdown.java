@@ -115,6 +115,7 @@ final class MemberShutdown implements ShardOperations.Stopper {
       Thread limit = new Thread(this::exitIfLate, "shutdown-limit");
       limit.setDaemon(true);
       limit.start();
+      commitEarlyReplies(shard);
       closeMonitoring.run();
       shard.stop(true);
       closed.countDown();
@@ -179,6 +180,19 @@ final class MemberShutdown implements ShardOperations.Stopper {
     try {
       if (!ended.await(2 * HAND_OVER_MS, TimeUnit.MILLISECONDS)) {
         LOG.warn("the hand-over did not end in time");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** A primary that has not handed over must not close its log on acknowledged async writes. */
+  private static void commitEarlyReplies(ShardRuntime shard) {
+    CountDownLatch settled = new CountDownLatch(1);
+    shard.scheduler().execute(() -> shard.durable().shard().lossWindow().close(settled::countDown));
+    try {
+      if (!settled.await(HAND_OVER_MS, TimeUnit.MILLISECONDS)) {
+        LOG.warn("the last writes of async connections may be uncommitted");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

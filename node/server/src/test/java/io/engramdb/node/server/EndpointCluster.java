@@ -140,6 +140,11 @@ final class EndpointCluster implements AutoCloseable {
     return resume;
   }
 
+  /** Moves leadership without the node's shard thread, which may be stalled. */
+  void depose(int node, String successor) {
+    var _ = members.get(node).shard().durable().log().transferLeadership(successor, 10_000);
+  }
+
   /** Sends commands, separated by "; ", as one pipeline and returns their replies. */
   static String pipeline(RespSocket client, String commands) throws IOException {
     client.send(commands.replace("; ", "\r\n") + "\r\n");

@@ -56,7 +56,7 @@ class MonitoringTest {
 
   private static Map<String, Double> figures() throws Exception {
     HttpResponse<String> page = get("/metrics");
-    assertEquals(200, page.statusCode());
+    assertEquals(200, page.statusCode(), page.body());
     assertTrue(
         page.headers().firstValue("Content-Type").orElse("").startsWith("text/plain; version="));
     Map<String, Double> figures = new HashMap<>();

@@ -8,6 +8,9 @@ final class Faults {
 
   private static final long MS = 1_000_000;
 
+  /** An isolation that outlasts an election. */
+  private static final long DEPOSING_MS = 900;
+
   private final SimWorld world;
   private final Random random;
   private boolean stopped;
@@ -52,7 +55,9 @@ final class Faults {
     if (node == null) {
       return;
     }
-    int kind = random.nextInt(13);
+    // Async clients lose writes only with a primary, so their runs depose more of them.
+    boolean deposes = world.losses() != null && random.nextInt(3) == 0;
+    int kind = deposes ? 1 : random.nextInt(13);
     world.trace("fault " + kind + " " + node.name());
     long spanMs = 10 + random.nextLong(random.nextInt(4) == 0 ? 4000 : 700);
     String name = node.name();
@@ -60,7 +65,7 @@ final class Faults {
       case 0 -> crash(node, spanMs);
       case 1, 2 -> {
         world.log().isolate(name);
-        later(spanMs, world.log()::heal);
+        later(deposes ? DEPOSING_MS : spanMs, world.log()::heal);
       }
       case 3 -> {
         String other = world.nodes().get(random.nextInt(world.nodes().size())).name();

@@ -57,6 +57,9 @@ final class History {
 
     int number;
 
+    /** Sent at the async level, and not confirmed by a later WAIT. */
+    boolean mayBeLost;
+
     Operation(Kind kind, String key, String value, long invokedNanos) {
       this.declared = kind;
       this.kind = kind;

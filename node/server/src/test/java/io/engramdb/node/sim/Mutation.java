@@ -136,8 +136,9 @@ record Mutation(String name, List<Edit> classes, String wrapper) {
   /**
    * Runs a schedule with the rule switched off.
    *
-   * @param schedule name of a method of {@link Schedules}, {@code seed N} for a random run, or
-   *     {@code scaling KIND} for runs of {@link ScalingSimulationTest}
+   * @param schedule name of a method of {@link Schedules}, {@code seed N} for a random run, {@code
+   *     scaling KIND} for runs of {@link ScalingSimulationTest}, {@code mixed N} for N runs with
+   *     async clients, or {@code async METHOD} for a test of {@link AsyncSchedulesTest}
    * @return what was noticed, or null if nothing was
    */
   String noticedBy(String schedule) {
@@ -174,8 +175,13 @@ record Mutation(String name, List<Edit> classes, String wrapper) {
       if (schedule.startsWith("scaling ")) {
         return ScalingSimulationTest.firstViolation(schedule.substring(8));
       }
+      if (schedule.startsWith("mixed ")) {
+        return SimulationTest.firstMixedViolation(Integer.parseInt(schedule.substring(6)));
+      }
       try {
-        Schedules.class.getDeclaredMethod(schedule).invoke(new Schedules(wrap));
+        boolean async = schedule.startsWith("async ");
+        Object owner = async ? new AsyncSchedulesTest() : new Schedules(wrap);
+        owner.getClass().getDeclaredMethod(async ? schedule.substring(6) : schedule).invoke(owner);
         return null;
       } catch (java.lang.reflect.InvocationTargetException thrown) {
         if (thrown.getCause() instanceof LinkageError brokenMutant) {

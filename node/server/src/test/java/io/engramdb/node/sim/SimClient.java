@@ -1,6 +1,7 @@
 package io.engramdb.node.sim;
 
 import io.engramdb.node.command.Args;
+import io.engramdb.node.shard.ShardState;
 import io.engramdb.node.sim.History.Kind;
 import io.engramdb.node.sim.History.Operation;
 import io.engramdb.node.sim.History.Outcome;
@@ -16,6 +17,7 @@ import java.util.Random;
 final class SimClient implements SimConnection.Peer {
 
   private static final long MAX_THINK_NANOS = 4_000_000;
+  private static final long MAX_IDLE_NANOS = 1_000_000_000;
   private static final long PATIENCE_NANOS = 4_000_000_000L;
   private static final int LARGE_BYTES = 700_000;
 
@@ -41,6 +43,14 @@ final class SimClient implements SimConnection.Peer {
   /** Whether it waits for a value of the queue. */
   private boolean takes;
 
+  private boolean prefersAsync;
+
+  /** The level of the requests that it sends next. */
+  private boolean async;
+
+  /** The operations of this connection since its last WAIT. */
+  private final List<Operation> unconfirmed = new ArrayList<>();
+
   SimClient(SimWorld world, int number, Random random) {
     this.world = world;
     this.number = number;
@@ -50,6 +60,11 @@ final class SimClient implements SimConnection.Peer {
   /** Begins to ask. */
   void start() {
     later(1 + random.nextLong(MAX_THINK_NANOS), this::next);
+  }
+
+  /** Mostly uses the async level, and only operations that {@link LossCheck} can judge. */
+  void preferAsync() {
+    prefersAsync = true;
   }
 
   /** Asks less from now on. */
@@ -87,7 +102,11 @@ final class SimClient implements SimConnection.Peer {
       later(20_000_000, this::next);
       return;
     }
-    script();
+    if (prefersAsync) {
+      asyncScript();
+    } else {
+      script();
+    }
     later(PATIENCE_NANOS, this::giveUp);
   }
 
@@ -100,6 +119,8 @@ final class SimClient implements SimConnection.Peer {
     connection = node.connect(this);
     connectionNumber = world.nextConnection();
     operationNumber = 0;
+    async = false;
+    unconfirmed.clear();
     return true;
   }
 
@@ -142,8 +163,14 @@ final class SimClient implements SimConnection.Peer {
         connection.abandon();
         connection = null;
       }
-      later(1 + random.nextLong(moveOn ? 30_000_000 : maxThinkNanos), this::next);
+      later(1 + random.nextLong(moveOn ? 30_000_000 : thinkLimitNanos()), this::next);
     }
+  }
+
+  /** An async client sometimes idles through the failover that may undo its last replies. */
+  private long thinkLimitNanos() {
+    boolean atRisk = async && node.shard().lossWindow().lagNanos() > 3 * MAX_THINK_NANOS;
+    return atRisk && random.nextInt(3) == 0 ? MAX_IDLE_NANOS : maxThinkNanos;
   }
 
   private static String shortened(Object reply) {
@@ -182,6 +209,65 @@ final class SimClient implements SimConnection.Peer {
     }
   }
 
+  private void asyncScript() {
+    if (!async) {
+      chooseLevel(true);
+    }
+    switch (random.nextInt(16)) {
+      case 0, 1, 2 -> read(register());
+      case 3 -> pairRead();
+      case 4, 5 -> batchWrite();
+      case 6 -> hashWrite();
+      case 7 -> confirm();
+      case 8 -> {
+        burst();
+        confirm();
+      }
+      case 9 -> {
+        burst();
+        chooseLevel(false);
+        write(register(), "");
+        read(register());
+        chooseLevel(true);
+        burst();
+      }
+      default -> write(register(), random.nextInt(200) == 0 ? "x".repeat(LARGE_BYTES) : "");
+    }
+    if (node.shard().state() != ShardState.LEADING) {
+      // Otherwise an error would end the connection before it asks about its last writes.
+      confirm();
+    }
+  }
+
+  private void chooseLevel(boolean asyncLevel) {
+    async = asyncLevel;
+    send(null, this::ignore, "CLIENT", "DURABILITY", async ? "ASYNC" : "SYNC");
+  }
+
+  /** WAIT, answered at once or after its timeout: nothing before it may be lost. */
+  private void confirm() {
+    List<Operation> earlier = List.copyOf(unconfirmed);
+    unconfirmed.clear();
+    Step step =
+        reply -> {
+          if (!isError(reply)) {
+            earlier.forEach(operation -> operation.mayBeLost = false);
+          }
+        };
+    send(null, step, "WAIT", Integer.toString(random.nextInt(2)), "1");
+  }
+
+  private void batchWrite() {
+    String first = world.nextValue();
+    String last = world.nextValue();
+    world.losses().batch(first, last);
+    send(null, this::ignore, "MULTI");
+    send(null, this::ignore, "MSET", "p1", first, "p2", first);
+    send(null, this::ignore, "SET", "batch", last);
+    Operation operation = begin(Kind.WRITE, "p", first);
+    send(operation, reply -> end(operation, reply), "EXEC");
+  }
+
   private String register() {
     return "r" + random.nextInt(3);
   }
@@ -193,6 +279,10 @@ final class SimClient implements SimConnection.Peer {
     if (kind == Kind.READ) {
       operation.kind = Kind.REPLICA_READ;
     }
+    if (async) {
+      operation.mayBeLost = true;
+      unconfirmed.add(operation);
+    }
     open.add(operation);
     world.history().add(operation);
     return operation;
@@ -202,16 +292,23 @@ final class SimClient implements SimConnection.Peer {
     operation.endedNanos = world.log().nowNs();
     operation.outcome = isError(reply) ? Outcome.REFUSED : Outcome.DONE;
     open.remove(operation);
+    if (world.losses() != null) {
+      world.losses().answered(operation);
+    }
   }
 
   /** Sends a request; if a primary takes it, the operation is held to what primaries promise. */
   private void send(Operation operation, Step step, String... words) {
     expected.add(step);
+    SimNode receiver = node;
     connection.send(
         Args.of(words),
         () -> {
           if (operation != null && operation.declared == Kind.READ) {
             operation.kind = Kind.READ;
+          }
+          if (operation != null && world.losses() != null) {
+            world.losses().executed(operation, receiver);
           }
         });
   }

@@ -192,6 +192,9 @@ final class SimNode {
                 cause -> world.fatal(this, cause),
                 new MemoryBudget(heapBytes)));
     durable.shard().start(world.commands(this));
+    if (world.losses() != null) {
+      durable.shard().lossWindow().setMaxLagMs(world.losses().maxLagMs());
+    }
     connectToPeers(durable, mine);
     Resp2ReplyWriter writer = new Resp2ReplyWriter();
     sessions =

@@ -11,19 +11,25 @@ import java.util.function.BiFunction;
 final class SimRun {
 
   private static final int CLIENTS = 5;
+  private static final int ASYNC_CLIENTS = 3;
+
+  /** The short windows end before every lease, and the longest after it. */
+  private static final long[] MAX_LAGS_MS = {20, 60, 250, 2000};
+
   private static final long PEACE_MS = 6_000;
   private static final long MS = 1_000_000;
 
   private final SimWorld world;
   private final List<SimClient> clients = new ArrayList<>();
   private final Faults faults;
+  private final Random random;
   private final long spanMs;
   private final SimSnapshots snapshots;
   private final MemberChanges memberChanges;
 
   SimRun(long seed, long spanMs, BiFunction<SimNode, TxLog, TxLog> wrap) {
     // Stirred, because generators of neighbouring seeds begin alike.
-    Random random = new Random(new java.util.SplittableRandom(seed).nextLong());
+    random = new Random(new java.util.SplittableRandom(seed).nextLong());
     SimOptions options = SimOptions.defaults();
     if (random.nextInt(4) == 0) {
       // A slow disk: commits take longer than a lease lasts.
@@ -40,6 +46,17 @@ final class SimRun {
     }
     faults = new Faults(world, new Random(random.nextLong()));
     memberChanges = new MemberChanges(world, new Random(random.nextLong()));
+  }
+
+  /** Also runs async clients, on the keys of the others. */
+  SimRun withAsyncClients() {
+    world.allowAsync(MAX_LAGS_MS[random.nextInt(MAX_LAGS_MS.length)]);
+    for (int i = 0; i < ASYNC_CLIENTS; i++) {
+      SimClient client = new SimClient(world, clients.size(), new Random(random.nextLong()));
+      client.preferAsync();
+      clients.add(client);
+    }
+    return this;
   }
 
   /** Also adds and removes members during the run. */

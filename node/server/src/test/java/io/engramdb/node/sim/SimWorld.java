@@ -76,6 +76,7 @@ final class SimWorld {
   private Function<SimNode, CommandSet> clusterCommands;
   private Consumer<Keyspaces> preparation = _ -> {};
   private SimSnapshots snapshots;
+  private LossCheck losses;
   private boolean spillsAll;
   private long traceHash = 1;
   private long events;
@@ -157,6 +158,17 @@ final class SimWorld {
             AllCommands.shardInLog(),
             builder -> feature.commands(new ValueLimits()).forEach(builder::include));
     prepareKeyspaces(empty -> features.attach(empty).features().set(FeatureVersion.LATEST));
+  }
+
+  /** Gives the nodes the commands of async clients and a loss window, before they start. */
+  void allowAsync(long maxLagMs) {
+    table = SimNode.table(AllCommands.shardInLog(), new AsyncCommands(this));
+    losses = new LossCheck(this, maxLagMs);
+  }
+
+  /** Null unless async clients are allowed. */
+  LossCheck losses() {
+    return losses;
   }
 
   Keyspaces prepared(Keyspaces empty) {
@@ -489,7 +501,11 @@ final class SimWorld {
     }
     queue.judge(primary.shard().keyspaces());
     long index = primary.durable().heardIndex();
-    violations.addAll(history.violations(LogText.places(log, index)));
+    Map<String, Integer> places = LogText.places(log, index);
+    if (losses != null) {
+      losses.judge(places);
+    }
+    violations.addAll(history.violations(places));
   }
 
   private static boolean isLevel(SimNode node, SimNode primary) {

@@ -15,7 +15,10 @@ import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Random runs of a whole shard. A seed that fails is printed with the command that replays it. */
+/**
+ * Random runs of a whole shard; those with an even seed mix sync and async clients. A seed that
+ * fails is printed with the command that replays it.
+ */
 class SimulationTest {
 
   private static final long SPAN_MS = 5_000;
@@ -46,6 +49,7 @@ class SimulationTest {
     LongAdder events = new LongAdder();
     LongAdder fetches = new LongAdder();
     LongAdder operations = new LongAdder();
+    LongAdder lostWrites = new LongAdder();
     Callable<Void> runs =
         () -> {
           while (System.nanoTime() < endNanos) {
@@ -53,6 +57,7 @@ class SimulationTest {
             events.add(world.events());
             fetches.add(world.begunAnew());
             operations.add(world.history().doneCount());
+            lostWrites.add(world.losses() == null ? 0 : world.losses().lostWrites());
           }
           return null;
         };
@@ -66,13 +71,30 @@ class SimulationTest {
       throw failed.getCause();
     }
     System.out.printf(
-        "simulation: seeds %d..%d, %d events, %d operations, %d times behind the cut%n",
-        FIRST_SEED, next.get() - 1, events.sum(), operations.sum(), fetches.sum());
+        "simulation: seeds %d..%d, %d events, %d operations, %d times behind the cut,"
+            + " %d async writes lost%n",
+        FIRST_SEED,
+        next.get() - 1,
+        events.sum(),
+        operations.sum(),
+        fetches.sum(),
+        lostWrites.sum());
+  }
+
+  /** For {@link Mutation}: the first violation in runs with mixed clients, or null. */
+  static String firstMixedViolation(int runs) {
+    for (long seed = 2; seed <= 2L * runs; seed += 2) {
+      List<String> found = new SimRun(seed, SPAN_MS, (_, log) -> log).withAsyncClients().run();
+      if (!found.isEmpty()) {
+        return "seed " + seed + ": " + found.getFirst();
+      }
+    }
+    return null;
   }
 
   private static SimWorld run(long seed) {
     SimRun run = new SimRun(seed, SPAN_MS, (node, log) -> log);
-    List<String> violations = run.run();
+    List<String> violations = (seed % 2 == 0 ? run.withAsyncClients() : run).run();
     assertTrue(
         violations.isEmpty(),
         () ->

@@ -68,6 +68,15 @@ final class TargetShard implements AutoCloseable {
   TargetShard(ServerAddress address) throws IOException {
     this.address = address;
     this.client = RespClient.connect(address, SILENCE_MS);
+    try {
+      // A cut-over relies on the replies, also if async-users lists the importing user.
+      client.call("CLIENT", "DURABILITY", "SYNC");
+    } catch (RespClient.ErrorReply refused) {
+      // The target has no such levels, or does not let this user choose.
+    } catch (IOException e) {
+      client.close();
+      throw e;
+    }
   }
 
   /** Answers one question; before {@link #begin}. */
