@@ -246,6 +246,51 @@ spec:
                       the operator''s.'
                     type: string
                 type: object
+              regions:
+                description: Links the cluster with others as active-active regions.
+                properties:
+                  local:
+                    description: The name of this cluster among the members.
+                    type: string
+                  members:
+                    description: The same list in every region. The first may hold
+                      data, and its operator links them.
+                    items:
+                      properties:
+                        cluster:
+                          description: An EngramCluster of this namespace.
+                          type: string
+                        host:
+                          description: 'Where other regions reach it. Default: the
+                            cluster''s Service.'
+                          type: string
+                        name:
+                          type: string
+                        port:
+                          description: 'The port of that host. Default: 6379.'
+                          maximum: 65535.0
+                          minimum: 1.0
+                          type: integer
+                        secret:
+                          description: 'Instead of cluster: a Secret with username,
+                            password and ca.crt.'
+                          type: string
+                        state:
+                          description: 'Removed hands its writes over; Dead does not.
+                            Default: Active.'
+                          enum:
+                          - Active
+                          - Dead
+                          - Removed
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    type: array
+                required:
+                - local
+                - members
+                type: object
               replicas:
                 description: 'Replicas per shard. Default: 2.'
                 maximum: 8.0
@@ -410,6 +455,23 @@ spec:
                 type: array
               observedGeneration:
                 type: integer
+              regions:
+                items:
+                  properties:
+                    link:
+                      description: The link from that region to this one, on its worst
+                        shard.
+                      type: string
+                    name:
+                      type: string
+                    reason:
+                      description: Why that link is not up.
+                      type: string
+                    state:
+                      description: joining, active, leaving or removing.
+                      type: string
+                  type: object
+                type: array
               shards:
                 type: integer
               zoneFailuresTolerated:

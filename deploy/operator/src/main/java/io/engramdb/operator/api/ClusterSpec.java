@@ -40,6 +40,8 @@ public record ClusterSpec(
     @JsonPropertyDescription("Configuration directives.") Map<String, IntOrString> parameters,
     @JsonPropertyDescription("Daily snapshots and the archived log.") @Nullable Backup backup,
     @JsonPropertyDescription("The first data of a new cluster.") @Nullable Restore restore,
+    @JsonPropertyDescription("Links the cluster with others as active-active regions.")
+        @Nullable Regions regions,
     Network network,
     @JsonPropertyDescription("A change restarts the members one by one.") PodOptions pod,
     @JsonPropertyDescription("What deleting the resource does. Default: Retain.")

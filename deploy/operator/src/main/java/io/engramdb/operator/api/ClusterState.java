@@ -2,6 +2,7 @@ package io.engramdb.operator.api;
 
 import static java.util.Objects.requireNonNullElse;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.kubernetes.api.model.Condition;
 import java.util.List;
@@ -15,16 +16,22 @@ public record ClusterState(
     int zoneFailuresTolerated,
     String endpoint,
     List<Condition> conditions,
-    List<Member> members) {
+    List<Member> members,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RegionStatus> regions) {
   public static final String ACCEPTED = "Accepted";
   public static final String AVAILABLE = "Available";
   public static final String PROGRESSING = "Progressing";
   public static final String DEGRADED = "Degraded";
   public static final String READY = "Ready";
+  public static final String LINKED = "Linked";
+
+  /** The reason of a cluster that would be ready if it had joined its regions. */
+  public static final String JOINING = "Joining";
 
   public ClusterState {
     conditions = requireNonNullElse(conditions, List.of());
     members = requireNonNullElse(members, List.of());
+    regions = requireNonNullElse(regions, List.of());
   }
 
   /** A member and its pod. */

@@ -28,6 +28,7 @@ final class ClusterSession implements AutoCloseable {
   private final KubernetesProvisioner provisioner;
   private final AccessPolicy policy;
   private final Publisher publisher;
+  private final RegionMembership regions;
   private final Reconciler reconciler;
   private final SilentMachines silentMachines;
   private Duration delay = IDLE;
@@ -38,10 +39,11 @@ final class ClusterSession implements AutoCloseable {
     store = new InventoryStore(objects);
     workloads = new Workloads(objects);
     connections = new MemberConnections(store, workloads, new AdminLogin(secrets));
-    admission = new SpecAdmission(objects, settings, store, workloads, connections);
+    publisher = new Publisher(objects);
+    regions = new RegionMembership(objects, connections, publisher);
+    admission = new SpecAdmission(objects, settings, store, workloads, connections, regions);
     shared = new SharedObjects(objects, settings.namespace());
     provisioner = new KubernetesProvisioner(store, workloads, connections);
-    publisher = new Publisher(objects);
     policy = new AccessPolicy(store, secrets, connections, publisher);
     silentMachines = new SilentMachines(SilentMachines::isSilent, publisher::unreachable);
     reconciler =
@@ -92,6 +94,11 @@ final class ClusterSession implements AutoCloseable {
     if (admitsClients()) {
       problems.attempt(() -> policy.apply(problems));
     }
+    problems.attempt(
+        () -> regions.advance(store.get(), admitsClients()).ifPresent(report::regions));
+    if (regions.isChanging() && delay.equals(IDLE)) {
+      delay = WAITING;
+    }
     return report.of(store.get(), workloads.all(store.get()), connections.latest());
   }
 
@@ -133,6 +140,7 @@ final class ClusterSession implements AutoCloseable {
 
   @Override
   public void close() {
+    regions.close();
     connections.close();
   }
 }

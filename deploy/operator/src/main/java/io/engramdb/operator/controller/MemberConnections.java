@@ -174,18 +174,20 @@ final class MemberConnections implements ClusterAccess {
     return requireNonNull(connections.get(member.name())).client;
   }
 
+  ServerAddress clientAddress(ObservedMember member) {
+    AdminCredentials credentials = login.read(store.get());
+    return new ServerAddress(
+        member.info().getHost(),
+        Ports.CLIENT,
+        credentials.tls(),
+        credentials.authority(),
+        credentials.user(),
+        credentials.password());
+  }
+
   /** Sends commands that the admin API lacks. An error reply fails with OPERATION_FAILED. */
   void onClientPort(ObservedMember member, Consumer<MemberClient> commands) {
-    AdminCredentials credentials = login.read(store.get());
-    ServerAddress address =
-        new ServerAddress(
-            member.info().getHost(),
-            Ports.CLIENT,
-            credentials.tls(),
-            credentials.authority(),
-            credentials.user(),
-            credentials.password());
-    try (MemberClient client = new MemberClient(address, COMMAND_TIMEOUT)) {
+    try (MemberClient client = new MemberClient(clientAddress(member), COMMAND_TIMEOUT)) {
       commands.accept(client);
     } catch (AdminException e) {
       throw e.getCause() instanceof RespClient.ErrorReply

@@ -4,6 +4,7 @@ import io.engramdb.node.orchestration.Progress;
 import io.engramdb.node.orchestration.Step;
 import io.engramdb.operator.api.ClusterState;
 import io.engramdb.operator.api.EngramCluster;
+import io.engramdb.operator.api.RegionStatus;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -77,9 +78,17 @@ record Publisher(ClusterObjects objects) implements Progress {
   }
 
   private static Stream<Condition> warnings(ClusterState state) {
-    return Stream.of(ClusterState.ACCEPTED, ClusterState.DEGRADED)
-        .flatMap(type -> state.condition(type).stream())
-        .filter(condition -> !condition.getMessage().isEmpty());
+    Stream<Condition> ofCluster =
+        Stream.of(ClusterState.ACCEPTED, ClusterState.DEGRADED)
+            .flatMap(type -> state.condition(type).stream())
+            .filter(condition -> !condition.getMessage().isEmpty());
+    Stream<Condition> ofLinks =
+        state.condition(ClusterState.LINKED).stream()
+            .filter(
+                each ->
+                    List.of(RegionStatus.FAILED, RegionStatus.LINK_DOWN)
+                        .contains(each.getReason()));
+    return Stream.concat(ofCluster, ofLinks);
   }
 
   private void event(String type, Finding finding) {

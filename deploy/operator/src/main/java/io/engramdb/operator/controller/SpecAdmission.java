@@ -8,6 +8,7 @@ import io.engramdb.operator.inventory.Defaults;
 import io.engramdb.operator.inventory.Desired;
 import io.engramdb.operator.inventory.Inventory;
 import io.engramdb.operator.inventory.MemberEntry;
+import io.engramdb.operator.inventory.RegionsCheck;
 import io.engramdb.operator.inventory.Site;
 import io.engramdb.operator.inventory.SpecCheck;
 import io.engramdb.operator.manifest.MemberObjects;
@@ -33,6 +34,7 @@ final class SpecAdmission {
   private final InventoryStore store;
   private final Workloads workloads;
   private final ClusterAccess access;
+  private final RegionMembership regions;
   private @Nullable Refusal refusal;
 
   SpecAdmission(
@@ -40,12 +42,14 @@ final class SpecAdmission {
       OperatorSettings settings,
       InventoryStore store,
       Workloads workloads,
-      ClusterAccess access) {
+      ClusterAccess access,
+      RegionMembership regions) {
     this.objects = objects;
     this.settings = settings;
     this.store = store;
     this.workloads = workloads;
     this.access = access;
+    this.regions = regions;
   }
 
   /** Returns why the spec is not accepted. */
@@ -83,6 +87,7 @@ final class SpecAdmission {
       store.put(store.get().ownedBy(objects.uid()));
     }
     SpecCheck.values(spec);
+    RegionsCheck.values(spec, objects.names().cluster());
     String image = spec.image().isEmpty() ? settings.image() : spec.image();
     Defaults defaults = defaults(spec, image, continues);
     Desired desired = new Desired(spec, image, zones(spec, defaults, continues), defaults);
@@ -149,6 +154,7 @@ final class SpecAdmission {
         throw new AdminException(
             Reason.INVALID_ARGUMENT, "encryption cannot be removed: the volumes need their key");
       }
+      regions.requireNoneDropped(before.spec().regions(), desired.spec().regions());
       after = new Resizing(workloads, access).plan(before, after);
     }
     dryRun(after);

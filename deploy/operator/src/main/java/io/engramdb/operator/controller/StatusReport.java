@@ -35,6 +35,7 @@ final class StatusReport {
       Optional.of(new Finding("NotObserved", "no member was observed"));
   private Optional<Finding> failure = Optional.empty();
   private Optional<Finding> storage = Optional.empty();
+  private Optional<RegionReport> regions = Optional.empty();
 
   StatusReport(EngramCluster resource) {
     this.resource = resource;
@@ -48,13 +49,17 @@ final class StatusReport {
     storage = Optional.of(finding);
   }
 
+  void regions(RegionReport report) {
+    regions = Optional.of(report);
+  }
+
   void progressing(String reason, String message) {
     progress = Optional.of(new Finding(reason, message));
   }
 
   ClusterState withoutMembers() {
     return new ClusterState(
-        resource.getMetadata().getGeneration(), "", 0, 0, "", conditions(), List.of());
+        resource.getMetadata().getGeneration(), "", 0, 0, "", conditions(), List.of(), List.of());
   }
 
   ClusterState of(Inventory inventory, List<Workload> workloads, ObservedCluster cluster) {
@@ -91,7 +96,8 @@ final class StatusReport {
         ClusterStatus.of(cluster, Instant.now()).zoneFailuresTolerated(),
         inventory.site().host(inventory.names().endpointService()) + ":" + Ports.CLIENT,
         conditions(),
-        workloads.stream().map(each -> member(each, answers.get(each.member().name()))).toList());
+        workloads.stream().map(each -> member(each, answers.get(each.member().name()))).toList(),
+        regions.map(RegionReport::regions).orElse(List.of()));
   }
 
   private static boolean hasFailedRestore(Inventory inventory, List<Workload> workloads) {
@@ -145,13 +151,25 @@ final class StatusReport {
                     failure.map(Finding::message).stream())
                 .flatMap(messages -> messages)
                 .toList());
-    Optional<Finding> unready = refusal.or(() -> degraded).or(() -> progress).or(() -> outage);
-    return List.of(
-        condition(ClusterState.ACCEPTED, refusal.isEmpty(), refusal),
-        condition(ClusterState.AVAILABLE, outage.isEmpty(), outage),
-        condition(ClusterState.PROGRESSING, progress.isPresent(), progress),
-        condition(ClusterState.DEGRADED, degraded.isPresent(), degraded),
-        condition(ClusterState.READY, unready.isEmpty(), unready));
+    Optional<Finding> unready =
+        refusal
+            .or(() -> degraded)
+            .or(() -> progress)
+            .or(() -> outage)
+            .or(() -> regions.flatMap(RegionReport::joining));
+    Stream<Condition> linked =
+        regions
+            .map(RegionReport::unlinked)
+            .map(why -> condition(ClusterState.LINKED, why.isEmpty(), why))
+            .stream();
+    Stream<Condition> common =
+        Stream.of(
+            condition(ClusterState.ACCEPTED, refusal.isEmpty(), refusal),
+            condition(ClusterState.AVAILABLE, outage.isEmpty(), outage),
+            condition(ClusterState.PROGRESSING, progress.isPresent(), progress),
+            condition(ClusterState.DEGRADED, degraded.isPresent(), degraded),
+            condition(ClusterState.READY, unready.isEmpty(), unready));
+    return Stream.concat(common, linked).toList();
   }
 
   private Condition condition(String type, boolean holds, Optional<Finding> finding) {

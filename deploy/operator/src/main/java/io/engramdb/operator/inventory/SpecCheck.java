@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 /** The checks of a spec that the CRD's schema cannot express. Fails with INVALID_ARGUMENT. */
 public final class SpecCheck {
   private static final long MIN_STORAGE_BYTES = 512L << 20;
-  private static final String OBJECT_NAME = "[a-z0-9][-a-z0-9.]{0,252}";
+  static final String OBJECT_NAME = "[a-z0-9][-a-z0-9.]{0,252}";
   private static final Pattern PASSWORD_RULE =
       Pattern.compile("(?i)(^|\\s)([<>#!]|(nopass|resetpass|reset)(\\s|$))");
 
@@ -147,7 +147,7 @@ public final class SpecCheck {
     }
   }
 
-  private static void matches(String field, String value, String pattern) {
+  static void matches(String field, String value, String pattern) {
     require(value.matches(pattern), field + " has the invalid value '" + value + "'");
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.engramdb.node.orchestration.setup.CertificateAuthority;
 import io.engramdb.operator.api.Names;
+import io.engramdb.operator.api.Regions;
 import io.engramdb.operator.inventory.Inventory;
 import io.engramdb.operator.inventory.Site;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** Fills and renews the TLS Secrets. Members reload them, so a renewal restarts nothing. */
@@ -60,6 +62,11 @@ public record Certificates(Inventory inventory, Instant now) {
       Collections.addAll(hosts, service, qualified, qualified + ".svc", site.host(service));
     }
     hosts.addAll(inventory.spec().tls().extraNames());
+    Optional.ofNullable(inventory.spec().regions())
+        .flatMap(regions -> regions.member(regions.local()))
+        .map(Regions.Member::host)
+        .filter(host -> !host.isEmpty() && !hosts.contains(host))
+        .ifPresent(hosts::add);
     return hosts;
   }
 

@@ -4,6 +4,7 @@ import io.engramdb.node.config.MemberSetting;
 import io.engramdb.operator.api.ClusterSpec;
 import io.engramdb.operator.api.Names;
 import io.engramdb.operator.api.Ports;
+import io.engramdb.operator.api.Regions;
 import io.engramdb.operator.inventory.Inventory;
 import io.engramdb.operator.inventory.Site;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The Services, the connection parameters and the NetworkPolicy of a cluster. */
 public record NetworkObjects(Inventory inventory, String operatorNamespace) {
@@ -62,7 +64,22 @@ public record NetworkObjects(Inventory inventory, String operatorNamespace) {
   }
 
   private Map<String, String> members() {
-    return Map.of(Names.CLUSTER_LABEL, inventory.site().name(), Names.COMPONENT_LABEL, "member");
+    return membersOf(inventory.site().name());
+  }
+
+  private static Map<String, String> membersOf(String cluster) {
+    return Map.of(Names.CLUSTER_LABEL, cluster, Names.COMPONENT_LABEL, "member");
+  }
+
+  /** The regions in this namespace. Others are clients, which {@code allowFrom} admits. */
+  private List<NetworkPolicyPeer> regions() {
+    return Stream.ofNullable(inventory.spec().regions())
+        .flatMap(regions -> regions.members().stream())
+        .filter(each -> each.state() != Regions.State.DEAD)
+        .map(Regions.Member::cluster)
+        .filter(cluster -> !cluster.isEmpty() && !cluster.equals(inventory.site().name()))
+        .map(cluster -> pods(membersOf(cluster)).build())
+        .toList();
   }
 
   private ServiceBuilder service(String name, String portName, int port) {
@@ -107,6 +124,7 @@ public record NetworkObjects(Inventory inventory, String operatorNamespace) {
   private NetworkPolicy policy() {
     List<NetworkPolicyPeer> clients = new ArrayList<>(inventory.spec().network().allowFrom());
     clients.addFirst(pods(Map.of(inventory.names().accessLabel(), "allow")).build());
+    clients.addAll(regions());
     for (String range : inventory.spec().network().loadBalancerSourceRanges()) {
       clients.add(
           new NetworkPolicyPeerBuilder().withNewIpBlock().withCidr(range).endIpBlock().build());

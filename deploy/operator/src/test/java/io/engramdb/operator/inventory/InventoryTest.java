@@ -23,7 +23,14 @@ class InventoryTest {
     String text = inventory.encode().getOrDefault(Inventory.KEY, "");
     assertEquals(Defaults.ORIGINAL, Inventory.decode(text).desired().defaults());
     for (String field :
-        List.of("defaults", "encryption", "clusterCa", "userIds", "Traffic", "loadBalancer")) {
+        List.of(
+            "defaults",
+            "encryption",
+            "clusterCa",
+            "userIds",
+            "Traffic",
+            "loadBalancer",
+            "regions")) {
       assertEquals(-1, text.indexOf(field), text);
     }
   }
