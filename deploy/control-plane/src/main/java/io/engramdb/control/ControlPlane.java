@@ -186,12 +186,7 @@ public final class ControlPlane implements AutoCloseable {
     changes.register(api);
     ClusterQueries queries = new ClusterQueries(resources, handles, views, nodeTypes);
     queries.register(api);
-    new MultiRegionActions(
-            resources,
-            handles.platform(),
-            memberships,
-            new RegionalOperations(changes, queries),
-            tags)
+    new MultiRegionActions(resources, memberships, new RegionalOperations(changes, queries), tags)
         .register(api);
   }
 

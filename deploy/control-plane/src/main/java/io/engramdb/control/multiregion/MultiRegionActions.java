@@ -1,6 +1,5 @@
 package io.engramdb.control.multiregion;
 
-import static io.engramdb.control.api.ApiException.require;
 import static java.util.Objects.requireNonNullElse;
 
 import io.engramdb.control.api.ActionDispatcher;
@@ -12,7 +11,6 @@ import io.engramdb.control.model.MultiRegionCluster;
 import io.engramdb.control.model.RegionalCluster;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.parameter.EngineVersion;
-import io.engramdb.control.platform.Platform;
 import io.engramdb.control.tag.Tag;
 import io.engramdb.control.tag.Tags;
 import java.util.ArrayList;
@@ -23,11 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The actions on Multi-Region clusters. */
 public record MultiRegionActions(
-    Resources resources,
-    Platform platform,
-    Memberships memberships,
-    ClusterOperations clusters,
-    Tags tags) {
+    Resources resources, Memberships memberships, ClusterOperations clusters, Tags tags) {
   /** Terraform takes what follows the first hyphen for the suffix. */
   private static final String NAME_PREFIX = "engram-";
 
@@ -108,7 +102,6 @@ public record MultiRegionActions(
   }
 
   private Response create(Create request) {
-    require(platform.linksRegions(), "Multi-Region clusters need --provisioner local.");
     String suffix = request.multiRegionClusterNameSuffix();
     String name =
         NAME_PREFIX + Names.name("MultiRegionClusterNameSuffix", suffix, MAX_SUFFIX_CHARS);

@@ -4,13 +4,10 @@ import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.RegionalCluster;
 import io.engramdb.control.model.RegionalCluster.State;
 import io.engramdb.control.model.Resources;
-import io.engramdb.control.platform.ClusterHandle;
 import io.engramdb.control.platform.ClusterHandles;
+import io.engramdb.control.platform.RegionLinks;
 import io.engramdb.control.worker.Failures;
-import io.engramdb.node.regions.RegionAdmin;
-import io.engramdb.node.regions.RegionCluster;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +22,6 @@ import java.util.stream.Collectors;
  * repeated after a failure or a crash. One runs at a time in each Multi-Region cluster.
  */
 public final class RegionLinker {
-  /** The controller repeats a step that makes no progress for this long. */
-  private static final Duration STEP_LIMIT = Duration.ofMinutes(1);
-
   private interface Step {
     void run(RegionalCluster own, List<RegionalCluster> all) throws IOException;
   }
@@ -86,7 +80,7 @@ public final class RegionLinker {
     } else {
       setState(own, State.JOINING);
       listed.add(own);
-      admin(own).add(listed.stream().map(this::access).toList());
+      links(own).add(listed.stream().map(this::region).toList());
     }
     setState(own, State.MEMBER);
   }
@@ -103,17 +97,17 @@ public final class RegionLinker {
 
   private void remove(RegionalCluster own, List<RegionalCluster> all) throws IOException {
     List<RegionalCluster> leavers = all.stream().filter(other -> leavesWith(own, other)).toList();
-    List<RegionCluster> others =
+    List<RegionLinks.Region> others =
         all.stream()
             .filter(each -> isLinked(each) && !each.name().equals(own.name()))
-            .map(this::access)
+            .map(this::region)
             .toList();
     if (own.state() != State.PENDING && !others.isEmpty()) {
-      List<RegionCluster> reachable = new ArrayList<>(others);
+      List<RegionLinks.Region> reachable = new ArrayList<>(others);
       if (isLinked(own)) {
-        reachable.add(access(own));
+        reachable.add(region(own));
       }
-      admin(own)
+      links(own)
           .remove(
               reachable,
               leavers.stream().map(RegionalCluster::region).collect(Collectors.toSet()),
@@ -175,14 +169,12 @@ public final class RegionLinker {
                     .ifPresent(current -> resources.regionalClusters().put(current.with(state))));
   }
 
-  private RegionAdmin admin(RegionalCluster own) {
-    ClusterHandle handle = handles.of(clusterOf(own));
-    return new RegionAdmin(STEP_LIMIT, handle::reportStep);
+  private RegionLinks links(RegionalCluster own) {
+    return handles.platform().regionLinks(handles.of(clusterOf(own))::reportStep);
   }
 
-  private RegionCluster access(RegionalCluster member) {
-    return new RegionCluster(
-        member.region(), List.of(handles.of(clusterOf(member)).driver().linkAddress()), List.of());
+  private RegionLinks.Region region(RegionalCluster member) {
+    return new RegionLinks.Region(member.region(), clusterOf(member));
   }
 
   private Cluster clusterOf(RegionalCluster member) {

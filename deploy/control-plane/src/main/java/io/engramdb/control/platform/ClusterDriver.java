@@ -96,11 +96,6 @@ public interface ClusterDriver {
   /** Returns the cluster's endpoint with the management user. */
   ServerAddress login();
 
-  /** As {@link #login}, but always with TLS, and at an address that other regions can keep. */
-  default ServerAddress linkAddress() {
-    throw new UnsupportedOperationException("this platform does not link regions");
-  }
-
   /** Returns whether the control plane itself has defined the management user. */
   default boolean ownsLogin() {
     return false;

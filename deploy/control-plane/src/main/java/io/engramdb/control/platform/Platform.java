@@ -47,10 +47,7 @@ public interface Platform {
   /** Returns whether members and clients can read the control plane's files. */
   boolean sharesFiles();
 
-  /** Returns whether its drivers have a {@link ClusterDriver#linkAddress}. */
-  default boolean linksRegions() {
-    return false;
-  }
+  RegionLinks regionLinks(Progress progress);
 
   /** Returns a driver, without contacting the cluster. */
   ClusterDriver open(Cluster cluster, Progress progress);

@@ -332,6 +332,44 @@ class ControlPlaneIT {
     plane.delete("tiered", "");
   }
 
+  @Test
+  void linksAndRemovesRegionsThroughTheOperator() throws IOException {
+    plane.call(
+        "CreateMultiRegionCluster",
+        "{MultiRegionClusterNameSuffix:'shop', NodeType:'db.small', TLSEnabled:false}");
+    write(createRegion("eu"), "copied");
+    Endpoint us = createRegion("us");
+    assertValues(us, "copied");
+    JsonNode links = plane.query("DescribeRegionLinks", "{ClusterName:'us'}");
+    assertEquals(List.of("up"), links.findValuesAsText("State"), links::toString);
+
+    write(open("eu"), "handed over");
+    plane.delete("eu", "");
+    assertValues(us, "handed over");
+    assertEquals("", kube.kubectl("get", "engram", "us", "--output=jsonpath={.spec.regions}"));
+
+    // Without an operator the removal cannot begin, so the region is still there to be abandoned.
+    assertValues(createRegion("ap"), "handed over");
+    kube.kubectl("scale", "deployment", "engram-operator", "--replicas=0");
+    kube.await("the operator ends", () -> !kube.kubectl("get", "pods").contains("engram-operator"));
+    plane.call("DeleteCluster", "{ClusterName:'ap'}");
+    plane.call("AbandonRegionalCluster", "{ClusterName:'ap'}");
+    plane.kill();
+    kube.await(
+        "ap is declared dead",
+        () -> kube.kubectl("get", "engram/us", "--output=jsonpath={..state}").contains("Dead"));
+    kube.kubectl("scale", "deployment", "engram-operator", "--replicas=1");
+    awaitNoObjects("ap-");
+    assertEquals("OK", call(us, "FLUSHALL").text());
+    plane.delete("us", "");
+  }
+
+  private Endpoint createRegion(String name) throws IOException {
+    plane.create(name, "MultiRegionClusterName:'engram-shop', Region:'" + name + "'");
+    plane.awaitCluster(name, "available");
+    return open(name);
+  }
+
   private void assertRestored(String cluster, String value) throws IOException {
     plane.awaitCluster(cluster, "available");
     assertValues(open(cluster), value);

@@ -28,8 +28,15 @@ record Conditions(ClusterResource resource, Progress progress) {
         .flatMap(state -> state.condition(type));
   }
 
+  /**
+   * A cluster that has yet to join its regions counts as ready, because joining is a later step.
+   */
   static boolean holds(EngramCluster cluster, String type) {
-    return current(cluster, type).filter(each -> each.getStatus().equals("True")).isPresent();
+    return current(cluster, type)
+        .filter(
+            each ->
+                each.getStatus().equals("True") || each.getReason().equals(ClusterState.JOINING))
+        .isPresent();
   }
 
   /** Fails with INVALID_ARGUMENT if the operator refuses the spec. */

@@ -7,6 +7,7 @@ import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.platform.ClusterDriver;
 import io.engramdb.control.platform.Platform;
+import io.engramdb.control.platform.RegionLinks;
 import io.engramdb.control.store.PrivateFiles;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.orchestration.Progress;
@@ -171,6 +172,11 @@ public final class KubernetesPlatform implements Platform {
   @Override
   public boolean sharesFiles() {
     return false;
+  }
+
+  @Override
+  public RegionLinks regionLinks(Progress progress) {
+    return new KubernetesRegionLinks(api, progress);
   }
 
   @Override

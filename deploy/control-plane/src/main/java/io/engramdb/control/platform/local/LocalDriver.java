@@ -224,19 +224,6 @@ final class LocalDriver implements ClusterDriver {
     return local.address(local.describe().members().getFirst());
   }
 
-  /** The shared port outlasts the members, whose own ports change when they are replaced. */
-  @Override
-  public ServerAddress linkAddress() {
-    ClusterSettings current = local.settings();
-    return new ServerAddress(
-        current.host(),
-        current.sharedPort(),
-        true,
-        local.authorityFile(),
-        current.user(),
-        current.password());
-  }
-
   @Override
   public boolean ownsLogin() {
     return !adopted;

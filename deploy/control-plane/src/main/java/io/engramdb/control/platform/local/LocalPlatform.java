@@ -8,6 +8,7 @@ import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.platform.ClusterDriver;
 import io.engramdb.control.platform.Platform;
+import io.engramdb.control.platform.RegionLinks;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.orchestration.Progress;
 import io.engramdb.node.orchestration.local.ClusterSettings;
@@ -111,8 +112,8 @@ public final class LocalPlatform implements Platform {
   }
 
   @Override
-  public boolean linksRegions() {
-    return true;
+  public RegionLinks regionLinks(Progress progress) {
+    return new LocalRegionLinks(this::directoryOf, progress);
   }
 
   @Override
