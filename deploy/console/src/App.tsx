@@ -20,6 +20,7 @@ import { SubnetGroupsCard } from "./network/SubnetGroupsCard";
 import { OverviewTab } from "./overview/OverviewTab";
 import { ParameterGroupsPage } from "./parameters/ParameterGroupsPage";
 import { ParametersPage } from "./parameters/ParametersPage";
+import { RegionsPage } from "./regions/RegionsPage";
 import { SearchTab } from "./search/SearchTab";
 import { SettingsTab } from "./settings/SettingsTab";
 import { NotFoundPage } from "./shell/NotFoundPage";
@@ -49,6 +50,7 @@ export function App() {
           <Route path="events" element={<EventsTab />} />
           <Route path="settings" element={<SettingsTab />} />
         </Route>
+        <Route path="regions" element={<RegionsPage />} />
         <Route path="snapshots" element={<SnapshotsPage />} />
         <Route
           path="users"

@@ -4,6 +4,7 @@ import * as inspection from "./inspection.mjs";
 import * as keys from "./keys.mjs";
 import * as lifecycle from "./lifecycle.mjs";
 import { detectPlantedFaults } from "./page-checks.mjs";
+import * as regions from "./regions.mjs";
 import * as resources from "./resources.mjs";
 import * as session from "./session.mjs";
 
@@ -17,6 +18,7 @@ export const steps = [
   lifecycle.createCluster,
   lifecycle.addCustomers,
   ...keys.steps,
+  ...regions.steps,
   inspection.watchMetrics,
   ...hotkeys.steps,
   inspection.editSettings,

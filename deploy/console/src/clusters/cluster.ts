@@ -7,7 +7,7 @@ export const useCluster = () => useOutletContext<Cluster>();
 
 export const clusterPath = (name: string) => `/clusters/${encodeURIComponent(name)}`;
 
-export const hasFailed = (cluster: Cluster) => cluster.Status.endsWith("failed");
+export const hasFailed = (cluster: Pick<Cluster, "Status">) => cluster.Status.endsWith("failed");
 
 /** Only adopted clusters have no subnet group. */
 export const isAdopted = (cluster: Cluster) => !cluster.SubnetGroupName;
@@ -18,7 +18,7 @@ export const isOnOneMachine = (cluster: Cluster) =>
 
 export const isTiered = (cluster: Partial<Cluster>) => cluster.DataTiering === "true";
 
-export const isRunning = (cluster: Cluster) =>
+export const isRunning = (cluster: Pick<Cluster, "Status">) =>
   !hasFailed(cluster) && !["creating", "deleting"].includes(cluster.Status);
 
 export const busyReason = (cluster: Cluster) =>

@@ -2,6 +2,7 @@ import {
   ArchiveIcon,
   BellIcon,
   DatabaseIcon,
+  GlobeIcon,
   KeyRoundIcon,
   LogOutIcon,
   MenuIcon,
@@ -19,6 +20,7 @@ import { Brand } from "./Brand";
 
 const LINKS = [
   ["/clusters", "Clusters", DatabaseIcon],
+  ["/regions", "Regions", GlobeIcon],
   ["/snapshots", "Snapshots", ArchiveIcon],
   ["/users", "Users and ACLs", UsersIcon],
   ["/parameters", "Parameters", SlidersHorizontalIcon],

@@ -120,6 +120,18 @@ class MultiRegionTest {
   }
 
   @Test
+  void theRequestCanNameTheRegionInPlaceOfTheSignature() {
+    create("named", "");
+    join("named", "named-ap", "eu-west-1", ", Region:'ap-south-1'");
+    assertEquals(List.of("ap-south-1"), describe("named").findValuesAsText("Region"));
+    assertEquals(INVALID, refusedJoin("named", "eu-west-1", ", Region:'a b'"));
+    refused(
+        COMBINATION,
+        "CreateCluster",
+        "{ClusterName:'lone', NodeType:'db.t4g.small', ACLName:'open-access', Region:'eu'}");
+  }
+
+  @Test
   void otherClustersKeepTheRegionOfTheControlPlane() {
     JsonNode response =
         plane.callIn(

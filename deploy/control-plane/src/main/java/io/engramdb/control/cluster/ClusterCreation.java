@@ -50,6 +50,7 @@ public record ClusterCreation(
       String nodeType,
       String aclName,
       @Nullable String multiRegionClusterName,
+      @Nullable String region,
       @Nullable String parameterGroupName,
       @Nullable String description,
       @Nullable Integer numShards,
@@ -127,7 +128,10 @@ public record ClusterCreation(
             null);
     platform.requireCapacity(cluster);
     if (group != null) {
-      memberships.add(group, cluster, caller.region());
+      memberships.add(
+          group, cluster, request.region() == null ? caller.region() : request.region());
+    } else if (request.region() != null) {
+      throw ApiException.invalidCombination("Region needs MultiRegionClusterName.");
     }
     resources.clusters().put(cluster);
     resources.nodeNames().put(new NodeNames(name, Map.of()));

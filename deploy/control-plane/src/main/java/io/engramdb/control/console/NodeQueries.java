@@ -27,6 +27,8 @@ final class NodeQueries {
           (nodes, _, mayReadData) -> SlowLog.read(nodes, mayReadData),
           "DescribeHotKeys",
           (nodes, _, mayReadData) -> HotKeys.describe(nodes, mayReadData),
+          "DescribeRegionLinks",
+          (nodes, _, _) -> LinkSurvey.read(nodes),
           "ScanKeys",
           readingData((nodes, request, _) -> KeyScanner.scan(nodes, request)),
           "ReadKey",
