@@ -55,6 +55,10 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [list]
+  # ReadNodeLog.
+  - apiGroups: [""]
+    resources: [pods/log]
+    verbs: [get]
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [deletecollection]

@@ -16,9 +16,11 @@ import io.engramdb.control.cluster.ClusterValidator;
 import io.engramdb.control.cluster.ClusterViews;
 import io.engramdb.control.cluster.NodeTypes;
 import io.engramdb.control.cluster.RegionalOperations;
+import io.engramdb.control.diagnosis.DiagnosisActions;
 import io.engramdb.control.event.Events;
 import io.engramdb.control.event.Outbox;
 import io.engramdb.control.event.Topics;
+import io.engramdb.control.history.History;
 import io.engramdb.control.lifecycle.ClusterJobs;
 import io.engramdb.control.maintenance.ServiceUpdates;
 import io.engramdb.control.model.Resources;
@@ -70,6 +72,7 @@ public final class ControlPlane implements AutoCloseable {
   private final Tags tags;
   private final Uploads uploads;
   private final ClusterHandles handles;
+  private final History history;
   private final ClusterJobs.Services services;
 
   /** Opens the directory. Actions work at once; their operations wait for {@link #start}. */
@@ -98,6 +101,7 @@ public final class ControlPlane implements AutoCloseable {
     handles =
         new ClusterHandles(
             platform(settings, directory, resources, clock), resources, new CallerText(directory));
+    history = new History(directory, resources, handles, clock);
     BackupStores stores =
         new BackupStores(
             requireNonNullElse(settings.backupStore(), "file:" + directory.resolve("backups")),
@@ -186,6 +190,8 @@ public final class ControlPlane implements AutoCloseable {
     changes.register(api);
     ClusterQueries queries = new ClusterQueries(resources, handles, views, nodeTypes);
     queries.register(api);
+    history.register(api);
+    new DiagnosisActions(resources, handles, clock).register(api);
     new MultiRegionActions(resources, memberships, new RegionalOperations(changes, queries), tags)
         .register(api);
   }
@@ -194,6 +200,7 @@ public final class ControlPlane implements AutoCloseable {
   public void start() {
     new ClusterJobs(services, workers).start();
     services.snapshots().start(workers);
+    history.start(workers);
     workers.repeatForEach(
         "notify",
         Duration.ofSeconds(1),
@@ -243,6 +250,7 @@ public final class ControlPlane implements AutoCloseable {
   @Override
   public void close() {
     workers.close();
+    history.close();
     handles.platform().close();
     resources.store().close();
   }

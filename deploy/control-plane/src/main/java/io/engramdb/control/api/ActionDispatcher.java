@@ -50,6 +50,11 @@ public final class ActionDispatcher {
     actions.put(name, new Action<>(false, request, _ -> {}, (_, bound) -> handler.apply(bound)));
   }
 
+  /** Registers an action that changes nothing, and decides itself who may call it. */
+  public <T> void readWithCaller(String name, Class<T> request, BiFunction<Caller, T, ?> handler) {
+    actions.put(name, new Action<>(false, request, _ -> {}, handler));
+  }
+
   /** Registers an action for administrators. The handler holds the store, so it must be quick. */
   public <T> void write(String name, Class<T> request, Function<T, ?> handler) {
     write(name, request, _ -> {}, handler);

@@ -57,7 +57,8 @@ public record ClusterQueries(
       boolean online,
       String address,
       int port,
-      @Nullable Long processId) {}
+      @Nullable Long processId,
+      @Nullable String offlineReason) {}
 
   record Health(
       @Nullable Instant observedTime,
@@ -167,7 +168,8 @@ public record ClusterQueries(
                         each.online(),
                         each.address(),
                         each.port(),
-                        each.processId()))
+                        each.processId(),
+                        each.online() ? null : handles.explain(cluster, each.detail())))
             .toList());
   }
 

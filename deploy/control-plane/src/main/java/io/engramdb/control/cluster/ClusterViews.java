@@ -12,6 +12,7 @@ import io.engramdb.control.model.Resources;
 import io.engramdb.control.parameter.EngineVersion;
 import io.engramdb.control.platform.ClusterHandle;
 import io.engramdb.control.platform.ClusterHandles;
+import io.engramdb.control.platform.OperationSteps;
 import io.engramdb.control.platform.Outage;
 import io.engramdb.control.platform.Topology;
 import io.engramdb.control.tag.Tags;
@@ -35,7 +36,13 @@ public record ClusterViews(
 
   record Membership(String securityGroupId, String status) {}
 
-  record OperationView(String description, String step, int percent, Instant startTime) {}
+  record OperationView(
+      String description,
+      List<String> completedSteps,
+      String step,
+      String waitingFor,
+      int percent,
+      Instant startTime) {}
 
   record View(
       String name,
@@ -228,11 +235,13 @@ public record ClusterViews(
           case Operation.Upgrade upgrade -> "Upgrading to " + upgrade.serviceUpdate();
           case Operation.Delete _ -> "Deleting";
         };
-    ClusterHandle.CurrentStep step = handles.of(cluster).currentStep();
+    OperationSteps steps = handles.of(cluster).steps();
     return new OperationView(
         description,
-        handles.explain(cluster, step.description()),
-        step.percent(),
+        steps.completed().stream().map(step -> handles.explain(cluster, step)).toList(),
+        handles.explain(cluster, steps.current()),
+        handles.explain(cluster, steps.obstacle()),
+        steps.percent(),
         operation.startTime());
   }
 
@@ -259,7 +268,7 @@ public record ClusterViews(
           "Resharding",
           Map.of(
               "SlotMigration",
-              Map.of("ProgressPercentage", handles.of(cluster).currentStep().percent())));
+              Map.of("ProgressPercentage", handles.of(cluster).steps().percent())));
     }
     updates.pending(cluster).ifPresent(update -> pending.put("ServiceUpdates", List.of(update)));
     return pending.isEmpty() ? null : pending;

@@ -1,6 +1,7 @@
 package io.engramdb.control.platform;
 
 import io.engramdb.control.model.Cluster;
+import io.engramdb.node.orchestration.ClusterAccess;
 import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.node.restore.RestoreRequest;
 import io.engramdb.snapshot.objects.StoreUrl;
@@ -77,6 +78,12 @@ public interface ClusterDriver {
   boolean useDataKey(Path file);
 
   Topology observe();
+
+  /** Connects to the members' admin API, which reports more. The caller closes the connection. */
+  ClusterAccess connect();
+
+  /** Returns the end of a member's log: at most these bytes, and possibly only these lines. */
+  String logTail(String member, int lines, int maxBytes) throws IOException;
 
   void failover(String primary);
 

@@ -17,11 +17,6 @@ import org.slf4j.LoggerFactory;
 public final class ClusterHandle {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterHandle.class);
 
-  /** The reconciler's current step. */
-  public record CurrentStep(String description, int percent) {
-    static final CurrentStep NONE = new CurrentStep("", 0);
-  }
-
   private final String clusterName;
   private final ClusterDriver driver;
   private final DiskEncryption encryption;
@@ -32,7 +27,7 @@ public final class ClusterHandle {
   private volatile @Nullable String policyFailure;
   private volatile Cluster.@Nullable Shape outgoingShape;
   private volatile Topology topology = Topology.UNKNOWN;
-  private volatile CurrentStep current = CurrentStep.NONE;
+  private volatile OperationSteps steps = OperationSteps.NONE;
 
   ClusterHandle(Cluster cluster, Platform platform, NodeNaming names, CallerText callerText) {
     this.clusterName = cluster.name();
@@ -44,16 +39,13 @@ public final class ClusterHandle {
             new Progress() {
               @Override
               public void message(String line) {
-                reportStep(line);
+                log(line);
+                steps = steps.after(line);
               }
 
               @Override
               public void step(Step step, int done, int total) {
-                current =
-                    new CurrentStep(
-                        step.description(),
-                        Math.max(current.percent(), 100 * done / Math.max(1, total)));
-                message(step.description());
+                begin(step.description(), 100 * done / Math.max(1, total));
               }
             });
     encryption = new DiskEncryption(cluster, this);
@@ -124,17 +116,25 @@ public final class ClusterHandle {
     outgoingShape = shape;
   }
 
-  public CurrentStep currentStep() {
-    return current;
+  public OperationSteps steps() {
+    return steps;
   }
 
   public void reportStep(String description) {
-    LOG.info("{} {}", clusterName, Json.write(description));
-    current = new CurrentStep(description, current.percent());
+    begin(description, 0);
+  }
+
+  private void begin(String description, int percent) {
+    log(description);
+    steps = steps.begin(description, percent);
+  }
+
+  private void log(String line) {
+    LOG.info("{} {}", clusterName, Json.write(line));
   }
 
   public void resetProgress() {
-    current = CurrentStep.NONE;
+    steps = OperationSteps.NONE;
   }
 
   /** Connects to a member as the management user. */

@@ -1,5 +1,6 @@
 package io.engramdb.control.platform;
 
+import io.engramdb.control.api.ApiException;
 import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.Resources;
 import io.engramdb.node.admin.AdminException;
@@ -46,6 +47,17 @@ public final class ClusterHandles {
     } catch (AdminException unreadable) {
       return of(cluster).topology();
     }
+  }
+
+  /** Finds a member by its name in the API. */
+  public Topology.Member member(Cluster cluster, String nodeName) {
+    return topology(cluster).members().stream()
+        .filter(member -> of(cluster).names().of(member.name()).equals(nodeName))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                ApiException.invalid(
+                    "Cluster " + cluster.name() + " has no node " + nodeName + "."));
   }
 
   /** Also true if an operation may be about to place a member there. */

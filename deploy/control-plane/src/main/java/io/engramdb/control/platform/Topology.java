@@ -1,5 +1,6 @@
 package io.engramdb.control.platform;
 
+import io.engramdb.node.base.SlotSet;
 import io.engramdb.snapshot.store.StoredSnapshot;
 import java.time.Instant;
 import java.util.List;
@@ -77,6 +78,19 @@ public record Topology(Instant time, List<Topology.Shard> shards, @Nullable Outa
 
   public List<Member> members() {
     return shards.stream().flatMap(shard -> shard.members().stream()).toList();
+  }
+
+  /** Omits shards that are being added or removed, provided that the others serve every slot. */
+  public List<Shard> shardsWithData() {
+    List<Shard> owners =
+        shards.stream()
+            .filter(shard -> shard.primary().isPresent() && !shard.slots().isEmpty())
+            .toList();
+    SlotSet served =
+        owners.stream()
+            .map(shard -> SlotSet.parseOrNone(shard.slots().replace(',', ' ')))
+            .reduce(SlotSet.NONE, SlotSet::plus);
+    return served.equals(SlotSet.ALL) ? owners : shards;
   }
 
   public boolean isServing() {

@@ -103,6 +103,20 @@ class NodeQueriesIT {
   }
 
   @Test
+  void onlyAdministratorsReadLogsAndOnlyOfTheClustersNodes() throws Exception {
+    Map<String, String> node = Map.of("ClusterName", "shop", "NodeName", "shop-0001-001");
+    assertFalse(console.call("ReadNodeLog", node).path("Lines").isEmpty());
+    assertEquals(403, console.signedIn(console.createReadOnlyKey()).status("ReadNodeLog", node));
+    for (String action : List.of("ReadNodeLog", "DescribeNode", "DescribeMetricHistory")) {
+      assertEquals(400, console.status(action, Map.of("ClusterName", "shop", "NodeName", "../..")));
+    }
+    for (int minutes : new int[] {0, 10_081}) {
+      Map<String, ?> range = Map.of("ClusterName", "shop", "Duration", minutes);
+      assertEquals(400, console.status("DescribeMetricHistory", range));
+    }
+  }
+
+  @Test
   void refusesBadRequests() throws Exception {
     assertEquals(404, console.status("ReadKey", read("missing")));
     assertEquals(

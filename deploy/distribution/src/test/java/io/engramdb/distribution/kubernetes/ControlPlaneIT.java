@@ -180,6 +180,13 @@ class ControlPlaneIT {
   }
 
   private void checkConsole() {
+    String shop = "{ClusterName:'shop'}";
+    kube.await(
+        "a sample",
+        () -> plane.read("DescribeClusterUsage", shop).at("/Metrics/keys").asInt() == 2);
+    kube.await(
+        "a verdict",
+        () -> plane.read("DescribeClusterVerdict", shop).at("/Checks/tls").asText().equals("pass"));
     assertEquals(2, plane.query("DescribeMetrics", "{ClusterName:'shop'}").get("Results").size());
     assertEquals(
         2, plane.query("ScanKeys", "{ClusterName:'shop', Pattern:'*'}").get("Keys").size());

@@ -27,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -37,12 +38,6 @@ import java.util.Set;
  * drawing of GRAPH are our own.
  */
 public final class LatencyCommands implements CommandFamily {
-
-  /** Lowest bound of HISTOGRAM, as a power of two of nanoseconds: about one microsecond. */
-  private static final int FIRST_EXPONENT = 10;
-
-  /** Highest bound of HISTOGRAM: about 137 s. */
-  private static final int LAST_EXPONENT = 37;
 
   private static final List<String> HELP =
       List.of(
@@ -191,19 +186,12 @@ public final class LatencyCommands implements CommandFamily {
   private static void writeHistogram(LatencyHistogram latency, ReplyWriter reply) {
     reply.integer(latency.count());
     reply.bulk("histogram_usec");
-    int mark = reply.beginArray();
-    int pairs = 0;
-    long before = 0;
-    for (int exponent = FIRST_EXPONENT; exponent <= LAST_EXPONENT; exponent++) {
-      long count =
-          exponent == LAST_EXPONENT ? latency.count() : latency.countBelowPowerOfTwo(exponent);
-      if (count > before) {
-        reply.integer((1L << exponent) / 1000);
-        reply.integer(count);
-        pairs++;
-        before = count;
-      }
-    }
-    reply.endMap(mark, pairs);
+    Map<Long, Long> buckets = latency.cumulativeCountsByMicros();
+    reply.map(buckets.size());
+    buckets.forEach(
+        (bound, count) -> {
+          reply.integer(bound);
+          reply.integer(count);
+        });
   }
 }

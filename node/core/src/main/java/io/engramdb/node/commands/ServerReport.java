@@ -39,6 +39,7 @@ import io.engramdb.node.script.ScriptHost;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -663,6 +664,7 @@ final class ServerReport {
     usec("raft_commit_usec_p99", metrics.commitLatency, 99);
     usec("raft_commit_usec_p999", metrics.commitLatency, 99.9);
     line("raft_commit_usec_max", metrics.commitLatency.longestNs() / 1000);
+    line("raft_commit_usec_histogram", buckets(metrics.commitLatency));
     SharedLatencyHistogram flushes = metrics.flushLatency;
     line("raft_fsyncs", flushes.count());
     line("raft_fsync_usec_p50", flushes.percentileNs(50) / 1000);
@@ -686,6 +688,12 @@ final class ServerReport {
             peer.online() ? "online" : "offline",
             peer.matchIndex(),
             Math.max(0, status.lastIndex() - peer.matchIndex()));
+  }
+
+  private static String buckets(LatencyHistogram latency) {
+    return latency.cumulativeCountsByMicros().entrySet().stream()
+        .map(bucket -> bucket.getKey() + "=" + bucket.getValue())
+        .collect(Collectors.joining(","));
   }
 
   private void usec(String name, LatencyHistogram latency, double percent) {

@@ -1,6 +1,8 @@
 package io.engramdb.node.metrics;
 
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
  * Counts of durations in buckets whose width grows with the value: 32 to each power of two, so a
@@ -16,6 +18,11 @@ public final class LatencyHistogram {
 
   /** Longer durations count as this one, nanoseconds: about 137 s. */
   private static final long MAX_NS = (1L << 37) - 1;
+
+  /** The reported bounds, as powers of two of nanoseconds: about 1 microsecond to 137 s. */
+  private static final int FIRST_EXPONENT = 10;
+
+  private static final int LAST_EXPONENT = 37;
 
   private final long[] counts = new long[indexOf(MAX_NS) + 1];
   private long count;
@@ -88,6 +95,20 @@ public final class LatencyHistogram {
       seen += counts[i];
     }
     return 1L << exponent > MAX_NS ? count : seen;
+  }
+
+  /** Returns how many durations were below each power of two, where that number grows. */
+  public Map<Long, Long> cumulativeCountsByMicros() {
+    Map<Long, Long> buckets = new LinkedHashMap<>();
+    long before = 0;
+    for (int exponent = FIRST_EXPONENT; exponent <= LAST_EXPONENT && before < count; exponent++) {
+      long below = countBelowPowerOfTwo(exponent);
+      if (below > before) {
+        buckets.put((1L << exponent) / 1000, below);
+        before = below;
+      }
+    }
+    return buckets;
   }
 
   LatencyHistogram copy() {

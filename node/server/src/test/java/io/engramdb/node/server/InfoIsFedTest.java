@@ -54,6 +54,8 @@ class InfoIsFedTest {
     positive(after, "raft_commit_usec_p50", "raft_commit_usec_p99", "raft_commit_usec_p999");
     positive(after, "raft_commit_usec_max", "raft_fsyncs", "raft_fsync_usec_p50");
     positive(after, "raft_fsync_usec_p99", "raft_fsync_usec_p999", "raft_fsync_usec_max");
+    String buckets = after.get("raft_commit_usec_histogram");
+    assertTrue(buckets.matches("(\\d+=\\d+,)*\\d+=" + after.get("raft_commits")), buckets);
     long records =
         Long.parseLong(after.get("raft_records_appended"))
             - Long.parseLong(before.get("raft_records_appended"));

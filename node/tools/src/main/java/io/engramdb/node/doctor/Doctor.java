@@ -19,10 +19,7 @@ public final class Doctor {
   /** A cluster that cannot be queried fails {@link Check#AVAILABILITY}, even if that is skipped. */
   public static Diagnosis examine(Supplier<? extends ClusterAccess> connector, Set<Check> skipped) {
     try (ClusterAccess cluster = connector.get()) {
-      Observation first = observe(cluster);
-      // The first round opens admin ports, which may take too long to compare clocks.
-      return diagnose(
-          first.duration().compareTo(PROMPT_OBSERVATION) > 0 ? observe(cluster) : first, skipped);
+      return diagnose(observePromptly(cluster), skipped);
     } catch (AdminException e) {
       Finding failure =
           Finding.fail(
@@ -39,13 +36,19 @@ public final class Doctor {
     }
   }
 
+  /** The first round opens admin ports, which may take too long to compare clocks. */
+  public static Observation observePromptly(ClusterAccess cluster) {
+    Observation first = observe(cluster);
+    return first.duration().compareTo(PROMPT_OBSERVATION) > 0 ? observe(cluster) : first;
+  }
+
   private static Observation observe(ClusterAccess cluster) {
     long startNs = System.nanoTime();
     ObservedCluster observed = cluster.observe();
     return new Observation(observed, Duration.ofNanos(System.nanoTime() - startNs));
   }
 
-  static Diagnosis diagnose(Observation observation, Set<Check> skipped) {
+  public static Diagnosis diagnose(Observation observation, Set<Check> skipped) {
     SlotSet slots = observation.cluster().unknownSlots();
     Finding missingShards =
         slots.isEmpty() ? Finding.PASS : Observation.NO_ANSWER.about("owner of slots " + slots);

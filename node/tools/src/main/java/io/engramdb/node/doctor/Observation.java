@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * @param duration how long the queries took; the members answered at any time within it
  */
-record Observation(ObservedCluster cluster, Duration duration) {
+public record Observation(ObservedCluster cluster, Duration duration) {
   static final Finding NO_ANSWER =
       Finding.unknown(
           "could not be queried",

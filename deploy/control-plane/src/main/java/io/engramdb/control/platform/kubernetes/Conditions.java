@@ -4,6 +4,7 @@ import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.orchestration.Poll;
 import io.engramdb.node.orchestration.Progress;
+import io.engramdb.node.orchestration.Step;
 import io.engramdb.operator.api.ClusterState;
 import io.engramdb.operator.api.EngramCluster;
 import io.fabric8.kubernetes.api.model.Condition;
@@ -50,7 +51,7 @@ record Conditions(ClusterResource resource, Progress progress) {
       String message = condition.map(Condition::getMessage).orElse("waiting for the operator");
       requireRecoverable(reason, message);
       if (!message.equals(reported)) {
-        progress.message(message);
+        progress.step(new Step.Wait(message), 0, 1);
         reported = message;
       }
       boolean working = reason.equals("Reconciling");

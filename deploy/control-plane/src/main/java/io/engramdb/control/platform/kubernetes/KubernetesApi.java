@@ -49,6 +49,15 @@ record KubernetesApi(KubernetesClient client, String namespace) {
     call(api -> api.resources(type).withName(name).delete());
   }
 
+  /** The client's own call would first wait for the pod to be ready, which a sick one is not. */
+  String podLog(String pod, int lines, int maxBytes) {
+    String path =
+        "/api/v1/namespaces/%s/pods/%s/log?tailLines=%s&limitBytes=%s"
+            .formatted(namespace, pod, lines, maxBytes);
+    return call(api -> Optional.ofNullable(api.raw(path)))
+        .orElseThrow(() -> new AdminException(Reason.NOT_FOUND, "there is no pod " + pod));
+  }
+
   byte[] secretEntry(String name, String key) {
     return find(Secret.class, name)
         .map(secret -> secret.getData().get(key))

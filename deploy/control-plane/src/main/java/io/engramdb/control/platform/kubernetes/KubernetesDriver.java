@@ -252,6 +252,16 @@ final class KubernetesDriver implements ClusterDriver {
   }
 
   @Override
+  public ClusterConnection connect() {
+    return members.connect();
+  }
+
+  @Override
+  public String logTail(String member, int lines, int maxBytes) {
+    return resource.api().podLog(members.podOf(member), lines, maxBytes);
+  }
+
+  @Override
   public void failover(String primary) {
     try (ClusterConnection connection = members.connect()) {
       Failover.run(connection, primary, null, CALL_LIMIT);

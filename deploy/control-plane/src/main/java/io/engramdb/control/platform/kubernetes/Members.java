@@ -4,6 +4,7 @@ import io.engramdb.control.platform.Topology;
 import io.engramdb.control.worker.Failures;
 import io.engramdb.node.admin.AdminCredentials;
 import io.engramdb.node.admin.AdminException;
+import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.base.BuildInfo;
 import io.engramdb.node.config.MemberSetting.HostPort;
 import io.engramdb.node.orchestration.ClusterConnection;
@@ -83,6 +84,14 @@ final class Members {
         .map(status -> new Release(status.getVersion(), status.getSupportedFeatureVersion()))
         .filter(release -> release.isNewerThan(own))
         .findFirst();
+  }
+
+  String podOf(String member) {
+    return listed().stream()
+        .filter(each -> each.name().equals(member))
+        .map(ClusterState.Member::pod)
+        .findFirst()
+        .orElseThrow(() -> new AdminException(Reason.NOT_FOUND, member + " has no pod"));
   }
 
   private List<ClusterState.Member> listed() {

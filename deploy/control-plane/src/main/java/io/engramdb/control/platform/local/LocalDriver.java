@@ -8,9 +8,11 @@ import io.engramdb.control.model.Cluster;
 import io.engramdb.control.platform.ClusterDriver;
 import io.engramdb.control.platform.Topology;
 import io.engramdb.control.store.PrivateFiles;
+import io.engramdb.node.orchestration.ClusterAccess;
 import io.engramdb.node.orchestration.ClusterReport;
 import io.engramdb.node.orchestration.MemberReport;
 import io.engramdb.node.orchestration.Progress;
+import io.engramdb.node.orchestration.Step;
 import io.engramdb.node.orchestration.local.ClusterDirectory;
 import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.orchestration.local.LocalCluster;
@@ -42,6 +44,7 @@ final class LocalDriver implements ClusterDriver {
   private final LocalSettings settings;
   private final LocalCluster local;
   private final Supervisor supervisor;
+  private final Progress progress;
   private final Clock clock;
 
   LocalDriver(
@@ -51,6 +54,7 @@ final class LocalDriver implements ClusterDriver {
     this.settings = settings;
     this.local = new LocalCluster(directory, progress);
     this.supervisor = local.supervisor();
+    this.progress = progress;
     this.clock = clock;
   }
 
@@ -61,13 +65,20 @@ final class LocalDriver implements ClusterDriver {
 
   @Override
   public void create(Cluster cluster, @Nullable RestoreRequest seed) throws IOException {
+    announce(seed == null ? "prepare the nodes" : "restore the data");
     PrivateFiles.deleteTree(directory); // Left by an attempt that was killed.
     local.create(settings.initial(cluster), seed == null ? Seed.NONE : Seed.restore(seed));
   }
 
   @Override
   public void start() {
+    announce("start the nodes and wait until they serve");
     local.start(STEP_LIMIT);
+  }
+
+  /** Reports work for which the reconciler has no steps. */
+  private void announce(String description) {
+    progress.step(new Step.Wait(description), 0, 1);
   }
 
   @Override
@@ -185,6 +196,16 @@ final class LocalDriver implements ClusterDriver {
   }
 
   @Override
+  public ClusterAccess connect() {
+    return local.connect();
+  }
+
+  @Override
+  public String logTail(String member, int lines, int maxBytes) throws IOException {
+    return LogTail.read(local.logFile(member), maxBytes);
+  }
+
+  @Override
   public void failover(String primary) {
     local.failover(primary, null, CALL_LIMIT);
   }
@@ -201,12 +222,14 @@ final class LocalDriver implements ClusterDriver {
 
   @Override
   public void stopWithSnapshot(StoreUrl store) {
+    announce("take the final snapshot");
     local.stopWithSnapshot(store, SNAPSHOT_LIMIT, CALL_LIMIT);
   }
 
   @Override
   public void stop() {
     if (local.exists()) {
+      announce("stop the nodes");
       local.stop(CALL_LIMIT);
     }
   }

@@ -94,6 +94,10 @@ public final class LocalCluster {
     return CertificateMaker.authorityFile(files.tls());
   }
 
+  public Path logFile(String member) {
+    return files.logFile(files.read().requireMember(member));
+  }
+
   public ClusterAccess access() {
     return access;
   }
