@@ -17,6 +17,7 @@ import { MetricsTab } from "./metrics/MetricsTab";
 import { SlowLogTab } from "./metrics/SlowLogTab";
 import { AllowListsCard } from "./network/AllowListsCard";
 import { SubnetGroupsCard } from "./network/SubnetGroupsCard";
+import { NodeTab } from "./overview/NodeTab";
 import { OverviewTab } from "./overview/OverviewTab";
 import { ParameterGroupsPage } from "./parameters/ParameterGroupsPage";
 import { ParametersPage } from "./parameters/ParametersPage";
@@ -40,6 +41,7 @@ export function App() {
         <Route path="create" element={<CreateClusterPage />} />
         <Route path="clusters/:name" element={<ClusterPage />}>
           <Route index element={<OverviewTab />} />
+          <Route path="nodes/:node" element={<NodeTab />} />
           <Route path="metrics" element={<MetricsTab />} />
           <Route path="slow-log" element={<SlowLogTab />} />
           <Route path="hot-keys" element={<HotKeysTab />} />

@@ -9,6 +9,8 @@ import "./styles/layout.css";
 import "./styles/forms.css";
 import "./styles/components.css";
 import "./styles/cluster.css";
+import "./overview/overview.css";
+import "./metrics/metrics.css";
 
 const root = document.getElementById("root");
 if (root) {

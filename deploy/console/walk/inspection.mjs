@@ -4,21 +4,8 @@ import { connect, MARKUP } from "./data.mjs";
 const LITERAL = JSON.stringify(MARKUP);
 const ONE_LINE = MARKUP.replace("\n", "\\n");
 
-export async function watchMetrics(ui) {
+export async function viewSlowLog(ui) {
   const python = await connect(ui, "shop");
-  const figure = (name) => ui.page.getByRole("region", { name }).locator(".figure");
-  await ui.open("/clusters/shop/metrics");
-  await ui.see(/^0$/, figure("Throughput"));
-  python(
-    "for _ in range(20): client.eval(\"redis.call('set', KEYS[1], 1) redis.call('mget', KEYS[1], KEYS[2])\", 2, '{a}hit', '{a}miss')",
-  );
-  await Promise.all([
-    ui.see("50%", figure("Hit ratio")),
-    ...["Throughput", "Command latency", "Commit latency", "Memory"].map((name) =>
-      ui.see(/[1-9]/, figure(name)),
-    ),
-  ]);
-  await ui.capture("metrics");
   python(`client.eval('for i = 1, 1e7 do end', 1, ${LITERAL})`);
   await ui.open("/clusters/shop/slow-log");
   await ui.see(ONE_LINE, ui.row("1e7"));
@@ -46,7 +33,7 @@ export async function editSettings(ui) {
 export async function viewOverview(ui) {
   await ui.open("/clusters/shop");
   await ui.page.reload();
-  await ui.see("Your data is safe");
+  await ui.see("one machine");
   await ui.see("9 of 9 voters online");
   await ui.see(/(second|minute)s? ago/);
   await ui.capture("overview");

@@ -9,6 +9,7 @@ import {
   run,
   writeCustomers,
 } from "./data.mjs";
+import { loadUntil } from "./outage.mjs";
 
 const confirmation = (name) => ({ [`Type ${name} to confirm`]: name });
 
@@ -73,7 +74,7 @@ export async function addCustomers(ui) {
 export async function failOver(ui) {
   await ui.open("/clusters/shop");
   const shard = ui.row(/^0001/);
-  const replica = await shard.locator("[data-role=replica] small").innerText();
+  const replica = await shard.locator("[data-role=replica] .subject").innerText();
   await ui.submitDialog("Fail over", confirmation("shop"), shard);
   await ui.awaitStatus();
   await ui.see(replica, shard.locator("[data-role=primary]"));
@@ -149,15 +150,18 @@ export async function switchTieringOn(ui) {
   await ui.awaitStatus();
   const python = await connect(ui, "imported");
   python("for i in range(3500): client.setrange(f'large:{i}', 100_000, 'x')");
-  const figure = (name) => ui.page.getByRole("region", { name, exact: true }).locator(".figure");
-  await ui.open("/clusters/imported/metrics");
-  for (const name of ["Items in memory", "Items on flash", "Flash"])
-    await ui.see(/[1-9]/, figure(name));
-  python("for i in [*range(50), 3499]: client.get(f'large:{i}')");
-  await Promise.all([
-    ui.see("%", figure("Memory hit ratio")),
-    ui.see(/[1-9]/, figure("Flash read latency")),
-  ]);
+  await ui.open("/clusters/imported/metrics?minutes=10");
+  await loadUntil(
+    ui,
+    () =>
+      python("import random\nfor i in random.sample(range(3500), 50): client.get(f'large:{i}')"),
+    {
+      Flash: /[1-9]/,
+      "Items by tier": /[1-9]/,
+      "Memory hit ratio": /%/,
+      "Flash read latency": /[1-9]/,
+    },
+  );
   await ui.capture("metrics-tiered");
 }
 

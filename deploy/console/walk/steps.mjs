@@ -3,6 +3,7 @@ import * as hotkeys from "./hotkeys.mjs";
 import * as inspection from "./inspection.mjs";
 import * as keys from "./keys.mjs";
 import * as lifecycle from "./lifecycle.mjs";
+import * as outage from "./outage.mjs";
 import { detectPlantedFaults } from "./page-checks.mjs";
 import * as regions from "./regions.mjs";
 import * as resources from "./resources.mjs";
@@ -19,8 +20,9 @@ export const steps = [
   lifecycle.addCustomers,
   ...keys.steps,
   ...regions.steps,
-  inspection.watchMetrics,
+  inspection.viewSlowLog,
   ...hotkeys.steps,
+  ...outage.steps,
   inspection.editSettings,
   lifecycle.failOver,
   lifecycle.scaleOut,

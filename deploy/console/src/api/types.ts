@@ -17,7 +17,14 @@ export interface Cluster extends Named {
   Status: string;
   StatusReason?: string;
   PendingUpdates?: { ACLs?: { ACLToApply: string }; Settings?: Partial<Cluster> };
-  Operation?: { Description: string; Step?: string; Percent?: number; StartTime: number };
+  Operation?: {
+    Description: string;
+    CompletedSteps: string[];
+    Step: string;
+    WaitingFor: string;
+    Percent: number;
+    StartTime: number;
+  };
   NodeType: string;
   DataTiering: "true" | "false";
   NumberOfShards: number;
@@ -44,9 +51,11 @@ export interface Cluster extends Named {
 
 export interface Member {
   Name: string;
+  MemberName: string;
   Zone: string;
   Role: "primary" | "replica" | "log-voter" | "snapshotter";
   Online: boolean;
+  OfflineReason?: string;
   Address: string;
   Port: number;
 }
@@ -132,27 +141,51 @@ export interface Excerpt {
   Length: number;
 }
 
-export interface NodeCounters {
-  Name: string;
-  Shard: string;
-  Primary: boolean;
-  Time: number;
-  Commands: number;
-  CommandMicros: number;
-  Commits: number;
-  CommitMicros: number;
-  Hits: number;
-  Misses: number;
-  UsedMemory: number;
-  Connections: number;
-  Tiered: boolean;
-  MemoryItems: number;
-  FlashItems: number;
-  FlashBytes: number;
-  MemoryHits: number;
-  FlashHits: number;
-  FlashReads: number;
-  FlashReadMicros: number;
+export type MetricName =
+  | "nodes-down"
+  | "shards-down"
+  | "memory-bytes"
+  | "memory-limit-bytes"
+  | "keys"
+  | "connections"
+  | "disk-bytes"
+  | "replica-lag-records"
+  | "memory-items"
+  | "flash-items"
+  | "flash-bytes"
+  | "flash-limit-bytes"
+  | "commands"
+  | "hits"
+  | "misses"
+  | "evictions"
+  | "expirations"
+  | "cpu-seconds"
+  | "commits"
+  | "commit-micros"
+  | "memory-hits"
+  | "flash-hits"
+  | "flash-reads"
+  | "flash-read-micros"
+  | `${"command" | "commit"}-${"p50" | "p99" | "p999"}`;
+
+/** One value for each step. Null means that nothing was measured. */
+export type Values = (number | null)[];
+
+export interface Timeline {
+  StartTime: number;
+  StepSeconds: number;
+  SampledSeconds: number[];
+  Metrics: Partial<Record<MetricName, { Mean: Values; Peak: Values }>>;
+}
+
+export type Outcome = "skipped" | "pass" | "unknown" | "warn" | "fail";
+
+export interface Problem {
+  Status: Outcome;
+  Label: string;
+  Headline: string;
+  Cause: string;
+  NextStep: string;
 }
 
 export interface Resources {
@@ -193,7 +226,7 @@ export interface Responses extends Listings {
     Shards: ShardHealth[];
   };
   DescribeRestoreWindow: { EarliestTime?: number; LatestTime?: number };
-  DescribeEvents: {
+  DescribeEvents: Paged & {
     Events: {
       Date: number;
       Name?: string;
@@ -215,7 +248,11 @@ export interface Responses extends Listings {
     }[];
   };
   ListTags: { TagList: Tag[] };
-  DescribeMetrics: { Results: NodeCounters[]; Unreachable: string[] };
+  DescribeClusterVerdict: { Problems: Problem[]; Checks: Partial<Record<string, Outcome>> };
+  DescribeClusterUsage: { Metrics: Partial<Record<MetricName, number>> };
+  DescribeMetricHistory: { CreateTime: number; Timeline: Timeline };
+  DescribeNode: { Version?: string; DiskFreeBytes?: number; DiskTotalBytes?: number };
+  ReadNodeLog: { Lines: string[] };
   DescribeSlowLog: {
     Results: { Node: string; Time: number; Micros: number; Arguments: Excerpt[]; Client: string }[];
     Unreachable: string[];

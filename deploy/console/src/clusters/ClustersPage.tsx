@@ -3,7 +3,8 @@ import { Link } from "react-router";
 import { useList } from "../api/queries";
 import type { Cluster } from "../api/types";
 import { ActionLink } from "../forms/ActionButton";
-import { useSafety } from "../overview/safety";
+import { MemoryMeter, UsageNumber } from "../overview/usage";
+import { TONES, useVerdict } from "../overview/verdict";
 import { Badge, StatusBadge } from "../ui/Badge";
 import { Boundary } from "../ui/Boundary";
 import { Card } from "../ui/Card";
@@ -31,27 +32,32 @@ export function ClustersPage() {
           rowKey={(cluster) => cluster.Name}
           columns={{
             Name: (cluster) => (
-              <Captioned caption={cluster.Description}>
-                <Link to={clusterPath(cluster.Name)}>{cluster.Name}</Link>
-              </Captioned>
+              <>
+                <Captioned caption={cluster.Description}>
+                  <Link to={clusterPath(cluster.Name)}>{cluster.Name}</Link>
+                </Captioned>
+                <small>
+                  {describeShape(cluster)} · {cluster.NodeType}
+                </small>
+                <small>
+                  {formatEndpoint(cluster.ClusterEndpoint)} ·{" "}
+                  {cluster.TLSEnabled ? "TLS" : "no TLS"}
+                </small>
+              </>
             ),
             Status: (cluster) => <StatusBadge status={cluster.Status} />,
             Data: (cluster) =>
               isRunning(cluster) ? (
                 <Boundary>
-                  <SafetyBadge cluster={cluster} />
+                  <VerdictBadge cluster={cluster} />
                 </Boundary>
               ) : (
                 "–"
               ),
-            Size: (cluster) => (
-              <Captioned caption={cluster.NodeType}>{describeShape(cluster)}</Captioned>
-            ),
-            Endpoint: (cluster) => (
-              <Captioned caption={cluster.TLSEnabled ? "TLS" : "No TLS"}>
-                <code>{formatEndpoint(cluster.ClusterEndpoint)}</code>
-              </Captioned>
-            ),
+            Memory: (cluster) => <MemoryMeter cluster={cluster} />,
+            Keys: (cluster) => <UsageNumber cluster={cluster} metric="keys" />,
+            "Commands/s": (cluster) => <UsageNumber cluster={cluster} metric="commands" />,
+            Connections: (cluster) => <UsageNumber cluster={cluster} metric="connections" />,
           }}
           empty={
             <Empty
@@ -68,7 +74,7 @@ export function ClustersPage() {
   );
 }
 
-function SafetyBadge({ cluster }: { cluster: Cluster }) {
-  const { verdict } = useSafety(cluster);
-  return <Badge tone={verdict.tone}>{verdict.label}</Badge>;
+function VerdictBadge({ cluster }: { cluster: Cluster }) {
+  const { main } = useVerdict(cluster);
+  return <Badge tone={TONES[main.Status]}>{main.Label}</Badge>;
 }

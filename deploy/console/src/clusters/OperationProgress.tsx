@@ -1,4 +1,4 @@
-import { LoaderCircleIcon } from "lucide-react";
+import { ArrowRightIcon, CheckIcon, LoaderCircleIcon } from "lucide-react";
 import type { Cluster } from "../api/types";
 import { Timestamp } from "../ui/Timestamp";
 
@@ -18,7 +18,19 @@ export function OperationProgress({ operation }: { operation: NonNullable<Cluste
           max={100}
           value={operation.Percent || undefined}
         />
-        <small>{operation.Step}</small>
+        <ol className="steps">
+          {operation.CompletedSteps.map((step) => (
+            <li key={step} className="muted">
+              <CheckIcon aria-label="Done" role="img" /> {step}
+            </li>
+          ))}
+          {operation.Step && (
+            <li aria-current="step">
+              <ArrowRightIcon /> {operation.Step}
+            </li>
+          )}
+        </ol>
+        {operation.WaitingFor && <small>Waiting: {operation.WaitingFor}</small>}
       </div>
     </div>
   );

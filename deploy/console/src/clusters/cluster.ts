@@ -7,6 +7,9 @@ export const useCluster = () => useOutletContext<Cluster>();
 
 export const clusterPath = (name: string) => `/clusters/${encodeURIComponent(name)}`;
 
+export const nodePath = (cluster: string, node: string) =>
+  `${clusterPath(cluster)}/nodes/${encodeURIComponent(node)}`;
+
 export const hasFailed = (cluster: Pick<Cluster, "Status">) => cluster.Status.endsWith("failed");
 
 /** Only adopted clusters have no subnet group. */

@@ -1,98 +1,118 @@
-import { useEffect, useRef, useState } from "react";
-import { Card } from "../ui/Card";
-import type { Point } from "./history";
+import { useEffect, useEffectEvent, useMemo, useRef, useState } from "react";
 import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
+import { formatTime } from "../text/format";
+import { Card } from "../ui/Card";
+import type { ChartSpec } from "./charts";
+import { timeOf } from "./incidents";
+import { PLOT_HEIGHT, lineColor, plotOptions } from "./plot";
+import type { History } from "./useHistory";
 
-export interface Metric {
-  field: keyof Point;
-  title: string;
-  description: string;
-  format: (value: number) => string;
-  max?: number;
-  /** The possible distances between grid lines. */
-  steps?: number[];
+interface Props {
+  spec: ChartSpec;
+  history: History;
+  ofNode: boolean;
+  onZoom: (from: number, to: number) => void;
 }
 
-const HEIGHT = 160;
+const SAMPLE_SECONDS = 5;
 
-export function Chart({ metric, points }: { metric: Metric; points: Point[] }) {
+export function Chart({ spec, history, ofNode, onZoom }: Props) {
+  const { timeline } = history;
   const container = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>(null);
-  const [hovered, setHovered] = useState<number | null>();
+  const [hovered, setHovered] = useState<number>();
+  const columns = useMemo(
+    () =>
+      spec.lines.map((line) =>
+        line.style === "peak" && timeline.StepSeconds === SAMPLE_SECONDS
+          ? undefined
+          : line.values(timeline),
+      ),
+    [spec, timeline],
+  );
+  const currentHistory = useEffectEvent(() => history);
+  const zoom = useEffectEvent(onZoom);
   useEffect(() => {
     const element = container.current;
     if (!element) return;
-    const chart = new uPlot(
-      { ...options(metric), hooks: { setCursor: [({ cursor }) => setHovered(cursor.idx)] } },
-      [[], []],
-      element,
-    );
+    const options = plotOptions(spec, {
+      history: () => currentHistory(),
+      onHover: setHovered,
+      onZoom: (from, to) => zoom(from, to),
+    });
+    const chart = new uPlot(options, [[], ...spec.lines.map(() => [])], element);
     plot.current = chart;
     const observer = new ResizeObserver(() =>
-      chart.setSize({ width: element.clientWidth, height: HEIGHT }),
+      chart.setSize({ width: element.clientWidth, height: PLOT_HEIGHT }),
     );
     observer.observe(element);
+    const scheme = matchMedia("(prefers-color-scheme: dark)");
+    scheme.onchange = () => chart.redraw(false);
     return () => {
+      scheme.onchange = null;
       observer.disconnect();
       chart.destroy();
     };
-  }, [metric]);
-  useEffect(
-    () =>
-      plot.current?.setData([
-        points.map((point) => point.time),
-        points.map((point) => point[metric.field]),
-      ]),
-    [metric, points],
-  );
-  const value = points.at(hovered ?? -1)?.[metric.field] ?? null;
+  }, [spec]);
+  useEffect(() => {
+    const times = history.timeline.SampledSeconds.map((_, index) =>
+      timeOf(history.timeline, index + 0.5),
+    );
+    plot.current?.setData([
+      times,
+      ...columns.map((values) => values ?? times.map(() => null)).reverse(),
+    ]);
+  }, [history, columns]);
+  const shown = hovered ?? lastSampled(timeline.SampledSeconds);
   return (
-    <Card
-      title={metric.title}
-      description={metric.description}
-      actions={<span className="figure">{value === null ? "–" : metric.format(value)}</span>}
-    >
-      <div ref={container} className="chart" role="img" aria-label={`${metric.title} over time`} />
+    <Card title={spec.title} description={(ofNode && spec.ofNode) || spec.description}>
+      <div className="chart">
+        <div ref={container} role="img" aria-label={`${spec.title} over time`} />
+        {hovered !== undefined && <Annotation history={history} index={hovered} />}
+      </div>
+      <dl className="legend">
+        {spec.lines.map((line, index) => {
+          const values = columns[index];
+          const value = values?.[shown] ?? null;
+          return (
+            values && (
+              <div key={line.label} data-line={line.style}>
+                <dt>
+                  <span className="swatch" style={{ color: lineColor(line) }} />
+                  {line.label}
+                </dt>
+                <dd>{value === null ? "none" : spec.format(value)}</dd>
+              </div>
+            )
+          );
+        })}
+      </dl>
     </Card>
   );
 }
 
-function options({ format, max, steps }: Metric): uPlot.Options {
-  const color = (name: string) => () => getComputedStyle(document.body).getPropertyValue(name);
-  const axis = { stroke: color("--muted"), ticks: { show: false } };
-  return {
-    width: 300,
-    height: HEIGHT,
-    legend: { show: false },
-    cursor: { y: false, drag: { x: false } },
-    scales: {
-      x: {
-        range: ({ data: [times] }) => {
-          const last = times.at(-1) ?? 0;
-          return [Math.min(times[0] ?? 0, last - 30), last];
-        },
-      },
-      y: { range: (_plot, _low, high) => [0, max ?? Math.max(4, high * 1.2)] },
-    },
-    axes: [
-      { ...axis, grid: { show: false }, size: 24, space: 80, values: "{HH}:{mm}:{ss}" },
-      {
-        ...axis,
-        grid: { stroke: color("--border"), width: 1 },
-        size: 64,
-        incrs: steps,
-        values: (_plot, ticks) => ticks.map(format),
-      },
-    ],
-    series: [
-      {},
-      {
-        stroke: color("--accent"),
-        fill: "#6366f11f",
-        width: 2,
-        points: { show: true, size: 4, fill: color("--accent") },
-      },
-    ],
-  };
+const lastSampled = (seconds: number[]) => seconds.map((each) => each > 0).lastIndexOf(true);
+
+/** Names the time under the pointer, and the marks near it. */
+function Annotation({ history, index }: { history: History; index: number }) {
+  const time = timeOf(history.timeline, index);
+  const reach = Math.max(history.timeline.StepSeconds, (history.to - history.from) / 100);
+  const texts = [
+    ...history.incidents
+      .filter(({ from, to }) => from - reach <= time && time < to + reach)
+      .map(({ text }) => text),
+    ...history.events
+      .filter((event) => Math.abs(event.Date - time) <= reach)
+      .map((event) => event.Message)
+      .slice(0, 3),
+  ];
+  return (
+    <div className="annotation">
+      <strong>{formatTime(time)}</strong>
+      {texts.map((text, position) => (
+        <div key={position}>{text}</div>
+      ))}
+    </div>
+  );
 }

@@ -1,9 +1,10 @@
 import { TimerIcon } from "lucide-react";
 import { useState } from "react";
+import { Link } from "react-router";
 import { useAction } from "../api/queries";
 import { useReadOnly } from "../api/session";
 import type { Excerpt } from "../api/types";
-import { useCluster } from "../clusters/cluster";
+import { nodePath, useCluster } from "../clusters/cluster";
 import { Checkbox } from "../forms/fields";
 import { displayBytes } from "../text/bytes";
 import { formatMicros } from "../text/format";
@@ -14,11 +15,12 @@ import { Timestamp } from "../ui/Timestamp";
 import { UnreachableNodes } from "./UnreachableNodes";
 
 export function SlowLogTab() {
-  const log = useAction("DescribeSlowLog", { ClusterName: useCluster().Name }, 5000).data;
+  const cluster = useCluster().Name;
+  const log = useAction("DescribeSlowLog", { ClusterName: cluster }, 5000).data;
   const readOnly = useReadOnly();
   const [showAll, setShowAll] = useState(false);
   const isMonitoring = ([command]: Excerpt[]) =>
-    command && /^(info|cluster|slowlog)$/i.test(displayBytes(command));
+    command && /^(info|cluster|latency|slowlog)$/i.test(displayBytes(command));
   return (
     <Card
       title="Slow log"
@@ -44,7 +46,11 @@ export function SlowLogTab() {
           Command: (entry) => (
             <code>{entry.Arguments.map((argument) => displayBytes(argument)).join(" ")}</code>
           ),
-          Node: (entry) => <Captioned caption={`from ${entry.Client}`}>{entry.Node}</Captioned>,
+          Node: (entry) => (
+            <Captioned caption={`from ${entry.Client}`}>
+              <Link to={nodePath(cluster, entry.Node)}>{entry.Node}</Link>
+            </Captioned>
+          ),
         }}
         empty={
           <Empty icon={TimerIcon} title="No slow commands">

@@ -1,10 +1,11 @@
 import { useState } from "react";
 import { useList } from "../api/queries";
-import type { Cluster, Responses } from "../api/types";
+import type { Cluster, Endpoint, Responses } from "../api/types";
 import { formatEndpoint, isOnOneMachine } from "../clusters/cluster";
 import { Choices } from "../forms/Choices";
 import { Card } from "../ui/Card";
 import { CodeBlock } from "../ui/CodeBlock";
+import { Copyable } from "../ui/Copyable";
 import { Facts } from "../ui/Facts";
 import { SNIPPETS } from "./snippets";
 
@@ -12,6 +13,9 @@ interface Props {
   cluster: Cluster;
   health: Responses["DescribeClusterHealth"];
 }
+
+const copyable = (label: string, endpoint?: Endpoint) =>
+  endpoint && <Copyable label={label} text={formatEndpoint(endpoint)} />;
 
 export function ConnectCard({ cluster, health }: Props) {
   const certificate = health.CaCertificate;
@@ -56,9 +60,9 @@ export function ConnectCard({ cluster, health }: Props) {
       />
       <Facts
         items={{
-          "For cluster clients": <code>{formatEndpoint(cluster.ClusterEndpoint)}</code>,
-          "For single-server clients": <code>{formatEndpoint(cluster.ProxyEndpoint)}</code>,
-          "For Sentinel clients": <code>{formatEndpoint(cluster.SentinelEndpoint)}</code>,
+          "For cluster clients": copyable("cluster endpoint", cluster.ClusterEndpoint),
+          "For single-server clients": copyable("proxy endpoint", cluster.ProxyEndpoint),
+          "For Sentinel clients": copyable("Sentinel endpoint", cluster.SentinelEndpoint),
         }}
       />
     </Card>

@@ -1,9 +1,11 @@
+import { Link } from "react-router";
 import type { Cluster, Member, ShardHealth } from "../api/types";
 import { FailoverDialog } from "../clusters/FailoverDialog";
-import { formatEndpoint } from "../clusters/cluster";
+import { nodePath } from "../clusters/cluster";
 import { Card } from "../ui/Card";
 import { Empty } from "../ui/Empty";
 import { Captioned, Table } from "../ui/Table";
+import { describeRole } from "./roles";
 
 export function ZoneMap({ cluster, shards }: { cluster: Cluster; shards: ShardHealth[] }) {
   const zones = [
@@ -11,46 +13,45 @@ export function ZoneMap({ cluster, shards }: { cluster: Cluster; shards: ShardHe
   ].sort();
   const zoneCell = (zone: string) => (shard: ShardHealth) =>
     shard.Members.filter((member) => member.Zone === zone).map((member) => (
-      <MemberTile key={member.Name} member={member} />
+      <MemberTile key={member.Name} cluster={cluster} member={member} />
     ));
   return (
-    <Card title="Shards and zones">
-      <Table
-        rows={shards}
-        rowKey={(shard) => shard.Name}
-        columns={{
-          Shard: (shard) => (
-            <Captioned
-              caption={shard.Slots ? `Slots ${shard.Slots.replaceAll(",", ", ")}` : "No slots"}
-            >
-              {shard.Name}
-            </Captioned>
-          ),
-          ...Object.fromEntries(zones.map((zone) => [`Zone ${zone}`, zoneCell(zone)])),
-          Voters: (shard) => `${shard.VotersOnline} of ${shard.Voters}`,
-        }}
-        actions={(shard) => <FailoverDialog cluster={cluster} shard={shard} />}
-        empty={<Empty title="No shard has reported yet" />}
-      />
+    <Card title="Shards and zones" description="Open a node for its details and log.">
+      <div className="zone-map">
+        <Table
+          rows={shards}
+          rowKey={(shard) => shard.Name}
+          columns={{
+            Shard: (shard) => (
+              <Captioned
+                caption={shard.Slots ? `Slots ${shard.Slots.replaceAll(",", ", ")}` : "No slots"}
+              >
+                {shard.Name}
+              </Captioned>
+            ),
+            ...Object.fromEntries(zones.map((zone) => [`Zone ${zone}`, zoneCell(zone)])),
+            Voters: (shard) => `${shard.VotersOnline} of ${shard.Voters}`,
+          }}
+          actions={(shard) => <FailoverDialog cluster={cluster} shard={shard} />}
+          empty={<Empty title="No shard has reported yet" />}
+        />
+      </div>
     </Card>
   );
 }
 
-const ROLES = {
-  primary: "Primary",
-  replica: "Replica",
-  "log-voter": "Log voter",
-  snapshotter: "Snapshotter",
-};
-
-function MemberTile({ member }: { member: Member }) {
+function MemberTile({ cluster, member }: { cluster: Cluster; member: Member }) {
   return (
-    <div className="member" data-role={member.Online ? member.Role : "offline"} title={member.Name}>
-      <Captioned caption={member.Port ? formatEndpoint(member) : "Stores only the log"}>
+    <Link
+      to={nodePath(cluster.Name, member.Name)}
+      className="member"
+      data-role={member.Online ? member.Role : "offline"}
+    >
+      <div className="subject">
         <span className={member.Online ? "dot good" : "dot bad"} />
-        {ROLES[member.Role]}
-        {!member.Online && ", offline"}
-      </Captioned>
-    </div>
+        {member.Name}
+      </div>
+      <small>{describeRole(member)}</small>
+    </Link>
   );
 }

@@ -12,7 +12,8 @@ public record NodeInfo(Map<String, String> fields) {
 
   /** Left out, so that monitoring does not appear as load on an idle cluster. */
   private static final Pattern MANAGEMENT =
-      Pattern.compile("(acl|auth|client|cluster|config|engram|hello|info|latency|slowlog)\\b");
+      Pattern.compile(
+          "(acl|auth|client|cluster|config|engram|hello|hotkeys|info|keystats|latency|slowlog)\\b");
 
   static boolean isManagement(String command) {
     return MANAGEMENT.matcher(command).lookingAt();
