@@ -62,11 +62,9 @@ class JournalPartsTest {
     assertTrue(rows.size() > 8, rows.size() + " rows");
     rows.forEach(row -> assertTrue(row.length < 2 * PART_BYTES, row.length + " bytes"));
 
-    a.failOver(a.primary.nowMs() + 1);
+    pair.advance(10);
+    a.failOver(a.scheduler.wallMs());
     assertEquals(state.digest(), RegionShard.stateOf(a.primary.keyspaces()).digest());
-    // A promotion moves the clock.
-    pair.b.advance(10);
-    a.advance(5);
     pair.converge();
     List<Operation> all = RegionPair.ownOperations(a);
     all.addAll(RegionPair.ownOperations(pair.b));
