@@ -590,7 +590,12 @@ public final class Shard {
    */
   public void lead(long epoch, byte @Nullable [] genesis) {
     replay.dropOpenRun();
-    clock.restart();
+    if (replicated.regionRecorder == null) {
+      clock.restart();
+    } else {
+      // Other regions would hold back this shard's writes until they reach a wrong wall time.
+      clock.readMs();
+    }
     clock.observe(replay.lastStampMs());
     // A turn may be open that began as a replica: what executes in it must not see older time.
     readClock();

@@ -8,6 +8,7 @@ public final class ManualScheduler implements ShardScheduler {
   private final ArrayDeque<Runnable> ready = new ArrayDeque<>();
   private final ArrayDeque<Runnable> timers = new ArrayDeque<>();
   private long nowMs;
+  private long wallOffsetMs;
 
   public ManualScheduler(long nowMs) {
     this.nowMs = nowMs;
@@ -17,6 +18,11 @@ public final class ManualScheduler implements ShardScheduler {
     nowMs += ms;
   }
 
+  /** Sets the wall clock, and leaves the monotonic one alone. */
+  public void setWallOffset(long ms) {
+    wallOffsetMs = ms;
+  }
+
   @Override
   public long nanoTime() {
     return nowMs * 1_000_000;
@@ -24,7 +30,7 @@ public final class ManualScheduler implements ShardScheduler {
 
   @Override
   public long wallMs() {
-    return nowMs;
+    return nowMs + wallOffsetMs;
   }
 
   @Override

@@ -182,6 +182,11 @@ final class RegionShard {
 
   /** Loses the primary with all that is uncommitted. The next one has this wall clock. */
   void failOver(long wallMs) {
+    failOver(wallMs, 0);
+  }
+
+  /** The next primary's wall clock jumps between its start and its promotion. */
+  void failOver(long wallMs, long jumpMs) {
     inFlight.clear();
     epoch++;
     scheduler = new ManualScheduler(wallMs);
@@ -202,6 +207,7 @@ final class RegionShard {
         copyOfReplica(), replay.runningChecksum(), replay.lastStampMs(), records.size());
     primary.enter(ShardState.CATCHING_UP);
     primary.enter(ShardState.WAITING_OUT);
+    scheduler.setWallOffset(jumpMs);
     primary.lead(epoch, null);
   }
 
