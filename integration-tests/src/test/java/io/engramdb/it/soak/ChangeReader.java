@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a copy of the mixed writes in a real Redis, with one cursor for all rounds. Retention stays
  * off, because it would prevent compaction. A cursor may therefore expire, but only rarely.
  */
-final class ChangeReader {
+final class ChangeReader implements SideLoad {
   static final MixedWrites WRITES = new MixedWrites(List.of(Load.TAG), false);
 
   private static final Duration REPLY_LIMIT = Duration.ofSeconds(5);
@@ -22,7 +24,7 @@ final class ChangeReader {
 
   private final Testbed testbed;
   private final Mirror mirror;
-  private boolean started;
+  private @Nullable Worker reader;
   private int nextHost;
   private int rounds;
   private int expiries;
@@ -41,13 +43,13 @@ final class ChangeReader {
   }
 
   /** Reads in the background during a round. */
-  Worker follow(int round) throws IOException {
+  @Override
+  public void begin(int round) throws IOException {
     rounds = Math.max(0, round);
-    if (!started) {
+    if (reader == null) {
       mirror.start("NOW");
-      started = true;
     }
-    return Worker.start("changes", 1, _ -> step());
+    reader = Worker.start("changes", 1, _ -> step());
   }
 
   private void step() throws IOException {
@@ -66,7 +68,9 @@ final class ChangeReader {
   }
 
   /** Compares the copy with the cluster after a round's load has ended. */
-  void check() throws IOException {
+  @Override
+  public void check() throws IOException {
+    Objects.requireNonNull(reader).stop();
     try {
       mirror.awaitEqual(testbed::onPrimary);
     } catch (Mirror.ExpiredException e) {
@@ -75,7 +79,8 @@ final class ChangeReader {
     }
   }
 
-  void print() {
+  @Override
+  public void print() {
     System.out.printf("change events: %s; expired cursors: %d%n", mirror.causes(), expiries);
   }
 }

@@ -1,6 +1,6 @@
 package io.engramdb.it.soak;
 
-/** The kinds of fault; {@link FaultInjector} defines them. */
+/** The kinds of fault; {@link FaultInjector} and {@link RegionFaults} define them. */
 enum Fault {
   KILL,
   MISSED_COMPACTION,
@@ -22,5 +22,14 @@ enum Fault {
   KILL_IN_SLOT_MOVE,
   PARTITION_IN_SLOT_MOVE,
   REPLACEMENT,
-  KILL_IN_REPLACEMENT
+  KILL_IN_REPLACEMENT,
+  REGION_CUT,
+  REGION_ONE_WAY_CUT,
+  REGION_POWER_LOSS,
+  FAILOVER_IN_REGION_OUTAGE,
+  SLOT_MOVE_IN_REGION_OUTAGE;
+
+  boolean needsRegions() {
+    return compareTo(REGION_CUT) >= 0;
+  }
 }

@@ -75,6 +75,7 @@ final class FaultInjector {
       case PARTITION_IN_SLOT_MOVE -> partitionInMove();
       case REPLACEMENT -> replace(false);
       case KILL_IN_REPLACEMENT -> replace(true);
+      default -> throw new IllegalArgumentException(fault + " needs regions");
     }
   }
 
@@ -241,7 +242,7 @@ final class FaultInjector {
     load.burst(0);
   }
 
-  private void cutPower(List<Host> hosts) {
+  void cutPower(List<Host> hosts) {
     // Writes collect behind the stalled syncs, so that there is something to lose.
     hosts.forEach(host -> host.disk().stallAfter(0));
     hold(10, 150);
@@ -256,11 +257,11 @@ final class FaultInjector {
     }
   }
 
-  private void hold(int minMs, int maxMs) {
+  void hold(int minMs, int maxMs) {
     Await.passes(Duration.ofMillis(random.nextInt(minMs, maxMs)));
   }
 
-  private <T> T oneOf(List<T> choices) {
+  <T> T oneOf(List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
   }
 }

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** One machine of the soak test: a network namespace, a disk, a clock and a node process. */
 final class Host {
@@ -126,15 +127,15 @@ final class Host {
                 .formatted(
                     this,
                     joins ? "yes" : "no",
-                    "c".repeat(40),
+                    Character.toString('c' + region()).repeat(40),
                     Integer.toString(shard() + 1).repeat(40),
-                    shard() == 0 ? "0-16383" : "\"\"",
+                    shard() == 1 ? "\"\"" : "0-16383",
                     Network.address(number),
                     CLIENT_PORT,
                     ENDPOINT_PORT));
     text.append(directives);
     members.forEach(member -> text.append(member.memberLine()));
-    for (int i = 0; i < PER_SHARD; i++) {
+    for (int i = 0; i < PER_SHARD && region() == 0; i++) {
       String peer = Network.address(FIRST_NUMBER + (1 - shard()) * PER_SHARD + i);
       text.append("cluster-peers %s:%d%n".formatted(peer, LOG_PORT));
     }
@@ -149,6 +150,22 @@ final class Host {
 
   int shard() {
     return (number - FIRST_NUMBER) / PER_SHARD;
+  }
+
+  /** Shards 0 and 1 form the first region. Each further shard is a region of its own. */
+  int region() {
+    return Math.max(0, shard() - 1);
+  }
+
+  static List<Host> inRegion(int region, List<Host> hosts) {
+    return hosts.stream().filter(host -> host.region() == region).toList();
+  }
+
+  /** Returns every address that a host may have in a testbed with this many regions. */
+  static List<String> addresses(int regions) {
+    return IntStream.range(0, (regions + 1) * PER_SHARD)
+        .mapToObj(index -> Network.address(FIRST_NUMBER + index))
+        .toList();
   }
 
   int number() {

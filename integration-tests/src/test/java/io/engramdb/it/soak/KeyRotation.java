@@ -44,13 +44,11 @@ final class KeyRotation {
 
   private Optional<String> newlyFinishedKey(Testbed testbed) throws IOException {
     Set<String> keys = new HashSet<>();
-    for (int shard = 0; shard < 2; shard++) {
-      for (Host host : testbed.membersOf(shard)) {
-        // In this order, so that "on" cannot be about the previous key.
-        keys.add(host.field("encryption", "encryption_active_key"));
-        if (!host.field("encryption", "encryption_state").equals("on")) {
-          return Optional.empty();
-        }
+    for (Host host : testbed.members()) {
+      // In this order, so that "on" cannot be about the previous key.
+      keys.add(host.field("encryption", "encryption_active_key"));
+      if (!host.field("encryption", "encryption_state").equals("on")) {
+        return Optional.empty();
       }
     }
     return keys.stream()

@@ -1,6 +1,5 @@
 package io.engramdb.it.soak;
 
-import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.FollowingClient.Outcome;
 import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.Worker;
@@ -76,7 +75,7 @@ final class Load {
             new Client(
                 clients.size(),
                 job,
-                new PinnedClient(host, job.route),
+                new PinnedClient(testbed, host, job.route),
                 new Random(random.nextLong())));
       }
     }
@@ -162,13 +161,13 @@ final class Load {
         write(client, key);
         read(client, register(client.random().nextInt(REGISTERS)));
         append(client);
-        Await.passes(ENDPOINT_PACE);
+        testbed.pause(ENDPOINT_PACE);
       }
       case APPEND -> append(client);
       case BALLAST -> writeBallast(client);
       case MIXED -> client.connection().call(ChangeReader.WRITES.next(client.random()));
     }
-    Await.pause((client.job() == Job.BALLAST && !isBursting() ? BALLAST_PACE : PACE).toNanos());
+    testbed.pause(client.job() == Job.BALLAST && !isBursting() ? BALLAST_PACE : PACE);
   }
 
   private void read(Client client, String key) {

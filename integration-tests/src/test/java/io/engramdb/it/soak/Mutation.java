@@ -14,7 +14,9 @@ enum Mutation {
   /** The flush mark goes too: it would make the nodes detect the loss and stop voting. */
   NO_FSYNC(
       "io/engramdb/txlog/patch/SegmentChannel.force,io/engramdb/txlog/ratis/StorageGuard.written"),
-  NO_LEASE_CHECK("io/engramdb/node/shard/Lease.isValid");
+  NO_LEASE_CHECK("io/engramdb/node/shard/Lease.isValid"),
+  /** A region runs late operations in the order of their arrival. */
+  NO_CONFLICT_CHECK("io/engramdb/node/region/journal/RemoteOperations.commutes");
 
   private final String methods;
 

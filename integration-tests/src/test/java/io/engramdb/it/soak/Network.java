@@ -27,6 +27,7 @@ final class Network {
 
   private final Map<Integer, Device> interfaces = new ConcurrentHashMap<>();
   private final Map<Link, Integer> delaysMs = new ConcurrentHashMap<>();
+  private final Map<Link, Integer> distancesMs = new ConcurrentHashMap<>();
   private final Set<Integer> unplugged = ConcurrentHashMap.newKeySet();
 
   /** The TCP windows of the senders bound its queue. */
@@ -73,6 +74,11 @@ final class Network {
     delaysMs.put(new Link(from.number(), to.number()), ms);
   }
 
+  /** Sets the delay of a link that has no fault. */
+  void setDistance(Host from, Host to, int ms) {
+    distancesMs.put(new Link(from.number(), to.number()), ms);
+  }
+
   /** Drops all packets of a host, including the resets that would reveal the end of its process. */
   void unplug(Host host) {
     unplugged.add(host.number());
@@ -95,7 +101,8 @@ final class Network {
           || unplugged.contains(to)) {
         continue;
       }
-      int delayMs = delaysMs.getOrDefault(new Link(from, to), 0);
+      Link link = new Link(from, to);
+      int delayMs = delaysMs.getOrDefault(link, distancesMs.getOrDefault(link, 0));
       if (delayMs == 0) {
         target.write(packet);
       } else if (delayMs != DROP) {

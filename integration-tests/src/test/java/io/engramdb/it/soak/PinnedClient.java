@@ -1,6 +1,5 @@
 package io.engramdb.it.soak;
 
-import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.FollowingClient;
 import io.engramdb.it.harness.FollowingClient.Outcome;
 import io.engramdb.it.harness.Reply;
@@ -15,11 +14,13 @@ final class PinnedClient implements AutoCloseable {
   private static final Duration BACKOFF = Duration.ofMillis(20);
   private static final Duration RECONNECT_BACKOFF = Duration.ofMillis(100);
 
+  private final Testbed testbed;
   private final Host host;
   private final Route route;
   private @Nullable RespClient connection;
 
-  PinnedClient(Host host, Route route) {
+  PinnedClient(Testbed testbed, Host host, Route route) {
+    this.testbed = testbed;
     this.route = route;
     this.host = host;
   }
@@ -37,7 +38,7 @@ final class PinnedClient implements AutoCloseable {
       reply = connection.call(command);
     } catch (IOException e) {
       if (connection == null) {
-        Await.passes(RECONNECT_BACKOFF);
+        testbed.pause(RECONNECT_BACKOFF);
         return refused(e.toString());
       }
       close();
@@ -68,8 +69,8 @@ final class PinnedClient implements AutoCloseable {
     }
   }
 
-  private static Outcome refused(String reason) {
-    Await.passes(BACKOFF);
+  private Outcome refused(String reason) {
+    testbed.pause(BACKOFF);
     return new Outcome.Refused(reason);
   }
 

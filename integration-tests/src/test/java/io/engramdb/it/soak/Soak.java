@@ -1,7 +1,6 @@
 package io.engramdb.it.soak;
 
 import io.engramdb.it.harness.Await;
-import io.engramdb.it.harness.Worker;
 import io.engramdb.it.history.AddChecks;
 import io.engramdb.it.history.HistoryMetrics;
 import io.engramdb.it.history.LinearizabilityChecker;
@@ -26,14 +25,14 @@ final class Soak {
 
   private final Testbed testbed;
   private final Report report;
-  private final ChangeReader changes;
+  private final SideLoad side;
   private final @Nullable KeyRotation rotation;
   private final TreeMap<Integer, List<Operation>> appendsByRound = new TreeMap<>();
 
-  Soak(Testbed testbed, Report report, ChangeReader changes, @Nullable KeyRotation rotation) {
+  Soak(Testbed testbed, Report report, SideLoad side, @Nullable KeyRotation rotation) {
     this.testbed = testbed;
     this.report = report;
-    this.changes = changes;
+    this.side = side;
     this.rotation = rotation;
   }
 
@@ -43,7 +42,7 @@ final class Soak {
     Random random = new Random(options.seed());
     List<Fault> pending = new ArrayList<>();
     long endNs = System.nanoTime() + Duration.ofMinutes(options.minutes()).toNanos();
-    for (int round = 1; System.nanoTime() < endNs; round++) {
+    for (int round = 1; System.nanoTime() < endNs && round <= options.rounds(); round++) {
       if (pending.isEmpty()) {
         pending.addAll(options.faults());
         Collections.shuffle(pending, random);
@@ -55,7 +54,7 @@ final class Soak {
       }
     }
     appendsByRound.keySet().forEach(this::checkList);
-    changes.print();
+    side.print();
     if (options.flash()) {
       requireAllOnFlash();
     }
@@ -80,39 +79,38 @@ final class Soak {
   }
 
   private void runWithoutFault(int round) throws IOException {
-    Worker reader = changes.follow(round);
+    side.begin(round);
     Load load = new Load(testbed, round, new Random(round));
     load.awaitWrite();
     Await.passes(WarmUp.ROUND);
     load.awaitReads();
-    check(round, load.finish(), reader);
+    check(round, load.finish());
   }
 
   private void runRound(int round, Fault fault, Random random) throws IOException {
     System.out.printf(
         "%s %4d %-26s",
         Instant.now().truncatedTo(ChronoUnit.SECONDS), round, SoakOptions.label(fault));
-    Worker reader = changes.follow(round);
+    side.begin(round);
     Load load = new Load(testbed, round, random);
     if (rotation != null) {
       rotation.advance(testbed);
     }
-    new FaultInjector(testbed, load, random).inject(fault);
+    side.inject(fault, new FaultInjector(testbed, load, random), random);
     testbed.heal();
     load.awaitWrite();
     report.addReads(load.awaitReads());
     List<Operation> history = load.finish();
     System.out.println(report.addRound(fault, history));
-    check(round, history, reader);
+    check(round, history);
   }
 
-  private void check(int round, List<Operation> history, Worker reader) throws IOException {
+  private void check(int round, List<Operation> history) throws IOException {
     appendsByRound.put(round, history.stream().filter(op -> op.kind() == Kind.ADD).toList());
     checkList(round);
     new LinearizabilityChecker()
         .check(history.stream().filter(op -> op.kind() != Kind.ADD).toList());
-    reader.stop();
-    changes.check();
+    side.check();
     testbed.awaitEqualDigests();
   }
 

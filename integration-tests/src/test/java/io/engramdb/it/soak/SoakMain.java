@@ -42,16 +42,26 @@ public final class SoakMain {
     }
     Path directory = Files.createTempDirectory(Settings.target(), "seed-" + options.seed() + "-");
     System.out.printf("seed %d; the nodes' logs are in %s%n", options.seed(), directory);
-    Mutation mutation = options.mutation();
     KeyRotation rotation = options.encryption() ? new KeyRotation(directory) : null;
+    int regions = options.regions() ? Regions.NAMES.size() : 1;
+    LinkCertificate certificate =
+        options.regions() ? LinkCertificate.create(directory, Host.addresses(regions)) : null;
     String directives =
         (options.flash() ? "flash-size 64mb\nflash-spill-all yes\n" : "")
-            + (rotation == null ? "" : rotation.directive());
-    Testbed testbed =
-        new Testbed(directory, mutation == null ? "" : mutation.install(directory), directives);
+            + (rotation == null ? "" : rotation.directive())
+            + (certificate == null ? "" : certificate.directives());
+    Mutation mutation = options.mutation();
+    String javaOptions =
+        (options.regions() ? Regions.JAVA_OPTIONS : "")
+            + (mutation == null ? "" : mutation.install(directory));
+    Testbed testbed = new Testbed(directory, regions, javaOptions, directives);
     Report report = new Report();
     try {
-      new Soak(testbed, report, new ChangeReader(testbed, directory), rotation).run(options);
+      SideLoad side =
+          certificate == null
+              ? new ChangeReader(testbed, directory)
+              : new RegionRounds(testbed, Regions.link(testbed, certificate));
+      new Soak(testbed, report, side, rotation).run(options);
     } catch (AssertionError | IOException failure) {
       report.print();
       System.out.println("FAILED: " + failure.getMessage());

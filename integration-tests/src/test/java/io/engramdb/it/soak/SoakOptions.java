@@ -12,19 +12,23 @@ import org.jspecify.annotations.Nullable;
 /** The command line of the soak test. */
 record SoakOptions(
     int minutes,
+    int rounds,
     Duration warmUp,
     long seed,
     List<Fault> faults,
     @Nullable Mutation mutation,
     boolean flash,
-    boolean encryption) {
+    boolean encryption,
+    boolean regions) {
   static final String USAGE =
       """
       Usage: integration-tests/soak [--minutes N] [--seed S] [--faults KIND,...] [--mutation NAME]
-                                    [--warm-up SECONDS] [--flash] [--encryption]
+                                    [--rounds N] [--warm-up SECONDS] [--flash] [--encryption]
+                                    [--regions]
       Checks that two shards lose no write and serve no stale read under faults.
 
         --minutes N        begin new rounds for this long (default: 10)
+        --rounds N         end after this many faults, if that is earlier
         --warm-up SECONDS  the longest load before the first fault, which ends once the nodes'
                            compilers are quiet (default: 90)
         --seed S           repeat the faults of an earlier run (default: random)
@@ -32,35 +36,33 @@ record SoakOptions(
         --mutation NAME    remove a safeguard, so that the test must fail: %s
         --flash            move every value to a flash tier after each command
         --encryption       give the nodes a data key, and rotate it during the faults
+        --regions          link two more regions, write in all three, and add faults between them
 
       Kinds: %s
       Exit codes: 0 passed, 1 failed, 2 wrong usage, 3 could not run.
       """
           .formatted(labels(Mutation.values()), labels(Fault.values()));
 
+  private static final List<String> SWITCHES = List.of("--flash", "--encryption", "--regions");
+
   static SoakOptions parse(List<String> arguments) {
     int minutes = 10;
+    int rounds = Integer.MAX_VALUE;
     int warmUpSeconds = 90;
     long seed = new Random().nextInt(1_000_000);
-    List<Fault> faults = List.of(Fault.values());
+    List<Fault> faults = List.of();
     Mutation mutation = null;
-    boolean flash = false;
-    boolean encryption = false;
     Iterator<String> words =
         arguments.stream().flatMap(each -> Stream.of(each.split("=", 2))).iterator();
     while (words.hasNext()) {
       String name = words.next();
-      if (name.equals("--flash") || name.equals("--encryption")) {
-        flash |= name.equals("--flash");
-        encryption |= name.equals("--encryption");
+      if (SWITCHES.contains(name)) {
         continue;
       }
       String value = words.hasNext() ? words.next() : "";
       switch (name) {
-        case "--minutes" ->
-            minutes =
-                Integer.parseInt(
-                    matching(value, "[1-9][0-9]{0,5}", name + " needs a positive integer"));
+        case "--minutes" -> minutes = positive(name, value);
+        case "--rounds" -> rounds = positive(name, value);
         case "--warm-up" ->
             warmUpSeconds =
                 Integer.parseInt(matching(value, "[0-9]{1,4}", name + " needs seconds"));
@@ -73,8 +75,30 @@ record SoakOptions(
         default -> throw new IllegalArgumentException("unknown option '" + name + "'");
       }
     }
+    boolean regions = arguments.contains("--regions");
     return new SoakOptions(
-        minutes, Duration.ofSeconds(warmUpSeconds), seed, faults, mutation, flash, encryption);
+        minutes,
+        rounds,
+        Duration.ofSeconds(warmUpSeconds),
+        seed,
+        possibleFaults(faults, regions),
+        mutation,
+        arguments.contains("--flash"),
+        arguments.contains("--encryption"),
+        regions);
+  }
+
+  private static List<Fault> possibleFaults(List<Fault> chosen, boolean regions) {
+    if (!regions && chosen.stream().anyMatch(Fault::needsRegions)) {
+      throw new IllegalArgumentException("faults between regions need --regions");
+    }
+    return chosen.isEmpty()
+        ? Stream.of(Fault.values()).filter(fault -> regions || !fault.needsRegions()).toList()
+        : chosen;
+  }
+
+  private static int positive(String name, String value) {
+    return Integer.parseInt(matching(value, "[1-9][0-9]{0,5}", name + " needs a positive integer"));
   }
 
   static String label(Enum<?> constant) {

@@ -13,20 +13,28 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 
 /**
- * Two shards of three nodes, each with a spare host. The namespaces of the launching script remove
- * them when this process ends.
+ * Two shards of three nodes, each with a spare host, and a single node for each further region. The
+ * namespaces of the launching script remove them when this process ends.
  */
 final class Testbed {
   /** Separates a slow recovery from none. */
   static final Duration RECOVERY_LIMIT = Duration.ofSeconds(40);
 
+  /** All JVMs start at once, which no fault causes. */
+  private static final Duration START_LIMIT = Duration.ofMinutes(2);
+
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
+  /** With regions, every write is applied in all of them, on the same CPUs. */
+  private static final int SLOWDOWN_WITH_REGIONS = 10;
+
+  private final int slowdown;
   private final Network network = new Network();
   private final List<Host> hosts = new ArrayList<>();
   private final List<Host> members = new ArrayList<>();
 
-  Testbed(Path directory, String javaOptions, String directives) throws IOException {
+  Testbed(Path directory, int regions, String javaOptions, String directives) throws IOException {
+    slowdown = regions > 1 ? SLOWDOWN_WITH_REGIONS : 1;
     network.attach(Network.CLIENTS);
     for (int i = 0; i < 2 * Host.PER_SHARD; i++) {
       hosts.add(new Host(i, directory, network, javaOptions, directives));
@@ -34,17 +42,46 @@ final class Testbed {
         members.add(hosts.get(i));
       }
     }
+    for (int region = 1; region < regions; region++) {
+      Host remote =
+          new Host((region + 1) * Host.PER_SHARD, directory, network, javaOptions, directives);
+      for (Host other : hosts) {
+        network.setDistance(remote, other, Regions.DISTANCE_MS);
+        network.setDistance(other, remote, Regions.DISTANCE_MS);
+      }
+      hosts.add(remote);
+      members.add(remote);
+    }
     for (Host member : members) {
       member.start(membersOf(member.shard()), false);
     }
+    for (Host member : members) {
+      Await.until(
+          member + " starts",
+          START_LIMIT,
+          () -> {
+            Await.passes(POLL_INTERVAL);
+            member.requireNoCrash();
+            return !member.raftField("raft_state").isEmpty();
+          });
+    }
+  }
+
+  /** Paces a client. */
+  void pause(Duration interval) {
+    Await.pause(slowdown * interval.toNanos());
   }
 
   Network network() {
     return network;
   }
 
-  /** All hosts, including the spares. */
+  /** The hosts of the first region, including the spares. */
   List<Host> hosts() {
+    return Host.inRegion(0, hosts);
+  }
+
+  List<Host> allHosts() {
     return hosts;
   }
 
@@ -124,7 +161,11 @@ final class Testbed {
 
   /** Repeats an idempotent command with a key until the primary executes it. */
   Reply onPrimary(String... command) {
-    return onAny(members, command);
+    return inRegion(0, command);
+  }
+
+  Reply inRegion(int region, String... command) {
+    return onAny(Host.inRegion(region, members), command);
   }
 
   /** Repeats an idempotent command until one of these hosts executes it. */
