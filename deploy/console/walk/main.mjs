@@ -26,5 +26,7 @@ try {
 } finally {
   await ui.close();
 }
-console.log(`${Math.round(process.uptime())} s: done, with ${failures} failures and ${ui.findings} findings`);
+console.log(
+  `${Math.round(process.uptime())} s: done, with ${failures} failures and ${ui.findings} findings`,
+);
 process.exit(failures + ui.findings > 0 ? 1 : 0);
