@@ -1,5 +1,6 @@
 package io.engramdb.it.scenario;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -178,6 +180,94 @@ class RegionsScenario {
       eu.run("region verify" + remote);
       assertEquals(List.of("eu", "us"), us.json("region status").findValuesAsText("name"));
     }
+  }
+
+  @Test
+  void aSeededEncryptedGroupIsSupervisedAndItsBackupsAreNoMembers() throws IOException {
+    Path rdb = temp.resolve("seed.rdb");
+    String store = "file:" + temp.resolve("store");
+    String key = " --data-key-file " + Files.writeString(temp.resolve("key"), "ab".repeat(32));
+    ManagedCluster all = regions.all();
+    all.run(regions.up("--regions 2 --single-node --snapshot-store " + store + key));
+    ask(2, "RPUSH list a");
+    ask(2, "XADD events 1-1 f v");
+    awaitAgreement();
+    regions.region(2).run("down");
+    // Without the other region, these keys keep their journals.
+    askAll(1, "RPUSH list b", "SETRANGE large 3000000 x", "APPEND large y");
+    ManagedCluster first = regions.region(1);
+    String folder = store + "/region-1";
+    first.run("snapshot create " + folder);
+    askAll(1, "RPUSH list c", "XADD events 9-1 f v");
+    all.run("up");
+    ask(2, "SET n 5");
+    awaitAgreement();
+
+    assertEquals(3, first.run("history list --json").lines().count());
+    assertEquals("abc", first.run("get list --at newest").replaceAll("[\"\n]", ""));
+    first.engram("snapshot export " + folder + " newest file:" + rdb + key).orFail();
+    assertFalse(new String(Files.readAllBytes(rdb), ISO_8859_1).contains("engram-"));
+    all.run("down");
+
+    try (ManagedCluster restored = new ManagedCluster(temp.resolve("restored"))) {
+      restored.up("--single-node --heap 256m --restore " + folder + " --to-time newest" + key);
+      assertEquals(List.of("a", "b", "c"), ask(restored.endpoint(), "LRANGE list 0 -1").texts());
+      assertEquals(2, restored.attempt("region status").exitCode());
+      ask(restored.endpoint(), "FLUSHALL SYNC").orFail();
+    }
+    for (String seed : List.of("--tls --from-rdb " + rdb, "--restore " + folder + key)) {
+      checkSupervisedGroup(seed);
+    }
+  }
+
+  /** The second region copies the seed, and is started again after a crash. */
+  private void checkSupervisedGroup(String seed) throws IOException {
+    Path directory = Files.createTempDirectory(temp, "group").resolve("regions");
+    try (ManagedRegions seeded = new ManagedRegions(directory)) {
+      Process up = seeded.all().spawn(seeded.up("--regions 2 --single-node --supervise " + seed));
+      List<String> lines = new ArrayList<>();
+      assertTrue(
+          up.inputReader().lines().peek(lines::add).anyMatch(line -> line.contains("supervising")),
+          lines::toString);
+      ManagedCluster second = seeded.region(2);
+      ProcessHandle crashed = second.servers().getFirst();
+      crashed.destroyForcibly();
+      Await.until(
+          "it runs again",
+          LIMIT,
+          () -> second.servers().stream().anyMatch(each -> each.pid() != crashed.pid()));
+      Endpoint endpoint =
+          seed.contains("--tls")
+              ? new Endpoint(
+                  "127.0.0.1",
+                  seeded.port(2),
+                  Endpoint.trusting(directory.resolve("region-2/tls/ca.crt")),
+                  null,
+                  null)
+              : Endpoint.plain(seeded.port(2));
+      assertEquals(List.of("a", "b"), ask(endpoint, "LRANGE list 0 -1").texts());
+      assertEquals(3_000_002, ask(endpoint, "STRLEN large").number());
+      Await.until("they agree", LIMIT, () -> seeded.all().attempt("region verify").exitCode() == 0);
+    }
+  }
+
+  @Test
+  void aScaleInKeepsTheLogThatAnAbsentRegionNeeds() {
+    regions.all().run(regions.up("--regions 2 --single-node --shards 2"));
+    regions.region(2).run("down");
+    askAll(1, "INCR a", "INCR b");
+    ManagedCluster first = regions.region(1);
+    Command.Result refused = first.attempt("scale --shards 1");
+    assertTrue(
+        refused.exitCode() == 1 && refused.err().contains("away: region-2"), refused::toString);
+    assertTrue(first.attempt("doctor").out().contains("the link from region-2 is down"));
+
+    regions.region(2).run("up");
+    awaitReply(2, "GET a", "1");
+    awaitReply(2, "GET b", "1");
+    Await.until("the link is up", LIMIT, () -> first.attempt("region status").exitCode() == 0);
+    first.run("scale --shards 1");
+    assertEquals(1, first.servers().size());
   }
 
   private SlotClient client(int number) {
