@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { appendFileSync } from "node:fs";
 import { connect, MARKUP } from "./data.mjs";
-import { freezeNode, restartServe } from "./faults.mjs";
+import { freezePrimary, restartServe } from "./faults.mjs";
 
 export const cluster = { NumReplicasPerShard: 1, SingleNode: false };
 
@@ -49,10 +49,8 @@ async function readTheCauseOfAnOutage(ui) {
   await ui.openCluster("shop");
   const verdict = region(ui, "Verdict");
   await ui.see("one machine", verdict);
-  const { Shards } = await ui.api("DescribeClusterHealth", { ClusterName: "shop" });
-  const node = Shards[0].Members.find((member) => member.Role === "primary");
   // A node that is killed at once may be back before the page shows it.
-  const resume = await freezeNode(ui, "shop");
+  const { node, resume } = await freezePrimary(ui, "shop");
   await ui.see("not every node serves", verdict);
   await ui.see(`Node ${node.Name} is not serving`, verdict);
   await ui.see("open the node and read its log", verdict);
