@@ -22,6 +22,7 @@ public final class CommandStats {
   private long processed;
   private long totalNs;
 
+  /** May replace the arrays, so call it before naming one. */
   private int row(CommandSpec spec) {
     int number = spec.number();
     if (number >= calls.length) {
@@ -67,7 +68,8 @@ public final class CommandStats {
 
   /** Counts a command that was refused before it ran (arguments, rights, memory, role). */
   public void rejected(CommandSpec spec) {
-    rejected[row(spec)]++;
+    int number = row(spec);
+    rejected[number]++;
   }
 
   /** Commands that ran. */
@@ -81,24 +83,29 @@ public final class CommandStats {
   }
 
   public long calls(CommandSpec spec) {
-    return calls[row(spec)];
+    int number = row(spec);
+    return calls[number];
   }
 
   public long elapsedNs(CommandSpec spec) {
-    return elapsedNs[row(spec)];
+    int number = row(spec);
+    return elapsedNs[number];
   }
 
   public long rejectedCalls(CommandSpec spec) {
-    return rejected[row(spec)];
+    int number = row(spec);
+    return rejected[number];
   }
 
   public long failedCalls(CommandSpec spec) {
-    return failed[row(spec)];
+    int number = row(spec);
+    return failed[number];
   }
 
   /** The latencies of a command, or null if it was never called while they were tracked. */
   public @Nullable LatencyHistogram latency(CommandSpec spec) {
-    return latencies[row(spec)];
+    int number = row(spec);
+    return latencies[number];
   }
 
   /** CONFIG RESETSTAT. */

@@ -48,6 +48,22 @@ class MetricsTest {
   }
 
   @Test
+  void anyMethodMayBeTheFirstToMeetALateCommand() {
+    CommandSpec late = ping;
+    while (late.number() < 2000) {
+      late = builder.other("c" + late.number(), "1.0.0", -1, (c, a, r) -> {}).add(ON_ANCHOR);
+    }
+    assertEquals(0, new CommandStats().calls(late));
+    assertEquals(0, new CommandStats().elapsedNs(late));
+    assertEquals(0, new CommandStats().rejectedCalls(late));
+    assertEquals(0, new CommandStats().failedCalls(late));
+    assertEquals(null, new CommandStats().latency(late));
+    CommandStats stats = new CommandStats();
+    stats.rejected(late);
+    assertEquals(1, stats.rejectedCalls(late));
+  }
+
+  @Test
   void withoutLatencyTrackingThereIsNoHistogram() {
     CommandStats stats = new CommandStats();
     stats.setLatencyTracking(false);
