@@ -37,6 +37,7 @@ final class Host {
   private Process process;
   private int generation = 1;
   private boolean exitExpected;
+  private boolean recovering;
 
   /** Sets the host up without starting a node. */
   Host(int index, Path parent, Network network, String javaOptions, String directives)
@@ -246,6 +247,15 @@ final class Host {
       awaitExit();
       process = launcher.start();
       exitExpected = false;
+      recovering = true;
+      CpuShare.raise(process);
+    }
+  }
+
+  void endRecovery() {
+    if (recovering) {
+      recovering = false;
+      CpuShare.reset(process);
     }
   }
 

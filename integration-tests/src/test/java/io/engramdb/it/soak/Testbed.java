@@ -130,6 +130,7 @@ final class Testbed {
           () ->
               host.raftField("raft_state").matches("leading|following")
                   && Long.parseLong(host.raftField("raft_applied_index")) >= committed);
+      host.endRecovery();
     }
     awaitEndOfMove();
   }
