@@ -1,7 +1,13 @@
 package io.engramdb.node.encryption;
 
+import io.engramdb.node.config.StorageNames;
+import io.engramdb.snapshot.objects.DurableDirectories;
 import io.engramdb.snapshot.objects.sealed.KeyFile;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -54,12 +60,32 @@ public final class KeyInventory {
     file.refresh();
     try {
       Local local = examine();
+      if (!local.equals(latest)) {
+        syncDeletions();
+      }
       latest = local;
       report(problem(file, local));
     } catch (IOException e) {
       if (!Thread.currentThread().isInterrupted()) {
         report("Cannot examine the encryption of this member's files: " + e);
       }
+    }
+  }
+
+  /** Otherwise a power loss could bring back a file whose key the user was told to remove. */
+  private void syncDeletions() throws IOException {
+    syncTree(keys.logDirectory());
+    syncTree(keys.logDirectory().resolveSibling(StorageNames.SNAPSHOT_DIRECTORY));
+  }
+
+  private static void syncTree(Path directory) throws IOException {
+    try (DirectoryStream<Path> children = Files.newDirectoryStream(directory, Files::isDirectory)) {
+      for (Path child : children) {
+        syncTree(child);
+      }
+      DurableDirectories.sync(directory);
+    } catch (NoSuchFileException _) {
+      // Its parent's sync covers a directory that is gone.
     }
   }
 
