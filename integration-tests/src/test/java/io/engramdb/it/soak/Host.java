@@ -37,7 +37,6 @@ final class Host {
   private Process process;
   private int generation = 1;
   private boolean exitExpected;
-  private boolean recovering;
 
   /** Sets the host up without starting a node. */
   Host(int index, Path parent, Network network, String javaOptions, String directives)
@@ -247,16 +246,12 @@ final class Host {
       awaitExit();
       process = launcher.start();
       exitExpected = false;
-      recovering = true;
       CpuShare.raise(process);
     }
   }
 
   void endRecovery() {
-    if (recovering) {
-      recovering = false;
-      CpuShare.reset(process);
-    }
+    CpuShare.reset(process);
   }
 
   void requireNoCrash() {

@@ -26,17 +26,35 @@ public final class LogFiles {
     this.root = root;
   }
 
-  private List<SegmentFile> segments() throws IOException {
-    List<SegmentFile> all = new ArrayList<>();
+  private List<Path> segmentDirectories() throws IOException {
+    List<Path> all = new ArrayList<>();
     try (DirectoryStream<Path> groups =
         Files.newDirectoryStream(root.resolve(MemberDirectory.STORAGE), Files::isDirectory)) {
       for (Path group : groups) {
-        all.addAll(SegmentFile.list(group.resolve(MemberDirectory.SEGMENTS)));
+        Path directory = group.resolve(MemberDirectory.SEGMENTS);
+        if (Files.isDirectory(directory)) {
+          all.add(directory);
+        }
       }
     } catch (NoSuchFileException _) {
       // A start reports what is missing.
     }
     return all;
+  }
+
+  private List<SegmentFile> segments() throws IOException {
+    List<SegmentFile> all = new ArrayList<>();
+    for (Path directory : segmentDirectories()) {
+      all.addAll(SegmentFile.list(directory));
+    }
+    return all;
+  }
+
+  /** Ensures that no power loss brings back a segment that is gone now. A purge does not. */
+  public void syncDeletions() throws IOException {
+    for (Path directory : segmentDirectories()) {
+      ChecksummedFile.force(directory);
+    }
   }
 
   /** The oldest index on disk; {@link Long#MAX_VALUE} if there is none. */

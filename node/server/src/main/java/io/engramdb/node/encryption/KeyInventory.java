@@ -4,9 +4,7 @@ import io.engramdb.node.config.StorageNames;
 import io.engramdb.snapshot.objects.DurableDirectories;
 import io.engramdb.snapshot.objects.sealed.KeyFile;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashSet;
@@ -74,18 +72,10 @@ public final class KeyInventory {
 
   /** Otherwise a power loss could bring back a file whose key the user was told to remove. */
   private void syncDeletions() throws IOException {
-    syncTree(keys.logDirectory());
-    syncTree(keys.logDirectory().resolveSibling(StorageNames.SNAPSHOT_DIRECTORY));
-  }
-
-  private static void syncTree(Path directory) throws IOException {
-    try (DirectoryStream<Path> children = Files.newDirectoryStream(directory, Files::isDirectory)) {
-      for (Path child : children) {
-        syncTree(child);
-      }
-      DurableDirectories.sync(directory);
-    } catch (NoSuchFileException _) {
-      // Its parent's sync covers a directory that is gone.
+    keys.log().files().syncDeletions();
+    Path snapshots = keys.logDirectory().resolveSibling(StorageNames.SNAPSHOT_DIRECTORY);
+    if (Files.isDirectory(snapshots)) {
+      DurableDirectories.sync(snapshots);
     }
   }
 
