@@ -1,5 +1,6 @@
 package io.engramdb.node.engine;
 
+import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -10,11 +11,24 @@ import org.jspecify.annotations.NullMarked;
  * @param survivesRestore whether a restored cluster starts with the entries
  * @param survivesFlush whether the entries stay when database 0 of the only shard is flushed. With
  *     several shards they always do
+ * @param restoreCheck sees each entry of a backup, and may refuse its restore
  */
 @NullMarked
-public record CatalogKind(String name, boolean survivesRestore, boolean survivesFlush) {
+public record CatalogKind(String name, boolean survivesRestore, boolean survivesFlush, RestoreCheck restoreCheck) {
+
+  /** Throws if an entry with this value shows that the keys beside it must not be restored. */
+  public interface RestoreCheck {
+    void check(String value) throws IOException;
+  }
+
+  private static final RestoreCheck NO_CHECK = _ -> {};
+
   public CatalogKind(String name, boolean survivesRestore) {
     this(name, survivesRestore, true);
+  }
+
+  public CatalogKind(String name, boolean survivesRestore, boolean survivesFlush) {
+    this(name, survivesRestore, survivesFlush, NO_CHECK);
   }
 
   public CatalogKind {

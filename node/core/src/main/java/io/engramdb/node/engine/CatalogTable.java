@@ -1,5 +1,6 @@
 package io.engramdb.node.engine;
 
+import java.io.IOException;
 import io.engramdb.node.base.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -206,13 +207,16 @@ public final class CatalogTable implements LoggedState {
    * shards' snapshots are of different times; loading the result drops them.
    */
   @Override
-  public List<byte[]> restorable(List<byte[]> saved) throws UnknownStateException {
+  public List<byte[]> restorable(List<byte[]> saved) throws IOException {
     Map<Key, CatalogRow> newest = new LinkedHashMap<>();
     for (byte[] bytes : saved) {
       CatalogRow row = CatalogRow.decode(bytes);
       CatalogKind kind = kinds.get(row.kind());
       if (kind == null && CatalogKind.isOfFeature(row.kind())) {
         throw new UnknownStateException("catalog entries of the kind '" + row.kind() + "'");
+      }
+      if (kind != null && !row.value().isEmpty()) {
+        kind.restoreCheck().check(row.value());
       }
       if (kind != null && kind.survivesRestore()) {
         newest.merge(

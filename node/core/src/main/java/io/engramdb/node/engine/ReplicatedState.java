@@ -1,5 +1,6 @@
 package io.engramdb.node.engine;
 
+import java.io.IOException;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.Xxh3;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ public interface ReplicatedState {
    * Selects and merges the rows for a restore; by default, it drops repetitions. The input may come
    * from several shards and from earlier results of this method. Does not use the instance's state.
    */
-  default List<byte[]> restorable(List<byte[]> rows) throws UnknownStateException {
+  default List<byte[]> restorable(List<byte[]> rows) throws IOException {
     return rows.stream().map(Bytes::wrap).distinct().map(Bytes::array).toList();
   }
 }

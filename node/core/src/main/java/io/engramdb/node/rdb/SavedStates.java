@@ -100,7 +100,7 @@ public final class SavedStates {
   }
 
   /** Drops the rows that a restore does not bring back, and merges the others. */
-  public void retainRestorable(ReplicatedStates states) throws UnknownStateException {
+  public void retainRestorable(ReplicatedStates states) throws IOException {
     for (Map.Entry<String, List<byte[]>> saved : rowsByState.entrySet()) {
       ReplicatedState state = require(states, saved.getKey());
       saved.setValue(

@@ -1,5 +1,6 @@
 package io.engramdb.node.region.group;
 
+import java.io.IOException;
 import io.engramdb.node.engine.CatalogKind;
 import io.engramdb.node.engine.CatalogTable;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RegionGroup(String id, int ownId, int lastId, List<Region> regions) {
   /** A restored cluster is no member: its peers have operations that it has forgotten. */
-  public static final CatalogKind KIND = new CatalogKind("region", false);
+  public static final CatalogKind KIND = new CatalogKind("region", false, true, RegionGroup::requireWholeCopy);
 
   /** The name of the only entry. */
   public static final String ENTRY = "group";
@@ -58,6 +59,17 @@ public record RegionGroup(String id, int ownId, int lastId, List<Region> regions
   private static void require(boolean condition, String reason) {
     if (!condition) {
       throw new IllegalArgumentException(reason);
+    }
+  }
+
+  private static void requireWholeCopy(String stored) throws IOException {
+    RegionGroup group = decode(stored);
+    if (!group.hasJoined()) {
+      throw new IOException(
+          "the backup was made while region "
+              + group.own().name()
+              + " was copying the data of its group, so it may lack keys; restore a later snapshot"
+              + " or time, or another region's backup");
     }
   }
 

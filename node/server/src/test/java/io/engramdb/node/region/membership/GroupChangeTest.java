@@ -1,5 +1,6 @@
 package io.engramdb.node.region.membership;
 
+import java.io.IOException;
 import static io.engramdb.node.region.group.RegionState.ACTIVE;
 import static io.engramdb.node.region.group.RegionState.JOINING;
 import static io.engramdb.node.region.group.RegionState.LEAVING;
@@ -65,12 +66,24 @@ class GroupChangeTest {
     assertEquals(SlotSet.NONE, progress.copied(later));
   }
 
-  @Test
-  void aRestoredClusterIsNoMember() throws Exception {
+  private static List<byte[]> restored(RegionGroup group) throws IOException {
     Keyspaces keyspaces = Features.installed().attach(new Keyspaces(1, null));
     byte[] row =
-        CatalogRow.unordered(RegionGroup.KIND.name(), RegionGroup.ENTRY, PAIR.encode()).encode();
-    assertEquals(List.of(), keyspaces.catalog().restorable(List.of(row)));
+        CatalogRow.unordered(RegionGroup.KIND.name(), RegionGroup.ENTRY, group.encode()).encode();
+    return keyspaces.catalog().restorable(List.of(row));
+  }
+
+  @Test
+  void aRestoredClusterIsNoMember() throws IOException {
+    assertEquals(List.of(), restored(PAIR));
+    assertEquals(List.of(), restored(PAIR.with(region(3, JOINING))));
+  }
+
+  @Test
+  void theBackupOfAnIncompleteCopyIsNotRestored() {
+    String message =
+        assertThrows(IOException.class, () -> restored(PAIR.with(region(1, JOINING)))).getMessage();
+    assertTrue(message.contains("while region r1 was copying"), message);
   }
 
   @Test
