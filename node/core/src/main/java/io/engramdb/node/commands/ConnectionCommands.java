@@ -194,7 +194,8 @@ public final class ConnectionCommands implements CommandFamily {
       AclLog.Context where =
           client.transaction.open ? AclLog.Context.MULTI : AclLog.Context.TOP_LEVEL;
       users.log().add(Verdict.AUTH, where, args.text(0), name, client);
-      throw WRONG_PASSWORD;
+      // The user or its password may be in the part of the log that is not loaded yet.
+      throw status.loading() ? CommandError.LOADING : WRONG_PASSWORD;
     }
     boolean byToken = users.tokens().appliesTo(user);
     if (byToken && !context.mayDefer()) {

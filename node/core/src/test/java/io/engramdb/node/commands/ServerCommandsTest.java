@@ -117,6 +117,15 @@ class ServerCommandsTest {
   }
 
   @Test
+  void aLoadingNodeDoesNotCallAPasswordWrong() {
+    harness.shard.loading = true;
+    assertTrue(harness.run("AUTH", "logged", "secret").startsWith("-LOADING"));
+    assertTrue(harness.run("HELLO", "3", "AUTH", "logged", "secret").startsWith("-LOADING"));
+    harness.shard.loading = false;
+    assertTrue(harness.run("AUTH", "logged", "secret").startsWith("-WRONGPASS"));
+  }
+
+  @Test
   void timeIsShardTime() {
     harness.shard.turnNanos = 2_000_999;
     assertEquals("*2 $2 10 $4 2000", harness.run("TIME"));

@@ -81,6 +81,7 @@ final class ServerHarness {
             () -> {
               throw new UnsupportedOperationException();
             }));
+    families.add(new ConnectionCommands(UserRegistry.open(), shard, clusterMode, _ -> {}));
     families.forEach(family -> family.register(builder));
     built[0] = builder.build();
     table = built[0];

@@ -166,6 +166,7 @@ final class LocalServer implements AutoCloseable {
                 switch (method.getName()) {
                   case "self" -> self;
                   case "isPrimary" -> true;
+                  case "loading" -> false;
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
   }
