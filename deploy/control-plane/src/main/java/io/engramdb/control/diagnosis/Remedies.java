@@ -18,7 +18,7 @@ final class Remedies {
           + " parameter group.";
 
   /** By the beginning of the doctor's text. Other remedies apply as they are. */
-  private static final Map<String, String> FOR_THE_API =
+  static final Map<String, String> FOR_THE_API =
       Map.ofEntries(
           Map.entry(
               "Start a majority of its voters",

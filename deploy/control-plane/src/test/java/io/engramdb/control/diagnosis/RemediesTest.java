@@ -1,0 +1,31 @@
+package io.engramdb.control.diagnosis;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RemediesTest {
+  private static final Path RULES =
+      Path.of("../../node/tools/src/main/java/io/engramdb/node/doctor");
+
+  /** Otherwise a reworded rule would send callers of the API to a command line that they lack. */
+  @Test
+  void theDoctorStillGivesEveryRemedyThatIsReworded() throws IOException {
+    StringBuilder sources = new StringBuilder();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(RULES, "*.java")) {
+      for (Path file : files) {
+        sources.append(Files.readString(file).replaceAll("\"\\s+\\+ \"", ""));
+      }
+    }
+    assertEquals(
+        List.of(),
+        Remedies.FOR_THE_API.keySet().stream()
+            .filter(beginning -> sources.indexOf("\"" + beginning) < 0)
+            .toList());
+  }
+}
