@@ -73,7 +73,9 @@ def p99_lag_ms(region: EngramRegion, rate: float, seconds: float) -> float:
     with Resp(region.port) as client:
         client.ask("SET", PROBE_KEY, "0")
     region.await_settled()
-    load = Load(("100 SET {key} {data}",), KEYS, pipeline=PIPELINE, rate=int(rate))
+    # Otherwise the generator's optimizing compiler takes a CPU from the servers.
+    flags = ("-XX:TieredStopAtLevel=1",)
+    load = Load(("100 SET {key} {data}",), KEYS, pipeline=PIPELINE, rate=int(rate), jvm_flags=flags)
     with ThreadPoolExecutor(1) as pool:
         loading = pool.submit(load.run, region, seconds + 2 * LOAD_START_SECONDS)
         time.sleep(LOAD_START_SECONDS)

@@ -37,7 +37,7 @@ public final class CommitPipeline {
   public static final int MAX_IN_FLIGHT_BYTES = 764 * 1024;
 
   /** Size at which a record is sealed even if it can't be sent yet, bytes. */
-  static final int SOFT_RECORD_BYTES = 32 * 1024;
+  static final int SOFT_RECORD_BYTES = 128 * 1024;
 
   /**
    * Largest record, bytes; a larger run is split into parts of this size. Four of them must be on
