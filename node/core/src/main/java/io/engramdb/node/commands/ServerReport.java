@@ -216,7 +216,7 @@ final class ServerReport {
     line("configured_hz", services.configuration().number("hz"));
     line("executable", process.executable());
     line("config_file", process.configFile());
-    line("io_threads_active", 0);
+    line("io_threads_active", services.configuration().number("io-threads") > 1 ? 1 : 0);
     line("availability_zone", status.self().zone());
     line("node_name", status.self().name());
     line("node_id", status.self().nodeId());

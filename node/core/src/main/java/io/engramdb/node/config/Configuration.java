@@ -141,6 +141,14 @@ public final class Configuration {
     startValues.put(parameter, canonical);
   }
 
+  /** Replaces a default that depends on the machine, unless a value was given at the start. */
+  public void initializeDefault(String name, long value) {
+    Parameter parameter = require(name);
+    if (!startValues.containsKey(parameter)) {
+      initialize(parameter, Long.toString(value));
+    }
+  }
+
   /** Whether CONFIG SET has changed this parameter since the start. */
   boolean changedAtRunTime(Parameter parameter) {
     return changed.contains(parameter);

@@ -46,8 +46,7 @@ final class RedisParameters {
     t.integer("tcp-keepalive", 300, 0, INT).tunable();
     t.integer("timeout", 0, 0, INT).tunable();
     t.integer("socket-mark-id", 0, 0, 4294967295L).withoutEffect();
-    t.integer("io-threads", 1, 1, 128)
-        .fixed("one thread serves a shard and its connections; run more shards to use more cores");
+    t.integer("io-threads", 1, 1, 128);
     t.bool("io-threads-do-reads", false).withoutEffect();
     t.bool("protected-mode", true);
   }

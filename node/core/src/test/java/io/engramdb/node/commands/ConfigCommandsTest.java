@@ -80,9 +80,9 @@ class ConfigCommandsTest {
         harness.run("CONFIG", "SET", "busy-reply-threshold", "1", "lua-time-limit", "2"));
     assertTrue(
         harness
-            .run("CONFIG", "SET", "io-threads", "4")
-            .startsWith(failed + "'io-threads') - one thread serves a shard"));
-    assertEquals("+OK", harness.run("CONFIG", "SET", "io-threads", "1"));
+            .run("CONFIG", "SET", "tls-replication", "yes")
+            .startsWith(failed + "'tls-replication') - TLS between the nodes"));
+    assertEquals("+OK", harness.run("CONFIG", "SET", "tls-replication", "no"));
   }
 
   @Test

@@ -134,7 +134,7 @@ class ConfigurationTest {
 
   @Test
   void directivesThatWouldLieAreRefused() throws Exception {
-    assertThrows(ConfigException.class, () -> load("", Map.of(), "--io-threads", "4"));
+    assertThrows(ConfigException.class, () -> load("", Map.of(), "--tls-replication", "yes"));
     assertTrue(refusal(load("", Map.of()), "activedefrag", "yes").contains("memory is compacted"));
   }
 

@@ -6,20 +6,10 @@ import io.engramdb.node.command.ReplyPages;
 import io.engramdb.node.session.Connection;
 import io.engramdb.node.session.RequestHandler;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderException;
-import io.netty.handler.ssl.SslCloseCompletionEvent;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>The {@link RequestPump} submits requests, and the {@link ReadThrottle} decides whether the
  * socket is read while one of them waits.
  */
-final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Connection {
+final class ConnectionHandler implements ClientSocket.Listener, Connection {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
 
@@ -68,9 +58,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   private final InputBacklog backlog;
   private final RequestPump pump;
   private final ReadThrottle throttle;
+  private final ClientSocket socket;
+  private final ReplyOutput output;
 
-  private @Nullable ChannelHandlerContext context;
-  private @Nullable ReplyOutput output;
   private @Nullable RequestHandler session;
   private Stage stage = Stage.OPENING;
 
@@ -100,7 +90,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
 
   private long idleSeconds;
 
-  ConnectionHandler(RespServer server, SessionFactory sessions) {
+  ConnectionHandler(RespServer server, SessionFactory sessions, ClientSocket socket) {
+    this.socket = socket;
+    output = new ReplyOutput(socket);
     this.sessions = sessions;
     this.server = server;
     budget = server.inputBudget(sessions);
@@ -111,10 +103,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
 
   // --- channel events
 
-  @Override
-  public void handlerAdded(ChannelHandlerContext added) {
-    context = added;
-    output = new ReplyOutput(added);
+  /** Counts the connection among the server's. */
+  void join() {
     admitted = server.joined(this);
   }
 
@@ -128,20 +118,18 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   }
 
   @Override
-  public void channelActive(ChannelHandlerContext active) {
-    if (active.pipeline().get(SslHandler.class) == null) {
-      open(active.channel());
+  public void opened() {
+    // With optional TLS, the session was opened before the handshake.
+    if (stage == Stage.OPENING) {
+      stage = Stage.SERVING;
+      Channel channel = socket.channel();
+      session =
+          sessions.open(this, SocketAddresses.remote(channel), SocketAddresses.local(channel));
     }
   }
 
-  private void open(Channel channel) {
-    stage = Stage.SERVING;
-    session = sessions.open(this, SocketAddresses.remote(channel), SocketAddresses.local(channel));
-  }
-
   @Override
-  public void channelRead(ChannelHandlerContext reading, Object message) {
-    ByteBuf bytes = (ByteBuf) message;
+  public void received(ByteBuf bytes) {
     try {
       server.metrics().socketReads++;
       server.metrics().netInputBytes += bytes.readableBytes();
@@ -150,7 +138,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
         received(current, bytes);
       }
     } finally {
-      ReferenceCountUtil.release(message);
+      bytes.release();
     }
   }
 
@@ -237,10 +225,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   }
 
   @Override
-  public void channelWritabilityChanged(ChannelHandlerContext changed) {
-    if (!changed.channel().isWritable() || output == null) {
-      return;
-    }
+  public void writable() {
     if (output.isWaiting()) {
       output.flush();
     }
@@ -254,25 +239,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   }
 
   @Override
-  public void userEventTriggered(ChannelHandlerContext triggered, Object event) {
-    if (event instanceof SslHandshakeCompletionEvent handshake) {
-      if (!handshake.isSuccess()) {
-        LOG.info(
-            "TLS handshake with {} failed: {}",
-            SocketAddresses.remote(triggered.channel()),
-            String.valueOf(handshake.cause().getMessage()));
-        close();
-      } else if (stage == Stage.OPENING) {
-        // With optional TLS, the session was opened before the handshake.
-        open(triggered.channel());
-      }
-    } else if (event == ChannelInputShutdownEvent.INSTANCE
-        || event instanceof SslCloseCompletionEvent) {
-      inputEnded();
-    }
-  }
-
-  private void inputEnded() {
+  public void inputEnded() {
     if (inputEnded) {
       return;
     }
@@ -287,12 +254,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   }
 
   @Override
-  public void channelInactive(ChannelHandlerContext inactive) {
-    closed();
-  }
-
-  @Override
-  public void exceptionCaught(ChannelHandlerContext failed, Throwable cause) {
+  public void failed(Throwable cause) {
     if (cause instanceof Error error) {
       server.failed(error);
     } else if (cause instanceof IOException
@@ -307,17 +269,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   }
 
   @Override
-  public void handlerRemoved(ChannelHandlerContext removed) {
-    closed();
-    server.left(this);
-  }
-
-  private void closed() {
+  public void closed() {
     stage = Stage.CLOSED;
     pump.stop();
-    if (output != null) {
-      output.clear();
-    }
+    output.clear();
+    server.left(this);
     RequestHandler current = session;
     session = null;
     if (current != null) {
@@ -329,14 +285,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
 
   @Override
   public void write(byte[] bytes, int offset, int length) {
-    if (stage != Stage.CLOSED && output != null) {
+    if (stage != Stage.CLOSED) {
       output.write(bytes, offset, length);
     }
   }
 
   @Override
   public void writePage(ReplyPages.Page page) {
-    if (stage != Stage.CLOSED && output != null) {
+    if (stage != Stage.CLOSED) {
       output.writePage(page);
     } else {
       page.release();
@@ -345,17 +301,17 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
 
   @Override
   public boolean isBacklogged() {
-    return output != null && output.isBacklogged();
+    return output.isBacklogged();
   }
 
   @Override
   public long directBytes() {
-    return output == null || stage == Stage.CLOSED ? 0 : output.directBytes();
+    return stage == Stage.CLOSED ? 0 : output.directBytes();
   }
 
   @Override
   public void flush() {
-    if (stage != Stage.CLOSED && output != null) {
+    if (stage != Stage.CLOSED) {
       long accepted = output.takeAcceptedBytes();
       flushedBytes += accepted;
       server.metrics().netOutputBytes += accepted;
@@ -366,7 +322,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
 
   @Override
   public long unsentBytes() {
-    return output == null || stage == Stage.CLOSED ? 0 : output.unsentBytes();
+    return stage == Stage.CLOSED ? 0 : output.unsentBytes();
   }
 
   @Override
@@ -391,8 +347,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
 
   @Override
   public int socketDescriptor() {
-    ChannelHandlerContext current = context;
-    return current == null ? -1 : SocketAddresses.descriptor(current.channel());
+    return SocketAddresses.descriptor(socket.channel());
   }
 
   /** Where replies are much smaller than requests, executing a backlog saves memory. */
@@ -411,10 +366,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
   }
 
   private void setReading(boolean wanted) {
-    ChannelHandlerContext current = context;
-    if (current != null && stage != Stage.CLOSED && wanted != reading) {
+    if (stage != Stage.CLOSED && wanted != reading) {
       reading = wanted;
-      current.channel().config().setAutoRead(wanted);
+      socket.setReading(wanted);
     }
   }
 
@@ -429,13 +383,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
 
   @Override
   public void closeAfterFlush() {
-    ChannelHandlerContext current = context;
-    ReplyOutput out = output;
-    if (stage == Stage.CLOSED || current == null || out == null) {
+    if (stage == Stage.CLOSED) {
       return;
     }
-    out.flush();
-    if (out.isWaiting()) {
+    output.flush();
+    if (output.isWaiting()) {
       closeWhenSent = true;
       return;
     }
@@ -445,40 +397,33 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
     }
     closing = true;
     boolean lingers = stage == Stage.REFUSED && !inputEnded;
-    current
-        .writeAndFlush(Unpooled.EMPTY_BUFFER)
-        .addListener(
-            sent -> {
-              if (lingers
-                  && sent.isSuccess()
-                  && current.channel() instanceof DuplexChannel duplex) {
-                linger(current, duplex);
-              } else {
-                close();
-              }
-            });
+    socket.whenSent(
+        sent -> {
+          if (lingers && sent) {
+            linger();
+          } else {
+            close();
+          }
+        });
   }
 
   /**
    * Ends our side and reads on for a while: closing with unread input would reset the connection,
    * and the client might lose the error that it is being told.
    */
-  private void linger(ChannelHandlerContext current, DuplexChannel duplex) {
+  private void linger() {
     lingering = true;
-    duplex.shutdownOutput();
-    current.executor().schedule(this::close, LINGER_MS, TimeUnit.MILLISECONDS);
+    socket.shutdownOutput();
+    server.schedule(this::close, LINGER_MS);
   }
 
   @Override
   public void close() {
-    ChannelHandlerContext current = context;
-    if (current != null && stage != Stage.CLOSED) {
+    if (stage != Stage.CLOSED) {
       stage = Stage.CLOSED;
       pump.stop();
-      if (output != null) {
-        output.clear();
-      }
-      current.close();
+      output.clear();
+      socket.close();
     }
   }
 
@@ -486,7 +431,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Co
    * Closes the connection if the allow list excludes it; a pending CONFIG SET is answered first.
    */
   void enforceAllowList() {
-    if (context == null || server.admits(context.channel())) {
+    if (server.admits(socket.channel())) {
       return;
     }
     if (session != null && session.state().settling) {

@@ -1,10 +1,19 @@
 package io.engramdb.node.net;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslHandler;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,14 +41,71 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
     if (server.rejects(channel, tls != null && !optional)) {
       return;
     }
+    prepare(channel, server.inputBudget(sessions)::isScarce);
+    channel.pipeline().addLast(new SocketEvents(join(new DirectSocket(channel))));
+  }
+
+  /** The handler of a listening socket, which takes the connections that I/O threads serve. */
+  ChannelHandler dispatcher(Consumer<Channel> accepted) {
+    return new ChannelInboundHandlerAdapter() {
+      @Override
+      public void channelRead(ChannelHandlerContext context, Object client) {
+        Channel channel = (Channel) client;
+        IoThread thread = server.ioThreads().next();
+        if (thread == null || server.refuses(channel)) {
+          context.fireChannelRead(channel);
+        } else {
+          relay(channel, thread);
+        }
+        accepted.accept(channel);
+      }
+    };
+  }
+
+  private void relay(Channel channel, IoThread thread) {
+    InputBudget budget = server.inputBudget(sessions);
+    // The I/O thread may see the budget late, which costs one read of the usual size.
+    prepare(channel, () -> budget.isScarce() || thread.isQueueFull());
+    RelayedSocket socket = new RelayedSocket(thread, channel);
+    ClientSocket.Listener events = socket.events(join(socket));
+    channel.pipeline().addLast(new SocketEvents(events));
+    thread
+        .loop()
+        .register(channel)
+        .addListener(
+            registered -> {
+              if (!registered.isSuccess()) {
+                events.closed();
+              }
+            });
+  }
+
+  private void prepare(Channel channel, BooleanSupplier memoryIsScarce) {
+    ChannelConfig config = channel.config();
+    config.setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+    config.setAllocator(PooledByteBufAllocator.DEFAULT);
+    config.setWriteBufferWaterMark(ReplyOutput.CHANNEL_BYTES);
+    config.setRecvByteBufAllocator(new ReadSizer(memoryIsScarce));
     server.sockets().add(channel);
-    server.transport().keepAlive(channel, server.limits().keepAliveSeconds());
+    try {
+      if (!SocketAddresses.isOfFile(channel)) {
+        config.setOption(ChannelOption.TCP_NODELAY, true);
+      }
+      server.transport().keepAlive(channel, server.limits().keepAliveSeconds());
+    } catch (ChannelException _) {
+      // The client has reset the connection, which the first read reports.
+    }
     if (tls != null) {
       channel
           .pipeline()
           .addLast(optional ? new TlsDetector(tls) : newHandler(tls, channel.alloc()));
     }
-    channel.pipeline().addLast(new ConnectionHandler(server, sessions));
+  }
+
+  private ConnectionHandler join(ClientSocket socket) {
+    ConnectionHandler connection = new ConnectionHandler(server, sessions, socket);
+    connection.join();
+    return connection;
   }
 
   static SslHandler newHandler(TlsContexts tls, ByteBufAllocator allocator) {

@@ -37,6 +37,7 @@ public final class PollingLoop extends SingleThreadIoEventLoop {
       };
 
   private boolean looking;
+  private volatile Runnable otherSockets = () -> {};
 
   private PollingLoop(IoEventLoopGroup parent, Executor executor, IoHandlerFactory handlers) {
     super(parent, executor, handlers);
@@ -63,16 +64,30 @@ public final class PollingLoop extends SingleThreadIoEventLoop {
     }
   }
 
+  /** Runs the events of sockets that another thread reads, which must not look around either. */
+  void serveSockets(Runnable events) {
+    looking = true;
+    try {
+      events.run();
+    } finally {
+      looking = false;
+    }
+  }
+
+  /** Makes {@link #lookAround} serve those sockets too. */
+  void alsoPoll(Runnable sockets) {
+    otherSockets = sockets;
+  }
+
   /** Serves what the sockets have just now; does nothing inside of what that calls. Loop only. */
   public void lookAround() {
     if (looking || !inEventLoop()) {
       return;
     }
-    looking = true;
-    try {
-      ioHandler().run(AT_ONCE);
-    } finally {
-      looking = false;
-    }
+    serveSockets(
+        () -> {
+          ioHandler().run(AT_ONCE);
+          otherSockets.run();
+        });
   }
 }

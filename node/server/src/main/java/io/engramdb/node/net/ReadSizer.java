@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
+import java.util.function.BooleanSupplier;
 
 /**
  * Netty's adaptive read size, reduced while request memory is scarce: a connection that has to wait
@@ -14,11 +15,11 @@ final class ReadSizer extends AdaptiveRecvByteBufAllocator {
   private static final int LEAST_READ_BYTES = 512;
   private static final int FIRST_READ_BYTES = 4096;
 
-  private final InputBudget budget;
+  private final BooleanSupplier memoryIsScarce;
 
-  ReadSizer(InputBudget budget) {
+  ReadSizer(BooleanSupplier memoryIsScarce) {
     super(LEAST_READ_BYTES, FIRST_READ_BYTES, RequestInput.MAX_READ_BYTES);
-    this.budget = budget;
+    this.memoryIsScarce = memoryIsScarce;
   }
 
   @Override
@@ -36,7 +37,7 @@ final class ReadSizer extends AdaptiveRecvByteBufAllocator {
 
     @Override
     public ByteBuf allocate(ByteBufAllocator allocator) {
-      return allocator.ioBuffer(budget.isScarce() ? InputBudget.SCARCE_BYTES : guess());
+      return allocator.ioBuffer(memoryIsScarce.getAsBoolean() ? InputBudget.SCARCE_BYTES : guess());
     }
 
     @Override

@@ -3,9 +3,6 @@ package io.engramdb.node.net;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.ReplyPages;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.WriteBufferWaterMark;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -27,15 +24,15 @@ final class ReplyOutput {
   /** First size of the gathering buffer, bytes. */
   private static final int GATHER_BYTES = 1024;
 
-  private final ChannelHandlerContext context;
+  private final ClientSocket socket;
   private final ArrayDeque<ReplyPages.Page> waiting = new ArrayDeque<>(0);
   private @Nullable ByteBuf gathering;
 
   private long waitingBytes;
   private long acceptedBytes;
 
-  ReplyOutput(ChannelHandlerContext context) {
-    this.context = context;
+  ReplyOutput(ClientSocket socket) {
+    this.socket = socket;
   }
 
   void write(byte[] bytes, int offset, int length) {
@@ -43,7 +40,7 @@ final class ReplyOutput {
     Invariant.check(waiting.isEmpty(), "bytes would overtake waiting pages");
     ByteBuf buffer = gathering;
     if (buffer == null) {
-      buffer = context.alloc().directBuffer(Math.max(GATHER_BYTES, length));
+      buffer = socket.channel().alloc().directBuffer(Math.max(GATHER_BYTES, length));
       gathering = buffer;
     }
     buffer.writeBytes(bytes, offset, length);
@@ -58,34 +55,33 @@ final class ReplyOutput {
 
   /** Whether further bytes would have to wait, and so must come as pages. */
   boolean isBacklogged() {
-    return !waiting.isEmpty() || !context.channel().isWritable();
+    return !waiting.isEmpty() || !socket.isWritable();
   }
 
   private void passGathered() {
     ByteBuf buffer = gathering;
     if (buffer != null) {
       gathering = null;
-      context.write(buffer, context.voidPromise());
+      socket.write(buffer);
     }
   }
 
   /** Sends what is there, as far as the channel takes it. */
   void flush() {
     passGathered();
-    Channel channel = context.channel();
-    while (!waiting.isEmpty() && channel.isWritable()) {
+    while (!waiting.isEmpty() && socket.isWritable()) {
       passPage();
     }
-    context.flush();
+    socket.flush();
   }
 
   private void passPage() {
     ReplyPages.Page page = waiting.removeFirst();
-    ByteBuf slice = context.alloc().directBuffer(page.bytes().length);
+    ByteBuf slice = socket.channel().alloc().directBuffer(page.bytes().length);
     slice.writeBytes(page.bytes());
     waitingBytes -= page.bytes().length;
     page.release();
-    context.write(slice, context.voidPromise());
+    socket.write(slice);
   }
 
   /** Whether large replies still wait for the channel. */
@@ -100,10 +96,8 @@ final class ReplyOutput {
 
   /** The part of them that is in direct buffers. */
   long directBytes() {
-    ChannelOutboundBuffer outbound = context.channel().unsafe().outboundBuffer();
-    long inChannel = outbound == null ? 0 : outbound.totalPendingWriteBytes();
     ByteBuf buffer = gathering;
-    return inChannel + (buffer == null ? 0 : buffer.readableBytes());
+    return socket.pendingBytes() + (buffer == null ? 0 : buffer.readableBytes());
   }
 
   /** Bytes accepted since the last call, for the counters. */

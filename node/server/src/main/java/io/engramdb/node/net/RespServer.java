@@ -6,12 +6,9 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.metrics.NodeMetrics;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoEventLoopGroup;
@@ -81,6 +78,7 @@ public final class RespServer {
 
   private final Set<ConnectionHandler> connections = new LinkedHashSet<>();
   private final ClientSockets sockets = new ClientSockets();
+  private final IoThreads ioThreads;
   private final ManagerReserve reserve = new ManagerReserve();
   private volatile ConnectionLimits limits;
   private volatile Predicate<InetAddress> allowed = _ -> true;
@@ -89,6 +87,7 @@ public final class RespServer {
     this.parts = parts;
     this.limits = limits;
     this.loop = parts.loop().next();
+    ioThreads = new IoThreads(parts.transport(), (PollingLoop) loop);
     inputBudget = new InputBudget(parts.budget(), task -> schedule(task, 0));
     endpointInputBudget = new InputBudget(parts.budget(), task -> schedule(task, 0));
     loop.scheduleWithFixedDelay(
@@ -112,14 +111,16 @@ public final class RespServer {
   public ListeningSocket bind(
       String host, int port, int backlog, @Nullable TlsContexts tls, SessionFactory sessions)
       throws IOException {
-    return opened(tcpBootstrap(backlog, tls, false, sessions), new InetSocketAddress(host, port));
+    return opened(
+        tcpBootstrap(backlog, tls, false, sessions, _ -> {}), new InetSocketAddress(host, port));
   }
 
   /** Binds a port that serves both plain and TLS connections. */
   public ListeningSocket bindWithOptionalTls(String host, int port, int backlog, TlsContexts tls)
       throws IOException {
     return opened(
-        tcpBootstrap(backlog, tls, true, parts.sessions()), new InetSocketAddress(host, port));
+        tcpBootstrap(backlog, tls, true, parts.sessions(), _ -> {}),
+        new InetSocketAddress(host, port));
   }
 
   /** Binds a {@link SharedPort}, and reports each connection that it accepts. */
@@ -132,25 +133,20 @@ public final class RespServer {
       Consumer<Channel> accepted)
       throws IOException {
     ServerBootstrap bootstrap =
-        tcpBootstrap(backlog, tls, tlsOptional, parts.sessions())
-            .option(parts.transport().reusePort(), reusePort)
-            .handler(
-                new ChannelInboundHandlerAdapter() {
-                  @Override
-                  public void channelRead(ChannelHandlerContext context, Object client) {
-                    context.fireChannelRead(client);
-                    accepted.accept((Channel) client);
-                  }
-                });
+        tcpBootstrap(backlog, tls, tlsOptional, parts.sessions(), accepted)
+            .option(parts.transport().reusePort(), reusePort);
     return opened(bootstrap, address);
   }
 
   private ServerBootstrap tcpBootstrap(
-      int backlog, @Nullable TlsContexts tls, boolean tlsOptional, SessionFactory sessions) {
-    return bootstrap(backlog, tls, tlsOptional, sessions)
+      int backlog,
+      @Nullable TlsContexts tls,
+      boolean tlsOptional,
+      SessionFactory sessions,
+      Consumer<Channel> accepted) {
+    return bootstrap(backlog, new ConnectionInitializer(this, tls, tlsOptional, sessions), accepted)
         .channel(parts.transport().serverChannel())
-        .option(ChannelOption.SO_REUSEADDR, true)
-        .childOption(ChannelOption.TCP_NODELAY, true);
+        .option(ChannelOption.SO_REUSEADDR, true);
   }
 
   /**
@@ -161,21 +157,18 @@ public final class RespServer {
    */
   public ListeningSocket bind(Path file, int backlog) throws IOException {
     ServerBootstrap bootstrap =
-        bootstrap(backlog, null, false, parts.sessions())
+        bootstrap(backlog, new ConnectionInitializer(this, null, false, parts.sessions()), _ -> {})
             .channel(parts.transport().fileServerChannel());
     return opened(bootstrap, parts.transport().fileAddress(file));
   }
 
   private ServerBootstrap bootstrap(
-      int backlog, @Nullable TlsContexts tls, boolean tlsOptional, SessionFactory sessions) {
+      int backlog, ConnectionInitializer initializer, Consumer<Channel> accepted) {
     return new ServerBootstrap()
         .group(parts.loop())
         .option(ChannelOption.SO_BACKLOG, backlog)
-        .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-        .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, ReplyOutput.CHANNEL_BYTES)
-        .childOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadSizer(inputBudget(sessions)))
-        .childHandler(new ConnectionInitializer(this, tls, tlsOptional, sessions));
+        .handler(initializer.dispatcher(accepted))
+        .childHandler(initializer);
   }
 
   private ListeningSocket opened(ServerBootstrap bootstrap, SocketAddress address)
@@ -210,14 +203,20 @@ public final class RespServer {
               for (ConnectionHandler connection : List.copyOf(connections)) {
                 connection.close();
               }
+              ioThreads.poll();
             })
         .awaitUninterruptibly();
+    ioThreads.close();
   }
 
   // --- connections
 
   public ClientSockets sockets() {
     return sockets;
+  }
+
+  public IoThreads ioThreads() {
+    return ioThreads;
   }
 
   /** Connections now; loop only. */
@@ -236,6 +235,10 @@ public final class RespServer {
     ByteBuf text = tls ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(reason);
     channel.writeAndFlush(text).addListener(ChannelFutureListener.CLOSE);
     return true;
+  }
+
+  boolean refuses(Channel channel) {
+    return refusal(channel) != null;
   }
 
   private byte @Nullable [] refusal(Channel channel) {

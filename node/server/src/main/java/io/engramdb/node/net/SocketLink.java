@@ -52,7 +52,7 @@ final class SocketLink extends ChannelInboundHandlerAdapter implements Link, Rep
 
   @Override
   public void channelActive(ChannelHandlerContext active) {
-    output = new ReplyOutput(active);
+    output = new ReplyOutput(new DirectSocket(active.channel()));
     flush();
   }
 

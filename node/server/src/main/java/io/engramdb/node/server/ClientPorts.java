@@ -69,6 +69,7 @@ final class ClientPorts implements AutoCloseable {
         "tcp-keepalive",
         "proto-max-bulk-len",
         "client-query-buffer-limit");
+    scope.followNumber("io-threads", count -> server.ioThreads().setCount((int) count));
   }
 
   static ConnectionLimits limits(Configuration configuration, MemoryBudget budget) {

@@ -8,6 +8,7 @@ import io.engramdb.node.config.MemberSetting.HostPort;
 import io.engramdb.node.encryption.DataKeys;
 import io.engramdb.node.net.HttpEndpoint;
 import io.engramdb.node.net.HttpEndpoint.Page;
+import io.engramdb.node.net.IoThreads;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -46,6 +47,8 @@ final class DataMember implements MemberRuntime {
     this.configuration = configuration;
     this.node = node;
     this.exit = exit;
+    int processors = Runtime.getRuntime().availableProcessors() / node.shares();
+    configuration.initializeDefault("io-threads", IoThreads.defaultCount(processors));
     shutdown = new MemberShutdown(this::shard, this::closeMonitoring, exit);
     tls = new ClientTls(configuration);
     admin =

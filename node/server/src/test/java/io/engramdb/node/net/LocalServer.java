@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 /** A shard with a log in memory behind a real server on the loopback interface. */
 final class LocalServer implements AutoCloseable {
 
+  /** For the servers that start from now on; see {@link IoThreadsTest}. */
+  static volatile int ioThreads = 1;
+
   final UserRegistry users;
   final NodeMetrics metrics = new NodeMetrics();
   final RespServer server;
@@ -99,6 +102,7 @@ final class LocalServer implements AutoCloseable {
                 fatal::set,
                 budget),
             limits);
+    server.ioThreads().setCount(ioThreads);
     port = server.bind("127.0.0.1", 0, 511, tls).port();
   }
 

@@ -1,8 +1,8 @@
 package io.engramdb.node.region.group;
 
-import java.io.IOException;
 import io.engramdb.node.engine.CatalogKind;
 import io.engramdb.node.engine.CatalogTable;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record RegionGroup(String id, int ownId, int lastId, List<Region> regions) {
   /** A restored cluster is no member: its peers have operations that it has forgotten. */
-  public static final CatalogKind KIND = new CatalogKind("region", false, true, RegionGroup::requireWholeCopy);
+  public static final CatalogKind KIND =
+      new CatalogKind("region", false, true, RegionGroup::requireWholeCopy);
 
   /** The name of the only entry. */
   public static final String ENTRY = "group";

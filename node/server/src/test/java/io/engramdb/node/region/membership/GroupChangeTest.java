@@ -1,6 +1,5 @@
 package io.engramdb.node.region.membership;
 
-import java.io.IOException;
 import static io.engramdb.node.region.group.RegionState.ACTIVE;
 import static io.engramdb.node.region.group.RegionState.JOINING;
 import static io.engramdb.node.region.group.RegionState.LEAVING;
@@ -20,6 +19,7 @@ import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionAccess;
 import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.group.RegionState;
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
