@@ -39,6 +39,7 @@ public final class CommandSpec {
   private final boolean touch;
   private final boolean fast;
   private final int firstKeyPlace;
+  private final int keyStep;
   private final boolean logged;
   private final boolean alwaysSync;
   private final boolean onlyReads;
@@ -112,6 +113,7 @@ public final class CommandSpec {
     boolean plain = first != null && first.keyword() == null && first.choice() == null;
     boolean fixed = plain && first.keyCountPlace() < 0;
     this.firstKeyPlace = fixed && first.begin() > 0 ? first.begin() : -1;
+    this.keyStep = firstKeyPlace > 0 && first.last() == -1 ? first.step() : 0;
   }
 
   private static boolean isRead(KeySpec keys) {
@@ -162,6 +164,11 @@ public final class CommandSpec {
       return args.count() > 3 && !args.is(2, "0") ? 3 : -1;
     }
     return firstKeyPlace;
+  }
+
+  /** The distance between keys that go on from the first to the request's end; otherwise 0. */
+  public int keyStep() {
+    return keyStep;
   }
 
   /**

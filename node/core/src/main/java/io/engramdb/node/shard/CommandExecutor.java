@@ -194,6 +194,9 @@ public final class CommandExecutor implements TransactionPort {
     }
     client.lastCommand = spec;
     if (!client.transaction.open || !TransactionState.queues(spec)) {
+      if (spec.keyStep() > 0) {
+        preview.lookAtKeys(spec, args, client.database);
+      }
       runTopLevel(spec, args, client, reply);
     } else if (outcome.missingBytes == 0) {
       if (!client.transaction.failed) {

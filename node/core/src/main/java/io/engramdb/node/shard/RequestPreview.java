@@ -3,7 +3,6 @@ package io.engramdb.node.shard;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
-import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.dict.ByteHash;
 
@@ -19,6 +18,9 @@ final class RequestPreview {
 
   /** Requests that are looked at; what they touch must fit into the nearest cache. */
   private static final int MAX_REQUESTS = 16;
+
+  /** Of one request; more would leave the cache before the command reaches them. */
+  private static final int MAX_KEYS = 1024;
 
   private final CommandTable table;
   private final Keyspaces keyspaces;
@@ -62,18 +64,41 @@ final class RequestPreview {
         }
       }
     }
-    preloaded += tracker.preload(database, hashes, found);
-    Keyspace keys = keyspaces.database(database);
-    keys.preload(hashes, found);
+    preload(database, found);
     if (elements > 1) {
       Args args = batch[collection];
-      keys.preloadElements(
-          collectionHash,
-          args.array(),
-          args.offset(collectionPlace),
-          args.length(collectionPlace),
-          elementHashes,
-          elements);
+      keyspaces
+          .database(database)
+          .preloadElements(
+              collectionHash,
+              args.array(),
+              args.offset(collectionPlace),
+              args.length(collectionPlace),
+              elementHashes,
+              elements);
     }
+  }
+
+  /** Looks at all keys of a request such as MGET, directly before it runs. */
+  void lookAtKeys(CommandSpec spec, Args args, int database) {
+    int step = spec.keyStep();
+    int first = spec.likelyKeyPlace(args);
+    int end = Math.min(args.count(), first + MAX_KEYS * step);
+    if (first + step >= end) {
+      return;
+    }
+    int found = 0;
+    for (int place = first; place < end; place += step) {
+      hashes[found++] = ByteHash.of(args.array(), args.offset(place), args.length(place));
+      if (found == hashes.length || place + step >= end) {
+        preload(database, found);
+        found = 0;
+      }
+    }
+  }
+
+  private void preload(int database, int count) {
+    preloaded += tracker.preload(database, hashes, count);
+    keyspaces.database(database).preload(hashes, count);
   }
 }
