@@ -144,7 +144,7 @@ final class BitCommands implements CommandFamily {
       throw NOT_A_BIT;
     }
     Entry entry = Typed.find(cx, args, 1);
-    StringValue string = Typed.string(entry);
+    ByteRange string = Typed.stringBytes(entry);
     int at = (int) (offset >> 3);
     int old = bitAt(string, offset);
     reply.integer(old);
@@ -153,18 +153,18 @@ final class BitCommands implements CommandFamily {
     }
   }
 
-  private static int bitAt(@Nullable StringValue string, long offset) {
+  private static int bitAt(@Nullable ByteRange string, long offset) {
     int at = (int) (offset >> 3);
     if (string == null || at >= string.length()) {
       return 0;
     }
-    return string.array()[at] >> 7 - (int) (offset & 7) & 1;
+    return string.array()[string.offset() + at] >> 7 - (int) (offset & 7) & 1;
   }
 
   /** {@code GETBIT key offset} / 0 or 1 / no effects / O(1). */
   private void getBit(ExecutionContext cx, Args args, ReplyWriter reply) {
     long offset = offset(cx, args, 2, 0);
-    reply.integer(bitAt(read(cx, args), offset));
+    reply.integer(bitAt(Typed.stringBytes(Typed.read(cx, args, 1)), offset));
   }
 
   private static boolean isBits(Args args, int word) {

@@ -39,6 +39,7 @@ import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.engine.value.ValueType;
@@ -248,7 +249,7 @@ final class StringCommands implements CommandFamily {
 
   /** {@code STRLEN key} / integer, 0 if absent / no effects / O(1). */
   private static void strLen(ExecutionContext cx, Args args, ReplyWriter reply) {
-    StringValue string = Typed.string(Typed.read(cx, args, 1));
+    ByteRange string = Typed.stringBytes(Typed.read(cx, args, 1));
     reply.integer(string == null ? 0 : string.length());
   }
 
@@ -269,7 +270,7 @@ final class StringCommands implements CommandFamily {
   private static void getRange(ExecutionContext cx, Args args, ReplyWriter reply) {
     long start = args.longAt(2);
     long end = args.longAt(3);
-    StringValue string = Typed.string(Typed.read(cx, args, 1));
+    ByteRange string = Typed.stringBytes(Typed.read(cx, args, 1));
     if (string == null || (start < 0 && end < 0 && start > end)) {
       reply.bulk(args.array(), 0, 0);
       return;
@@ -280,7 +281,7 @@ final class StringCommands implements CommandFamily {
     if (first > last || length == 0) {
       reply.bulk(args.array(), 0, 0);
     } else {
-      reply.bulk(string.array(), (int) first, (int) (last - first + 1));
+      reply.bulk(string.array(), string.offset() + (int) first, (int) (last - first + 1));
     }
   }
 

@@ -59,6 +59,15 @@ final class Typed {
     throw CommandError.WRONG_TYPE;
   }
 
+  /** As {@link #string}, without a copy: for reading only, and until the next change. */
+  static @Nullable ByteRange stringBytes(@Nullable Entry entry) {
+    if (entry != null && entry.isShortString()) {
+      return new ByteRange(entry.stringArray(), entry.stringOffset(), entry.stringLength());
+    }
+    StringValue string = string(entry);
+    return string == null ? null : string.range();
+  }
+
   /** The hash of an entry, null for no entry; WRONGTYPE otherwise. */
   static @Nullable HashValue hash(@Nullable Entry entry) {
     if (entry == null) {

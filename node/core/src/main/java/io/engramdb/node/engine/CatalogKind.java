@@ -14,7 +14,8 @@ import org.jspecify.annotations.NullMarked;
  * @param restoreCheck sees each entry of a backup, and may refuse its restore
  */
 @NullMarked
-public record CatalogKind(String name, boolean survivesRestore, boolean survivesFlush, RestoreCheck restoreCheck) {
+public record CatalogKind(
+    String name, boolean survivesRestore, boolean survivesFlush, RestoreCheck restoreCheck) {
 
   /** Throws if an entry with this value shows that the keys beside it must not be restored. */
   public interface RestoreCheck {

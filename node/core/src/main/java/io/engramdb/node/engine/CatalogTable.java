@@ -1,7 +1,7 @@
 package io.engramdb.node.engine;
 
-import java.io.IOException;
 import io.engramdb.node.base.Bytes;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.engramdb.node.engine;
 
-import java.io.IOException;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.Xxh3;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

@@ -80,7 +80,24 @@ public final class HyperLogLog {
 
   /** Whether its registers can be read: the runs of a sparse one must give all of them. */
   public static boolean isWhole(StringValue string) {
-    return isDense(string) || forEachRun(string, (first, count, value) -> {});
+    if (isDense(string)) {
+      return true;
+    }
+    byte[] bytes = string.array();
+    int end = string.length();
+    int registers = 0;
+    int at = HEADER_BYTES;
+    while (at < end && registers <= REGISTERS) {
+      if (!isLongZeros(bytes[at])) {
+        registers += runOf(bytes, at++);
+      } else if (at + 1 < end) {
+        registers += runOf(bytes, at);
+        at += 2;
+      } else {
+        return false;
+      }
+    }
+    return registers == REGISTERS;
   }
 
   // --- elements
@@ -135,6 +152,8 @@ public final class HyperLogLog {
   /** Says that the cached cardinality is not right any more. */
   public static void invalidate(StringValue string) {
     string.array()[STALE_AT] |= (byte) 0x80;
+    // In the growable form it stays an object, which the next command need not copy.
+    string.growTo(0);
   }
 
   /** Makes it dense unless it is. */
@@ -159,8 +178,11 @@ public final class HyperLogLog {
   public static void mergeInto(byte[] registers, StringValue string) {
     if (isDense(string)) {
       byte[] bytes = string.array();
-      for (int i = 0; i < REGISTERS; i++) {
-        registers[i] = (byte) Math.max(registers[i], getDense(bytes, i));
+      for (int i = 0; i < REGISTERS; i += 4) {
+        int four = fourDense(bytes, i);
+        for (int j = 0; j < 4; j++) {
+          registers[i + j] = (byte) Math.max(registers[i + j], four >> 6 * j & 63);
+        }
       }
       return;
     }
@@ -171,6 +193,12 @@ public final class HyperLogLog {
             registers[i] = (byte) Math.max(registers[i], value);
           }
         });
+  }
+
+  /** The registers from a multiple of four on, which fill three bytes. */
+  private static int fourDense(byte[] bytes, int register) {
+    int at = HEADER_BYTES + register / 4 * 3;
+    return bytes[at] & 0xFF | (bytes[at + 1] & 0xFF) << 8 | (bytes[at + 2] & 0xFF) << 16;
   }
 
   private static int getDense(byte[] bytes, int register) {
@@ -204,30 +232,15 @@ public final class HyperLogLog {
     void run(int first, int count, int value);
   }
 
-  /**
-   * Visits the runs.
-   *
-   * @return whether they are all registers and no more
-   */
-  public static boolean forEachRun(StringValue string, RunVisitor visitor) {
+  /** Visits the runs of a whole one. */
+  public static void forEachRun(StringValue string, RunVisitor visitor) {
     byte[] bytes = string.array();
-    int end = string.length();
     int first = 0;
-    int at = HEADER_BYTES;
-    while (at < end) {
-      boolean isLong = isLongZeros(bytes[at]);
-      if (isLong && at + 1 == end) {
-        return false;
-      }
+    for (int at = HEADER_BYTES; at < string.length(); at += isLongZeros(bytes[at]) ? 2 : 1) {
       int run = runOf(bytes, at);
-      if (first + run > REGISTERS) {
-        return false;
-      }
       visitor.run(first, run, isValue(bytes[at]) ? sparseValue(bytes[at]) : 0);
       first += run;
-      at += isLong ? 2 : 1;
     }
-    return first == REGISTERS;
   }
 
   /**
@@ -263,12 +276,11 @@ public final class HyperLogLog {
 
   private static int runOf(byte[] bytes, int at) {
     byte opcode = bytes[at];
-    if (isValue(opcode)) {
-      return (opcode & 3) + 1;
-    }
+    // Values and short runs of zeros alternate at random, so no branch tells them apart.
+    int lengthMask = 0x3F ^ (opcode >> 7 & 0x3C);
     return isLongZeros(opcode)
         ? ((opcode & 0x3F) << 8 | bytes[at + 1] & 0xFF) + 1
-        : (opcode & 0x3F) + 1;
+        : (opcode & lengthMask) + 1;
   }
 
   private static byte valueRun(int value, int count) {
@@ -380,8 +392,11 @@ public final class HyperLogLog {
   public static long estimate(StringValue string) {
     int[] histogram = new int[64];
     if (isDense(string)) {
-      for (int i = 0; i < REGISTERS; i++) {
-        histogram[getDense(string.array(), i)]++;
+      for (int i = 0; i < REGISTERS; i += 4) {
+        int four = fourDense(string.array(), i);
+        for (int j = 0; j < 4; j++) {
+          histogram[four >> 6 * j & 63]++;
+        }
       }
     } else {
       forEachRun(string, (first, count, value) -> histogram[value] += count);
