@@ -25,14 +25,17 @@ final class Soak {
 
   private final Testbed testbed;
   private final Report report;
-  private final SideLoad side;
+
+  /** The first one injects the faults. */
+  private final List<SideLoad> sides;
+
   private final @Nullable KeyRotation rotation;
   private final TreeMap<Integer, List<Operation>> appendsByRound = new TreeMap<>();
 
-  Soak(Testbed testbed, Report report, SideLoad side, @Nullable KeyRotation rotation) {
+  Soak(Testbed testbed, Report report, List<SideLoad> sides, @Nullable KeyRotation rotation) {
     this.testbed = testbed;
     this.report = report;
-    this.side = side;
+    this.sides = sides;
     this.rotation = rotation;
   }
 
@@ -54,7 +57,7 @@ final class Soak {
       }
     }
     appendsByRound.keySet().forEach(this::checkList);
-    side.print();
+    sides.forEach(SideLoad::print);
     if (options.flash()) {
       requireAllOnFlash();
     }
@@ -78,9 +81,15 @@ final class Soak {
     }
   }
 
+  private Load begin(int round, Random random) throws IOException {
+    for (SideLoad side : sides) {
+      side.begin(round);
+    }
+    return new Load(testbed, round, random);
+  }
+
   private void runWithoutFault(int round) throws IOException {
-    side.begin(round);
-    Load load = new Load(testbed, round, new Random(round));
+    Load load = begin(round, new Random(round));
     load.awaitWrite();
     Await.passes(WarmUp.ROUND);
     load.awaitReads();
@@ -91,12 +100,11 @@ final class Soak {
     System.out.printf(
         "%s %4d %-26s",
         Instant.now().truncatedTo(ChronoUnit.SECONDS), round, SoakOptions.label(fault));
-    side.begin(round);
-    Load load = new Load(testbed, round, random);
+    Load load = begin(round, random);
     if (rotation != null) {
       rotation.advance(testbed);
     }
-    side.inject(fault, new FaultInjector(testbed, load, random), random);
+    sides.getFirst().inject(fault, new FaultInjector(testbed, load, random), random);
     testbed.heal();
     load.awaitWrite();
     report.addReads(load.awaitReads());
@@ -110,7 +118,9 @@ final class Soak {
     checkList(round);
     new LinearizabilityChecker()
         .check(history.stream().filter(op -> op.kind() != Kind.ADD).toList());
-    side.check();
+    for (SideLoad side : sides) {
+      side.check();
+    }
     testbed.awaitEqualDigests();
   }
 

@@ -57,11 +57,11 @@ public final class SoakMain {
     Testbed testbed = new Testbed(directory, regions, javaOptions, directives);
     Report report = new Report();
     try {
-      SideLoad side =
+      List<SideLoad> sides =
           certificate == null
-              ? new ChangeReader(testbed, directory)
-              : new RegionRounds(testbed, Regions.link(testbed, certificate));
-      new Soak(testbed, report, side, rotation).run(options);
+              ? List.of(new AsyncWriters(testbed), new ChangeReader(testbed, directory))
+              : List.of(new RegionRounds(testbed, Regions.link(testbed, certificate)));
+      new Soak(testbed, report, sides, rotation).run(options);
     } catch (AssertionError | IOException failure) {
       report.print();
       System.out.println("FAILED: " + failure.getMessage());
