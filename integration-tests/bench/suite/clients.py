@@ -107,10 +107,13 @@ class RedisBenchmark:
         size = "" if self.data_bytes == VALUE_BYTES else f" of {self.data_bytes >> 10} KiB"
         return f"{name}{size}{' over TLS' if self.tls else ''} c{self.connections} P{self.pipeline}"
 
+    def requests(self, seconds: float, rate: float) -> int:
+        least = max(MIN_REQUESTS, MIN_PIPELINES * self.connections * self.pipeline)
+        return max(least, int(rate * seconds))
+
     def run(self, server: Server, seconds: float, rate: float) -> Sample:
         """Sends as many requests as take so long at the rate that is known."""
-        requests = max(MIN_REQUESTS, MIN_PIPELINES * self.connections * self.pipeline)
-        requests = max(requests, int(rate * seconds))
+        requests = self.requests(seconds, rate)
         command = ["redis-benchmark", "-p", str(server.port), "-c", str(self.connections)]
         command += ["-P", str(self.pipeline), "-r", str(self.keys), "-d", str(self.data_bytes)]
         command += ["-n", str(requests), "--csv", *(["--tls", "--insecure"] if self.tls else [])]

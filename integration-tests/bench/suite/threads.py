@@ -8,6 +8,7 @@ COMPILERS = "JIT compilers"
 # By a part of the thread's name, of which the kernel keeps 15 characters.
 ROLES = {
     "shard-": "shard thread",
+    "client-io": "I/O threads",
     "@group": "log disk and apply",
     "log-": "log network",
     "flash-": "flash I/O",

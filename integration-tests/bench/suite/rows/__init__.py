@@ -17,6 +17,8 @@ from .hashes import hashes
 from .levels import async_level, sync_level
 from .moves import moves
 from .regions import regions
+from .sockets import io_threads
+from .sweep import sweep
 from .text import text
 from .vectors import vectors
 from .workloads import distant_zones, one_node, three_zones, tls
@@ -35,6 +37,8 @@ VALKEY = ("valkey-server",)
 
 ROWS = [
     Row("workloads", "one node vs the faster peer, fsync on every write", one_node, VALKEY),
+    Row("sweep", "the same, every command family on small and large values", sweep, VALKEY),
+    Row("threads", "the command thread's CPU with an I/O thread", io_threads, (*VALKEY, "openssl")),
     Row("tls", "one node over TLS vs Valkey", tls, (*VALKEY, "openssl")),
     Row("quorum", "three zones vs one node of the faster peer", three_zones, VALKEY),
     Row("distance", "the same with a round trip of 1 ms between zones", distant_zones, VALKEY),

@@ -103,14 +103,19 @@ def one_node(context: Context) -> list[Line]:
     return [against_faster(context, load, ours, peers, target) for load, target in ONE_NODE]
 
 
-def tls(context: Context) -> list[Line]:
-    directory = context.disk()
+def tls_flags(directory: Path) -> tuple[str, ...]:
+    """Issues a certificate, and returns the flags with which a server uses it."""
     certificate, key = str(directory / "server.crt"), str(directory / "server.key")
     issue = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=bench"
     subprocess.run(
         [*issue.split(), "-keyout", key, "-out", certificate], check=True, capture_output=True
     )
-    files = ("--tls-cert-file", certificate, "--tls-key-file", key, "--tls-auth-clients", "no")
+    return ("--tls-cert-file", certificate, "--tls-key-file", key, "--tls-auth-clients", "no")
+
+
+def tls(context: Context) -> list[Line]:
+    directory = context.disk()
+    files = tls_flags(directory)
     port = free_ports(2)
     flags = (*files, "--tls-port", str(port))
     ours = context.run_server(lambda: EngramNode("engram", directory / "engram", HEAP, flags=flags))

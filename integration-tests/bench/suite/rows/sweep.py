@@ -1,0 +1,150 @@
+"""Every command family on one node, on small and on large values, against the faster peer."""
+
+from dataclasses import dataclass
+
+from ..clients import Load
+from ..context import Context
+from ..lines import Line, Target
+from ..resp import Resp
+from ..servers import EngramNode, Server
+from ..sizes import LARGE_HEAP
+from .workloads import PIPELINE, against_faster, command, start_peers
+
+SMALL_KEYS = 10_000
+SMALL_ELEMENTS = 16
+FILL_CONNECTIONS, FILL_PIPELINE = 8, 200
+LEVEL = Target(0.9)
+AHEAD = Target(1.1)
+TEN_KEYS = " ".join(["key:{}"] * 10)
+
+
+@dataclass(frozen=True)
+class Family:
+    """Requests with the fields `key`, and `member` and `number` for one element of it."""
+
+    name: str
+    # Adds one element.
+    fill: str
+    # Each leaves the value about as large as it was.
+    requests: tuple[str, ...]
+
+
+FAMILIES = (
+    Family(
+        "hash",
+        "HSET {key} {member} value",
+        ("HGET {key} {member}", "HRANDFIELD {key}", "HSCAN {key} 0", "HSET {key} {member} other"),
+    ),
+    Family(
+        "set",
+        "SADD {key} {member}",
+        ("SISMEMBER {key} {member}", "SRANDMEMBER {key}", "SADD {key} {member}"),
+    ),
+    Family(
+        "zset",
+        "ZADD {key} {number} {member}",
+        (
+            "ZSCORE {key} {member}",
+            "ZRANK {key} {member}",
+            "ZRANGEBYSCORE {key} {number} +inf LIMIT 0 10",
+            "ZINCRBY {key} 1 {member}",
+        ),
+    ),
+    Family(
+        "list",
+        "RPUSH {key} {member}",
+        ("LRANGE {key} 0 9", "LINDEX {key} -1", "LSET {key} 0 {member}", "RPOPLPUSH {key} {key}"),
+    ),
+    Family(
+        "stream",
+        "XADD {key} * field {member}",
+        ("XRANGE {key} - + COUNT 10", "XLEN {key}", "XADD {key} MAXLEN ~ {size} * field value"),
+    ),
+    Family(
+        "geo",
+        "GEOADD {key} {number}e-5 {number}e-5 {member}",
+        (
+            "GEOPOS {key} {member}",
+            "GEOSEARCH {key} FROMMEMBER {member} BYRADIUS 10 m COUNT 5",
+            "GEOADD {key} {number}e-5 {number}e-5 {member}",
+        ),
+    ),
+    Family("hll", "PFADD {key} {member}", ("PFCOUNT {key}", "PFADD {key} {member}")),
+    Family(
+        "bitmap",
+        "SETBIT {key} {size} 1",
+        ("GETBIT {key} 7", "BITCOUNT {key} 0 63", "BITFIELD {key} INCRBY u8 0 1"),
+    ),
+)
+
+# On short strings, among many keys.
+KEY_REQUESTS = (
+    "GET key:{}",
+    "MGET " + TEN_KEYS,
+    "GETRANGE key:{} 8 15",
+    "EXISTS key:{}",
+    "TTL key:{}",
+    "SCAN 0 COUNT 10",
+    "MSET " + TEN_KEYS.replace("{}", "{} value"),
+    "INCR counter:{}",
+    "APPEND log:{} x",
+    "EXPIRE key:{} 86400",
+    "DEL counter:{}",
+    "PUBLISH channel:{} message",
+    "PING",
+)
+
+
+def _fill(servers: list[Server], request: str, count: int) -> None:
+    load = Load(("100 " + request,), 1, FILL_CONNECTIONS, FILL_PIPELINE)
+    for server in servers:
+        load.fill(server, count)
+
+
+def _flush(servers: list[Server]) -> None:
+    for server in servers:
+        with Resp(server.port) as client:
+            client.ask("FLUSHALL")
+
+
+def _line(context: Context, servers: list[Server], request: str, values: str, keys: int) -> Line:
+    words = request.split()
+    load = command(f"{words[0]}, {values}", PIPELINE, keys, *words)
+    target = AHEAD if words[0] in ("MGET", "PFADD") else LEVEL
+    return against_faster(context, load, servers[0], servers[1:], target)
+
+
+def _small(context: Context, servers: list[Server], family: Family) -> list[Line]:
+    """Each request names a random key, and the same element of it."""
+    for element in range(SMALL_ELEMENTS):
+        fields = {"member": f"m:{element}", "number": f"{element:012}", "size": SMALL_ELEMENTS}
+        _fill(servers, family.fill.format(key="small:{seq}", **fields), SMALL_KEYS)
+    values = f"{family.name} of {SMALL_ELEMENTS}"
+    return [
+        _line(context, servers, request.format(key="small:{}", **fields), values, SMALL_KEYS)
+        for request in family.requests
+    ]
+
+
+def _large(context: Context, servers: list[Server], family: Family) -> list[Line]:
+    """Each request names the same key, and a random element of it."""
+    size = context.sizes.keys
+    fill = family.fill.format(key="large", member="m:{seq}", number="{seq}", size=size)
+    _fill(servers, fill, size)
+    fields = {"key": "large", "member": "m:{}", "number": "{}", "size": size}
+    return [
+        _line(context, servers, request.format(**fields), f"{family.name} of {size:,}", size)
+        for request in family.requests
+    ]
+
+
+def sweep(context: Context) -> list[Line]:
+    ours = context.run_server(lambda: EngramNode("engram", context.disk() / "engram", LARGE_HEAP))
+    servers = [ours, *start_peers(context)]
+    keys = context.sizes.keys
+    _fill(servers, "SET key:{seq} {data}", keys)
+    lines = [_line(context, servers, each, f"{keys:,} keys", keys) for each in KEY_REQUESTS]
+    for family in FAMILIES:
+        _flush(servers)
+        lines += _small(context, servers, family) + _large(context, servers, family)
+    return lines
