@@ -45,6 +45,12 @@ async function addRegions(ui) {
     assert.match(await ui.row(link).innerText(), /[\d.]+ m?s\s+-?[\d.]+ m?s$/);
   }
   await ui.capture("regions");
+
+  await ui.openCluster("world-eu");
+  await ui.button("Scale").click();
+  await ui.see("Scale engram-world to change this", ui.dialog);
+  await ui.button("Cancel").click();
+  await ui.open("/regions");
 }
 
 async function loseRegion(ui) {

@@ -25,6 +25,7 @@ export interface Cluster extends Named {
     Percent: number;
     StartTime: number;
   };
+  MultiRegionClusterName?: string;
   NodeType: string;
   DataTiering: "true" | "false";
   NumberOfShards: number;

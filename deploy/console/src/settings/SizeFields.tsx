@@ -41,12 +41,14 @@ export function SizeFields({ initial, existing }: Props) {
   const type = find(typeName);
   // The table is editable, so a cluster's type may be missing from it or have another size.
   const ownType = existing ? initial.NodeType : undefined;
+  const group = existing ? initial.MultiRegionClusterName : undefined;
+  const sharedHint = group && `Scale ${group} to change this in all regions.`;
   const types = catalog.NodeTypes.map((each): Option => {
     const tooLarge = !fits(size, each, catalog);
     return [
       each.Name,
       `${each.Name} (${describeRoom(each, 1, tiered)})${tooLarge ? ", does not fit" : ""}`,
-      tooLarge && each.Name !== typeName && each.Name !== ownType,
+      (tooLarge || !!group) && each.Name !== typeName && each.Name !== ownType,
     ];
   });
   const mostReplicas = Math.max(MAX_REPLICAS, initial.NumReplicasPerShard ?? 0);
@@ -60,9 +62,10 @@ export function SizeFields({ initial, existing }: Props) {
           min={1}
           max={MAX_SHARDS}
           required
+          readOnly={!!group}
           value={shards}
           onChange={(event) => setShards(event.target.value)}
-          hint="More shards add memory and write throughput."
+          hint={sharedHint ?? "More shards add memory and write throughput."}
           error={
             !existing && dataNodes(size) > MAX_NODES && `A cluster has at most ${MAX_NODES} nodes.`
           }
@@ -81,7 +84,7 @@ export function SizeFields({ initial, existing }: Props) {
           options={ownType && !find(ownType) ? [...types, ownType] : types}
           value={typeName}
           onChange={(event) => setTypeName(event.target.value)}
-          hint="The size is the room for data in each shard."
+          hint={sharedHint ?? "The size is the room for data in each shard."}
           error={
             type &&
             typeName !== ownType &&
