@@ -1,5 +1,6 @@
 package io.engramdb.node.cluster;
 
+import java.util.Arrays;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
 
@@ -17,7 +18,19 @@ public final class SlotHash {
   private static final int POLYNOMIAL = 0x1021;
   private static final char[] TABLE = table();
 
+  /** At {@code 256 * n + b}, the checksum of the byte b followed by n zero bytes. */
+  private static final char[] SHIFTED = shifted();
+
   private SlotHash() {}
+
+  private static char[] shifted() {
+    char[] shifted = Arrays.copyOf(TABLE, 4 * TABLE.length);
+    for (int i = TABLE.length; i < shifted.length; i++) {
+      int before = shifted[i - TABLE.length];
+      shifted[i] = (char) (before << 8 ^ TABLE[before >>> 8]);
+    }
+    return shifted;
+  }
 
   private static char[] table() {
     char[] table = new char[256];
@@ -59,7 +72,16 @@ public final class SlotHash {
 
   static int crc16(byte[] buffer, int start, int end) {
     int crc = 0;
-    for (int i = start; i < end; i++) {
+    int i = start;
+    // Four look-ups that do not wait for each other.
+    for (; i + 4 <= end; i += 4) {
+      crc =
+          SHIFTED[768 + ((crc >>> 8 ^ buffer[i]) & 0xff)]
+              ^ SHIFTED[512 + ((crc ^ buffer[i + 1]) & 0xff)]
+              ^ SHIFTED[256 + (buffer[i + 2] & 0xff)]
+              ^ SHIFTED[buffer[i + 3] & 0xff];
+    }
+    for (; i < end; i++) {
       crc = (crc << 8 ^ TABLE[(crc >>> 8 ^ buffer[i]) & 0xff]) & 0xffff;
     }
     return crc;
