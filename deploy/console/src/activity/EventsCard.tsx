@@ -1,7 +1,7 @@
 import { BellIcon } from "lucide-react";
 import { useCluster } from "../clusters/cluster";
 import type { Option } from "../forms/fields";
-import { Badge } from "../ui/Badge";
+import { Badge, type Tone } from "../ui/Badge";
 import { Empty } from "../ui/Empty";
 import { LoadMore } from "../ui/LoadMore";
 import { Captioned, Table } from "../ui/Table";
@@ -17,6 +17,12 @@ const SOURCES: Option[] = [
   ["parameter-group", "Parameter groups"],
   ["subnet-group", "Subnet groups"],
 ];
+
+function toneOf(name: string): Tone {
+  if (name.endsWith("Failed")) return "bad";
+  if (name.endsWith("Unavailable")) return "warning";
+  return /(Complete|Recovered)$/.test(name) ? "good" : "neutral";
+}
 
 export function EventsCard({ clusterName }: { clusterName?: string }) {
   return (
@@ -42,16 +48,7 @@ function EventsTable({ clusterName, filter }: { clusterName?: string; filter: Fi
         columns={{
           Time: (event) => <Timestamp seconds={event.Date} />,
           Source: (event) => <Captioned caption={event.SourceType}>{event.SourceName}</Captioned>,
-          Event: ({ Name }) =>
-            Name && (
-              <Badge
-                tone={
-                  Name.endsWith("Failed") ? "bad" : Name.endsWith("Complete") ? "good" : "neutral"
-                }
-              >
-                {Name}
-              </Badge>
-            ),
+          Event: ({ Name }) => Name && <Badge tone={toneOf(Name)}>{Name}</Badge>,
           Message: (event) => event.Message,
         }}
         empty={

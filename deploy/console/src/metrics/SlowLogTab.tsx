@@ -14,13 +14,16 @@ import { Captioned, Table } from "../ui/Table";
 import { Timestamp } from "../ui/Timestamp";
 import { UnreachableNodes } from "./UnreachableNodes";
 
+/** What the control plane itself polls. */
+const MONITORING = /^(info|cluster|latency|slowlog|config get|acl list)( |$)/i;
+
+const commandLine = (words: Excerpt[]) => words.map((word) => displayBytes(word)).join(" ");
+
 export function SlowLogTab() {
   const cluster = useCluster().Name;
   const log = useAction("DescribeSlowLog", { ClusterName: cluster }, 5000).data;
   const readOnly = useReadOnly();
   const [showAll, setShowAll] = useState(false);
-  const isMonitoring = ([command]: Excerpt[]) =>
-    command && /^(info|cluster|latency|slowlog)$/i.test(displayBytes(command));
   return (
     <Card
       title="Slow log"
@@ -39,13 +42,13 @@ export function SlowLogTab() {
     >
       <UnreachableNodes names={log.Unreachable} />
       <Table
-        rows={log.Results.filter((entry) => showAll || !isMonitoring(entry.Arguments))}
+        rows={log.Results.filter(
+          (entry) => showAll || !MONITORING.test(commandLine(entry.Arguments)),
+        )}
         columns={{
           Time: (entry) => <Timestamp seconds={entry.Time} />,
           Duration: (entry) => formatMicros(entry.Micros),
-          Command: (entry) => (
-            <code>{entry.Arguments.map((argument) => displayBytes(argument)).join(" ")}</code>
-          ),
+          Command: (entry) => <code>{commandLine(entry.Arguments)}</code>,
           Node: (entry) => (
             <Captioned caption={`from ${entry.Client}`}>
               <Link to={nodePath(cluster, entry.Node)}>{entry.Node}</Link>

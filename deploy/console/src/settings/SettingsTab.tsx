@@ -35,7 +35,9 @@ export function SettingsTab() {
             Retention: plural(cluster.SnapshotRetentionLimit, "day"),
             "Snapshot window (UTC)": cluster.SnapshotWindow,
             "Backup key": cluster.KmsKeyId,
-            "Disk encryption": cluster.DiskEncryption,
+            "Disk encryption": cluster.DiskEncryption?.replace(/^./, (first) =>
+              first.toUpperCase(),
+            ),
             "Maintenance window (UTC)": cluster.MaintenanceWindow,
             "Service updates": cluster.AutoMinorVersionUpgrade ? "Automatic" : "Manual",
             "Events go to": cluster.SnsTopicArn,

@@ -1,8 +1,8 @@
 package io.engramdb.node.cluster;
 
-import java.util.Arrays;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
+import java.util.Arrays;
 
 /**
  * The slot of a key: CRC16 of the key, or of its hash tag, modulo 16384.
