@@ -55,7 +55,7 @@ record TrackingOptions(
         } else if (accept("COUNT")) {
           keyCount = number(1, MAX_KEYS, "COUNT must be between 1 and " + MAX_KEYS);
         } else if (accept("DURATION")) {
-          seconds = number(0, MAX_SECONDS, "DURATION must be between 0 and " + MAX_SECONDS);
+          seconds = number(1, MAX_SECONDS, "DURATION must be between 1 and " + MAX_SECONDS);
         } else if (accept("SAMPLE")) {
           sampleRatio = number(1, Integer.MAX_VALUE, "SAMPLE ratio must be positive");
         } else if (accept("SLOTS")) {

@@ -148,7 +148,7 @@ class HotKeysTest {
           METRICS 1 MEM; METRICS no valid metrics passed. Supported: CPU|NET
           METRICS 1 CPU NET; syntax error
           METRICS 1 CPU COUNT 65; COUNT must be between 1 and 64
-          METRICS 1 CPU DURATION x; DURATION must be between 0 and 1000000
+          METRICS 1 CPU DURATION 0; DURATION must be between 1 and 1000000
           METRICS 1 CPU SAMPLE 0; SAMPLE ratio must be positive
           METRICS 1 CPU SLOTS 0 1; SLOTS count must be between 1 and 16384
           METRICS 1 CPU SLOTS 2 1; not enough slot numbers provided
