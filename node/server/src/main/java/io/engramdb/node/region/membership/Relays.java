@@ -4,8 +4,11 @@ import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.group.RegionState;
 import io.engramdb.node.region.link.Links;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -15,21 +18,31 @@ import java.util.Set;
 final class Relays {
   private static final long PERIOD_MS = 100;
 
-  private record Route(int origin, int via) {}
+  private record Route(Region origin, Region via) {}
 
   private final LocalShard local;
   private final Links links;
   private final Set<Route> running = new HashSet<>();
+
+  /** Why each route's last attempt has failed. */
+  private final Map<Route, String> failures = new HashMap<>();
+
   private boolean ticking;
-  private String problem = "";
 
   Relays(LocalShard local, Links links) {
     this.local = local;
     this.links = links;
   }
 
+  /** Empty if there is none. The end of a removal cuts its relays, which is no problem. */
   String problem() {
-    return problem;
+    return routes().stream().map(failures::get).filter(Objects::nonNull).findFirst().orElse("");
+  }
+
+  private List<Route> routes() {
+    return peers(RegionState.REMOVING).stream()
+        .flatMap(origin -> peers(RegionState.ACTIVE).stream().map(via -> new Route(origin, via)))
+        .toList();
   }
 
   void groupChanged() {
@@ -40,14 +53,14 @@ final class Relays {
   }
 
   private void tick() {
-    List<Region> removed = peers(RegionState.REMOVING);
-    ticking = !removed.isEmpty();
+    List<Route> routes = routes();
+    ticking = !routes.isEmpty();
     if (!ticking) {
-      problem = "";
+      failures.clear();
       return;
     }
     if (local.isPrimary() && !local.ownedSlots().isEmpty()) {
-      removed.forEach(origin -> peers(RegionState.ACTIVE).forEach(via -> start(origin, via)));
+      routes.forEach(this::start);
     }
     local.host().scheduler().schedule(this::tick, PERIOD_MS);
   }
@@ -59,21 +72,24 @@ final class Relays {
         : group.peers().stream().filter(peer -> peer.state() == state).toList();
   }
 
-  private void start(Region origin, Region via) {
-    Route route = new Route(origin.id(), via.id());
+  private void start(Route route) {
     if (!running.add(route)) {
       return;
     }
     var _ =
         links
-            .relay(origin.id(), via.id())
+            .relay(route.origin().id(), route.via().id())
             .whenCompleteAsync(
                 (_, failure) -> {
                   running.remove(route);
-                  if (failure != null && ticking) {
-                    problem =
+                  if (failure == null) {
+                    failures.remove(route);
+                  } else {
+                    failures.put(
+                        route,
                         "cannot fetch the writes of %s from %s: %s"
-                            .formatted(origin.name(), via.name(), failure.getMessage());
+                            .formatted(
+                                route.origin().name(), route.via().name(), failure.getMessage()));
                   }
                 },
                 local.host().scheduler()::execute);
