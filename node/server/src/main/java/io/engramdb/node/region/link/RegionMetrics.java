@@ -88,6 +88,10 @@ final class RegionMetrics implements MetricSource {
         "retained_seconds",
         "Age of the oldest operations that a region needs from this log",
         hasPeers ? ageMs(retention.keptFromMs(), sinceMs) / 1e3 : 0);
+    sink.gauge(
+        "keeps_log",
+        "Whether this shard has no slots, but the only copy of a log that a region needs",
+        retention.delaysRemoval() ? 1 : 0);
     reportJournals(sink, group == null ? NO_JOURNALS : RegionJournal.of(shard).stats());
     sink.gauge(
         "memory_full_seconds",

@@ -132,7 +132,14 @@ final class ClusterProbe {
       Map<String, String> facts =
           RespClient.infoFields(
               client.call(
-                  "INFO", "raft", "persistence", "memory", "catalog", "flash", "encryption"));
+                  "INFO",
+                  "raft",
+                  "persistence",
+                  "memory",
+                  "catalog",
+                  "flash",
+                  "encryption",
+                  "regions"));
       String state = facts.getOrDefault("raft_state", "unknown");
       status
           .setState(state)
@@ -150,6 +157,7 @@ final class ClusterProbe {
           .setSupportedFeatureVersion(number(facts, "feature_version_supported"))
           .setCatalog(catalog(facts));
       EncryptionProgress.parse(facts).ifPresent(status::setEncryption);
+      RegionFacts.parse(facts).ifPresent(status::setRegion);
       if (facts.containsKey("flash_size")) {
         status
             .getFlashBuilder()
