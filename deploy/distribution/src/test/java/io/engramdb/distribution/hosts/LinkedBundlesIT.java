@@ -59,7 +59,8 @@ class LinkedBundlesIT {
     assertEquals("14", call("us", "INCR n"));
     shell("engram region remove us --dir bundles-eu --dir bundles-us");
     assertEquals("14", call("eu", "GET n"));
-    assertEquals("OK", call("eu", "FLUSHALL"));
+    assertEquals(2, machines.attempt(ADMIN, "engram region status --dir bundles-eu").exitCode());
+    assertEquals("1", call("eu", "DEL n"));
     assertEquals("14", call("us", "GET n"));
   }
 
