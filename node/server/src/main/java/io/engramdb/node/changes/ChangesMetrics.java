@@ -2,12 +2,14 @@ package io.engramdb.node.changes;
 
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.metrics.MetricSource;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /** The reads that clients have sent to this node, and what it holds for readers. Shard thread. */
 final class ChangesMetrics implements MetricSource {
   private final ShardService service;
   private final LongSupplier appliedIndex;
+  private final IntSupplier awaitedReaders;
   private long reads;
   private long events;
   private long bytes;
@@ -16,7 +18,8 @@ final class ChangesMetrics implements MetricSource {
   private long restarts;
   private int blocked;
 
-  ChangesMetrics(ShardService service, LongSupplier appliedIndex) {
+  ChangesMetrics(ShardService service, LongSupplier appliedIndex, IntSupplier awaitedReaders) {
+    this.awaitedReaders = awaitedReaders;
     this.service = service;
     this.appliedIndex = appliedIndex;
   }
@@ -59,6 +62,7 @@ final class ChangesMetrics implements MetricSource {
     sink.gauge("blocked_readers", "Clients that wait for a change", blocked);
     sink.gauge("readers", "Cursors that have recently read this node's log", service.pins().size());
     sink.gauge("reader_lag_records", "Records after the slowest one's last read", (double) lag);
+    sink.gauge("awaited_readers", "Cursors for which a scale-in waits", awaitedReaders.getAsInt());
     sink.gauge("snapshots", "Snapshots held for readers", service.exports().size());
   }
 

@@ -21,7 +21,10 @@ record ChangesNode(
         host,
         Long.parseUnsignedLong(digest, 0, 16, 16),
         new ShardCalls(host, service),
-        new ChangesMetrics(service, host.durable()::appliedInOrder));
+        new ChangesMetrics(
+            service,
+            host.durable()::appliedInOrder,
+            () -> host.shard().limits().awaitedReaders.getAsInt()));
   }
 
   /** Parses a cursor of this cluster, or throws the client's error. */

@@ -170,10 +170,10 @@ class RegionLinkStatesTest {
     AdminCredentials anonymous = new AdminCredentials(null, null, false, null, null, null);
     HostPort drained = new HostPort("127.0.0.1", two.nodes.arguments.clientPorts[1]);
     try (AdminClient admin = AdminClient.connect(drained, anonymous)) {
-      assertEquals(1, admin.status().getAwaitedReaders());
+      assertTrue(admin.status().getRegion().getKeepsLog());
       two.heal();
       one.await("GET a", "$1|1|");
-      until("no region needs it", () -> admin.status().getAwaitedReaders(), count -> count == 0);
+      until("no region needs it", () -> admin.status().getRegion().getKeepsLog(), kept -> !kept);
     }
 
     two.move(SlotSet.share(1, 2).ranges().getFirst(), 1);

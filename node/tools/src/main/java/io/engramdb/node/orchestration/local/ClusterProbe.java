@@ -139,7 +139,8 @@ final class ClusterProbe {
                   "catalog",
                   "flash",
                   "encryption",
-                  "regions"));
+                  "regions",
+                  "changes"));
       String state = facts.getOrDefault("raft_state", "unknown");
       status
           .setState(state)
@@ -155,6 +156,7 @@ final class ClusterProbe {
           .setMaxMemoryBytes(number(facts, "maxmemory"))
           .setUsedMemoryBytes(number(facts, "used_memory"))
           .setSupportedFeatureVersion(number(facts, "feature_version_supported"))
+          .setAwaitedReaders((int) Math.max(0, number(facts, "changes_awaited_readers")))
           .setCatalog(catalog(facts));
       EncryptionProgress.parse(facts).ifPresent(status::setEncryption);
       RegionFacts.parse(facts).ifPresent(status::setRegion);
