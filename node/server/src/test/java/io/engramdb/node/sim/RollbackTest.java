@@ -42,7 +42,7 @@ class RollbackTest {
     TestClient writer = client();
     for (int i = 0; i < 6; i++) {
       // The last two find no place in flight and share the open record with the script.
-      writer.send("SET", "k" + i, i < 4 ? "v".repeat(100_000) : "v");
+      writer.send("SET", "k" + i, i < 4 ? "v".repeat(140_000) : "v");
       world.runFor(5);
     }
     abortScript();

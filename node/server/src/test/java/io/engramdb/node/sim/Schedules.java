@@ -22,6 +22,7 @@ final class Schedules {
   private static final long MS = 1_000_000;
   private static final long SEED = 7;
   private static final String HUNDRED_KB = "x".repeat(100_000);
+  private static final String FILLS_A_RECORD = "x".repeat(140_000);
 
   private final BiFunction<SimNode, TxLog, TxLog> wrap;
   private SimWorld world;
@@ -101,7 +102,7 @@ final class Schedules {
   private void leaveOneUnsent(String key) {
     stallFollowerDisks(true);
     for (int i = 0; i < 4; i++) {
-      send(primary, "SET", "filler" + i, HUNDRED_KB);
+      send(primary, "SET", "filler" + i, FILLS_A_RECORD);
       world.runFor(5);
     }
     send(primary, "SET", key, "unsent");
@@ -926,7 +927,7 @@ final class Schedules {
     check(primary.shard().state() == ShardState.LEADING, "an idle primary gave up");
     world.log().isolate("n1");
     TestClient writer = send(primary, "SET", "x", "b");
-    String third = "c".repeat(11_000);
+    String third = "c".repeat(44_000);
     for (int i = 0; i < 26; i++) {
       // The log itself gives up only when it is idle: every third write fills a record.
       send(primary, "SET", "x", third);
