@@ -41,6 +41,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
     if (server.rejects(channel, tls != null && !optional)) {
       return;
     }
+    server.sockets().add(channel);
     prepare(channel, server.inputBudget(sessions)::isScarce);
     channel.pipeline().addLast(new SocketEvents(join(new DirectSocket(channel))));
   }
@@ -78,6 +79,8 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
                 events.closed();
               }
             });
+    // Only a channel that has a loop can be closed.
+    server.sockets().add(channel);
   }
 
   private void prepare(Channel channel, BooleanSupplier memoryIsScarce) {
@@ -86,7 +89,6 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
     config.setAllocator(PooledByteBufAllocator.DEFAULT);
     config.setWriteBufferWaterMark(ReplyOutput.CHANNEL_BYTES);
     config.setRecvByteBufAllocator(new ReadSizer(memoryIsScarce));
-    server.sockets().add(channel);
     try {
       if (!SocketAddresses.isOfFile(channel)) {
         config.setOption(ChannelOption.TCP_NODELAY, true);

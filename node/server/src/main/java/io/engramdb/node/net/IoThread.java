@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 /** An event loop that reads, writes and encrypts for some of a shard's clients. */
 @NullMarked
 final class IoThread {
-  /** Input that may await the shard thread before every socket pauses after a small read. */
+  /** Read buffers that may await the shard thread before every socket pauses after a small read. */
   private static final long QUEUE_BYTES = 2 << 20;
 
   private static final long SHUTDOWN_MS = 1000;
@@ -18,6 +18,7 @@ final class IoThread {
   private final EventLoop loop;
   private final Mailbox toShard;
   private final Mailbox fromShard;
+  private final long maxQueueBytes;
 
   /** This thread only. */
   private long readBytes;
@@ -25,7 +26,8 @@ final class IoThread {
   /** Written by the shard thread only. */
   private final AtomicLong consumedBytes = new AtomicLong();
 
-  IoThread(TransportChoice transport, PollingLoop shard) {
+  IoThread(TransportChoice transport, PollingLoop shard, long maxQueueBytes) {
+    this.maxQueueBytes = maxQueueBytes;
     group = transport.newLoop("client-io");
     loop = group.next();
     fromShard = new Mailbox(shard, loop);
@@ -70,6 +72,11 @@ final class IoThread {
   /** This thread only. */
   boolean isQueueFull() {
     return readBytes - consumedBytes.get() > QUEUE_BYTES;
+  }
+
+  /** Whether input that a paused socket still delivers has no room. This thread only. */
+  boolean isQueueOverdrawn() {
+    return readBytes - consumedBytes.get() > maxQueueBytes;
   }
 
   /** Runs the tasks that have been sent, and stops. From any other thread; it waits. */

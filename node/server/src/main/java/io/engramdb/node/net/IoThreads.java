@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the thread that serves a new client's socket. As in Redis, {@code io-threads} counts the
@@ -11,16 +13,20 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class IoThreads {
+  private static final Logger LOG = LoggerFactory.getLogger(IoThreads.class);
+
   /** More threads than this would wait for the shard thread. */
   private static final int MAX_DEFAULT = 8;
 
   private final TransportChoice transport;
   private final PollingLoop shard;
+  private final long socketLimitBytes;
   private final List<IoThread> started = new CopyOnWriteArrayList<>();
   private volatile int count = 1;
   private int turn;
 
-  IoThreads(TransportChoice transport, PollingLoop shard) {
+  IoThreads(TransportChoice transport, PollingLoop shard, long socketLimitBytes) {
+    this.socketLimitBytes = socketLimitBytes;
     this.transport = transport;
     this.shard = shard;
     shard.alsoPoll(this::poll);
@@ -43,10 +49,16 @@ public final class IoThreads {
       return null;
     }
     int chosen = turn < others ? turn : 0;
-    turn = chosen + 1;
     if (chosen == started.size()) {
-      started.add(new IoThread(transport, shard));
+      try {
+        started.add(new IoThread(transport, shard, socketLimitBytes / others));
+      } catch (RuntimeException e) {
+        LOG.warn("Cannot start an I/O thread, so new clients share {} threads", chosen + 1, e);
+        count = chosen + 1;
+        return next();
+      }
     }
+    turn = chosen + 1;
     return started.get(chosen);
   }
 

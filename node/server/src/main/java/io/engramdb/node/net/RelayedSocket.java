@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A socket on an {@link IoThread}. The shard thread calls the methods of {@link ClientSocket}, and
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class RelayedSocket implements ClientSocket {
+  private static final Logger LOG = LoggerFactory.getLogger(RelayedSocket.class);
+
   /**
    * Input that may await the shard thread before the socket pauses. With one more read, it is below
    * what a connection accepts after it has stopped reading.
@@ -122,11 +126,12 @@ final class RelayedSocket implements ClientSocket {
 
   private void consume(Listener target, ByteBuf bytes) {
     int length = bytes.readableBytes();
+    int capacity = bytes.capacity();
     try {
       target.received(bytes);
     } finally {
       consumedBytes.setRelease(consumedBytes.getPlain() + length);
-      thread.noteConsumed(length);
+      thread.noteConsumed(capacity);
     }
   }
 
@@ -150,6 +155,9 @@ final class RelayedSocket implements ClientSocket {
     /** Reading has paused until the shard thread has consumed what was read. */
     private boolean awaitsShard;
 
+    /** Input was dropped, so nothing that follows it may run. */
+    private boolean overflowed;
+
     @Override
     public void opened() {
       onShard(Listener::opened);
@@ -157,8 +165,14 @@ final class RelayedSocket implements ClientSocket {
 
     @Override
     public void received(ByteBuf bytes) {
+      // After a client has closed, native transports deliver its whole socket buffer unasked.
+      if (overflowed || (awaitsShard && thread.isQueueOverdrawn())) {
+        bytes.release();
+        overflow();
+        return;
+      }
       readBytes += bytes.readableBytes();
-      thread.noteRead(bytes.readableBytes());
+      thread.noteRead(bytes.capacity());
       onShard(target -> consume(target, bytes));
       if (!awaitsShard
           && (readBytes - consumedBytes.get() > WINDOW_BYTES || thread.isQueueFull())) {
@@ -168,6 +182,14 @@ final class RelayedSocket implements ClientSocket {
       // Reading stops only here, where no read is in flight that io_uring would have to cancel.
       if (awaitsShard || !reading) {
         socket.setReading(false);
+      }
+    }
+
+    private void overflow() {
+      if (!overflowed) {
+        overflowed = true;
+        LOG.warn("Closing client {}: its input does not fit", SocketAddresses.remote(channel()));
+        socket.close();
       }
     }
 

@@ -87,7 +87,8 @@ public final class RespServer {
     this.parts = parts;
     this.limits = limits;
     this.loop = parts.loop().next();
-    ioThreads = new IoThreads(parts.transport(), (PollingLoop) loop);
+    ioThreads =
+        new IoThreads(parts.transport(), (PollingLoop) loop, parts.budget().socketLimitBytes());
     inputBudget = new InputBudget(parts.budget(), task -> schedule(task, 0));
     endpointInputBudget = new InputBudget(parts.budget(), task -> schedule(task, 0));
     loop.scheduleWithFixedDelay(
