@@ -21,14 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads committed entries from the files of the segments that Ratis does not normally cache: all
- * but the open one and the one before it. Ratis would load such a segment whole, in place of the
- * one that followers need. Thread-safe.
+ * Reads committed entries from the files of closed segments. Ratis drops one from its cache as soon
+ * as the followers have passed it, and would load it whole for a reader of its last entries.
+ * Thread-safe.
  */
 @NullMarked
 final class OldSegments {
   private static final Logger LOG = LoggerFactory.getLogger(OldSegments.class);
-  private static final int CACHED_BY_RATIS = 2;
   private static final int FILE_HEADER_BYTES = 8;
   private static final int FRAME_HEADER_BYTES = 48;
   private static final int BUFFER_BYTES = 32 << 10;
@@ -91,8 +90,7 @@ final class OldSegments {
     for (int i = known.size() - 1; i >= 0; i--) {
       SegmentFile segment = known.get(i);
       if (segment.startIndex() <= index) {
-        boolean old = i < known.size() - CACHED_BY_RATIS && index <= segment.endIndex();
-        return old ? segment : null;
+        return index <= segment.endIndex() ? segment : null;
       }
     }
     return null;

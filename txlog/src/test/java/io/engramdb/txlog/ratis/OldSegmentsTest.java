@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 class OldSegmentsTest {
   @Test
-  void readsAllButTheNewestSegmentsFromAnyIndexAndStopsAtDamage(@TempDir Path root)
+  void readsAllButTheOpenSegmentFromAnyIndexAndStopsAtDamage(@TempDir Path root)
       throws Exception {
     try (RatisLogCluster cluster = new RatisLogCluster(root, "a").smallSegments().startAll()) {
       long last = cluster.write(cluster.awaitLeader(), 150).index();
@@ -28,7 +28,7 @@ class OldSegmentsTest {
         directory = requireNonNull(open.getParent());
       }
       List<SegmentFile> files = SegmentFile.list(directory);
-      long firstCached = files.get(files.size() - 2).startIndex();
+      long firstCached = files.getLast().startIndex();
       OldSegments segments = new OldSegments(() -> log, directory);
 
       for (long first : new long[] {0, 7, 8, 3, files.get(1).startIndex() + 1}) {
