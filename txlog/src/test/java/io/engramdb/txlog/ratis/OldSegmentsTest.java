@@ -17,8 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 class OldSegmentsTest {
   @Test
-  void readsAllButTheOpenSegmentFromAnyIndexAndStopsAtDamage(@TempDir Path root)
-      throws Exception {
+  void readsAllButTheOpenSegmentFromAnyIndexAndStopsAtDamage(@TempDir Path root) throws Exception {
     try (RatisLogCluster cluster = new RatisLogCluster(root, "a").smallSegments().startAll()) {
       long last = cluster.write(cluster.awaitLeader(), 150).index();
       RaftLog log = RatisLogCluster.division(requireNonNull(cluster.logs.get("a"))).getRaftLog();

@@ -927,11 +927,13 @@ final class Schedules {
     check(primary.shard().state() == ShardState.LEADING, "an idle primary gave up");
     world.log().isolate("n1");
     TestClient writer = send(primary, "SET", "x", "b");
-    String third = "c".repeat(44_000);
-    for (int i = 0; i < 26; i++) {
-      // The log itself gives up only when it is idle: every third write fills a record.
-      send(primary, "SET", "x", third);
-      world.runFor(100);
+    for (int step = 0; step < 9; step++) {
+      // The log itself gives up only when it is idle. Each step has enough effects for a record.
+      TestClient busy = new TestClient(world, primary);
+      for (int i = 0; i < 1 << step; i++) {
+        busy.send("SET", "x", "c");
+      }
+      world.runFor(290);
     }
     check(writer.isDisconnected(), "a request waits for ever");
   }
