@@ -62,6 +62,14 @@ def answers(port: int, *words: str) -> bool:
         return False
 
 
+def listens(port: int) -> bool:
+    try:
+        with Resp(port):
+            return True
+    except ConnectionError:
+        return False
+
+
 def has_command(port: int, name: str) -> bool:
     with Resp(port) as resp:
         answer = resp.ask("COMMAND", "INFO", name)

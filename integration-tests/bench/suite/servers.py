@@ -224,6 +224,11 @@ class Etcd(Server):
             child.stop()
 
 
+def await_closed(port: int) -> None:
+    """The kernel closes a socket that io_uring has used shortly after its process has ended."""
+    await_true(lambda: not resp.listens(port), f"port {port} closes", START_SECONDS)
+
+
 def launcher() -> str:
     return os.environ.get("ENGRAM_LAUNCHER", str(ROOT / "engram"))
 
@@ -300,6 +305,8 @@ class EngramZones(Server):
         for pid in self._pids:
             os.kill(pid, signal.SIGKILL)
         self._pids = []
+        for port in self._ports:
+            await_closed(port)
         return self._ports
 
     def start_missing(self) -> None:

@@ -17,6 +17,7 @@ from .hashes import hashes
 from .levels import async_level, sync_level
 from .moves import moves
 from .regions import regions
+from .restart import restart
 from .sockets import io_threads
 from .sweep import sweep
 from .text import text
@@ -72,5 +73,6 @@ ROWS = [
     Row("moves", "while slots move between two shards vs before", moves),
     Row("flash", "five times the memory in data vs Kvrocks", flash, ("kvrocks",)),
     Row("idle", "idle three-zone cluster", lifecycle.idle),
+    Row("restart", "restart of three nodes with a long log vs an empty one", restart),
     Row("start", "start of one node to the first PONG", lifecycle.start),
 ]

@@ -13,8 +13,8 @@ from ..clients import Load
 from ..context import Context
 from ..lines import Line, Target, alone, compare
 from ..processes import BenchError, Child, await_true, free_ports
-from ..resp import Resp, RespError, info
-from ..servers import START_SECONDS, EngramNode, EngramZones, launcher
+from ..resp import Resp, RespError, info, listens
+from ..servers import START_SECONDS, EngramNode, EngramZones, await_closed, launcher
 from ..sizes import HEAP, NODES
 
 FULL_KEYS, QUICK_KEYS = 8_000_000, 100_000
@@ -68,7 +68,7 @@ class Restartable:
         if self.child is not None:
             self.child.process.kill()
             self.child.process.wait()
-            _await_closed(self.port)
+            await_closed(self.port)
 
 
 def hashes(context: Context) -> list[Line]:
@@ -185,8 +185,6 @@ def _restart_zones(context: Context, snapshot: Path, keys: int, rounds: range) -
     restarts = []
     for _ in rounds:
         ports = list(zip(sorted(cluster.kill_all()), range(first, first + NODES), strict=True))
-        for port, _ in ports:
-            _await_closed(port)
         began = time.monotonic()
         with ThreadPoolExecutor(1 + NODES) as threads:
             start = threads.submit(cluster.start_missing)
@@ -202,7 +200,7 @@ def _restart_zones(context: Context, snapshot: Path, keys: int, rounds: range) -
 def _slowest_answer_ms(port: int, metrics_port: int, start: Future[None]) -> float:
     """Polls INFO and the readiness of a node, as soon as its ports are open."""
     for each in (port, metrics_port):
-        await_true(partial(_listens, each), f"port {each} opens", START_SECONDS)
+        await_true(partial(listens, each), f"port {each} opens", START_SECONDS)
     slowest = 0.0
     while not start.done():
         for probe in (partial(info, port), partial(_check_readiness, metrics_port)):
@@ -221,7 +219,7 @@ def _check_readiness(metrics_port: int) -> None:
 
 def _await_read(child: Child, port: int, keys: int, began: float) -> Restart:
     """Asks for a field until it is served, and meanwhile for INFO as a monitor would."""
-    await_true(lambda: _listens(port), f"{child.name} listens", START_SECONDS, child)
+    await_true(lambda: listens(port), f"{child.name} listens", START_SECONDS, child)
     info_seconds = []
     with Resp(port) as resp:
         next_info = 0.0
@@ -243,19 +241,6 @@ def _await_read(child: Child, port: int, keys: int, began: float) -> Restart:
 def _check_loaded(name: str, resp: Resp, keys: int) -> None:
     if (loaded := resp.ask("DBSIZE")) != keys:
         raise BenchError(f"{name} has loaded {loaded} of {keys} keys")
-
-
-def _await_closed(port: int) -> None:
-    """The kernel closes a socket that io_uring has used shortly after its process has ended."""
-    await_true(lambda: not _listens(port), f"port {port} closes", START_SECONDS)
-
-
-def _listens(port: int) -> bool:
-    try:
-        with Resp(port):
-            return True
-    except ConnectionError:
-        return False
 
 
 def _log_pauses(log: Path) -> str:
