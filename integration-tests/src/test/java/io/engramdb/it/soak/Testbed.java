@@ -121,7 +121,13 @@ final class Testbed {
     for (Host host : members) {
       host.disk().heal();
       host.setClockOffset(0);
-      host.restartIfStopped();
+    }
+    // The limit for a recovery is that of one shard, whose three starts fill two CPUs.
+    for (int shard : members.stream().map(Host::shard).distinct().toList()) {
+      for (Host host : membersOf(shard)) {
+        host.restartIfStopped();
+      }
+      primaryOf(shard);
     }
     for (Host host : members) {
       long committed = Long.parseLong(primaryOf(host.shard()).raftField("raft_commit_index"));
