@@ -124,13 +124,17 @@ final class Testbed {
     }
     // The limit for a recovery is that of one shard, whose three starts fill two CPUs.
     for (int shard : members.stream().map(Host::shard).distinct().toList()) {
-      for (Host host : membersOf(shard)) {
-        host.restartIfStopped();
-      }
-      primaryOf(shard);
+      recover(shard);
     }
-    for (Host host : members) {
-      long committed = Long.parseLong(primaryOf(host.shard()).raftField("raft_commit_index"));
+    awaitEndOfMove();
+  }
+
+  private void recover(int shard) throws IOException {
+    for (Host host : membersOf(shard)) {
+      host.restartIfStopped();
+    }
+    for (Host host : membersOf(shard)) {
+      long committed = Long.parseLong(primaryOf(shard).raftField("raft_commit_index"));
       until(
           host + " catches up",
           () ->
@@ -138,7 +142,6 @@ final class Testbed {
                   && Long.parseLong(host.raftField("raft_applied_index")) >= committed);
       host.endRecovery();
     }
-    awaitEndOfMove();
   }
 
   void awaitEndOfMove() {
