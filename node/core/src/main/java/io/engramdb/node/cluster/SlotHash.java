@@ -2,7 +2,6 @@ package io.engramdb.node.cluster;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
-import java.util.Arrays;
 
 /**
  * The slot of a key: CRC16 of the key, or of its hash tag, modulo 16384.
@@ -16,30 +15,23 @@ public final class SlotHash {
   public static final int SLOT_COUNT = SlotSet.COUNT;
 
   private static final int POLYNOMIAL = 0x1021;
-  private static final char[] TABLE = table();
 
   /** At {@code 256 * n + b}, the checksum of the byte b followed by n zero bytes. */
-  private static final char[] SHIFTED = shifted();
+  private static final char[] TABLE = table();
 
   private SlotHash() {}
 
-  private static char[] shifted() {
-    char[] shifted = Arrays.copyOf(TABLE, 4 * TABLE.length);
-    for (int i = TABLE.length; i < shifted.length; i++) {
-      int before = shifted[i - TABLE.length];
-      shifted[i] = (char) (before << 8 ^ TABLE[before >>> 8]);
-    }
-    return shifted;
-  }
-
   private static char[] table() {
-    char[] table = new char[256];
-    for (int i = 0; i < table.length; i++) {
+    char[] table = new char[4 * 256];
+    for (int i = 0; i < 256; i++) {
       int crc = i << 8;
       for (int bit = 0; bit < 8; bit++) {
         crc = (crc & 0x8000) != 0 ? crc << 1 ^ POLYNOMIAL : crc << 1;
       }
       table[i] = (char) crc;
+    }
+    for (int i = 256; i < table.length; i++) {
+      table[i] = (char) (table[i - 256] << 8 ^ table[table[i - 256] >>> 8]);
     }
     return table;
   }
@@ -76,10 +68,10 @@ public final class SlotHash {
     // Four look-ups that do not wait for each other.
     for (; i + 4 <= end; i += 4) {
       crc =
-          SHIFTED[768 + ((crc >>> 8 ^ buffer[i]) & 0xff)]
-              ^ SHIFTED[512 + ((crc ^ buffer[i + 1]) & 0xff)]
-              ^ SHIFTED[256 + (buffer[i + 2] & 0xff)]
-              ^ SHIFTED[buffer[i + 3] & 0xff];
+          TABLE[768 + ((crc >>> 8 ^ buffer[i]) & 0xff)]
+              ^ TABLE[512 + ((crc ^ buffer[i + 1]) & 0xff)]
+              ^ TABLE[256 + (buffer[i + 2] & 0xff)]
+              ^ TABLE[buffer[i + 3] & 0xff];
     }
     for (; i < end; i++) {
       crc = (crc << 8 ^ TABLE[(crc >>> 8 ^ buffer[i]) & 0xff]) & 0xffff;
