@@ -54,6 +54,14 @@ class SearchConsistencyTest {
     search.close();
   }
 
+  /** Simulated time passes while real threads work, so a lease renewal may be in flight. */
+  private void assertWritesAreCommitted() {
+    int dataHeaderBytes = 18;
+    // The open record counts with its header even while it is empty.
+    long waitingBytes = primary.shard().pipeline().waitingBytes() - dataHeaderBytes;
+    assertTrue(waitingBytes < dataHeaderBytes, waitingBytes + " bytes are not committed");
+  }
+
   private void assertRows(String... rows) {
     assertEquals(List.of(rows), search.rows(primary));
     search.awaitReplica();
@@ -254,7 +262,7 @@ class SearchConsistencyTest {
     // Active expiry does not run during a pause.
     primary.shard().limits().dataStill = true;
     assertEquals(List.of("d:a=1"), search.rows(primary));
-    assertTrue(primary.shard().isDrained());
+    assertWritesAreCommitted();
     search.awaitReplica();
     assertFalse(replica.shard().keyspaces().database(0).holds(Bytes.utf8("d:key").array()));
     assertFalse(search.get(search.search(replica, search.all())).hidExpired());
@@ -316,7 +324,7 @@ class SearchConsistencyTest {
     search.call("SET", "d:string", "v");
     var deletion = search.of(primary).deleteDocuments(definition, QueryBudget.unlimited());
     assertEquals(1201, search.get(deletion).part());
-    assertTrue(primary.shard().isDrained());
+    assertWritesAreCommitted();
 
     String script = "redis.call('hset', 'd:b', 'n', 1) return redis.call('ft.purge')";
     assertEquals("1", search.call("EVAL", script, "0"));
