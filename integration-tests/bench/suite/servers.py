@@ -102,13 +102,12 @@ class Lone(Server):
 class Redis(Lone):
     """redis-server; without more flags it keeps nothing on disk."""
 
-    thread = "redis-server"
-
     def __init__(
         self, name: str, directory: Path, *flags: str, program: str = "redis-server"
     ) -> None:
         self.name = name
         self.port = free_ports(1)
+        self.thread = program
         self.takes_writes = "--replicaof" not in flags
         directory.mkdir(parents=True)
         command = [program, "--port", str(self.port), "--bind", "127.0.0.1", "--save", ""]
