@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from ..clients import Load
+from ..clients import FILL_CONNECTIONS, FILL_PIPELINE, Load
 from ..context import Context
 from ..lines import Line, Target
 from ..resp import Resp
@@ -12,7 +12,6 @@ from .workloads import PIPELINE, against_faster, command, start_peers
 
 SMALL_KEYS = 10_000
 SMALL_ELEMENTS = 16
-FILL_CONNECTIONS, FILL_PIPELINE = 8, 200
 LEVEL = Target(0.9)
 AHEAD = Target(1.1)
 TEN_KEYS = " ".join(["key:{}"] * 10)
