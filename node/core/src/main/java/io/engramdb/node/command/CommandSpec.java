@@ -178,7 +178,7 @@ public final class CommandSpec {
   public int likelyElementPlace(Args args) {
     return switch (group) {
       case HASH, SET -> firstKeyPlace + 1;
-      case SORTED_SET -> args.count() - 1;
+      case SORTED_SET, GEO -> args.count() - 1;
       default -> -1;
     };
   }

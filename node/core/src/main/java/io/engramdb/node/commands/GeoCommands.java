@@ -33,9 +33,6 @@ import io.engramdb.node.engine.value.GeoHash;
 import io.engramdb.node.engine.value.ScoreSum;
 import io.engramdb.node.engine.value.SortedSetValue;
 import io.engramdb.node.engine.value.ValueLimits;
-import java.math.BigDecimal;
-import java.math.RoundingMode;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -181,10 +178,7 @@ final class GeoCommands implements CommandFamily {
   }
 
   private static byte[] distance(double value) {
-    return new BigDecimal(value)
-        .setScale(DISTANCE_PLACES, RoundingMode.HALF_EVEN)
-        .toPlainString()
-        .getBytes(StandardCharsets.US_ASCII);
+    return FixedPoint.of(value, DISTANCE_PLACES);
   }
 
   /** {@code GEOHASH key [member ...]} / array of bulk or null / no effects / O(members). */
@@ -222,9 +216,7 @@ final class GeoCommands implements CommandFamily {
   }
 
   private static byte[] coordinate(double value) {
-    BigDecimal shown = new BigDecimal(value).setScale(COORDINATE_PLACES, RoundingMode.HALF_EVEN);
-    String text = shown.signum() == 0 ? "0" : shown.stripTrailingZeros().toPlainString();
-    return text.getBytes(StandardCharsets.US_ASCII);
+    return FixedPoint.trimmed(value, COORDINATE_PLACES);
   }
 
   // --- searching

@@ -288,7 +288,7 @@ final class HashCommands implements CommandFamily {
         };
     int rangesPerField = scan.withoutValues ? 1 : 2;
     long cursor = scan.nextPage(at -> hash.scan(at, visitor), () -> found.size() / rangesPerField);
-    reply.bulk(Long.toUnsignedString(cursor));
+    reply.bulk(cursor);
     reply.array(found.size());
     for (ByteRange range : found) {
       replyWith(range, reply);

@@ -454,7 +454,7 @@ final class KeyCommands implements CommandFamily {
                         }),
             () -> seen[0]);
     reply.array(2);
-    reply.bulk(Long.toUnsignedString(cursor));
+    reply.bulk(cursor);
     reply.array(found.size());
     for (byte[] key : found) {
       reply.bulk(key);

@@ -4,6 +4,7 @@ import io.engramdb.node.base.Excerpt;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.GlobPattern;
+import io.engramdb.node.command.Numbers;
 import java.util.Locale;
 import java.util.function.IntSupplier;
 import java.util.function.LongUnaryOperator;
@@ -46,6 +47,9 @@ final class ScanOptions {
    * byte, and nothing means 0.
    */
   static ScanOptions at(Args args, int cursorWord) {
+    if (Numbers.isLong(args.array(), args.offset(cursorWord), args.length(cursorWord))) {
+      return new ScanOptions(args.longAt(cursorWord));
+    }
     String word = Excerpt.of(args.array(), args.offset(cursorWord), args.length(cursorWord));
     int end = word.indexOf('\0');
     String text = end < 0 ? word : word.substring(0, end);

@@ -1,5 +1,6 @@
 package io.engramdb.node.commands;
 
+import io.engramdb.node.command.DecimalText;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -11,17 +12,11 @@ import java.util.regex.Pattern;
  * Doubles in requests, as C's strtod reads them: decimal or hexadecimal with an optional exponent,
  * infinity; NaN stands for what is none.
  *
- * <p>Short decimals, which is what clients send, are read without a String: up to fifteen digits
- * and a power of ten up to 22 are exact as doubles, so that one division rounds correctly (W. D.
- * Clinger, How to read floating point numbers accurately, 1990).
+ * <p>{@link DecimalText} reads short decimals, which is what clients send, without a String.
  */
 final class ScoreText {
 
-  private static final int MAX_EXACT_DIGITS = 15;
-
-  private static final double[] POWERS_OF_TEN = {
-    1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15
-  };
+  private static final int MAX_SHORT_BYTES = 32;
 
   /** Parsing copies the text several times, outside the memory budget. */
   private static final int MAX_COPIED_BYTES = 4096;
@@ -78,35 +73,23 @@ final class ScoreText {
 
   /** The value of a short decimal; NaN for anything else. */
   private static double exact(byte[] array, int offset, int length) {
-    if (length == 0 || length > MAX_EXACT_DIGITS + 2) {
+    if (length > MAX_SHORT_BYTES) {
       return Double.NaN;
     }
-    int at = offset;
-    int end = offset + length;
-    boolean negative = array[at] == '-';
-    if (negative) {
-      at++;
-    }
-    long digits = 0;
-    int count = 0;
-    int places = -1;
-    for (; at < end; at++) {
-      int c = array[at];
-      if (c >= '0' && c <= '9') {
-        digits = digits * 10 + (c - '0');
-        count++;
-        places += places >= 0 ? 1 : 0;
-      } else if (c == '.' && places < 0) {
-        places = 0;
-      } else {
-        return Double.NaN;
+    double value = DecimalText.parse(array, offset, offset + length);
+    // The callers differ in how they treat an overflow or underflow.
+    boolean outOfRange =
+        Double.isInfinite(value) || (value == 0 && hasExponent(array, offset, length));
+    return outOfRange ? Double.NaN : value;
+  }
+
+  private static boolean hasExponent(byte[] array, int offset, int length) {
+    for (int at = offset; at < offset + length; at++) {
+      if (array[at] == 'e' || array[at] == 'E') {
+        return true;
       }
     }
-    if (count == 0 || count > MAX_EXACT_DIGITS) {
-      return Double.NaN;
-    }
-    double value = places <= 0 ? digits : digits / POWERS_OF_TEN[places];
-    return negative ? -value : value;
+    return false;
   }
 
   private static double slow(byte[] array, int offset, int length, boolean inRange) {

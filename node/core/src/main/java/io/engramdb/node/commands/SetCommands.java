@@ -224,7 +224,7 @@ final class SetCommands implements CommandFamily {
     scan.options(args, 3, ScanOptions.Kind.MEMBERS);
     ElementList found = new ElementList(cx.memory(), scan);
     long cursor = scan.nextPage(at -> set.scan(at, found), found::size);
-    reply.bulk(Long.toUnsignedString(cursor));
+    reply.bulk(cursor);
     found.reply(reply);
   }
 

@@ -281,7 +281,7 @@ final class SortedSetCommands implements CommandFamily {
           return true;
         };
     long cursor = scan.nextPage(at -> set.scan(at, visitor), () -> found.size() / 2);
-    reply.bulk(Long.toUnsignedString(cursor));
+    reply.bulk(cursor);
     reply.array(found.size());
     found.forEach(reply::bulk);
   }

@@ -125,7 +125,7 @@ public final class GeoHash {
     double second = Math.toRadians(otherLatitude);
     double u = StrictMath.sin((second - first) / 2);
     double a = u * u + StrictMath.cos(first) * StrictMath.cos(second) * v * v;
-    return 2 * EARTH_RADIUS_M * StrictMath.asin(StrictMath.sqrt(a));
+    return 2 * EARTH_RADIUS_M * StrictMath.asin(StrictMath.sqrt(Math.min(1, a)));
   }
 
   /** Metres between two latitudes. */
