@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class LossWindow {
-  private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
   /** The delay leaves the rest of the window and of the lease to the commit. */
   private static final int DELAYS_PER_WINDOW = 8;

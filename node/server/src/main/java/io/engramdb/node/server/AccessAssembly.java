@@ -120,6 +120,6 @@ final class AccessAssembly {
   private static Set<String> userNames(Configuration configuration, String directive) {
     return configuration.words(directive).stream()
         .map(UserRegistry::bytesAsText)
-        .collect(Collectors.toSet());
+        .collect(Collectors.toUnmodifiableSet());
   }
 }
