@@ -37,6 +37,10 @@ public final class ShardSnapshotter {
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardSnapshotter.class);
 
+  private static final int LOG_PER_DATA = 16;
+  private static final int MAX_SHORTENING = 8;
+  private static final long MIN_SMALL_SHARD_BYTES = 32L << 20;
+
   /** Why none is begun: to be waited for. */
   public static final String IN_PROGRESS = "Background save already in progress";
 
@@ -157,7 +161,8 @@ public final class ShardSnapshotter {
 
   /**
    * Bytes of records between two snapshots: the setting, but at least as much as the next one will
-   * be large, so that a shard never writes more for snapshots than for its log. 0: none by itself.
+   * be large, so that a shard never writes more for snapshots than for its log, and less for a
+   * small shard. 0: none by itself.
    */
   long configuredIntervalBytes() {
     return intervalBytes(
@@ -174,9 +179,16 @@ public final class ShardSnapshotter {
    */
   static long intervalBytes(
       long settingBytes, boolean logDiskLow, long savedSizeBytes, long usedBytes) {
+    long usualBytes = Math.min(settingBytes, smallShardBytes(settingBytes, usedBytes));
     return settingBytes == 0 || logDiskLow
-        ? settingBytes
-        : Math.max(settingBytes, Math.min(savedSizeBytes, usedBytes));
+        ? usualBytes
+        : Math.max(usualBytes, Math.min(savedSizeBytes, usedBytes));
+  }
+
+  /** A start reads the whole retained log, so a shard with little data keeps a shorter one. */
+  private static long smallShardBytes(long settingBytes, long usedBytes) {
+    long leastBytes = Math.max(MIN_SMALL_SHARD_BYTES, settingBytes / MAX_SHORTENING);
+    return Math.max(leastBytes, LOG_PER_DATA * usedBytes);
   }
 
   /** Bytes of records since the last snapshot. */

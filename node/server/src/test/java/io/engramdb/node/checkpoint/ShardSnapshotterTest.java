@@ -21,8 +21,16 @@ class ShardSnapshotterTest {
 
   @Test
   void aShardThatHasLostMostOfItsDataDoesNotWaitForTheOldSize() {
-    assertEquals(SETTING_BYTES, interval(false, LARGE_BYTES, 0));
+    assertEquals(SETTING_BYTES, interval(false, LARGE_BYTES, SETTING_BYTES / 16));
     assertEquals(2 * SETTING_BYTES, interval(false, LARGE_BYTES, 2 * SETTING_BYTES));
+  }
+
+  @Test
+  void smallShardKeepsAShorterLog() {
+    assertEquals(32 << 20, interval(false, LARGE_BYTES, 0));
+    assertEquals(80 << 20, interval(false, 0, 5 << 20));
+    assertEquals(1 << 20, ShardSnapshotter.intervalBytes(1 << 20, false, 0, 0));
+    assertEquals(LARGE_BYTES / 8, ShardSnapshotter.intervalBytes(LARGE_BYTES, false, 0, 0));
   }
 
   @Test
