@@ -23,6 +23,12 @@ final class Lzf {
   private static final int LONG_LENGTH = 7;
   private static final int HASH_BITS = 14;
 
+  /** The step grows by one with every 64 bytes without a match, so random data passes quickly. */
+  private static final int SKIP_SHIFT = 6;
+
+  /** Small enough to find matches again where compressible data follows. */
+  private static final int MAX_SKIP = 62;
+
   /** Where a hash was seen last, plus {@link #base}; smaller numbers are of earlier inputs. */
   private final int[] lastPosition = new int[1 << HASH_BITS];
 
@@ -106,7 +112,7 @@ final class Lzf {
       boolean usable = before >= start && at - before <= MAX_DISTANCE;
       int length = usable ? matchLength(in, before, at, end) : 0;
       if (length < MIN_MATCH) {
-        at++;
+        at += 1 + Math.min(MAX_SKIP, (at - literalStart) >> SKIP_SHIFT);
         continue;
       }
       to = literals(in, literalStart, at, out, to, maxSize);

@@ -52,6 +52,18 @@ class LzfTest {
   }
 
   @Test
+  void compressionResumesAfterRandomData() {
+    Random random = new Random(2);
+    byte[] text = new byte[400_000];
+    random.nextBytes(text);
+    for (int i = text.length / 2; i < text.length; i++) {
+      text[i] = text[i - 100];
+    }
+    int size = new Lzf().compress(text, 0, text.length, new byte[text.length], text.length);
+    assertTrue(size > 0 && size < text.length * 0.55, size + " bytes");
+  }
+
+  @Test
   void whatDoesNotFitIsNotCompressed() {
     byte[] noise = new byte[1000];
     new Random(1).nextBytes(noise);
