@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A body is copied once on its way in, from the socket's buffer to the array that the listener
  * gets, and once on its way out. The array for a large body grows with what has arrived, so that a
- * length alone costs nobody memory.
+ * length alone costs little memory.
  */
 public final class WireConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(WireConnection.class);
@@ -32,8 +32,8 @@ public final class WireConnection extends ChannelInboundHandlerAdapter {
 
   static final int HEAD_BYTES = 4 + 1 + 8;
 
-  /** Allocated at once for a body; more as it arrives. */
-  private static final int FIRST_BODY_BYTES = 64 << 10;
+  /** Allocated at once for a body; more as it arrives. An append of the largest record fits. */
+  private static final int FIRST_BODY_BYTES = 320 << 10;
 
   private static final int MAX_REASON_BYTES = 1 << 10;
 

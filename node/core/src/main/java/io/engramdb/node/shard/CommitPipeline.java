@@ -39,9 +39,6 @@ public final class CommitPipeline {
   /** Size at which a record is sealed even if it can't be sent yet, bytes. */
   static final int SOFT_RECORD_BYTES = 128 * 1024;
 
-  /** A run of this size ends its record, because collecting such runs lowers the throughput. */
-  private static final int LARGE_RUN_BYTES = 32 * 1024;
-
   /**
    * Largest record, bytes; a larger run is split into parts of this size. Four of them must be on
    * the members' disks well within a lease, and none may be an object that the collector treats as
@@ -111,9 +108,6 @@ public final class CommitPipeline {
   private boolean refused;
   private long lastStampMs;
   private boolean timerRuns;
-
-  /** The open record's size before the current run. */
-  private int runStartBytes;
 
   /** No later than the execution of the open record's first effect. */
   private long openSinceNanos;
@@ -218,11 +212,9 @@ public final class CommitPipeline {
 
   /** Ends a command, transaction or script: what it recorded stays together. */
   void endRun() {
-    int sizeBytes = open.sizeBytes();
-    if (sizeBytes >= SOFT_RECORD_BYTES || sizeBytes - runStartBytes >= LARGE_RUN_BYTES) {
+    if (open.sizeBytes() >= SOFT_RECORD_BYTES) {
       sealOpen();
     }
-    runStartBytes = open.sizeBytes();
   }
 
   /** Ends the open record between two batches, so that the next batch starts a new one. */
@@ -299,7 +291,6 @@ public final class CommitPipeline {
       flags = 0;
     }
     seal(open.detach(), flags | EffectCodec.LAST_PART, effects, labeled);
-    runStartBytes = 0;
     openSinceNanos = scheduler.nanoTime();
     ready.getLast().changeNumber = keyChanges.recordEnded();
   }
@@ -535,7 +526,6 @@ public final class CommitPipeline {
   /** The memory that these records belong to is thrown away. */
   void discard() {
     open.discard();
-    runStartBytes = 0;
     changes.clear();
     group.clear();
     ready.clear();

@@ -110,6 +110,10 @@ final class RecordBuffer implements EffectRecorder {
     reserve(5);
     end = EffectCodec.writeVarint(length, array, end);
     for (int done = 0; done < length; ) {
+      if (length - done > CommitPipeline.PART_BYTES) {
+        done += addWholePart(buffer, offset + done);
+        continue;
+      }
       int piece = Math.min(length - done, Math.max(1, CommitPipeline.PART_BYTES - end));
       reserve(piece);
       System.arraycopy(buffer, offset + done, array, end, piece);
@@ -117,6 +121,25 @@ final class RecordBuffer implements EffectRecorder {
       done += piece;
     }
     wordsMissing--;
+  }
+
+  /** Completes the open part in its final array, and returns how many bytes that took. */
+  private int addWholePart(byte[] buffer, int offset) {
+    int piece = CommitPipeline.PART_BYTES - end;
+    byte[] part = endPart(CommitPipeline.PART_BYTES);
+    System.arraycopy(buffer, offset, part, part.length - piece, piece);
+    return piece;
+  }
+
+  /** Moves the open part into an array of that size, and begins the next part. */
+  private byte[] endPart(int sizeBytes) {
+    memory.force(sizeBytes);
+    byte[] part = new byte[sizeBytes];
+    System.arraycopy(array, 0, part, 0, end);
+    parts.add(part);
+    partsBodyBytes = Math.addExact(partsBodyBytes, sizeBytes - EffectCodec.HEADER_BYTES);
+    end = EffectCodec.HEADER_BYTES;
+    return part;
   }
 
   @Override
@@ -182,10 +205,7 @@ final class RecordBuffer implements EffectRecorder {
 
   private void grow(int bytes) {
     if (end + bytes > CommitPipeline.PART_BYTES) {
-      memory.force(end);
-      parts.add(Arrays.copyOf(array, end));
-      partsBodyBytes = Math.addExact(partsBodyBytes, end - EffectCodec.HEADER_BYTES);
-      end = EffectCodec.HEADER_BYTES;
+      endPart(end);
     }
     if (end + bytes > array.length) {
       array =

@@ -247,7 +247,10 @@ final class RequestInput {
   }
 
   private byte[] copyOfPending(byte[] array, int pending) {
-    byte[] copy = new byte[Math.max(LEAST_OWN_BYTES, pending)];
+    // With room for the rest of its argument, the request need not be copied again.
+    long whole = pending + decoder.missingBytes() + LEAST_OWN_BYTES;
+    boolean completes = pending > MOVED_BYTES && whole <= smallLimit();
+    byte[] copy = new byte[completes ? (int) whole : Math.max(LEAST_OWN_BYTES, pending)];
     System.arraycopy(array, decoder.keepFrom(), copy, 0, pending);
     return copy;
   }
