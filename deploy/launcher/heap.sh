@@ -38,8 +38,17 @@ memory_limit_mb() {
   [ "$lowest_kb" -lt "$machine_kb" ] && echo $((lowest_kb / 1024))
 }
 
-# automatic_heap ROOT: prints the heap that fits the memory limit, or nothing if there is no limit.
-# The JVM itself needs 192 MB. Of the rest, a third is left for socket buffers, Lua and RocksDB.
+# heap_for_limit_mb LIMIT COMMAND: prints the heap for a memory limit. The JVM itself needs 192 MB,
+# and socket buffers, Lua and RocksDB share the rest. That is a third of a small limit, and of a
+# host's, whose members each need their own.
+heap_for_limit_mb() {
+  local small=$((($1 - 192) * 2 / 3)) large=$(($1 * 19 / 20 - 320))
+  [ "$2" != host ] || large=0
+  echo $((small > large ? small : large))
+}
+
+# automatic_heap ROOT [COMMAND]: prints the heap that fits the memory limit, or nothing if there is
+# no limit.
 automatic_heap() {
   local limit
   limit=$(memory_limit_mb "$1") || return 0
@@ -47,5 +56,5 @@ automatic_heap() {
     echo "engram: the memory limit is $limit MB, but a server needs at least 384 MB" >&2
     return 64
   fi
-  echo "$(((limit - 192) * 2 / 3))m"
+  echo "$(heap_for_limit_mb "$limit" "${2:-node}")m"
 }

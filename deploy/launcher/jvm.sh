@@ -70,9 +70,12 @@ add_cache_flags() {
 
 # add_heap_flags COMMAND. A server's heap has a fixed size.
 add_heap_flags() {
-  local heap=${ENGRAM_HEAP:-}
+  local heap=${ENGRAM_HEAP:-} limit
+  if limit=$(memory_limit_mb /); then
+    flags+=("-Dengram.memoryLimitMb=$limit")
+  fi
   if [ "$heap" = auto ]; then
-    heap=$(automatic_heap /) || exit
+    heap=$(automatic_heap / "$1") || exit
   fi
   if [ -n "$heap" ]; then
     flags+=("-Xms$heap" "-Xmx$heap")

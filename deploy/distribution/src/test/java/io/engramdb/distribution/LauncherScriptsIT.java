@@ -29,13 +29,13 @@ class LauncherScriptsIT {
 
   @ParameterizedTest
   @CsvSource({
-    "0::/,               memory.max,                       1073741824,          554m",
+    "0::/,               memory.max,                       1073741824,          652m",
     "0::/a/b,            a/b/memory.max,                   402653184,           128m",
-    "0::/a/b,            a/memory.max,                     4294967296,          2602m",
+    "0::/a/b,            a/memory.max,                     4294967296,          3571m",
     "0::/,               memory.max,                       max,                 ''",
     "0::/,               memory.max,                       17179869184,         ''",
-    "4:memory:/a:b c,    memory/a:b c/memory.limit_in_bytes, 1073741824,        554m",
-    "4:memory:/on/host,  memory/memory.limit_in_bytes,     1073741824,          554m",
+    "4:memory:/a:b c,    memory/a:b c/memory.limit_in_bytes, 1073741824,        652m",
+    "4:memory:/on/host,  memory/memory.limit_in_bytes,     1073741824,          652m",
     "4:memory:/,         memory/memory.limit_in_bytes,     9223372036854771712, ''"
   })
   void heapFollowsTheCgroupLimit(String group, String file, String limit, String heap)
@@ -48,6 +48,12 @@ class LauncherScriptsIT {
 
     assertEquals(heap, result.out().strip());
     assertEquals("", result.err());
+  }
+
+  @Test
+  void hostKeepsAThirdOutsideTheHeap() {
+    String command = ". deploy/launcher/heap.sh; heap_for_limit_mb 4096 host";
+    assertEquals("2602", bash(command).orFail().out().strip());
   }
 
   @ParameterizedTest

@@ -30,7 +30,7 @@ class FlashCapacityScenario {
   private static final long MEMORY_MB = Settings.size("flashMemoryMb", 32);
   private static final long HEAP_MB = Math.max(128, 2 * MEMORY_MB);
 
-  /** The memory limit for which a server chooses this heap; see docs/sizing.md. */
+  /** The memory that docs/sizing.md plans for this heap with a flash tier. */
   private static final long BUDGET_MB = 192 + HEAP_MB * 3 / 2;
 
   private static final long ROCKSDB_MB = Math.max(32, HEAP_MB / 8);

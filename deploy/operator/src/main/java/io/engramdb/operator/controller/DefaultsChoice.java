@@ -22,6 +22,7 @@ record DefaultsChoice(OperatorSettings settings, ClusterSpec spec, Supplier<List
     return new Defaults(
         canSelectArchitecture(nodes.get()) ? settings.architecture() : "",
         settings.platformUserIds(),
+        true,
         true);
   }
 
@@ -36,7 +37,8 @@ record DefaultsChoice(OperatorSettings settings, ClusterSpec spec, Supplier<List
     return new Defaults(
         restarts ? architecture(kept.architecture(), machines) : kept.architecture(),
         kept.platformUserIds(),
-        kept.keepsClientAddresses() || !spec.network().equals(before.spec().network()));
+        kept.keepsClientAddresses() || !spec.network().equals(before.spec().network()),
+        kept.largeHeap() || !spec.size().memory().equals(before.spec().size().memory()));
   }
 
   /** A member's volume may be tied to its machine, which must therefore remain eligible. */

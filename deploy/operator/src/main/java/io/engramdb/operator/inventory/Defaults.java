@@ -10,9 +10,11 @@ import org.jspecify.annotations.NullMarked;
  * @param platformUserIds whether pods leave their user and group to the platform
  * @param keepsClientAddresses whether address ranges in {@code allowFrom} shape the endpoint's
  *     Service
+ * @param largeHeap whether a derived heap may take more than two thirds of the memory
  */
 @NullMarked
-public record Defaults(String architecture, boolean platformUserIds, boolean keepsClientAddresses) {
+public record Defaults(
+    String architecture, boolean platformUserIds, boolean keepsClientAddresses, boolean largeHeap) {
   /** The behaviour of the operators that stored no defaults. */
-  public static final Defaults ORIGINAL = new Defaults("", false, false);
+  public static final Defaults ORIGINAL = new Defaults("", false, false, false);
 }

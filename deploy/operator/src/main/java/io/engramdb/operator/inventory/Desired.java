@@ -34,7 +34,7 @@ public record Desired(ClusterSpec spec, String image, List<String> zones, Defaul
   }
 
   public NodeSize size() {
-    return NodeSize.of(spec);
+    return NodeSize.of(spec, defaults);
   }
 
   public List<Position> positions() {

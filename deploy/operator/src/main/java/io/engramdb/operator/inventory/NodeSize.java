@@ -11,17 +11,16 @@ public record NodeSize(long memoryBytes, long heapBytes, long flashBytes) {
   private static final long MIN_HEAP_BYTES = 128L << 20;
   private static final long JVM_BYTES = 256L << 20;
 
-  static NodeSize of(ClusterSpec spec) {
+  static NodeSize of(ClusterSpec spec, Defaults defaults) {
     ClusterSpec.DataTiering tiering = spec.dataTiering();
     long flash = tiering == null ? 0 : bytes("dataTiering.size", tiering.size());
     SpecCheck.require(
         tiering == null || flash >= FlashSizing.MIN_SIZE_BYTES,
         "dataTiering.size must be at least " + (FlashSizing.MIN_SIZE_BYTES >> 20) + "Mi");
     long memory = bytes("size.memory", spec.size().memory());
-    // A third stays outside the heap, for socket buffers, Lua and RocksDB.
     long heap =
         spec.size().heap().isEmpty()
-            ? Math.max(MIN_HEAP_BYTES, (((memory - JVM_BYTES) >> 20) * 2 / 3) << 20)
+            ? derivedHeap(memory, defaults.largeHeap() && flash == 0)
             : bytes("size.heap", spec.size().heap());
     SpecCheck.require(heap >= MIN_HEAP_BYTES, "size.heap must be at least 128Mi");
     long needed = heap + JVM_BYTES + (flash == 0 ? 0 : FlashSizing.nativeBytes(heap));
@@ -30,7 +29,17 @@ public record NodeSize(long memoryBytes, long heapBytes, long flashBytes) {
     return new NodeSize(memory, heap, flash);
   }
 
-  /** The memory limit for which this heap would be derived. */
+  /**
+   * Socket buffers, Lua and RocksDB share what the heap leaves. A flash tier needs a third of the
+   * memory there, also for the page cache.
+   */
+  private static long derivedHeap(long memoryBytes, boolean large) {
+    long twoThirdsMb = ((memoryBytes - JVM_BYTES) >> 20) * 2 / 3;
+    long largeMb = large ? (memoryBytes >> 20) * 19 / 20 - 320 : 0;
+    return Math.max(MIN_HEAP_BYTES, Math.max(twoThirdsMb, largeMb) << 20);
+  }
+
+  /** A memory limit that suits this heap with or without a flash tier. */
   public static long memoryFor(long heapBytes) {
     return heapBytes + heapBytes / 2 + JVM_BYTES;
   }

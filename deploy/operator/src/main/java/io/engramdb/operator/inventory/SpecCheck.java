@@ -26,7 +26,7 @@ public final class SpecCheck {
   private SpecCheck() {}
 
   public static void values(ClusterSpec spec) {
-    long flashBytes = NodeSize.of(spec).flashBytes();
+    long flashBytes = NodeSize.of(spec, Defaults.ORIGINAL).flashBytes();
     if (flashBytes > 0) {
       Parameters.canonical("flash-size", Long.toString(flashBytes));
     }

@@ -34,7 +34,8 @@ class OperatorUpgradeTest {
 
   @Test
   void newClusterSelectsTheImagesCpuUnlessItsSpecChoosesAnother() {
-    assertEquals(new Defaults("amd64", true, true), choice("", "amd64", "arm64").forNewCluster());
+    assertEquals(
+        new Defaults("amd64", true, true, true), choice("", "amd64", "arm64").forNewCluster());
     assertEquals("amd64", choice("").forNewCluster().architecture());
     assertEquals("", choice("", "arm64").forNewCluster().architecture());
     assertEquals(
@@ -47,12 +48,28 @@ class OperatorUpgradeTest {
     DefaultsChoice mixed = choice("", "amd64", "arm64");
     assertEquals(Defaults.ORIGINAL, mixed.forRunningCluster(earlier, "engram:1", Set.of("amd64")));
     assertEquals(
-        new Defaults("amd64", false, false),
+        new Defaults("amd64", false, false, false),
         mixed.forRunningCluster(earlier, "engram:2", Set.of("amd64")));
     assertEquals(
-        new Defaults("", false, true),
+        new Defaults("", false, true, false),
         choice("network: {endpointServiceType: NodePort}")
             .forRunningCluster(earlier, "engram:1", Set.of("amd64")));
+  }
+
+  @Test
+  void runningClusterKeepsItsHeapUntilItsMemoryChanges() {
+    DefaultsChoice same = choice("");
+    DefaultsChoice larger = choice("size: {memory: 4Gi}");
+    DefaultsChoice tiered = choice("size: {memory: 4Gi}, dataTiering: {size: 8Gi}");
+
+    assertEquals(1194, heapMb(same, same.forRunningCluster(earlier, "engram:2", Set.of())));
+    assertEquals(1625, heapMb(same, same.forNewCluster()));
+    assertEquals(3571, heapMb(larger, larger.forRunningCluster(earlier, "engram:1", Set.of())));
+    assertEquals(2560, heapMb(tiered, tiered.forNewCluster()));
+  }
+
+  private static long heapMb(DefaultsChoice choice, Defaults defaults) {
+    return new Desired(choice.spec(), "engram:2", List.of(), defaults).size().heapBytes() >> 20;
   }
 
   @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class InventoryTest {
   @Test
   void anEarlierOperatorFindsNoUnknownFields() {
-    Inventory inventory = SampleClusters.planned("", new Defaults("arm64", true, true));
+    Inventory inventory = SampleClusters.planned("", new Defaults("arm64", true, true, true));
     assertEquals(inventory, Inventory.decode(inventory.encode()));
     String text = inventory.encode().getOrDefault(Inventory.KEY, "");
     assertEquals(Defaults.ORIGINAL, Inventory.decode(text).desired().defaults());

@@ -44,7 +44,7 @@ public final class MemoryBudget {
     SOCKETS(false),
     /** Native memory of the Lua interpreter, bounded by {@link #luaLimitBytes}. */
     LUA(false),
-    /** Native memory of the flash tier, bounded by {@link FlashSizing#nativeBytes}. */
+    /** Native memory of the flash tier, bounded by {@link #flashBytes}. */
     FLASH(false);
 
     private final boolean onHeap;
@@ -113,6 +113,7 @@ public final class MemoryBudget {
   private final long heapBytes;
   private final boolean dense;
   private final long capacityBytes;
+  private final NativeBudget outside;
   private final Map<Use, Account> accounts = new EnumMap<>(Use.class);
   private final List<LongConsumer> reclaimers = new ArrayList<>();
   private final List<LongConsumer> clientReclaimers = new ArrayList<>();
@@ -127,7 +128,17 @@ public final class MemoryBudget {
   }
 
   public MemoryBudget(long heapBytes, boolean hasFlashTier) {
+    this(heapBytes, hasFlashTier, NativeBudget.UNLIMITED);
+  }
+
+  /**
+   * A budget for a process with a memory limit.
+   *
+   * @param nativeBytes what the shard may take outside the heap; see {@link NativeBudget}
+   */
+  public MemoryBudget(long heapBytes, boolean hasFlashTier, long nativeBytes) {
     this.heapBytes = heapBytes;
+    outside = new NativeBudget(heapBytes, hasFlashTier, nativeBytes);
     dense = isDense(heapBytes, hasFlashTier);
     capacityBytes = heapBytes - Math.min(FIXED_RESERVE_BYTES + heapBytes / 16, heapBytes / 8 * 3);
     USES.forEach(use -> accounts.put(use, new Account()));
@@ -216,14 +227,19 @@ public final class MemoryBudget {
     return dense ? capacityBytes - overdraftBytes() : dataCeilingBytes();
   }
 
-  /** What the Lua interpreter may allocate outside the heap. */
+  /** What the Lua interpreter may allocate outside the heap while sockets hold little. */
   public long luaLimitBytes() {
-    return heapBytes / 2;
+    return outside.luaLimitBytes(0);
   }
 
-  /** What all client sockets may hold outside the heap. */
-  public long socketLimitBytes() {
-    return heapBytes / 3;
+  /** What a flash tier takes outside the heap. */
+  public long flashBytes() {
+    return outside.flashBytes();
+  }
+
+  /** What may wait for the shard thread in the read buffers of all I/O threads. */
+  public long readQueueLimitBytes() {
+    return outside.socketLimitBytes(0) / 2;
   }
 
   /** The bound of an internal queue: its usual size, or less on a small heap. */
@@ -246,6 +262,16 @@ public final class MemoryBudget {
   /** Sets the gauge for the headroom that the data need after they have grown by some bytes. */
   public void trackHeadroom(LongUnaryOperator gauge) {
     headroom = gauge;
+  }
+
+  /** {@link #luaLimitBytes()} beside the present socket buffers. */
+  public long currentLuaLimitBytes() {
+    return outside.luaLimitBytes(usedBytes(Use.SOCKETS));
+  }
+
+  /** What all client sockets may hold outside the heap, beside the present Lua memory. */
+  public long socketLimitBytes() {
+    return outside.socketLimitBytes(usedBytes(Use.LUA));
   }
 
   /** {@link #dataLimitBytes()} for the present data. */

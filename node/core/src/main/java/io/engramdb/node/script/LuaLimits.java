@@ -44,7 +44,8 @@ final class LuaLimits {
   private static final int MASK_COUNT = 8;
 
   private final long state;
-  private final long limitBytes;
+  private final long fullLimitBytes;
+  private long limitBytes;
   private final long blockLimitBytes;
 
   /** Below this usage no table can outgrow a limit in one step. */
@@ -72,6 +73,7 @@ final class LuaLimits {
   LuaLimits(long state, long limitBytes, Supplier<@Nullable CommandError> deadline, Arena arena) {
     this.state = state;
     this.limitBytes = limitBytes;
+    fullLimitBytes = limitBytes;
     this.deadline = deadline;
     blockLimitBytes =
         Math.clamp(limitBytes / 2, SMALL_BLOCK_BYTES, MAX_BLOCK_BYTES) + BLOCK_HEADER_BYTES;
@@ -128,8 +130,14 @@ final class LuaLimits {
     return stopReason;
   }
 
-  /** Allows Lua code to run again after a stop. */
+  /** Lowers the memory limit until the next {@link #reset}, to no less than a third. */
+  void restrict(long bytes) {
+    limitBytes = Math.clamp(bytes, fullLimitBytes / 3, fullLimitBytes);
+  }
+
+  /** Allows Lua code to run again after a stop, and with the full memory limit. */
   void reset() {
+    limitBytes = fullLimitBytes;
     if (stopReason != null) {
       stopReason = null;
       collectionDue = false;

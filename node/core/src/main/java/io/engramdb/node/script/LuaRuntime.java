@@ -261,6 +261,7 @@ public final class LuaRuntime implements AutoCloseable {
     int firstKey = 3;
     run.beganNanos = nanoTime.getAsLong();
     lua.memory(run.context.memory());
+    lua.limits().restrict(host.currentLimitBytes());
     enter(run);
     try {
       lua.pushKept(stack, handler);

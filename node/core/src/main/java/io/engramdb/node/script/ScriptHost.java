@@ -62,6 +62,7 @@ public final class ScriptHost implements LongScript, AutoCloseable {
 
   private final int maxBytes;
   private long memoryLimitBytes = MemoryBudget.ofHeap().luaLimitBytes();
+  private LongSupplier currentLimitBytes = () -> memoryLimitBytes;
 
   /** Where memory is no matter. */
   public ScriptHost() {
@@ -84,8 +85,14 @@ public final class ScriptHost implements LongScript, AutoCloseable {
   public void start(MemoryBudget budget) {
     LuaNativeLibrary.load();
     memoryLimitBytes = budget.luaLimitBytes();
+    currentLimitBytes = budget::currentLuaLimitBytes;
     budget.track(MemoryBudget.Use.LUA, this::interpreterBytes);
     budget.track(MemoryBudget.Use.CLIENTS, scripts::evaluatedBytes);
+  }
+
+  /** What the interpreter may allocate for a script that starts now. */
+  long currentLimitBytes() {
+    return currentLimitBytes.getAsLong();
   }
 
   /** What the texts that only EVAL brought may take together. */

@@ -20,13 +20,13 @@ public final class IoThreads {
 
   private final TransportChoice transport;
   private final PollingLoop shard;
-  private final long socketLimitBytes;
+  private final long queueLimitBytes;
   private final List<IoThread> started = new CopyOnWriteArrayList<>();
   private volatile int count = 1;
   private int turn;
 
-  IoThreads(TransportChoice transport, PollingLoop shard, long socketLimitBytes) {
-    this.socketLimitBytes = socketLimitBytes;
+  IoThreads(TransportChoice transport, PollingLoop shard, long queueLimitBytes) {
+    this.queueLimitBytes = queueLimitBytes;
     this.transport = transport;
     this.shard = shard;
     shard.alsoPoll(this::poll);
@@ -51,7 +51,7 @@ public final class IoThreads {
     int chosen = turn < others ? turn : 0;
     if (chosen == started.size()) {
       try {
-        started.add(new IoThread(transport, shard, socketLimitBytes / others));
+        started.add(new IoThread(transport, shard, queueLimitBytes / others));
       } catch (RuntimeException e) {
         LOG.warn("Cannot start an I/O thread, so new clients share {} threads", chosen + 1, e);
         count = chosen + 1;

@@ -88,7 +88,7 @@ public final class RespServer {
     this.limits = limits;
     this.loop = parts.loop().next();
     ioThreads =
-        new IoThreads(parts.transport(), (PollingLoop) loop, parts.budget().socketLimitBytes());
+        new IoThreads(parts.transport(), (PollingLoop) loop, parts.budget().readQueueLimitBytes());
     inputBudget = new InputBudget(parts.budget(), task -> schedule(task, 0));
     endpointInputBudget = new InputBudget(parts.budget(), task -> schedule(task, 0));
     loop.scheduleWithFixedDelay(

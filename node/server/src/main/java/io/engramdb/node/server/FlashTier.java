@@ -63,6 +63,7 @@ final class FlashTier implements AutoCloseable {
             directory,
             sizeBytes,
             budget.heapBytes(),
+            budget.flashBytes(),
             () -> configuration.number("log-disk-reserve"),
             !configuration.text("data-key-file").isEmpty());
     RocksColdStore store =

@@ -1,6 +1,7 @@
 package io.engramdb.node.server;
 
 import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.base.NativeBudget;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.feature.Features;
@@ -21,10 +22,14 @@ final class NodeRuntime {
   private static final long MIN_SHARE_BYTES = 128L << 20;
   private static final long MIN_VOTER_SHARE_BYTES = 64L << 20;
 
+  /** The launcher sets it to the limit of the process's cgroup, if there is one. */
+  private static final String MEMORY_LIMIT_PROPERTY = "engram.memoryLimitMb";
+
   private final ProcessHealth health = new ProcessHealth();
   private final Features features;
   private final int shares;
   private final long shareBytes;
+  private final long nativeShareBytes;
   private final Map<Path, Path> memberFilesByDirectory = new ConcurrentHashMap<>();
 
   /** Divides the heap of this JVM. */
@@ -40,6 +45,11 @@ final class NodeRuntime {
     this.features = features;
     this.shares = shares;
     shareBytes = heapBytes / shares;
+    Long limitMb = Long.getLong(MEMORY_LIMIT_PROPERTY);
+    nativeShareBytes =
+        limitMb == null
+            ? NativeBudget.UNLIMITED
+            : NativeBudget.shareOf(limitMb << 20, heapBytes, shares);
   }
 
   Features features() {
@@ -57,7 +67,7 @@ final class NodeRuntime {
 
   /** Returns an empty ledger for a shard. Discarding it releases all of its reservations. */
   MemoryBudget newBudget(Configuration configuration) {
-    return new MemoryBudget(shareBytes, configuration.number("flash-size") > 0);
+    return new MemoryBudget(shareBytes, configuration.number("flash-size") > 0, nativeShareBytes);
   }
 
   /** Checks that a member can run beside the others, and reserves its directory. */

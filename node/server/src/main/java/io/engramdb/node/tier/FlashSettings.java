@@ -10,6 +10,7 @@ import java.util.function.LongSupplier;
  * @param directory belongs to this store alone
  * @param capacityBytes the directive {@code flash-size}
  * @param heapBytes the heap of the shard
+ * @param nativeBytes what the store may take outside the heap
  * @param reserveBytes the free space that the store must leave on its disk
  * @param encrypted whether records are encrypted, with a random key, instead of compressed
  */
@@ -17,6 +18,7 @@ public record FlashSettings(
     Path directory,
     long capacityBytes,
     long heapBytes,
+    long nativeBytes,
     LongSupplier reserveBytes,
     boolean encrypted) {
 
@@ -25,17 +27,33 @@ public record FlashSettings(
   /** The most files that one compaction reads, and so the most that it writes. */
   static final int COMPACTION_FILES = 16;
 
+  /** Settings for a process without a memory limit. */
+  public FlashSettings(
+      Path directory,
+      long capacityBytes,
+      long heapBytes,
+      LongSupplier reserveBytes,
+      boolean encrypted) {
+    this(
+        directory,
+        capacityBytes,
+        heapBytes,
+        FlashSizing.nativeBytes(heapBytes),
+        reserveBytes,
+        encrypted);
+  }
+
   long fileBytes() {
     return Math.clamp(capacityBytes / 128, 4L << 20, 64L << 20);
   }
 
   long memtableBytes() {
-    return Math.min(fileBytes(), FlashSizing.nativeBytes(heapBytes) / 8);
+    return Math.min(fileBytes(), nativeBytes / 8);
   }
 
   /** With the memtables, this leaves a quarter for I/O buffers and the allocator. */
   long cacheBytes() {
-    return FlashSizing.nativeBytes(heapBytes) / 8 * 3;
+    return nativeBytes / 8 * 3;
   }
 
   /** The heap of the records that await writing; the last one may exceed it. */

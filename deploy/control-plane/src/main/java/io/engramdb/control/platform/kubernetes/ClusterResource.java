@@ -7,6 +7,7 @@ import io.engramdb.node.orchestration.Poll;
 import io.engramdb.operator.api.ClusterSpec;
 import io.engramdb.operator.api.EngramCluster;
 import io.engramdb.operator.api.Names;
+import io.engramdb.operator.inventory.Defaults;
 import io.engramdb.operator.inventory.Inventory;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -38,8 +39,16 @@ record ClusterResource(KubernetesApi api, Names names) {
 
   /** Returns the spec that the operator accepted last, also after the resource was deleted. */
   Optional<ClusterSpec> acceptedSpec() {
-    return api.find(ConfigMap.class, names.inventory())
-        .map(map -> Inventory.decode(map.getData().getOrDefault(Inventory.KEY, "")).spec());
+    return inventory().map(Inventory::spec);
+  }
+
+  /** Returns what the operator has chosen where the spec is silent. */
+  Defaults defaults() {
+    return inventory().map(found -> found.desired().defaults()).orElse(Defaults.ORIGINAL);
+  }
+
+  private Optional<Inventory> inventory() {
+    return api.find(ConfigMap.class, names.inventory()).map(map -> Inventory.decode(map.getData()));
   }
 
   void create(ClusterSpec spec) {

@@ -9,6 +9,7 @@ import io.engramdb.control.store.Table;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.restore.RestoreRequest;
 import io.engramdb.operator.api.ClusterSpec;
+import io.engramdb.operator.inventory.Defaults;
 import io.engramdb.operator.inventory.Desired;
 import io.engramdb.operator.inventory.NodeSize;
 import io.engramdb.snapshot.objects.StoreUrl;
@@ -62,13 +63,13 @@ record ClusterSpecs(
   }
 
   /** Returns the merge patch that gives a spec the cluster's shape. */
-  ObjectNode changes(ClusterSpec current, Cluster cluster) {
-    return writeChanges(noFields(), current, cluster);
+  ObjectNode changes(ClusterSpec current, Defaults defaults, Cluster cluster) {
+    return writeChanges(noFields(), current, defaults, cluster);
   }
 
-  ClusterSpec updated(ClusterSpec current, Cluster cluster) {
+  ClusterSpec updated(ClusterSpec current, Defaults defaults, Cluster cluster) {
     return JSON.convertValue(
-        writeChanges(JSON.valueToTree(current), current, cluster), ClusterSpec.class);
+        writeChanges(JSON.valueToTree(current), current, defaults, cluster), ClusterSpec.class);
   }
 
   /** Returns the merge patch that takes any {@link #changes} back. */
@@ -81,9 +82,10 @@ record ClusterSpecs(
   }
 
   /** Leaves an equivalent size as it is written, because a changed one restarts every member. */
-  private ObjectNode writeChanges(ObjectNode spec, ClusterSpec current, Cluster cluster) {
+  private ObjectNode writeChanges(
+      ObjectNode spec, ClusterSpec current, Defaults defaults, Cluster cluster) {
     writeLayout(spec, current, cluster);
-    NodeSize size = size(current);
+    NodeSize size = size(current, defaults);
     Cluster.Shape shape = cluster.shape();
     if (size.heapBytes() != shape.heapBytes() || size.flashBytes() != shape.flashBytes()) {
       writeSize(spec, current, shape);
@@ -118,7 +120,6 @@ record ClusterSpecs(
     return current.backup() == null && shape.retentionDays() > 0;
   }
 
-  /** The memory is that for which the operator would choose this heap. */
   private void writeSize(ObjectNode spec, ClusterSpec current, Cluster.Shape shape) {
     long heap = shape.heapBytes();
     long data = MemoryBudget.defaultMaxMemoryBytes(heap, shape.isTiered());
@@ -162,8 +163,8 @@ record ClusterSpecs(
   }
 
   /** Takes from the known shape what the spec does not record. */
-  static Cluster.Shape shape(ClusterSpec spec, Cluster.@Nullable Shape known) {
-    NodeSize size = size(spec);
+  static Cluster.Shape shape(ClusterSpec spec, Defaults defaults, Cluster.@Nullable Shape known) {
+    NodeSize size = size(spec, defaults);
     ClusterSpec.Backup backup = spec.backup();
     String window = known == null ? Cluster.Shape.DEFAULT_WINDOW : known.snapshotWindow();
     return new Cluster.Shape(
@@ -179,7 +180,7 @@ record ClusterSpecs(
         backup == null ? 0 : backup.retentionDays());
   }
 
-  private static NodeSize size(ClusterSpec spec) {
-    return new Desired(spec, spec.image(), spec.zones()).size();
+  private static NodeSize size(ClusterSpec spec, Defaults defaults) {
+    return new Desired(spec, spec.image(), spec.zones(), defaults).size();
   }
 }

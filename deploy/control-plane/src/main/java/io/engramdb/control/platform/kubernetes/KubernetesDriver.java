@@ -116,7 +116,7 @@ final class KubernetesDriver implements ClusterDriver {
   /** Only the operator can tell whether the data fits, so {@link #update} may still fail. */
   @Override
   public void check(Cluster cluster) {
-    SpecCheck.values(specs.updated(spec(), cluster));
+    SpecCheck.values(specs.updated(spec(), resource.defaults(), cluster));
   }
 
   @Override
@@ -167,7 +167,7 @@ final class KubernetesDriver implements ClusterDriver {
     if (ClusterSpecs.addsBackup(current, cluster.shape())) {
       stores.publishKey(StoreUrl.parse(cluster.site().backupStore()), PodStores.Use.BACKUP);
     }
-    resource.merge(specs.changes(current, cluster));
+    resource.merge(specs.changes(current, resource.defaults(), cluster));
     try {
       conditions.await(ClusterState.ACCEPTED);
     } catch (AdminException e) {
@@ -194,7 +194,7 @@ final class KubernetesDriver implements ClusterDriver {
     return resource
         .find()
         .filter(found -> isOwn(found.getSpec()) && Conditions.holds(found, ClusterState.ACCEPTED))
-        .map(found -> ClusterSpecs.shape(found.getSpec(), known))
+        .map(found -> ClusterSpecs.shape(found.getSpec(), resource.defaults(), known))
         .orElse(known);
   }
 

@@ -132,7 +132,7 @@ public final class KubernetesPlatform implements Platform {
         settings.namespace() + "/" + name,
         address(name),
         spec.tls().enabled(),
-        ClusterSpecs.shape(spec, null),
+        ClusterSpecs.shape(spec, orUnavailable(resource::defaults), null),
         spec.backup() == null ? null : backupStore(spec.backup(), found.getMetadata().getUid()),
         null);
   }
