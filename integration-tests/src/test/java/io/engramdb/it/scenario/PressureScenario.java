@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -33,12 +34,15 @@ import org.junit.jupiter.api.Test;
  * that do not read. No process may end, no request may hang, and all nodes must hold the same data,
  * also after a restart. The seed fixes each client's requests, not their interleaving.
  *
- * <p>Full run: {@code -Dengram.test.pressureSeconds=1200}.
+ * <p>Full run: {@code -Dengram.test.pressureSeconds=1200}. With {@code
+ * -Dengram.test.pressureLimitMb=4096}, each node has that memory limit and the heap for it.
  */
 @Tag("long")
 class PressureScenario {
-  private static final int HEAP_MB = Settings.size("pressureHeapMb", 256);
-  private static final int VALUE_LIMIT = (int) (((long) HEAP_MB << 20) / 6);
+  private static final int LIMIT_MB = Settings.size("pressureLimitMb", 0);
+  private static final int HEAP_MB =
+      LIMIT_MB == 0 ? Settings.size("pressureHeapMb", 256) : MemoryGroups.heapMb(LIMIT_MB);
+  private static final int VALUE_LIMIT = (int) Math.min(512 << 20, ((long) HEAP_MB << 20) / 6);
   private static final Duration MIXED_LOAD = Duration.ofSeconds(12);
   private static final Duration HUNG = Duration.ofSeconds(55);
 
@@ -53,16 +57,28 @@ class PressureScenario {
   private final int seed = Settings.size("seed", 1);
   private final SplittableRandom random = new SplittableRandom(seed);
   private final Map<String, Long> outcomes = new ConcurrentSkipListMap<>();
-  private final Cluster cluster =
-      Cluster.start(
-          ClusterOptions.plain()
-              .withoutClusterMode()
-              .with("--heap", HEAP_MB + "m")
-              .with("--set", "enable-debug-command=yes"));
+  private MemoryGroups groups;
+  private Cluster cluster;
+
+  @BeforeEach
+  void startCluster() throws IOException {
+    ClusterOptions options =
+        ClusterOptions.plain()
+            .withoutClusterMode()
+            .with("--heap", HEAP_MB + "m")
+            .with("--set", "enable-debug-command=yes");
+    groups = LIMIT_MB == 0 ? null : new MemoryGroups(LIMIT_MB);
+    cluster = Cluster.start(groups == null ? options : groups.confine(options));
+  }
 
   @AfterEach
-  void stopCluster() {
-    cluster.close();
+  void stopCluster() throws IOException {
+    if (cluster != null) {
+      cluster.close();
+    }
+    if (groups != null) {
+      groups.close();
+    }
   }
 
   @Test
@@ -75,6 +91,9 @@ class PressureScenario {
       String filled = fill(commands());
       mixedLoad();
       String digest = awaitAgreement();
+      if (groups != null) {
+        groups.assertNoKill();
+      }
       last = System.nanoTime() > endNanos;
       if (++round % 4 == 0 || last) {
         cluster.killAll();
