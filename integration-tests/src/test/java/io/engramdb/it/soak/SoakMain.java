@@ -59,7 +59,10 @@ public final class SoakMain {
     try {
       List<SideLoad> sides =
           certificate == null
-              ? List.of(new AsyncWriters(testbed), new ChangeReader(testbed, directory))
+              ? List.of(
+                  new AsyncWriters(testbed),
+                  new ChangeReader(testbed, directory),
+                  new DocumentClients(testbed))
               : List.of(new RegionRounds(testbed, Regions.link(testbed, certificate)));
       new Soak(testbed, report, sides, rotation).run(options);
     } catch (AssertionError | IOException failure) {
