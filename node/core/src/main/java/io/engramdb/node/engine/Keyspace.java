@@ -420,6 +420,7 @@ public final class Keyspace {
   /** Adds a key that the caller has just looked up and not found. */
   public Entry add(byte[] buffer, int offset, int length, Value value) {
     Entry entry = prepare(buffer, offset, length, value);
+    owner.markUsed(index);
     keys.add(entry, mayGrow());
     entry.keepOpen(value);
     owner.observer().added(index, entry);
@@ -458,6 +459,7 @@ public final class Keyspace {
   /** Fills an empty database that nobody else sees yet. */
   public KeyspaceFilling fill() {
     Invariant.check(keys.size() == 0, "%d keys are there already", keys.size());
+    owner.markUsed(index);
     return new KeyspaceFilling(this, keys);
   }
 

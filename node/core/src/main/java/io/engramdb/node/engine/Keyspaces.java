@@ -24,6 +24,10 @@ public final class Keyspaces {
   private static final int MAX_DATABASES = 16_384;
 
   private Keyspace[] databases;
+
+  /** No database from this one on has ever had a key, so the memory sums skip them. */
+  private int firstUnused = 1;
+
   private final boolean slotted;
   private boolean grows;
   private KeyspaceObserver observer = KeyspaceObserver.NONE;
@@ -228,6 +232,11 @@ public final class Keyspaces {
     }
   }
 
+  /** Must be called before a database gets keys. */
+  void markUsed(int database) {
+    firstUnused = Math.max(firstUnused, database + 1);
+  }
+
   /** A database has edited values to weigh, or memory to clean, when the command ends. */
   void hasWorkAtEnd(Keyspace database) {
     severalBusy |= busy != null && busy != database;
@@ -323,8 +332,8 @@ public final class Keyspaces {
   /** Estimated bytes of keys, values, tables and {@linkplain #chargeDerived derived data}. */
   public long usedBytes() {
     long tables = 0;
-    for (Keyspace database : databases) {
-      tables += database.tableSizeBytes();
+    for (int i = 0; i < firstUnused; i++) {
+      tables += databases[i].tableSizeBytes();
     }
     return dataSizeBytes() + tables + derivedBytes;
   }
@@ -348,8 +357,8 @@ public final class Keyspaces {
    */
   public long spareBytes() {
     long total = 0;
-    for (Keyspace database : databases) {
-      total += database.spareBytes();
+    for (int i = 0; i < firstUnused; i++) {
+      total += databases[i].spareBytes();
     }
     return total;
   }
@@ -362,8 +371,8 @@ public final class Keyspaces {
   /** Estimated bytes of keys and values alone. */
   public long dataSizeBytes() {
     long total = 0;
-    for (Keyspace database : databases) {
-      total += database.dataSizeBytes();
+    for (int i = 0; i < firstUnused; i++) {
+      total += databases[i].dataSizeBytes();
     }
     return total;
   }
@@ -474,6 +483,7 @@ public final class Keyspaces {
     Invariant.check((tier == null) == (other.tier == null), "only one side has a flash tier");
     mark = other.mark;
     largest = other.largest;
+    markUsed(other.firstUnused - 1);
     for (int i = 0; i < databases.length; i++) {
       databases[i].takeOver(other.databases[i]);
     }
@@ -490,6 +500,7 @@ public final class Keyspaces {
     }
     observer.changingAll(first);
     observer.changingAll(second);
+    markUsed(Math.max(first, second));
     Keyspace.exchange(databases[first], databases[second]);
     // Again, because keys that were only in the other one have appeared now.
     observer.changingAll(first);

@@ -633,7 +633,8 @@ public final class Records {
       return 0;
     }
     int at = offset(address);
-    return segment[at] + segment[Math.min(at + 64, segment.length - 1)];
+    int last = segment.length - 1;
+    return segment[at] + segment[Math.min(at + 64, last)] + segment[Math.min(at + 128, last)];
   }
 
   /** As {@link #preload}, of a value that is an object. */
