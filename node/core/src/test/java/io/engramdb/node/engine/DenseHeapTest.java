@@ -28,6 +28,7 @@ class DenseHeapTest {
 
   /** Stands for data that would not fit into the heap of a test. */
   private void pretendObjects(long bytes) {
+    keyspaces.markUsed(1);
     keyspaces.database(1).table().objectBytes = bytes;
   }
 
