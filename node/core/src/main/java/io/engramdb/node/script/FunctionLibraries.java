@@ -51,8 +51,9 @@ public final class FunctionLibraries {
     FLUSH
   }
 
-  /** One compiled library. */
-  public record Library(Bytes name, Bytes text, List<Function> functions) {}
+  /** One compiled library, or one without functions and the reason why it could not be loaded. */
+  public record Library(
+      Bytes name, Bytes text, List<Function> functions, @Nullable String failure) {}
 
   /** One function of it. */
   public record Function(
@@ -86,12 +87,24 @@ public final class FunctionLibraries {
     update(stored);
     Function function = functions.get(ScriptCache.lowerCase(args, 1));
     if (function == null) {
-      throw NOT_FOUND;
+      throw notFound();
     }
     int keys = ScriptCache.keyCount(args, BAD_KEY_COUNT);
     ScriptRun run =
         ScriptCache.prepare(context, args, true, function.calledName(), function.flags(), readOnly);
     host.runtime().callFunction(run, function.callback(), args, keys, reply);
+  }
+
+  /** The function may belong to a library that this node could not load. */
+  private CommandError notFound() {
+    for (Library library : libraries.values()) {
+      if (library.failure() != null) {
+        return CommandError.err(
+            "%s, and library '%s' could not be loaded: %s"
+                .formatted(NOT_FOUND.getMessage(), library.name(), library.failure()));
+      }
+    }
+    return NOT_FOUND;
   }
 
   /**
@@ -286,7 +299,20 @@ public final class FunctionLibraries {
     if (registered.isEmpty()) {
       throw NO_FUNCTIONS;
     }
-    return new Library(head.name(), text, registered);
+    return new Library(head.name(), text, registered, null);
+  }
+
+  /**
+   * A stored library fails if it comes from another server's file, or Lua's limit is lower here.
+   */
+  private Library reloaded(Bytes name, Bytes text) {
+    try {
+      return compiled(text, LuaRuntime.MAX_RELOAD_MS);
+    } catch (CommandError e) {
+      String failure = LuaReplies.oneLine(String.valueOf(e.getMessage()));
+      LOG.error("library {} can't be used: {}", name, failure);
+      return new Library(name, text, List.of(), failure);
+    }
   }
 
   private void release(Library library) {
@@ -330,18 +356,13 @@ public final class FunctionLibraries {
         .forEach(
             (name, text) -> {
               Library known = libraries.remove(name);
-              if (known != null && !known.text().equals(text)) {
+              if (known != null && (known.failure() != null || !known.text().equals(text))) {
                 release(known);
                 known = null;
               }
-              try {
-                Library library = known == null ? compiled(text, LuaRuntime.MAX_RELOAD_MS) : known;
-                next.put(name, library);
-                nextFunctions.putAll(index(List.of(library), _ -> false));
-              } catch (CommandError e) {
-                // Only a file of somebody else can hold such a library: what a client loads works.
-                LOG.error("library {} can't be used: {}", name, e.getMessage());
-              }
+              Library library = known == null ? reloaded(name, text) : known;
+              next.put(name, library);
+              nextFunctions.putAll(index(List.of(library), _ -> false));
             });
     libraries.values().forEach(this::release);
     libraries = next;

@@ -3,8 +3,10 @@ package io.engramdb.node.scripts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.script.ScriptHost;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -179,6 +181,27 @@ class ScriptLimitsTest {
       assertTrue(call("FCALL", "f", "0").contains(OUT_OF_MEMORY));
       assertEquals(":1000000", call("EVAL", "return #('x'):rep(1e6)", "0"));
     }
+  }
+
+  @Test
+  void storedLibraryThatExceedsTheLimitIsListedAndNamed() {
+    String register = "redis.register_function('f', function() return 1 end)";
+    String tooLarge = "#!lua name=l\nlocal t = {} for i = 1, 5e6 do t[i] = i end " + register;
+    shard.keyspaces().scripts().putLibrary(bytes("l"), bytes(tooLarge));
+
+    String reply = call("FCALL", "f", "0");
+    assertTrue(reply.startsWith("-ERR Function not found, and library 'l' could not be"), reply);
+    assertTrue(reply.contains(OUT_OF_MEMORY), reply);
+    assertTrue(call("FUNCTION", "LIST", "WITHCODE").contains("5e6"));
+    assertTrue(call("FUNCTION", "LOAD", "#!lua name=l\n" + register).contains("already exists"));
+
+    call("FUNCTION", "LOAD", "REPLACE", "#!lua name=l\n" + register);
+    assertEquals(":1", call("FCALL", "f", "0"));
+    assertEquals("-ERR Function not found", call("FCALL", "g", "0"));
+  }
+
+  private static Bytes bytes(String text) {
+    return Bytes.wrap(text.getBytes(StandardCharsets.US_ASCII));
   }
 
   private void expectError(String text, String script) {
