@@ -61,8 +61,7 @@ public final class ScriptHost implements LongScript, AutoCloseable {
   private BiConsumer<Args, ClientState> begins = (request, client) -> {};
 
   private final int maxBytes;
-  private long memoryLimitBytes = MemoryBudget.ofHeap().luaLimitBytes();
-  private LongSupplier currentLimitBytes = () -> memoryLimitBytes;
+  private MemoryBudget budget = MemoryBudget.ofHeap();
 
   /** Where memory is no matter. */
   public ScriptHost() {
@@ -84,20 +83,19 @@ public final class ScriptHost implements LongScript, AutoCloseable {
   /** Loads the Lua library, takes the memory limit from the budget, and reports usage to it. */
   public void start(MemoryBudget budget) {
     LuaNativeLibrary.load();
-    memoryLimitBytes = budget.luaLimitBytes();
-    currentLimitBytes = budget::currentLuaLimitBytes;
+    this.budget = budget;
     budget.track(MemoryBudget.Use.LUA, this::interpreterBytes);
     budget.track(MemoryBudget.Use.CLIENTS, scripts::evaluatedBytes);
   }
 
   /** What the interpreter may allocate for a script that starts now. */
   long currentLimitBytes() {
-    return currentLimitBytes.getAsLong();
+    return budget.currentLuaLimitBytes();
   }
 
   /** What the texts that only EVAL brought may take together. */
   long maxEvaluatedBytes() {
-    return memoryLimitBytes / 16;
+    return budget.luaLimitBytes() / 16;
   }
 
   /** Drops an interpreter whose memory is used up. Its content is compiled again when needed. */
@@ -217,7 +215,7 @@ public final class ScriptHost implements LongScript, AutoCloseable {
       if (!LuaNativeLibrary.load()) {
         throw CommandError.err("the Lua library could not be loaded, see the server's log");
       }
-      present = new LuaRuntime(nanoTime, maxBytes, memoryLimitBytes, this);
+      present = new LuaRuntime(nanoTime, maxBytes, budget.luaLimitBytes(), this);
       runtime = present;
     }
     return present;

@@ -175,7 +175,7 @@ public final class ShardSnapshotter {
   /**
    * The next snapshot is as large as the newest, or smaller if that is more than memory holds now:
    * after FLUSHALL the old size would mean a long log to read at each start. While the log's disk
-   * is low the setting alone counts, since only a snapshot lets the log be cut.
+   * is low, the snapshot's size does not count, since only a snapshot lets the log be cut.
    */
   static long intervalBytes(
       long settingBytes, boolean logDiskLow, long savedSizeBytes, long usedBytes) {
