@@ -87,6 +87,21 @@ public final class CommandMemory {
     }
   }
 
+  /**
+   * Refuses a command early, and without a second attempt, if it will need more memory at once than
+   * the data leave. Does nothing where the data can yield memory, or a refusal is expensive.
+   */
+  public void expect(long totalBytes) {
+    BooleanSupplier changed = hasChanged;
+    if (totalBytes > 2 * ALLOWANCE_BYTES
+        && changed != null
+        && totalBytes > budget.workingBytes()
+        && !budget.roomMaker().isActive()
+        && !changed.getAsBoolean()) {
+      throw refuse(Exceeded.permanently());
+    }
+  }
+
   /** As {@link #require} where a refusal is impossible; the next one may be refused instead. */
   public void force(long bytes) {
     if (isCheckDue(bytes) && reclaimIfOverdrawn(bytes)) {

@@ -67,6 +67,8 @@ final class PayloadBuffer extends OutputStream {
   }
 
   private void addPage() {
+    // Joining holds the pages and the payload at once.
+    memory.expect(2L * sizeBytes);
     int length = Math.clamp(sizeBytes, FIRST_PAGE_BYTES, MAX_PAGE_BYTES);
     memory.reserve(HeapCost.ofArray(length));
     page = new byte[length];
