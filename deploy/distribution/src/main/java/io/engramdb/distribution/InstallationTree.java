@@ -31,8 +31,11 @@ final class InstallationTree {
 
   void assemble() throws IOException {
     Path checkout = release.checkout();
-    for (String name : List.of("LICENSE", "README.md", "docs")) {
+    for (String name : List.of("LICENSE", "docs")) {
       FileTrees.copy(checkout.resolve(name), root.resolve(name));
+    }
+    for (Path file : ManualFiles.in(checkout)) {
+      FileTrees.copy(file, root.resolve(checkout.relativize(file)));
     }
     try (DirectoryStream<Path> files =
         Files.newDirectoryStream(checkout.resolve("deploy"), DEPLOY_FILES)) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,6 +77,19 @@ class PackageContentsIT {
             .map(match -> match.group(1))
             .filter(module -> !present.contains(module + "@"))
             .toList());
+  }
+
+  @Test
+  void linksOfTheManualWork() throws IOException {
+    List<Path> pages = new ArrayList<>(List.of(root.resolve("README.md")));
+    try (DirectoryStream<Path> manual = Files.newDirectoryStream(root.resolve("docs"), "*.md")) {
+      manual.forEach(pages::add);
+    }
+    for (Path page : pages) {
+      for (Path target : ManualFiles.linksOf(page)) {
+        assertTrue(Files.exists(target), page + " links to " + target);
+      }
+    }
   }
 
   @Test
