@@ -46,6 +46,9 @@ class PressureScenario {
   private static final Duration MIXED_LOAD = Duration.ofSeconds(12);
   private static final Duration HUNG = Duration.ofSeconds(55);
 
+  /** A former primary first reloads its data, which takes time in proportion to their size. */
+  private static final Duration AGREEMENT = HUNG.multipliedBy(Math.max(1, HEAP_MB / 1100));
+
   /** Larger elements follow, because the digest of many millions takes minutes. */
   private static final int TINY_BATCHES = 150;
 
@@ -202,7 +205,7 @@ class PressureScenario {
     TreeSet<String> digests = new TreeSet<>();
     return Await.value(
         () -> "the digests agree: " + digests,
-        HUNG,
+        AGREEMENT,
         () -> {
           cluster.assertAllAlive();
           digests.clear();

@@ -33,6 +33,9 @@ final class LeadershipGate {
   /** Elections in a row that are handed back while nobody else takes the lead. */
   private static final int MAX_HAND_BACKS = 3;
 
+  /** The pause before each further one, since another node may have become ready. */
+  private static final long HAND_BACK_PAUSE_MS = 5000;
+
   /** How long a handing back may take before this node tries to lead after all. */
   private static final long HAND_BACK_TIMEOUT_MS = 1000;
 
@@ -253,8 +256,17 @@ final class LeadershipGate {
     }
     if (waitsForOthers) {
       scheduler.schedule(() -> handBackIfNotLeading(term), settings.readyWithinMs());
+    } else if (handBacks == MAX_HAND_BACKS) {
+      scheduler.schedule(() -> allowAnotherHandBack(term), HAND_BACK_PAUSE_MS);
     } else {
       handBack(term, "it is not ready, state " + shard.state());
+    }
+  }
+
+  private void allowAnotherHandBack(long term) {
+    if (electedTerm == term) {
+      handBacks = Math.min(handBacks, MAX_HAND_BACKS - 1);
+      handBackIfNotLeading(term);
     }
   }
 

@@ -1,0 +1,40 @@
+package io.engramdb.node.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.node.shard.ShardState;
+import io.engramdb.txlog.sim.SimOptions;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A node that cannot lead gives way to one that becomes ready later. */
+class HandBackTest {
+  @Test
+  void nodeThatIsReadyLeadsAfterTheFirstTransfersWereInVain() {
+    SimOptions.Span quick = new SimOptions.Span(100_000, 1_000_000);
+    SimOptions.Span election = new SimOptions.Span(300_000_000, 600_000_000);
+    SimOptions options = new SimOptions(quick, quick, quick, election, 75_000_000, 64, true);
+    SimWorld world = new SimWorld(7, SimWorld.Shape.plain(), options, (_, log) -> log);
+    world.startAll();
+    assertTrue(world.runUntil(() -> world.leading() != null, 20_000));
+    SimNode primary = world.leading();
+    List<String> others =
+        world.nodes().stream().filter(node -> node != primary).map(SimNode::name).toList();
+    others.forEach(name -> world.log().stallApply(name, true));
+    assertEquals("+OK", new TestClient(world, primary).call("SET", "k", "1"));
+    primary.crash();
+    world.runFor(16_000);
+    assertNull(world.leading());
+
+    for (SimNode node : world.nodes()) {
+      if (node != primary && node.shard().state() == ShardState.FOLLOWING) {
+        world.log().stallApply(node.name(), false);
+      }
+    }
+
+    assertTrue(world.runUntil(() -> world.leading() != null, 10_000), world::states);
+    assertEquals(List.of(), world.violations());
+  }
+}
