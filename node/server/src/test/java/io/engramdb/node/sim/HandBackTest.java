@@ -34,7 +34,8 @@ class HandBackTest {
       }
     }
 
-    assertTrue(world.runUntil(() -> world.leading() != null, 10_000), world::states);
+    // The ready node has heard only old records, so it first doubts its clock and declines thrice.
+    assertTrue(world.runUntil(() -> world.leading() != null, 30_000), world::states);
     assertEquals(List.of(), world.violations());
   }
 }
