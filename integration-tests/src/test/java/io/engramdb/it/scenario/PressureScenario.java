@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -209,14 +210,22 @@ class PressureScenario {
         () -> {
           cluster.assertAllAlive();
           digests.clear();
-          for (int port : cluster.dataPorts()) {
-            try (RespClient client = cluster.connect(port, HUNG)) {
-              digests.add(client.call("DEBUG", "DIGEST").toString());
-            }
+          cluster.dataPorts().forEach(port -> digests.add(digestOf(port)));
+          return digests.stream().filter(_ -> digests.size() == 1).findFirst();
+        });
+  }
+
+  /** A digest of gigabytes stalls a primary until it loses its role and closes the connection. */
+  private String digestOf(int port) {
+    return Await.value(
+        "port " + port + " gives a digest",
+        AGREEMENT,
+        () -> {
+          cluster.assertAllAlive();
+          try (RespClient client = cluster.connect(port, HUNG)) {
+            return Optional.of(client.call("DEBUG", "DIGEST").toString())
+                .filter(digest -> digest.startsWith("+"));
           }
-          return digests.stream()
-              .filter(digest -> digests.size() == 1 && digest.startsWith("+"))
-              .findFirst();
         });
   }
 
