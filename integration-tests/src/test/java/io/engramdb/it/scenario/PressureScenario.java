@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -53,6 +52,7 @@ class PressureScenario {
   /** Larger elements follow, because the digest of many millions takes minutes. */
   private static final int TINY_BATCHES = 150;
 
+  private static final String STALL_TIMEOUT = "stall-timeout-ms";
   private static final int CLIENTS = 6;
   private static final int SLOW_READERS = 150;
   private static final List<Integer> FILL_SIZES =
@@ -210,23 +210,24 @@ class PressureScenario {
         () -> {
           cluster.assertAllAlive();
           digests.clear();
-          cluster.dataPorts().forEach(port -> digests.add(digestOf(port)));
-          return digests.stream().filter(_ -> digests.size() == 1).findFirst();
+          for (int port : cluster.dataPorts()) {
+            digests.add(digestOf(port));
+          }
+          return digests.stream()
+              .filter(digest -> digests.size() == 1 && digest.startsWith("+"))
+              .findFirst();
         });
   }
 
-  /** A digest of gigabytes stalls a primary until it loses its role and closes the connection. */
-  private String digestOf(int port) {
-    return Await.value(
-        "port " + port + " gives a digest",
-        AGREEMENT,
-        () -> {
-          cluster.assertAllAlive();
-          try (RespClient client = cluster.connect(port, HUNG)) {
-            return Optional.of(client.call("DEBUG", "DIGEST").toString())
-                .filter(digest -> digest.startsWith("+"));
-          }
-        });
+  /** A digest of gigabytes takes so long that the watchdog would close the connection. */
+  private String digestOf(int port) throws IOException {
+    try (RespClient client = cluster.connect(port, HUNG)) {
+      String usual = client.call("CONFIG", "GET", STALL_TIMEOUT).items().getLast().text();
+      client.call("CONFIG", "SET", STALL_TIMEOUT, "0");
+      String digest = client.call("DEBUG", "DIGEST").toString();
+      assertEquals("OK", client.call("CONFIG", "SET", STALL_TIMEOUT, usual).text());
+      return digest;
+    }
   }
 
   /** A client that reconnects to the primary, as an application would. */
