@@ -86,6 +86,8 @@ class CommittedEntryStateMachine extends BaseStateMachine {
   /** Whether this is the only member. */
   private volatile boolean alone;
 
+  private volatile boolean droppedEntries;
+
   private volatile Supplier<String> departure = () -> "";
 
   /** Runs on Ratis' disk thread before each flush; tests stall or break a disk with it. */
@@ -169,6 +171,11 @@ class CommittedEntryStateMachine extends BaseStateMachine {
 
   void logOpened(RaftLog log) {
     segments = new SegmentMemory(log);
+  }
+
+  /** Whether Ratis' cache may lack applied entries of the open segment. */
+  boolean hasDroppedEntries() {
+    return droppedEntries;
   }
 
   long rejectedCount() {
@@ -269,6 +276,7 @@ class CommittedEntryStateMachine extends BaseStateMachine {
     guard.committed(term);
     SegmentMemory memory = segments;
     if (memory != null && alone) {
+      droppedEntries = true;
       memory.appliedAlone(index);
     }
     try {

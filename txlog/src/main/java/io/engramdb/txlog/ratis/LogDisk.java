@@ -44,7 +44,8 @@ final class LogDisk {
     this.division = division;
     this.bridge = bridge;
     this.floor = floor;
-    oldSegments = new OldSegments(division::getRaftLog, directory.segments());
+    oldSegments =
+        new OldSegments(division::getRaftLog, directory.segments(), bridge::hasDroppedEntries);
   }
 
   void replay(long firstIndex, long lastIndex, TxLog.ReplayConsumer consumer) throws IOException {

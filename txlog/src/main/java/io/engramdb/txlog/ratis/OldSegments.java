@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -23,7 +24,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads committed entries from the files of closed segments. Ratis drops one from its cache as soon
  * as the followers have passed it, and would load it whole for a reader of its last entries.
- * Thread-safe.
+ *
+ * <p>A member without followers also drops the entries of its open segment. Ratis would read that
+ * file to its end, and fail on the entry that is being written. Thread-safe.
  */
 @NullMarked
 final class OldSegments {
@@ -35,6 +38,7 @@ final class OldSegments {
 
   private final Supplier<RaftLog> log;
   private final Path directory;
+  private final BooleanSupplier dropsOpenEntries;
 
   /** By index, where recent reads have ended. A committed entry never moves in its file. */
   private final ConcurrentNavigableMap<Long, Long> offsets = new ConcurrentSkipListMap<>();
@@ -48,8 +52,9 @@ final class OldSegments {
     void accept(LogEntryProto entry) throws IOException;
   }
 
-  OldSegments(Supplier<RaftLog> log, Path directory) {
+  OldSegments(Supplier<RaftLog> log, Path directory, BooleanSupplier dropsOpenEntries) {
     this.log = log;
+    this.dropsOpenEntries = dropsOpenEntries;
     this.directory = directory;
   }
 
@@ -60,21 +65,31 @@ final class OldSegments {
    * @return the first index that it has not passed on
    */
   long read(long firstIndex, long lastIndex, Consumer consumer) throws IOException {
+    // Read before the files are listed, so that a file which is listed as open has this index.
+    long openEnd = dropsOpenEntries.getAsBoolean() ? log.get().getFlushIndex() : -1;
     long next = firstIndex;
     while (next <= lastIndex) {
       SegmentFile segment = segmentOf(next);
-      if (segment == null) {
+      long end = segment == null ? -1 : segment.isOpen() ? openEnd : segment.endIndex();
+      if (segment == null || next > end) {
         break;
       }
-      long last = Math.min(lastIndex, segment.endIndex());
-      try (Frames frames = new Frames(segment, next)) {
-        for (; next <= last; next++) {
-          LogEntryProto entry = frames.entry(next);
-          if (entry == null) {
-            return next;
-          }
-          consumer.accept(entry);
-        }
+      long last = Math.min(lastIndex, end);
+      next = read(segment, next, last, consumer);
+      boolean renamed = next <= last && segment.isOpen() && !Files.exists(segment.path());
+      if (next <= last && !renamed) {
+        break;
+      }
+    }
+    return next;
+  }
+
+  private long read(SegmentFile segment, long firstIndex, long lastIndex, Consumer consumer)
+      throws IOException {
+    long next = firstIndex;
+    try (Frames frames = new Frames(segment, next)) {
+      for (LogEntryProto entry; next <= lastIndex && (entry = frames.entry(next)) != null; next++) {
+        consumer.accept(entry);
       }
     }
     return next;
@@ -90,7 +105,7 @@ final class OldSegments {
     for (int i = known.size() - 1; i >= 0; i--) {
       SegmentFile segment = known.get(i);
       if (segment.startIndex() <= index) {
-        return index <= segment.endIndex() ? segment : null;
+        return segment;
       }
     }
     return null;

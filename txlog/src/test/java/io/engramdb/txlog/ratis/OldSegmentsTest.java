@@ -3,10 +3,13 @@ package io.engramdb.txlog.ratis;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -21,14 +24,10 @@ class OldSegmentsTest {
     try (RatisLogCluster cluster = new RatisLogCluster(root, "a").smallSegments().startAll()) {
       long last = cluster.write(cluster.awaitLeader(), 150).index();
       RaftLog log = RatisLogCluster.division(requireNonNull(cluster.logs.get("a"))).getRaftLog();
-      Path directory;
-      try (Stream<Path> files = Files.walk(root)) {
-        Path open = files.filter(f -> f.toString().contains("log_inprogress")).findAny().get();
-        directory = requireNonNull(open.getParent());
-      }
+      Path directory = requireNonNull(openSegment(root).getParent());
       List<SegmentFile> files = SegmentFile.list(directory);
       long firstCached = files.getLast().startIndex();
-      OldSegments segments = new OldSegments(() -> log, directory);
+      OldSegments segments = new OldSegments(() -> log, directory, () -> false);
 
       for (long first : new long[] {0, 7, 8, 3, files.get(1).startIndex() + 1}) {
         List<LogEntryProto> entries = new ArrayList<>();
@@ -45,6 +44,28 @@ class OldSegmentsTest {
       bytes[bytes.length - 1] ^= 1;
       Files.write(damaged, bytes);
       assertEquals(files.getFirst().endIndex(), segments.read(0, last, _ -> {}));
+    }
+  }
+
+  @Test
+  void aSingleMemberReplaysItsOpenSegmentBesideAnUnfinishedWrite(@TempDir Path root)
+      throws Exception {
+    try (RatisLogCluster cluster = new RatisLogCluster(root, "a").startAll()) {
+      long last = cluster.write(cluster.awaitLeader(), 20).index();
+      // A reader that overtakes the writer sees zeros, and then the bytes of a later entry.
+      try (RandomAccessFile file = new RandomAccessFile(openSegment(root).toFile(), "rw")) {
+        file.seek(Math.max(file.length() - 1, 100_000));
+        file.write(1);
+      }
+      List<Long> indexes = new ArrayList<>();
+      requireNonNull(cluster.logs.get("a")).replay(0, last, (_, index, _, _) -> indexes.add(index));
+      assertEquals(LongStream.rangeClosed(last - 19, last).boxed().toList(), indexes);
+    }
+  }
+
+  private static Path openSegment(Path root) throws IOException {
+    try (Stream<Path> files = Files.walk(root)) {
+      return files.filter(f -> f.toString().contains("log_inprogress")).findAny().orElseThrow();
     }
   }
 }
