@@ -134,19 +134,24 @@ final class SnapshotSender {
 
   /** On the thread that reads. */
   private void send(String to, SnapshotManifest snapshot, Place place) {
-    byte[] bytes = null;
+    byte[] answer;
+    int pieceBytes = 0;
     try {
-      bytes = directory.piece(snapshot, place.offset(), SnapshotMessage.PIECE_BYTES);
-      peers.messages().send(to, SnapshotMessage.piece(place.snapshot(), place.offset(), bytes));
+      byte[] bytes = directory.piece(snapshot, place.offset(), SnapshotMessage.PIECE_BYTES);
+      answer = SnapshotMessage.piece(place.snapshot(), place.offset(), bytes);
+      pieceBytes = bytes.length;
     } catch (IOException e) {
       LOG.error("snapshot {} can't be read for {}", snapshot.name(), to, e);
-      peers.messages().send(to, SnapshotMessage.about(SnapshotMessage.GONE, place.snapshot()));
+      answer = SnapshotMessage.about(SnapshotMessage.GONE, place.snapshot());
     }
-    int sent = bytes == null ? 0 : bytes.length;
+    int sent = pieceBytes;
+    // Queued before the answer leaves: a request that overtook this task would be ignored, and the
+    // member would repeat it only after seconds.
     scheduler.execute(
         () -> {
           reading.remove(to);
           sentBytes += sent;
         });
+    peers.messages().send(to, answer);
   }
 }
