@@ -133,11 +133,24 @@ public final class Cluster implements AutoCloseable {
 
   /** The same, with more variables for what is started. */
   public void startMissing(Map<String, String> more) {
+    startMissing(more, UP_LIMIT, List.of());
+  }
+
+  /** The same, for nodes that need up to that long to load their data. */
+  public void startMissing(Duration loading) {
+    startMissing(
+        Map.of(), UP_LIMIT.plus(loading), List.of("--wait-seconds=" + loading.toSeconds()));
+  }
+
+  private void startMissing(Map<String, String> more, Duration limit, List<String> flags) {
     Map<String, String> environment = new HashMap<>(options.environment());
     environment.putAll(more);
-    List<String> all = List.of(Settings.launcher().toString(), "up", "--dir", directory.toString());
+    List<String> all =
+        new ArrayList<>(
+            List.of(Settings.launcher().toString(), "up", "--dir", directory.toString()));
+    all.addAll(flags);
     try {
-      run(UP_LIMIT, environment, all).orFail();
+      run(limit, environment, all).orFail();
     } finally {
       adoptProcesses();
     }

@@ -59,7 +59,9 @@ public final class Worker implements AutoCloseable {
     for (Thread thread : threads) {
       try {
         if (!thread.join(STOP_LIMIT)) {
-          throw new AssertionError(thread.getName() + " does not stop");
+          AssertionError stuck = new AssertionError(thread.getName() + " does not stop");
+          stuck.setStackTrace(thread.getStackTrace());
+          throw stuck;
         }
       } catch (InterruptedException e) {
         throw new IllegalStateException("interrupted", e);

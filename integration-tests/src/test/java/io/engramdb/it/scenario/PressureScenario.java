@@ -46,13 +46,14 @@ class PressureScenario {
   private static final Duration MIXED_LOAD = Duration.ofSeconds(12);
   private static final Duration HUNG = Duration.ofSeconds(55);
 
-  /** A former primary first reloads its data, which takes time in proportion to their size. */
-  private static final Duration AGREEMENT = HUNG.multipliedBy(Math.max(1, HEAP_MB / 1100));
+  /** A former primary or a restarted node loads its data, in a time that follows their size. */
+  private static final Duration RELOAD = HUNG.multipliedBy(Math.max(1, HEAP_MB / 1100));
 
   /** Larger elements follow, because the digest of many millions takes minutes. */
   private static final int TINY_BATCHES = 150;
 
   private static final String STALL_TIMEOUT = "stall-timeout-ms";
+  private static final String STALL_TIMEOUT_MS = "10000";
   private static final int CLIENTS = 6;
   private static final int SLOW_READERS = 150;
   private static final List<Integer> FILL_SIZES =
@@ -70,7 +71,8 @@ class PressureScenario {
         ClusterOptions.plain()
             .withoutClusterMode()
             .with("--heap", HEAP_MB + "m")
-            .with("--set", "enable-debug-command=yes");
+            .with("--set", "enable-debug-command=yes")
+            .with("--set", STALL_TIMEOUT + "=" + STALL_TIMEOUT_MS);
     groups = LIMIT_MB == 0 ? null : new MemoryGroups(LIMIT_MB);
     cluster = Cluster.start(groups == null ? options : groups.confine(options));
   }
@@ -101,7 +103,7 @@ class PressureScenario {
       last = System.nanoTime() > endNanos;
       if (++round % 4 == 0 || last) {
         cluster.killAll();
-        cluster.startMissing();
+        cluster.startMissing(RELOAD);
         assertEquals(digest, awaitAgreement(), "after a restart");
       }
       System.out.printf("seed %d, round %d, %s: %s%n", seed, round, filled, outcomes);
@@ -206,7 +208,7 @@ class PressureScenario {
     TreeSet<String> digests = new TreeSet<>();
     return Await.value(
         () -> "the digests agree: " + digests,
-        AGREEMENT,
+        RELOAD,
         () -> {
           cluster.assertAllAlive();
           digests.clear();
@@ -222,10 +224,9 @@ class PressureScenario {
   /** A digest of gigabytes takes so long that the watchdog would close the connection. */
   private String digestOf(int port) throws IOException {
     try (RespClient client = cluster.connect(port, HUNG)) {
-      String usual = client.call("CONFIG", "GET", STALL_TIMEOUT).items().getLast().text();
       client.call("CONFIG", "SET", STALL_TIMEOUT, "0");
       String digest = client.call("DEBUG", "DIGEST").toString();
-      assertEquals("OK", client.call("CONFIG", "SET", STALL_TIMEOUT, usual).text());
+      assertEquals("OK", client.call("CONFIG", "SET", STALL_TIMEOUT, STALL_TIMEOUT_MS).text());
       return digest;
     }
   }
