@@ -31,6 +31,9 @@ final class Admission implements AutoCloseable {
   private static final int MAGIC = 0x454C4554;
   private static final long ASK_MS = 500;
 
+  /** Well below an election timeout. */
+  private static final long WATCH_MS = 20;
+
   private final Member self;
   private final List<Member> others;
 
@@ -70,15 +73,23 @@ final class Admission implements AutoCloseable {
     return Files.exists(file);
   }
 
-  void begin() {
-    thread.scheduleWithFixedDelay(this::ask, 0, ASK_MS, TimeUnit.MILLISECONDS);
+  void begin(ElectionPause pause) {
+    // One task schedules both, because the watch may end the executor at once.
+    thread.execute(
+        () -> {
+          thread.scheduleWithFixedDelay(() -> watch(pause), 0, WATCH_MS, TimeUnit.MILLISECONDS);
+          thread.scheduleWithFixedDelay(this::ask, 0, ASK_MS, TimeUnit.MILLISECONDS);
+        });
+  }
+
+  private void watch(ElectionPause pause) {
+    boolean member = MemberGate.find(rpc.gate().members(), self.name()) != null;
+    if (pause.set(!member) && member) {
+      thread.shutdownNow();
+    }
   }
 
   private void ask() {
-    if (MemberGate.find(rpc.gate().members(), self.name()) != null) {
-      thread.shutdownNow();
-      return;
-    }
     for (Member other : contacts.values()) {
       rpc.askToJoin(other, self)
           .whenComplete(

@@ -147,7 +147,7 @@ public final class RatisTxLog implements TxLog {
     if (directory.joined()) {
       admission =
           new Admission(config, directory.letInFile(), rpc, refused -> end(listener, refused));
-      admission.begin();
+      admission.begin(new ElectionPause(division()));
     }
   }
 

@@ -4,6 +4,7 @@ import static io.engramdb.txlog.ratis.RatisLogCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,7 +23,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
@@ -156,6 +162,34 @@ class MembershipChangesTest {
     assertFails(Kind.NOT_LEADER, leader().add("dead"));
     add("b", Role.DATA);
     assertCommits();
+  }
+
+  @Test
+  void aJoiningMemberOutlastsALeaderThatFailsBeforeItHasTheMembership() throws Exception {
+    startJoining("b", Role.DATA);
+    RatisTxLog joining = cluster.logs.get("b");
+    RaftRpcRequestProto.Builder fromLeader =
+        RaftRpcRequestProto.newBuilder()
+            .setRequestorId(ByteString.copyFromUtf8("a"))
+            .setReplyId(ByteString.copyFromUtf8("b"))
+            .setRaftGroupId(
+                ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.valueOf(cluster.shardId)));
+    // The heartbeat of a leader that already counts "b" as a member. No other follows.
+    joining
+        .server()
+        .appendEntries(
+            AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(fromLeader)
+                .setLeaderTerm(cluster.logs.get("a").status().term())
+                .setLeaderCommit(-1)
+                .build());
+    await("the election timeout", () -> !joining.division().getInfo().isFollower());
+
+    assertTrue(leader().add("b").get());
+    assertCommits();
+    cluster.logs.get("a").transferLeadership("b", 10_000).get();
+    assertEquals("b", cluster.awaitLeader());
+    assertNull(cluster.heard.get("b").logFailure());
   }
 
   @Test
