@@ -22,7 +22,10 @@ class LargeWritesScenario {
 
   @Test
   void replicasApplyTheLargestValuesThatACacheEvictsFor() throws IOException {
-    try (Cluster cluster = Cluster.start(OPTIONS.with("--set", "maxmemory-policy=allkeys-lru"));
+    // Each value causes a full collection on all nodes at once, which can outlast the default.
+    ClusterOptions options =
+        OPTIONS.with("--election-timeout-ms", "2000", "--set", "maxmemory-policy=allkeys-lru");
+    try (Cluster cluster = Cluster.start(options);
         RespClient client = cluster.connect(cluster.awaitPrimary(), HUNG)) {
       CacheChecks.fillUntilGrowthOf(client, "evicted_keys", 8000);
       writeAndRead(client, 42 * MB);
