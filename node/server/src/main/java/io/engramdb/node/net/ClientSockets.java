@@ -22,9 +22,9 @@ public final class ClientSockets {
   }
 
   /**
-   * Shuts every socket down, so that its client reads the end of the stream now. The event loop
-   * releases the descriptors when it resumes. The NIO transport does not expose its sockets, so its
-   * clients are disconnected only then.
+   * Ends every connection now, whether its client is reading or writing. The event loop releases
+   * the descriptors when it resumes. The NIO transport does not expose its sockets, so its clients
+   * are disconnected only then.
    */
   @SuppressWarnings("FutureReturnValueIgnored") // The caller must not wait for the event loop.
   public void disconnectAll() {
@@ -32,12 +32,27 @@ public final class ClientSockets {
       channels.remove(channel);
       if (channel instanceof UnixChannel unix && unix.fd() instanceof Socket socket) {
         try {
-          socket.shutdown();
+          reset(socket);
         } catch (IOException | IllegalStateException disconnected) {
           LOG.debug("{} is already disconnected", channel, disconnected);
         }
       }
       channel.close();
+    }
+  }
+
+  /**
+   * A TCP shutdown would not release a client that is blocked in a write: the receive window stays
+   * closed, even after the socket is closed.
+   */
+  private static void reset(Socket socket) throws IOException {
+    try {
+      if (socket.isOpen()) {
+        socket.disconnect();
+      }
+    } catch (IOException _) {
+      // A Unix socket cannot be reset, but its shutdown releases a writer too.
+      socket.shutdown();
     }
   }
 }

@@ -107,6 +107,9 @@ class IoThreadsTest {
   class SharedPortCases extends SharedPortTest {}
 
   @Nested
+  class ClientSocketsCases extends ClientSocketsTest {}
+
+  @Nested
   class TlsCases extends TlsTest {}
 
   @Nested
