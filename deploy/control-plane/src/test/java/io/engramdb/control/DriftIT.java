@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.engramdb.control.cluster.ClusterAccess;
 import io.engramdb.node.orchestration.MemberClient;
+import io.engramdb.node.orchestration.WaitLimit;
 import io.engramdb.node.orchestration.local.LocalCluster;
 import io.engramdb.node.replication.ServerAddress;
 import java.io.IOException;
@@ -98,7 +99,7 @@ class DriftIT {
     // The node starts with another store, which the API has no field for.
     Path file = directory.resolve("clusters/shop/cluster.json");
     Files.writeString(file, Files.readString(file).replace("/backups/", "/elsewhere/"));
-    local.start(PlaneClient.LIMIT);
+    local.start(WaitLimit.fixed(PlaneClient.LIMIT));
     plane.awaitEvent("shop", "DriftDetected");
     JsonNode cluster = plane.awaitCluster("shop", "available");
     assertEquals("open-access", cluster.get("ACLName").asText());

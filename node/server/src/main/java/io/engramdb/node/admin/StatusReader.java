@@ -9,6 +9,7 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ClusterView;
 import io.engramdb.node.cluster.ShardDescriptor;
+import io.engramdb.node.command.LoadStatus;
 import io.engramdb.node.command.ShardMember;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.config.MemberSetting;
@@ -48,7 +49,8 @@ public record StatusReader(
       ClusterView view,
       SlotSet moving,
       Set<String> silent,
-      int awaitedReaders) {}
+      int awaitedReaders,
+      long loadedBytes) {}
 
   MemberStatus.Builder read() {
     Sample sample = invoker.call(this::sample);
@@ -66,6 +68,7 @@ public record StatusReader(
             .setCommitIndex(sample.commitIndex())
             .setAppliedIndex(sample.appliedIndex())
             .setAwaitedReaders(sample.awaitedReaders())
+            .setLoadedBytes(sample.loadedBytes())
             .setSlots(own.slots().toString())
             .setMovingSlots(sample.moving().toString());
     for (MemberSetting member : members.get()) {
@@ -111,6 +114,7 @@ public record StatusReader(
     Move leaving = shard.keyspaces().slots().leaving();
     Move arriving = shard.keyspaces().slots().arriving();
     SlotSet moving = leaving == null ? SlotSet.NONE : leaving.slots();
+    LoadStatus load = status.loadStatus();
     return new Sample(
         shard.state().showsData(),
         status.stateName(),
@@ -121,7 +125,8 @@ public record StatusReader(
         views.get(),
         arriving == null ? moving : moving.plus(arriving.slots()),
         silent.get(),
-        shard.limits().awaitedReaders.getAsInt());
+        shard.limits().awaitedReaders.getAsInt(),
+        load == null ? 0 : load.loadedBytes());
   }
 
   static MemberInfo.Builder describe(MemberSetting member, List<Member> logMembers) {

@@ -4,12 +4,12 @@ import io.engramdb.node.orchestration.ClusterReport;
 import io.engramdb.node.orchestration.EncryptionProgress;
 import io.engramdb.node.orchestration.Poll;
 import io.engramdb.node.orchestration.Progress;
+import io.engramdb.node.orchestration.WaitLimit;
 import io.engramdb.node.orchestration.local.ClusterDirectory;
 import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.orchestration.local.LocalCluster;
 import io.engramdb.node.orchestration.local.Seed;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
@@ -61,7 +61,7 @@ final class ClusterStart {
   }
 
   /** Returns when the cluster takes writes. A supervisor will resume an unfinished operation. */
-  Result start(Duration limit, boolean supervised) {
+  Result start(WaitLimit limit, boolean supervised) {
     LocalCluster.Started started = cluster.start(limit);
     ClusterReport report = started.report();
     if (needsRestart) {
@@ -73,7 +73,7 @@ final class ClusterStart {
     if (options.dataKeyFile != null) {
       EncryptionProgress encryption =
           Poll.value(
-              limit,
+              limit.duration(),
               () -> cluster.status().encryption(),
               each -> each.state() == EncryptionProgress.State.ON);
       progress.message("Encryption at rest: " + encryption.text());

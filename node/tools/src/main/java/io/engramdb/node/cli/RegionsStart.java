@@ -1,6 +1,7 @@
 package io.engramdb.node.cli;
 
 import io.engramdb.node.orchestration.ClusterReport;
+import io.engramdb.node.orchestration.WaitLimit;
 import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.orchestration.local.DirectoryLock;
 import io.engramdb.node.orchestration.local.LocalRegion;
@@ -10,7 +11,6 @@ import io.engramdb.node.orchestration.local.Supervisor;
 import io.engramdb.node.regions.GroupStatus;
 import io.engramdb.node.regions.RegionAdmin;
 import io.engramdb.node.regions.RegionCluster;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +28,7 @@ final class RegionsStart {
   private final LocalRegions regions;
   private final UpOptions options;
   private final OutputOptions output;
-  private final Duration limit;
+  private final WaitLimit limit;
   private final boolean supervised;
   private final RegionAdmin admin;
   private final Map<LocalRegion, ClusterStart> starts = new LinkedHashMap<>();
@@ -39,14 +39,14 @@ final class RegionsStart {
       LocalRegions regions,
       UpOptions options,
       OutputOptions output,
-      Duration limit,
+      WaitLimit limit,
       boolean supervised) {
     this.regions = regions;
     this.options = options;
     this.output = output;
     this.limit = limit;
     this.supervised = supervised;
-    admin = new RegionAdmin(limit, output::progress);
+    admin = new RegionAdmin(limit.duration(), output::progress);
   }
 
   /** Returns when all regions take writes and are linked, with a supervisor for each. */

@@ -1,6 +1,7 @@
 package io.engramdb.node.cli;
 
 import io.engramdb.node.admin.AdminException;
+import io.engramdb.node.orchestration.WaitLimit;
 import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.orchestration.local.LocalCluster;
 import io.engramdb.node.orchestration.local.SettingsBuilder;
@@ -56,7 +57,7 @@ final class ScaleCommand implements Callable<Integer> {
       return options.print(cluster, cluster.plan(desired), output);
     }
     cluster.update(desired);
-    return options.print(cluster, cluster.reconcile(limit), output);
+    return options.print(cluster, cluster.reconcile(WaitLimit.fixed(limit)), output);
   }
 
   private ClusterSettings apply(SettingsBuilder builder) {

@@ -2,6 +2,7 @@ package io.engramdb.node.cli;
 
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.orchestration.Poll;
+import io.engramdb.node.orchestration.WaitLimit;
 import io.engramdb.node.orchestration.local.LocalCluster;
 import io.engramdb.node.orchestration.local.Seed;
 import io.engramdb.node.orchestration.local.Supervisor;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,6 +33,7 @@ import picocli.CommandLine.ParameterException;
     mixinStandardHelpOptions = true)
 final class UpCommand implements Callable<Integer> {
   private static final Duration SUPERVISION_INTERVAL = Duration.ofMillis(500);
+  private static final WaitLimit DEFAULT_WAIT = WaitLimit.afterLoading(Duration.ofSeconds(60));
 
   @Mixin DirectoryOption directory;
   @Mixin UpOptions options;
@@ -39,8 +42,10 @@ final class UpCommand implements Callable<Integer> {
   @Option(
       names = "--wait-seconds",
       paramLabel = "N",
-      description = "how long to wait until the cluster takes writes (default: 60)")
-  int waitSeconds = 60;
+      description =
+          "how long to wait until the cluster takes writes (default: 60, and longer while members"
+              + " load their data)")
+  @Nullable Integer waitSeconds;
 
   @Option(
       names = "--from-rdb",
@@ -79,7 +84,8 @@ final class UpCommand implements Callable<Integer> {
       return dryRun();
     }
     seed = skipModules ? seed.skippingModules() : seed;
-    Duration limit = Duration.ofSeconds(waitSeconds);
+    WaitLimit limit =
+        waitSeconds == null ? DEFAULT_WAIT : WaitLimit.fixed(Duration.ofSeconds(waitSeconds));
     List<Supervisor> supervisors =
         options.regions != null || directory.regions().exists()
             ? new RegionsStart(directory.regions(), options, output, limit, supervise).run(seed)
@@ -94,7 +100,7 @@ final class UpCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private Supervisor startCluster(Seed seed, Duration limit) throws CliException {
+  private Supervisor startCluster(Seed seed, WaitLimit limit) throws CliException {
     LocalCluster cluster = directory.cluster(output);
     ClusterStart start = new ClusterStart(directory.open(), options, output);
     boolean existed = cluster.exists();

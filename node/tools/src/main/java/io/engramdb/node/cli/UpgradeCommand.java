@@ -1,5 +1,6 @@
 package io.engramdb.node.cli;
 
+import io.engramdb.node.orchestration.WaitLimit;
 import io.engramdb.node.orchestration.local.LocalCluster;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -25,6 +26,8 @@ final class UpgradeCommand implements Callable<Integer> {
     Duration limit = options.stepLimit(output);
     LocalCluster cluster = directory.cluster(output);
     return options.print(
-        cluster, options.dryRun ? cluster.planUpgrade() : cluster.upgrade(limit), output);
+        cluster,
+        options.dryRun ? cluster.planUpgrade() : cluster.upgrade(WaitLimit.fixed(limit)),
+        output);
   }
 }

@@ -67,10 +67,18 @@ public final class Reconciler {
   }
 
   /** Runs rounds until the goal is reached, and returns the completed steps. */
-  public List<Step> run(Goal goal, Duration stepLimit) {
+  public List<Step> run(Goal goal, WaitLimit limit) {
+    Duration stepLimit = limit.duration();
+    LoadTracker loads = new LoadTracker();
     List<Step> steps = new ArrayList<>();
     long advancedNanos = nanoTime.getAsLong();
-    for (Round round = advance(goal); !round.converged; round = advance(goal)) {
+    while (true) {
+      List<Provisioner.Shard> inventory = provisioner.inventory();
+      ObservedCluster observed = access.observe();
+      Round round = advance(goal, tracker.views(inventory, observed));
+      if (round.converged) {
+        return steps;
+      }
       Step step = round.completed;
       if (step != null) {
         steps.add(step);
@@ -78,7 +86,8 @@ public final class Reconciler {
       if (hold != null && hold.needsOperator()) {
         throw new AdminException(Reason.UNAVAILABLE, "cannot " + obstacle);
       }
-      if (step != null && !(step instanceof Step.StartMembers)) {
+      boolean loading = limit.followsLoading() && loads.hasAdvanced(observed);
+      if (loading || (step != null && !(step instanceof Step.StartMembers))) {
         advancedNanos = nanoTime.getAsLong();
       } else if (step == null
           && Duration.ofNanos(nanoTime.getAsLong() - advancedNanos).compareTo(stepLimit) > 0) {
@@ -87,12 +96,14 @@ public final class Reconciler {
       }
       Poll.pause(step == null ? PAUSE : Duration.ZERO);
     }
-    return steps;
   }
 
   /** Executes at most one step. */
   public Round advance(Goal goal) {
-    List<ShardView> shards = tracker.views(provisioner.inventory(), access.observe());
+    return advance(goal, tracker.views(provisioner.inventory(), access.observe()));
+  }
+
+  private Round advance(Goal goal, List<ShardView> shards) {
     hold = null;
     shards.forEach(this::checkStarts);
     List<Step> plan = withDueStarts(Planner.plan(goal, shards));

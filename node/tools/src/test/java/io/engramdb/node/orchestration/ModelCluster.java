@@ -16,6 +16,7 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.orchestration.Placement.Position;
 import io.engramdb.snapshot.store.SnapshotStore;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -23,6 +24,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -45,6 +47,9 @@ final class ModelCluster implements Provisioner, ClusterAccess {
 
     /** Observations until it has caught up. */
     int lag;
+
+    /** What it reports as loaded in its next answers. It is up after the last. */
+    final Queue<Long> loading = new ArrayDeque<>();
 
     Node(String name, Position position, Group group) {
       this.name = name;
@@ -173,10 +178,12 @@ final class ModelCluster implements Provisioner, ClusterAccess {
   private ObservedMember answer(Node node) {
     boolean primary = node.name.equals(node.group.primary);
     node.lag = primary ? 0 : Math.max(0, node.lag - 1);
+    Long loadedBytes = node.loading.poll();
     MemberStatus.Builder status =
         MemberStatus.newBuilder()
             .setPid(node.starts)
             .setAwaitedReaders(primary ? 0 : awaitedReaders)
+            .setLoadedBytes(loadedBytes == null ? 0 : loadedBytes)
             .setRegion(region)
             .setMaxMemoryBytes(maxMemoryBytes)
             .setCommitIndex(10L - node.lag)
@@ -187,7 +194,7 @@ final class ModelCluster implements Provisioner, ClusterAccess {
     return new ObservedMember(
         MemberInfo.newBuilder().setName(node.name).setRole(node.position.role()).build(),
         status.build(),
-        node.runs(),
+        node.runs() && loadedBytes == null,
         primary,
         "");
   }

@@ -216,7 +216,8 @@ class ReconcilerTest {
     region.addLinksBuilder().setPeer("us").setState("down").setLagMs(60_000);
     model.region = region.build();
     AdminException failure =
-        assertThrows(AdminException.class, () -> reconciler.run(goal, Duration.ofHours(1)));
+        assertThrows(
+            AdminException.class, () -> reconciler.run(goal, WaitLimit.fixed(Duration.ofHours(1))));
     assertTrue(failure.getMessage().contains("that is away: us. "), failure.getMessage());
     assertTrue(failure.isRetryable());
     ModelCluster.Group drained = List.copyOf(model.groups.values()).getLast();

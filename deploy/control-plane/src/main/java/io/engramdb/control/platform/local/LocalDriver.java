@@ -13,6 +13,7 @@ import io.engramdb.node.orchestration.ClusterReport;
 import io.engramdb.node.orchestration.MemberReport;
 import io.engramdb.node.orchestration.Progress;
 import io.engramdb.node.orchestration.Step;
+import io.engramdb.node.orchestration.WaitLimit;
 import io.engramdb.node.orchestration.local.ClusterDirectory;
 import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.orchestration.local.LocalCluster;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /** Adapts the reconciler of a local cluster. */
 final class LocalDriver implements ClusterDriver {
   /** The controller repeats a step that takes longer. */
-  private static final Duration STEP_LIMIT = Duration.ofMinutes(5);
+  private static final WaitLimit STEP_LIMIT = WaitLimit.afterLoading(Duration.ofMinutes(5));
 
   private static final Duration SNAPSHOT_LIMIT = Duration.ofHours(6);
   private static final Duration CALL_LIMIT = Duration.ofSeconds(60);

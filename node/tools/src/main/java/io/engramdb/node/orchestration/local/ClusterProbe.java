@@ -157,6 +157,7 @@ final class ClusterProbe {
           .setUsedMemoryBytes(number(facts, "used_memory"))
           .setSupportedFeatureVersion(number(facts, "feature_version_supported"))
           .setAwaitedReaders((int) Math.max(0, number(facts, "changes_awaited_readers")))
+          .setLoadedBytes(Math.max(0, number(facts, "loading_loaded_bytes")))
           .setCatalog(catalog(facts));
       EncryptionProgress.parse(facts).ifPresent(status::setEncryption);
       RegionFacts.parse(facts).ifPresent(status::setRegion);

@@ -23,6 +23,7 @@ import io.engramdb.node.orchestration.Provisioner;
 import io.engramdb.node.orchestration.Rebalance;
 import io.engramdb.node.orchestration.Reconciler;
 import io.engramdb.node.orchestration.Step;
+import io.engramdb.node.orchestration.WaitLimit;
 import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.node.restore.RestoreRequest;
 import io.engramdb.snapshot.objects.DurableDirectories;
@@ -170,13 +171,13 @@ public final class LocalCluster {
   }
 
   /** Starts the stopped members and waits until the cluster serves. */
-  public Started start(Duration limit) {
+  public Started start(WaitLimit limit) {
     try (DirectoryLock _ = lockToStart()) {
       return startMembers(limit);
     }
   }
 
-  private Started startMembers(Duration limit) {
+  private Started startMembers(WaitLimit limit) {
     files.setStopped(false);
     ClusterFile cluster = files.read();
     Ports.requireFree(cluster, new Processes(files, cluster, progress).stopped(), List.of());
@@ -197,7 +198,7 @@ public final class LocalCluster {
     if (isNew && cluster.shards().size() > 1 && !new InitialPrimaries(access, cluster).spread()) {
       progress.message("warning: the primaries are not spread evenly");
     }
-    return new Started(names, settle(limit));
+    return new Started(names, settle(limit.duration()));
   }
 
   /** Waits for snapshotters, the catalog and the feature version. A timeout is no failure. */
@@ -280,7 +281,7 @@ public final class LocalCluster {
   }
 
   /** Heals the cluster and completes the stored operation. Returns the steps that it took. */
-  public List<Step> reconcile(Duration stepLimit) {
+  public List<Step> reconcile(WaitLimit stepLimit) {
     try (DirectoryLock _ = lockToStart()) {
       if (!files.operation().equals(Operation.NONE)) {
         processes().requireNoNewerRelease();
@@ -299,7 +300,7 @@ public final class LocalCluster {
   }
 
   /** Restarts the processes of other builds, then waits for the new feature version. */
-  public List<Step> upgrade(Duration stepLimit) {
+  public List<Step> upgrade(WaitLimit stepLimit) {
     try (DirectoryLock _ = lockToStart()) {
       processes().requireNoNewerRelease();
       files.write(files.operation().upgrading());
@@ -307,7 +308,7 @@ public final class LocalCluster {
     }
   }
 
-  private List<Step> runOperation(Duration stepLimit) {
+  private List<Step> runOperation(WaitLimit stepLimit) {
     files.setStopped(false);
     Optional.ofNullable(operation())
         .ifPresent(text -> OperationNotice.publish(access, text, progress));
@@ -315,7 +316,7 @@ public final class LocalCluster {
         new Reconciler(provisioner, access, progress, MAX_STARTS, System::nanoTime);
     List<Step> steps = new ArrayList<>();
     if (!Poll.until(
-        stepLimit,
+        stepLimit.duration(),
         () -> {
           steps.addAll(reconciler.run(files.operation().goal(settings()), stepLimit));
           return completeOperation();
@@ -323,7 +324,7 @@ public final class LocalCluster {
       throw new AdminException(
           Reason.UNAVAILABLE, "the home shard did not record the end of the operation");
     }
-    settle(stepLimit);
+    settle(stepLimit.duration());
     return steps;
   }
 
@@ -372,7 +373,7 @@ public final class LocalCluster {
   public String replace(String member, boolean force, Duration limit) {
     try (DirectoryLock _ = lockToStart()) {
       String successor = new ManualReplacement(files, files.read(), progress).begin(member, force);
-      startMembers(limit);
+      startMembers(WaitLimit.fixed(limit));
       return successor;
     }
   }

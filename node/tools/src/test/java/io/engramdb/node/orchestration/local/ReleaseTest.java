@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.base.BuildInfo;
 import io.engramdb.node.orchestration.Poll;
+import io.engramdb.node.orchestration.WaitLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +71,7 @@ class ReleaseTest {
           () -> {
             assertFalse(cluster.outdated());
             assertRefused(cluster::planUpgrade);
-            assertRefused(() -> cluster.upgrade(Duration.ZERO));
+            assertRefused(() -> cluster.upgrade(WaitLimit.fixed(Duration.ZERO)));
             assertRefused(() -> cluster.update(cluster.settings()));
             assertEquals(Operation.NONE, files.operation());
           });
