@@ -133,22 +133,18 @@ public final class Cluster implements AutoCloseable {
 
   /** The same, with more variables for what is started. */
   public void startMissing(Map<String, String> more) {
-    startMissing(more, UP_LIMIT, List.of());
+    startMissing(more, UP_LIMIT);
   }
 
   /** The same, for nodes that need up to that long to load their data. */
   public void startMissing(Duration loading) {
-    startMissing(
-        Map.of(), UP_LIMIT.plus(loading), List.of("--wait-seconds=" + loading.toSeconds()));
+    startMissing(Map.of(), UP_LIMIT.plus(loading));
   }
 
-  private void startMissing(Map<String, String> more, Duration limit, List<String> flags) {
+  private void startMissing(Map<String, String> more, Duration limit) {
     Map<String, String> environment = new HashMap<>(options.environment());
     environment.putAll(more);
-    List<String> all =
-        new ArrayList<>(
-            List.of(Settings.launcher().toString(), "up", "--dir", directory.toString()));
-    all.addAll(flags);
+    List<String> all = List.of(Settings.launcher().toString(), "up", "--dir", directory.toString());
     try {
       run(limit, environment, all).orFail();
     } finally {
@@ -295,10 +291,11 @@ public final class Cluster implements AutoCloseable {
 
   /** The primary's port, found without a write, which a full node would refuse. */
   public int awaitPrimary() {
-    return Await.value(
-        "a node is the primary",
-        HEAL_LIMIT,
-        () -> dataPorts().stream().filter(this::isPrimary).findFirst());
+    return Await.value("a node is the primary", HEAL_LIMIT, this::findPrimary);
+  }
+
+  public Optional<Integer> findPrimary() {
+    return dataPorts().stream().filter(this::isPrimary).findFirst();
   }
 
   public boolean isPrimary(int port) {

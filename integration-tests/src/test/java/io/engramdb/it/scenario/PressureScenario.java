@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -54,6 +55,7 @@ class PressureScenario {
 
   private static final String STALL_TIMEOUT = "stall-timeout-ms";
   private static final String STALL_TIMEOUT_MS = "10000";
+  private static final String NO_PRIMARY = "no primary";
   private static final int CLIENTS = 6;
   private static final int SLOW_READERS = 150;
   private static final List<Integer> FILL_SIZES =
@@ -130,6 +132,9 @@ class PressureScenario {
       String outcome = "ok";
       for (int batch = 0; !outcome.equals("OOM"); batch++) {
         assertTrue(batch < 100 * TINY_BATCHES, "memory never fills");
+        if (outcome.equals(NO_PRIMARY)) {
+          awaitPrimary();
+        }
         int bytes = batch < TINY_BATCHES ? size : Math.max(size, 1000);
         outcome =
             client.run(commands.requests(filler, Math.clamp((1 << 20) / bytes, 1, 5000), bytes));
@@ -200,10 +205,15 @@ class PressureScenario {
     outcomes.merge(outcome, 1L, Long::sum);
   }
 
+  /** If each node in turn was deposed during a write, one of them must reload first. */
+  private void awaitPrimary() {
+    Await.value("a node is the primary", RELOAD, cluster::findPrimary);
+  }
+
   /** The digest that all nodes have once the last short-lived keys have expired. */
   private String awaitAgreement() {
     cluster.assertAllAlive();
-    cluster.awaitPrimary();
+    awaitPrimary();
     Await.passes(Duration.ofMillis(500));
     TreeSet<String> digests = new TreeSet<>();
     return Await.value(
@@ -235,13 +245,19 @@ class PressureScenario {
   private final class Client implements AutoCloseable {
     private RespClient connection;
 
-    /** Returns "ok", "closed", or the code of the last error. */
+    /** Returns "ok", "closed", "no primary", or the code of the last error. */
     String run(List<List<byte[]>> requests) {
       String outcome = "ok";
       try {
         if (connection == null) {
           cluster.assertAllAlive();
-          connection = cluster.connect(cluster.awaitPrimary(), HUNG);
+          Optional<Integer> primary = cluster.findPrimary();
+          if (primary.isEmpty()) {
+            Await.passes(Duration.ofMillis(100));
+            count(NO_PRIMARY);
+            return NO_PRIMARY;
+          }
+          connection = cluster.connect(primary.get(), HUNG);
         }
         send(connection, requests);
         for (int i = 0; i < requests.size(); i++) {
