@@ -53,7 +53,7 @@ class ManualIT {
         "^OK\nhello\nhello$",
         "^1\nproduct:1\nname\nRunning shoes$",
         "^\\{.*\"product:[12]\".*\n\\{.*\"product:[12]\"",
-        "\\bset\\b.*\n.*\\bdel\\b",
+        "(?i) set greeting hello\n.* del greeting$",
         "^OK\nhello$",
         "^3$");
   }
