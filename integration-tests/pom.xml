@@ -106,6 +106,7 @@
         <configuration>
           <includes>
             <include>%regex[.*(${scenarios})Scenario.*]</include>
+            <include>%regex[.*(${scenarios})IT\.class]</include>
           </includes>
         </configuration>
       </plugin>
