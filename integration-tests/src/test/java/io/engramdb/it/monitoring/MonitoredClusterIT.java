@@ -49,13 +49,15 @@ class MonitoredClusterIT {
       start(cluster);
       try (Prometheus prometheus = new Prometheus(configure(cluster))) {
         await(List.of(6.0), () -> prometheus.values("sum(up)"));
+        call(cluster, "FT.CREATE", "docs", "PREFIX", "1", "doc:", "SCHEMA", "title", "TEXT");
         load(cluster);
         List<String> queries = MonitoringFiles.queries("local", false);
         await(
             List.of(),
             () -> {
-              // A command's mean time needs calls on both sides of a scrape.
+              // The times of commands and searches need calls on both sides of a scrape.
               cluster.info(cluster.members().getFirst());
+              call(cluster, "FT.SEARCH", "docs", "*");
               return withoutData(prometheus, queries);
             });
         checkValues(prometheus);
@@ -127,6 +129,14 @@ class MonitoredClusterIT {
       keys.forEach(
           key -> Await.until("SET " + key, LIMIT, () -> client.call("SET", key, VALUE) != null));
       keys.forEach(key -> Await.until("GET " + key, LIMIT, () -> client.call("GET", key) != null));
+    }
+  }
+
+  private static void call(ManagedCluster cluster, String... command) throws IOException {
+    List<Integer> ports =
+        cluster.members().stream().map(member -> member.port()).filter(port -> port != 0).toList();
+    try (SlotClient client = new SlotClient(cluster.endpoint(), ports, LIMIT)) {
+      Await.until(command[0], LIMIT, () -> client.call(command) != null);
     }
   }
 
