@@ -14,7 +14,7 @@
 
   <properties>
     <!-- Which suites run; one alone: -Dsuites=JedisCluster. -->
-    <suites>[A-Za-z]+</suites>
+    <suites>[A-Za-z0-9]+</suites>
   </properties>
 
   <dependencies>
