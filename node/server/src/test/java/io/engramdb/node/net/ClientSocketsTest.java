@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.engramdb.node.security.UserRegistry;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -31,7 +32,9 @@ class ClientSocketsTest {
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     try (LocalServer local =
             new LocalServer(transport, UserRegistry.open(), ConnectionLimits.DEFAULT, null);
-        SocketChannel client = SocketChannel.open(new InetSocketAddress("127.0.0.1", local.port));
+        SocketChannel client =
+            SocketChannel.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), local.port));
         Selector writable = Selector.open()) {
       local.roundTrip();
       client.configureBlocking(false).register(writable, SelectionKey.OP_WRITE);
