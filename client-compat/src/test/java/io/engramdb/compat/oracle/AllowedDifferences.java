@@ -237,7 +237,7 @@ final class AllowedDifferences {
               "the built-in modules add categories",
               command ->
                   is(command, "ACL") && word(command, 1).equals("CAT") && command.size() == 2,
-              (redis, ours) -> sameWithout(redis, ours, "json|bloom")),
+              (redis, ours) -> sameWithout(redis, ours, "json|bloom|search")),
           new Rule(
               "the built-in modules add commands to categories",
               command -> is(command, "ACL") && word(command, 1).equals("CAT"),
