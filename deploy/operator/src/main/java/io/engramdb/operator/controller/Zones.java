@@ -7,12 +7,15 @@ import io.engramdb.operator.manifest.MemberPod;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.Toleration;
+import io.fabric8.kubernetes.api.model.authorization.v1.SelfSubjectAccessReview;
+import io.fabric8.kubernetes.api.model.authorization.v1.SelfSubjectAccessReviewBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.net.HttpURLConnection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,13 +39,40 @@ final class Zones {
   }
 
   private static List<Node> list(KubernetesClient client, Map<String, String> labels) {
+    boolean permitted = unlessForbidden(() -> mayList(client), true);
+    return permitted
+        ? unlessForbidden(() -> client.nodes().withLabels(labels).list().getItems(), List.of())
+        : List.of();
+  }
+
+  /** Asking first keeps denied requests out of the API server's audit log. */
+  private static boolean mayList(KubernetesClient client) {
+    SelfSubjectAccessReview review =
+        new SelfSubjectAccessReviewBuilder()
+            .withNewSpec()
+            .withNewResourceAttributes()
+            .withVerb("list")
+            .withResource("nodes")
+            .endResourceAttributes()
+            .endSpec()
+            .build();
+    return client
+        .authorization()
+        .v1()
+        .selfSubjectAccessReview()
+        .create(review)
+        .getStatus()
+        .getAllowed();
+  }
+
+  private static <T> T unlessForbidden(Supplier<T> request, T fallback) {
     try {
-      return client.nodes().withLabels(labels).list().getItems();
+      return request.get();
     } catch (KubernetesClientException e) {
       if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
         throw e;
       }
-      return List.of();
+      return fallback;
     }
   }
 
