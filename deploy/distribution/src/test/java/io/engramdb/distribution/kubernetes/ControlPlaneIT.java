@@ -212,7 +212,6 @@ class ControlPlaneIT {
         "uploaded",
         "KmsKeyId:'vault', SnapshotArns:[" + plane.console("uploads", rdb).get("Arn") + "]");
     assertRestored("exported", "first");
-    assertRestored("uploaded", "first");
     Await.until(
         "the disks are encrypted",
         Duration.ofMinutes(1),
@@ -222,6 +221,7 @@ class ControlPlaneIT {
                 .path("DiskEncryption")
                 .asText()
                 .equals("enabled"));
+    assertRestored("uploaded", "first");
 
     plane.update(
         "origin",
