@@ -24,7 +24,8 @@ class KmsKeyIT {
   @Test
   void anUpgradedAndARestoredClusterKeepNoPlaintext(@TempDir Path temp) throws IOException {
     Path plane = temp.resolve("plane");
-    try (ServeProcess serve = ServeProcess.startRelease(Builds.previous(temp), plane)) {
+    Path release = Builds.previousWithControlPlane(temp);
+    try (ServeProcess serve = ServeProcess.startRelease(release, plane)) {
       serve.call("CreateBackupKey", "{KeyId:'vault'}");
       serve.createCluster("shop", "KmsKeyId:'vault', SnapshotRetentionLimit:1");
       serve.awaitCluster("shop", "available");

@@ -30,6 +30,13 @@ public final class Builds {
     return release("1885a2cd", "ENGRAM_PREVIOUS", parent);
   }
 
+  /** The same release, which can also run {@code serve}. */
+  public static Path previousWithControlPlane(Path parent) throws IOException {
+    Path launcher = previous(parent);
+    build(launcher.getParent(), List.of(launcher.toString(), "serve", "--help"));
+    return launcher;
+  }
+
   /** Builds a commit from git history once, unless the variable names a built checkout. */
   private static Path release(String commit, String variable, Path parent) throws IOException {
     String built = System.getenv(variable);
@@ -42,14 +49,14 @@ public final class Builds {
       Command.run(Cluster.CLI_LIMIT, "git", "-C", checkout, "archive", "-o", archive, commit)
           .orFail();
       Command.run(Cluster.CLI_LIMIT, "tar", "-xf", archive, "-C", root.toString()).orFail();
-      Command.run(
-              Duration.ofMinutes(10),
-              root,
-              Map.of("ENGRAM_BUILD", "yes"),
-              List.of(launcher.toString(), "--version"))
-          .orFail();
+      build(root, List.of(launcher.toString(), "--version"));
     }
     return launcher;
+  }
+
+  /** The launcher builds only the modules that its command needs. */
+  private static void build(Path root, List<String> command) {
+    Command.run(Duration.ofMinutes(10), root, Map.of("ENGRAM_BUILD", "yes"), command).orFail();
   }
 
   /** This build with the example feature of the server's tests, whose commands are gated. */
