@@ -445,7 +445,10 @@ final class AllowedDifferences {
 
   /** Whether the lists have the same names, besides those of ours that match the pattern. */
   private static boolean sameWithout(Reply redis, Reply ours, String pattern) {
-    return bothLists(redis, ours)
+    return redis instanceof Reply.Many
+        && redis.type() == ours.type()
+        && !redis.isNil()
+        && !ours.isNil()
         && sorted(redis.items())
             .equals(
                 sorted(
