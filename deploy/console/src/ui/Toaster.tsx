@@ -8,7 +8,9 @@ export function Toaster() {
   const [message, setMessage] = useState<{ text: string }>();
   useEffect(() => {
     show = setMessage;
-    const timer = setTimeout(() => setMessage(undefined), 5000);
+    // A newer message may be queued before React has cancelled this timer.
+    const hide = () => setMessage((newest) => (newest === message ? undefined : newest));
+    const timer = setTimeout(hide, 5000);
     return () => clearTimeout(timer);
   }, [message]);
   return (
