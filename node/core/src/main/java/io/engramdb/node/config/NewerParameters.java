@@ -3,9 +3,10 @@ package io.engramdb.node.config;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Directives added by Redis 7.4 to 8.8 and Valkey 8 and 9, so that their configuration files load.
- * Tuning is accepted without effect, and hidden from the patterns of CONFIG GET; a setting that
- * clients would depend on accepts only its default.
+ * Directives added by Redis 7.4 to 8.8 and Valkey 8 and 9, and those that these servers omit from
+ * {@code CONFIG GET *}, so that their configuration files load. Tuning is accepted without effect,
+ * and hidden from the patterns of CONFIG GET; a setting that clients would depend on accepts only
+ * its default.
  */
 @NullMarked
 final class NewerParameters {
@@ -16,6 +17,7 @@ final class NewerParameters {
   static void declare(ConfigTable.Builder table) {
     redisTuning(table);
     valkeyTuning(table);
+    unlistedTuning(table);
     unsupported(table);
   }
 
@@ -69,6 +71,26 @@ final class NewerParameters {
     t.integer("tls-auto-reload-interval", 0, -1, LONG).withoutEffect().hidden();
   }
 
+  private static void unlistedTuning(ConfigTable.Builder t) {
+    t.integer("cluster-message-gossip-perc", 10, 0, 100).withoutEffect().hidden();
+    t.integer("cluster-ping-interval", 0, 0, LONG).withoutEffect().hidden();
+    t.integer("cluster-slot-migration-max-archived-tasks", 32, 0, LONG).withoutEffect().hidden();
+    t.integer("cluster-slot-migration-sync-buffer-drain-timeout", 60000, 0, LONG)
+        .withoutEffect()
+        .hidden();
+    t.text("debug-context", "").withoutEffect().hidden();
+    t.bool("enable-debug-assert", false).withoutEffect().hidden();
+    t.bool("io-threads-always-active", false).withoutEffect().hidden();
+    t.bool("lazyexpire-nested-arbitrary-keys", true).withoutEffect().hidden();
+    t.memory("loading-process-events-interval-bytes", 2097152, 0, LONG).withoutEffect().hidden();
+    t.integer("min-io-threads-avoid-copy-reply", 7, 0, LONG).withoutEffect().hidden();
+    t.memory("min-string-size-avoid-copy-reply", 16384, 0, LONG).withoutEffect().hidden();
+    t.memory("min-string-size-avoid-copy-reply-threaded", 65536, 0, LONG).withoutEffect().hidden();
+    t.bool("repl-rdb-channel", true).withoutEffect().hidden();
+    t.bool("use-exit-on-panic", false).withoutEffect().hidden();
+    t.integer("watchdog-period", 0, 0, LONG).withoutEffect().hidden();
+  }
+
   private static void unsupported(ConfigTable.Builder t) {
     String announced =
         "use cluster-announce-ip, cluster-announce-port or cluster-announce-tls-port";
@@ -78,6 +100,10 @@ final class NewerParameters {
     t.integer("cluster-announce-client-tls-port", 0, 0, 65535).fixed(announced);
     t.integer("cluster-databases", 1, 1, LONG).fixed("cluster mode has one database");
     t.bool("import-mode", false).fixed("use engram import or REPLICAOF");
+    t.bool("lua-enable-deprecated-api", false)
+        .alias("lua-enable-insecure-api")
+        .fixed("getfenv, setfenv and newproxy would let a script leave its sandbox")
+        .hidden();
     t.integer("rdma-port", 0, 0, 65535).fixed("RDMA is not supported");
     t.text("tls-auth-clients-user", "off")
         .fixed("a certificate selects no user; clients send AUTH");

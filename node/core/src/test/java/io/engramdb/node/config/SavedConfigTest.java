@@ -117,6 +117,38 @@ class SavedConfigTest {
   }
 
   @Test
+  void directivesThatRedisAndValkeyDoNotListAreAccepted() throws Exception {
+    Configuration loaded =
+        load(
+            """
+            cluster-message-gossip-perc 20
+            cluster-ping-interval 100
+            cluster-slot-migration-max-archived-tasks 8
+            cluster-slot-migration-sync-buffer-drain-timeout 1000
+            debug-context "a text"
+            enable-debug-assert yes
+            io-threads-always-active yes
+            lazyexpire-nested-arbitrary-keys no
+            loading-process-events-interval-bytes 1024
+            min-io-threads-avoid-copy-reply 0
+            min-string-size-avoid-copy-reply 0
+            min-string-size-avoid-copy-reply-threaded 0
+            repl-rdb-channel no
+            use-exit-on-panic yes
+            watchdog-period 500
+            """);
+    assertEquals(500, loaded.number("watchdog-period"));
+  }
+
+  @Test
+  void theDeprecatedLuaFunctionsCannotBeEnabled() throws Exception {
+    for (String name : List.of("lua-enable-deprecated-api", "lua-enable-insecure-api")) {
+      assertEquals("no", load(name + " no").text("lua-enable-deprecated-api"));
+      assertTrue(errors(name + " yes").contains("sandbox"));
+    }
+  }
+
+  @Test
   void kubernetesServiceLinksAreIgnored() throws Exception {
     Map<String, String> environment =
         Map.of(
