@@ -432,11 +432,14 @@ final class AllowedDifferences {
   }
 
   static boolean bothLists(Reply redis, Reply ours) {
+    return listsOfOneType(redis, ours) && redis.items().size() == ours.items().size();
+  }
+
+  private static boolean listsOfOneType(Reply redis, Reply ours) {
     return redis.type() == ours.type()
         && redis instanceof Reply.Many
         && !redis.isNil()
-        && !ours.isNil()
-        && redis.items().size() == ours.items().size();
+        && !ours.isNil();
   }
 
   private static boolean sameElements(Reply redis, Reply ours) {
@@ -445,10 +448,7 @@ final class AllowedDifferences {
 
   /** Whether the lists have the same names, besides those of ours that match the pattern. */
   private static boolean sameWithout(Reply redis, Reply ours, String pattern) {
-    return redis instanceof Reply.Many
-        && redis.type() == ours.type()
-        && !redis.isNil()
-        && !ours.isNil()
+    return listsOfOneType(redis, ours)
         && sorted(redis.items())
             .equals(
                 sorted(
