@@ -32,11 +32,10 @@ class UpstreamSuiteTest {
   private int run(Path output, int limitS, String... words) throws Exception {
     List<String> command = new ArrayList<>(List.of(RUN.toString()));
     command.addAll(List.of(words));
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+    builder.environment().put("ENGRAM_BUILD", "no");
+    Process process = builder.start();
     process.getOutputStream().close();
     if (process.waitFor(limitS, TimeUnit.SECONDS)) {
       return process.exitValue();
