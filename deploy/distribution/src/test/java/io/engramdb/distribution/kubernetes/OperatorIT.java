@@ -69,9 +69,10 @@ class OperatorIT {
         change.run();
         load.awaitWrites();
       }
+      // Helm revokes the operator's role before its pod has ended, so refusals may follow this.
+      assertEquals(List.of(), kube.forbiddenRequests());
       kube.helm("uninstall", "engram");
       load.finish(endpoint);
-      assertEquals(List.of(), kube.forbiddenRequests());
 
       Set<String> volumes = shop.namesOf("pvc");
       shop.delete();
