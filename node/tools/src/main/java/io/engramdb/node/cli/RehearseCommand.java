@@ -44,6 +44,7 @@ final class RehearseCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CliException, InterruptedException {
     try {
+      CipherRehearsal.run();
       Path root = Files.createTempDirectory("engram-rehearsal-");
       try {
         ClusterDirectory files = new ClusterDirectory(root);
