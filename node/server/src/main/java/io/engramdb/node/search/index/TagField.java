@@ -204,18 +204,27 @@ final class TagField implements FieldIndex, SortKeys {
         now.length <= 1 ? null : TagPostings.pack(Arrays.copyOfRange(now, 1, now.length)));
     Arrays.sort(old);
     Arrays.sort(now);
-    for (int tag : now) {
-      if (Arrays.binarySearch(old, tag) < 0) {
-        postings.add(tag, document);
-      }
-    }
+    updatePostings(document, old, now);
+  }
+
+  /** Both arrays are sorted, so one pass finds the added and the removed tags. */
+  private void updatePostings(int document, int[] old, int[] now) {
+    int next = 0;
     for (int tag : old) {
-      if (Arrays.binarySearch(now, tag) < 0) {
+      while (next < now.length && now[next] < tag) {
+        postings.add(now[next++], document);
+      }
+      if (next < now.length && now[next] == tag) {
+        next++;
+      } else {
         postings.remove(tag, document);
         if (postings.count(tag) == 0) {
           tags.remove(tag);
         }
       }
+    }
+    while (next < now.length) {
+      postings.add(now[next++], document);
     }
   }
 
