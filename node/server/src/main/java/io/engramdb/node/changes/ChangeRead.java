@@ -63,6 +63,10 @@ final class ChangeRead extends ChangeCommand {
   private final Map<String, String> awaited = new HashMap<>();
   private final Map<String, String> notAwaited = new HashMap<>();
   private final Map<String, Long> watched = new HashMap<>();
+
+  /** By shard: the first index that the client's own cursor needs. */
+  private final Map<String, Long> firstIndexes = new HashMap<>();
+
   private boolean rechecked;
   private boolean blocked;
   private boolean hasTimer;
@@ -107,6 +111,9 @@ final class ChangeRead extends ChangeCommand {
       return;
     }
     List<Part> due = due();
+    due.stream()
+        .filter(part -> part.export() == null)
+        .forEach(part -> firstIndexes.merge(part.shard(), part.position().index(), Math::min));
     ShardRequest shared = sharedRequest(Math.max(1, due.size()));
     List<CompletableFuture<ShardReply>> calls = new ArrayList<>();
     int unshared = maxEvents - eventCount;
@@ -139,6 +146,12 @@ final class ChangeRead extends ChangeCommand {
 
   private ShardRequest.Builder requestFor(Part part, ShardRequest shared) {
     ShardRequest.Builder request = shared.toBuilder();
+    // If this command fails, the client sends its cursor again. A command that blocks without end
+    // must not prevent compaction, though.
+    Long firstIndex = firstIndexes.get(part.shard());
+    if (firstIndex != null && elapsedMs() < ReaderPins.LEASE_MS) {
+      request.setRetainedIndex(firstIndex);
+    }
     Position until = progress.until(part);
     if (until != null) {
       return request.setUntil(until.toData());

@@ -51,7 +51,7 @@ final class ChangesMetrics implements MetricSource {
   @Override
   public void report(Sink sink) {
     long next = appliedIndex.getAsLong() + 1;
-    long lag = Math.max(0, next - service.pins().oldestIndex().orElse(next));
+    long lag = Math.max(0, next - service.pins().oldestReadIndex().orElse(next));
     sink.counter("reads", "Successful CHANGES READ commands", reads);
     sink.counter("events", "Events sent to clients", events);
     sink.counter("sent_bytes", "Size of those events", bytes);

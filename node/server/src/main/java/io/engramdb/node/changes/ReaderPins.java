@@ -24,7 +24,7 @@ final class ReaderPins {
   /** Beyond it, the reader that has been silent for longest loses its lease. */
   private static final int MAX_READERS = 4096;
 
-  private record Lease(long index, long endNs) {}
+  private record Lease(long readIndex, long retainedIndex, long endNs) {}
 
   private final ShardScheduler scheduler;
   private final Consumer<RetentionPin> retain;
@@ -36,29 +36,29 @@ final class ReaderPins {
     this.retain = retain;
   }
 
-  /** A reader needs the log from this index on. */
-  void renew(long reader, long index) {
-    lease(reader, index, LEASE_MS);
+  /** A reader reads at one index, and needs the log from the other on if it has to repeat that. */
+  void renew(long reader, long readIndex, long retainedIndex) {
+    lease(reader, readIndex, retainedIndex, LEASE_MS);
   }
 
   /** A reader has been sent everything that it needs of this shard. */
-  void finish(long reader, long index) {
-    lease(reader, index, LAST_READ_MS);
+  void finish(long reader, long readIndex, long retainedIndex) {
+    lease(reader, readIndex, retainedIndex, LAST_READ_MS);
   }
 
-  private void lease(long reader, long index, long durationMs) {
+  private void lease(long reader, long readIndex, long retainedIndex, long durationMs) {
     long endNs = scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(durationMs);
-    leases.putLast(reader, new Lease(index, endNs));
+    leases.putLast(reader, new Lease(readIndex, retainedIndex, endNs));
     if (leases.size() > MAX_READERS) {
       leases.pollFirstEntry();
     }
     if (pin == null) {
-      RetentionPin created = new RetentionPin(index - 1, LOG_LIMIT_BYTES);
+      RetentionPin created = new RetentionPin(retainedIndex - 1, LOG_LIMIT_BYTES);
       pin = created;
       retain.accept(created);
       scheduler.schedule(() -> sweep(created), SWEEP_MS);
     } else {
-      pin.moveTo(Math.min(pin.index(), index - 1));
+      pin.moveTo(Math.min(pin.index(), retainedIndex - 1));
     }
   }
 
@@ -69,7 +69,7 @@ final class ReaderPins {
       open.close();
       pin = null;
     } else {
-      open.moveTo(oldestIndex().orElseThrow() - 1);
+      open.moveTo(leases.values().stream().mapToLong(Lease::retainedIndex).min().orElseThrow() - 1);
       scheduler.schedule(() -> sweep(open), SWEEP_MS);
     }
   }
@@ -78,7 +78,7 @@ final class ReaderPins {
     return leases.size();
   }
 
-  OptionalLong oldestIndex() {
-    return leases.values().stream().mapToLong(Lease::index).min();
+  OptionalLong oldestReadIndex() {
+    return leases.values().stream().mapToLong(Lease::readIndex).min();
   }
 }

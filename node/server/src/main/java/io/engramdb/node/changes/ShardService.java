@@ -189,8 +189,10 @@ final class ShardService implements AutoCloseable {
         : source == Source.LOG && !seeks && index < host.status().firstIndex()) {
       throw Refusal.missing(index);
     }
+    long retained =
+        request.hasRetainedIndex() ? Math.min(index, request.getRetainedIndex()) : index;
     if (request.getKind() == Kind.READ && source != Source.REST_OF_LOG) {
-      pins.renew(request.getReader(), index);
+      pins.renew(request.getReader(), index, retained);
     }
     return commits
         .confirmedEnd()
@@ -200,7 +202,7 @@ final class ShardService implements AutoCloseable {
               PartData next = reply.getPart();
               if (request.getKind() == Kind.READ
                   && next.getSlotsCount() + next.getArrivingCount() == 0) {
-                pins.finish(request.getReader(), index);
+                pins.finish(request.getReader(), index, retained);
               }
               return reply;
             });

@@ -62,6 +62,24 @@ class ChangesRetentionTest {
   }
 
   @Test
+  void aReadThatFailsOnOneShardKeepsItsCursorOnTheOther() throws Exception {
+    String otherSlots = "0-7628,7630-16383";
+    cluster.startShards("7629", otherSlots);
+    fill(0);
+    try (ChangeReader reader = reader(0).start("NOW MATCH rare")) {
+      assertEquals(List.of(), reader.drain(""));
+      fill(0);
+      cluster.stop(1);
+      assertTrue(reader.error().matches(".*(TRYAGAIN|CLUSTERDOWN).*"));
+      compactBeyond(0, 10);
+
+      cluster.start(1, List.of(1), "cluster-enabled yes", "cluster-slots " + otherSlots);
+      cluster.await(1, "SET rare 1", "+OK");
+      assertEquals("[set rare 1]", reader.drain("").toString());
+    }
+  }
+
+  @Test
   void retentionKeepsTheLogThroughARestartUntilItsTimeHasPassed() throws Exception {
     cluster.start(0, List.of(0));
     cluster.await(0, "INFO catalog", "catalog_state:active");
