@@ -11,15 +11,22 @@ public final class FreePorts {
   /** Below the kernel's range for outgoing connections, with room for ports derived by +10000. */
   private static final int LOWEST = 11_000;
 
-  private static final int HIGHEST = 21_900;
+  private static final int HIGHEST = 21_000;
   private static final int ATTEMPTS = 500;
+
+  /** Leaves room for a cluster that grows beyond the ports that it asked for. */
+  private static final int GAP = 50;
+
+  /** Moves on with each run, because a caller may ask again before it listens on the last one. */
+  private static int next = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);
 
   private FreePorts() {}
 
   /** The first of {@code count} neighbouring free ports on 127.0.0.1. */
-  public static int consecutive(int count) {
+  public static synchronized int consecutive(int count) {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      int first = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);
+      int first = next + count + GAP <= HIGHEST ? next : LOWEST;
+      next = first + count + GAP;
       if (allFree(first, count) && allFree(first + 10_000, count)) {
         return first;
       }
