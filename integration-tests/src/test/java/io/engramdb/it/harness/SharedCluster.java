@@ -30,8 +30,11 @@ public final class SharedCluster implements ParameterResolver, AfterEachCallback
     OPEN(ClusterOptions.plain()),
     /** Cluster mode off, no TLS, no password. */
     SINGLE(ClusterOptions.plain().withoutClusterMode()),
-    /** Cluster mode on, TLS, user and password. */
-    SECURED(ClusterOptions.plain().withTls().withUser(USER, PASSWORD)),
+    /**
+     * Cluster mode on, TLS, user and password. The heap size keeps the optimizing compiler, without
+     * which TLS does not use the CPU's AES instructions and a large value takes seconds.
+     */
+    SECURED(ClusterOptions.plain().withTls().withUser(USER, PASSWORD).with("--heap", "1g")),
     /** One data node and two voters that keep the log alone. */
     LOG_ONLY(ClusterOptions.plain().withReplicas(0));
 
