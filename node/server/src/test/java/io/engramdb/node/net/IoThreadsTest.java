@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Repeats the connection tests with the sockets on an I/O thread. */
+@Tag("long")
 @SuppressWarnings("ClassCanBeStatic") // JUnit runs only inner classes.
 class IoThreadsTest {
   @BeforeAll
@@ -122,7 +123,6 @@ class IoThreadsTest {
   class RequestMemoryCases extends RequestMemoryTest {}
 
   @Nested
-  @Tag("long")
   class FullCacheCases extends FullCacheTest {
     FullCacheCases() throws Exception {}
   }

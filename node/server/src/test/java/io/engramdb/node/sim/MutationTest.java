@@ -9,12 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
  * A rule that nobody would miss is no rule: each is switched off in turn, and the schedule named
  * beside it must notice.
  */
+@Tag("long")
 class MutationTest {
 
   record Row(Mutation mutation, String schedule) {}
