@@ -143,7 +143,11 @@ final class ControlInbox implements FrameListener, AutoCloseable {
           if (!request.hasNotification()) {
             from.closeAsBroken("a snapshot, not the notice of one");
           } else if (checkFrom(from, request.getServerRequest())) {
-            reply(from, WireMessage.SNAPSHOT_NOTICE_REPLY, callId, server.installSnapshot(request));
+            reply(
+                from,
+                WireMessage.SNAPSHOT_NOTICE_REPLY,
+                callId,
+                SnapshotNoticeGuard.receive(server, request));
           }
         }
         case WireMessage.JOIN -> {

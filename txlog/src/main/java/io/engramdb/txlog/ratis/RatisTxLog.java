@@ -297,11 +297,10 @@ public final class RatisTxLog implements TxLog {
     cluster.open(endpoint);
     GuardedRpc.install(
         parameters, endpoint, appendGuard, new GuardedRpc.Messages(messages, cluster), commits);
-    // A member that joins must not know anybody, or it could elect itself.
     RaftGroup group =
-        directory.joined()
-            ? RaftGroup.valueOf(group())
-            : RaftGroup.valueOf(group(), config.members().stream().map(Membership::peer).toList());
+        RaftGroup.valueOf(
+            group(),
+            FallbackMembership.of(bridge.storage().storedMembership(), config, directory.joined()));
     return RaftServer.newBuilder()
         .setServerId(RaftPeerId.valueOf(config.self()))
         .setGroup(group)

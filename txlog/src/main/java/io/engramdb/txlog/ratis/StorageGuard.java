@@ -129,6 +129,11 @@ final class StorageGuard implements Closeable {
     attempt(() -> membership.committed(entry));
   }
 
+  /** The stored membership entry, if any; call before the Ratis server starts. */
+  @Nullable LogEntryProto storedMembership() {
+    return membership.newest();
+  }
+
   /** Disk thread: an entry was written, and possibly flushed. */
   synchronized void written() {
     RaftServer.Division member = division;

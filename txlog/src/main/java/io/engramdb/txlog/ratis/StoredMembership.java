@@ -45,13 +45,15 @@ final class StoredMembership {
     return newest;
   }
 
-  /**
-   * Records a committed membership. One without a term comes from a snapshot notice and may be
-   * uncommitted.
-   */
+  /** An entry without a term comes from a snapshot notice and may be uncommitted. */
+  static boolean isProvisional(LogEntryProto entry) {
+    return entry.getTerm() == 0;
+  }
+
+  /** Records a committed membership. */
   void committed(LogEntryProto entry) throws IOException {
-    boolean provisional = newest != null && newest.getTerm() == 0;
-    if (entry.getTerm() > 0 && (provisional || isNewer(entry))) {
+    boolean provisional = newest != null && isProvisional(newest);
+    if (!isProvisional(entry) && (provisional || isNewer(entry))) {
       ChecksummedFile.write(copy, MAGIC, entry.toByteArray());
       newest = entry;
     }
