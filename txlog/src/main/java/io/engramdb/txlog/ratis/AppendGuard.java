@@ -66,6 +66,9 @@ final class AppendGuard {
       return CompletableFuture.completedFuture(
           AppendEntriesReplyProto.newBuilder().setResult(AppendResult.SUCCESS).build());
     }
+    if (ResentAppend.precedesMembership(server.getDivision(group(request)), request)) {
+      return ResentAppend.acknowledge(server, request);
+    }
     return server.appendEntriesAsync(withProvenCommit(request));
   }
 

@@ -27,12 +27,14 @@ final class FallbackMembership {
       return joined ? List.of() : config.members().stream().map(Membership::peer).toList();
     }
     RaftConfigurationProto members = stored.getConfigurationEntry();
-    if (members.getOldPeersCount() > 0 && StoredMembership.isProvisional(stored)) {
-      // The new voters may elect without the old ones only once the change is committed.
-      return List.of();
-    }
+    // The new voters may elect without the old ones only once the change is committed.
+    boolean undecided = members.getOldPeersCount() > 0 && StoredMembership.isProvisional(stored);
     List<RaftPeer> peers =
-        Stream.concat(members.getPeersList().stream(), members.getListenersList().stream())
+        (undecided
+                ? Stream.concat(
+                    members.getOldPeersList().stream(), members.getOldListenersList().stream())
+                : Stream.concat(
+                    members.getPeersList().stream(), members.getListenersList().stream()))
             .map(ProtoUtils::toRaftPeer)
             .toList();
     // Ratis refuses a list without this member, which is not added yet or already removed.

@@ -567,7 +567,10 @@ final class FollowerSender extends LogAppenderBase {
     }
     if (!snapshotNoticeUnderWay) {
       snapshotNoticeUnderWay = true;
-      WireMessage notice = new WireMessage(newInstallSnapshotNotificationRequest(first));
+      // Ratis inserts the current term, which this member may no longer lead.
+      WireMessage notice =
+          new WireMessage(
+              newInstallSnapshotNotificationRequest(first).toBuilder().setLeaderTerm(term).build());
       round.control().execute(() -> tell(notice));
     }
     return true;

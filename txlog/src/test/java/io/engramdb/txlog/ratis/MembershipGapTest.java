@@ -17,6 +17,7 @@ import io.engramdb.txlog.api.TxLogConfig;
 import io.engramdb.txlog.sim.NoticeRecorder;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,8 +33,10 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,13 +60,8 @@ class MembershipGapTest {
   void growToThreeMembers(@TempDir Path root) throws Exception {
     cluster = new RatisLogCluster(root, "a").smallSegments().startAll();
     configs.put("a", cluster.config("a", false));
-    for (String name : new String[] {"b", "c"}) {
-      configs.put(name, cluster.joining(RatisLogCluster.newMember(name, Role.DATA)));
-      cluster.start(configs.get(name));
-      var membership = cluster.logs.get(cluster.awaitLeader()).membership();
-      await("the request of " + name, () -> MemberGate.find(membership.joining(), name) != null);
-      assertTrue(membership.add(name).get());
-    }
+    add("b");
+    add("c");
     cluster.awaitCommittedEverywhere(cluster.write(cluster.awaitLeader(), 1));
     cluster.logs.get(cluster.awaitLeader()).transferLeadership("b", 10_000).get();
     assertEquals("b", cluster.awaitLeader());
@@ -133,16 +131,66 @@ class MembershipGapTest {
     cluster.start(configs.get(restarted).again(snapshot));
     RatisTxLog log = cluster.logs.get(restarted);
     var resent =
-        AppendEntriesRequestProto.newBuilder()
-            .setServerRequest(request("b", restarted))
-            .setLeaderTerm(last.term() + 1)
-            .setLeaderCommit(snapshot.index())
-            .setPreviousLog(
-                TermIndexProto.newBuilder().setTerm(snapshot.term()).setIndex(snapshot.index()))
-            .addEntries(log.division().getRaftLog().get(next.index()))
-            .build();
+        append(restarted, last.term() + 1, snapshot, log.division().getRaftLog().get(next.index()));
     assertEquals(AppendResult.SUCCESS, log.server().appendEntries(resent).getResult());
     assertEquals(3, log.members().size());
+  }
+
+  @Test
+  @Tag("long")
+  void aResentAppendKeepsALaterMembershipOfTheLog() throws Exception {
+    LogPosition first = cluster.write("b", 1);
+    LogPosition next = cluster.write("b", 1);
+    add("d");
+    cluster.awaitCommittedEverywhere(cluster.write(cluster.awaitLeader(), 1));
+    long term = cluster.logs.get("c").status().term();
+    configs.keySet().forEach(cluster::stop);
+
+    cluster.start(configs.get("c").again(LogPosition.NONE));
+    RatisTxLog log = cluster.logs.get("c");
+    var resent = append("c", term + 1, first, log.division().getRaftLog().get(next.index()));
+    var reply = log.appendGuard().append(log.server(), resent).get();
+    assertEquals(AppendResult.SUCCESS, reply.getResult());
+    assertEquals(next.index(), reply.getMatchIndex());
+    assertEquals(4, log.members().size());
+  }
+
+  @Test
+  @Tag("long")
+  void anUncommittedChangeFallsBackToTheOldVoters() {
+    var a = Membership.peer(configs.get("a").selfMember());
+    var b = Membership.peer(configs.get("b").selfMember());
+    var c = Membership.peer(configs.get("c").selfMember());
+    var change =
+        LogEntryProto.newBuilder()
+            .setConfigurationEntry(
+                RaftConfigurationProto.newBuilder()
+                    .addAllOldPeers(ProtoUtils.toRaftPeerProtos(List.of(a, b)))
+                    .addAllPeers(ProtoUtils.toRaftPeerProtos(List.of(a, c))));
+    assertEquals(List.of(a, b), FallbackMembership.of(change.build(), configs.get("a"), false));
+    assertEquals(List.of(), FallbackMembership.of(change.build(), configs.get("c"), true));
+    assertEquals(
+        List.of(a, c), FallbackMembership.of(change.setTerm(2).build(), configs.get("a"), false));
+  }
+
+  private void add(String name) throws Exception {
+    configs.put(name, cluster.joining(RatisLogCluster.newMember(name, Role.DATA)));
+    cluster.start(configs.get(name));
+    var membership = cluster.logs.get(cluster.awaitLeader()).membership();
+    await("the request of " + name, () -> MemberGate.find(membership.joining(), name) != null);
+    assertTrue(membership.add(name).get());
+  }
+
+  private AppendEntriesRequestProto append(
+      String to, long term, LogPosition previous, LogEntryProto entry) {
+    return AppendEntriesRequestProto.newBuilder()
+        .setServerRequest(request("b", to))
+        .setLeaderTerm(term)
+        .setLeaderCommit(previous.index())
+        .setPreviousLog(
+            TermIndexProto.newBuilder().setTerm(previous.term()).setIndex(previous.index()))
+        .addEntries(entry)
+        .build();
   }
 
   private RaftRpcRequestProto request(String from, String to) {
