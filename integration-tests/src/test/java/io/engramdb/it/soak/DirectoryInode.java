@@ -50,6 +50,16 @@ final class DirectoryInode implements Inode {
     writeBack(() -> true);
   }
 
+  /** Syncs this directory and all directories below it. */
+  void syncTree() {
+    sync();
+    for (Inode child : visible.values()) {
+      if (child instanceof DirectoryInode directory) {
+        directory.syncTree();
+      }
+    }
+  }
+
   @Override
   public void losePower(BooleanSupplier survives) {
     writeBack(survives);

@@ -47,6 +47,11 @@ final class Disk {
     }
   }
 
+  /** Makes all deletions durable. Until then, deleted files stay in memory for a power loss. */
+  synchronized void syncDirectories() {
+    root.syncTree();
+  }
+
   synchronized void failWrites(int errno) {
     writeError = errno;
   }

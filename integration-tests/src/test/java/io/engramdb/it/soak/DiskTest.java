@@ -39,6 +39,19 @@ class DiskTest {
   }
 
   @Test
+  void syncingAllDirectoriesReleasesDeletedFiles() {
+    DirectoryInode directory = new DirectoryInode();
+    disk.root().link("log", directory);
+    directory.link("a", file);
+    disk.root().sync();
+    directory.sync();
+    directory.unlink("a");
+    disk.syncDirectories();
+    disk.powerOn(() -> false);
+    assertEquals(List.of(), directory.names());
+  }
+
+  @Test
   void aLaterSectorCanSurviveWithoutAnEarlierOne() {
     write(0, "a".repeat(FileInode.SECTOR_BYTES) + "b");
     Iterator<Boolean> sizeThenSectors = List.of(true, false, true).iterator();

@@ -87,6 +87,7 @@ final class Host {
             "f",
             "-delete")
         .orFail();
+    disk.syncDirectories();
     generation++;
   }
 
