@@ -20,7 +20,11 @@
     <module>txlog</module>
     <module>snapshot</module>
     <module>node/core</module>
+    <module>node/client</module>
     <module>node/server</module>
+    <module>node/search</module>
+    <module>node/changes</module>
+    <module>node/regions</module>
     <module>node/tools</module>
     <module>node</module>
     <module>client-compat</module>
@@ -60,7 +64,7 @@
     <prometheus.version>1.7.0</prometheus.version>
     <!-- Nullness annotations only; no code at run time. -->
     <jspecify.version>1.0.1</jspecify.version>
-    <!-- LuaJIT 2.1 for scripts, MIT. Only luajava's native binaries are used; see node/DESIGN.md. -->
+    <!-- LuaJIT 2.1 for scripts, MIT. Only luajava's native binaries are used; see node/SCRIPTING.md. -->
     <luajava.version>4.0.2</luajava.version>
     <junit.version>6.1.3</junit.version>
     <jedis.version>8.0.2</jedis.version>
@@ -252,6 +256,22 @@
               <arg>-Xlint:all,-processing,-serial,-options,-classfile,-requires-automatic</arg>
             </compilerArgs>
           </configuration>
+        </plugin>
+        <plugin>
+          <groupId>io.github.ascopes</groupId>
+          <artifactId>protobuf-maven-plugin</artifactId>
+          <version>${protobuf.plugin.version}</version>
+          <configuration>
+            <protocVersion>${protobuf.version}</protocVersion>
+            <ignoreProjectDependencies>true</ignoreProjectDependencies>
+          </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>generate</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
       </plugins>
     </pluginManagement>

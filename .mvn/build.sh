@@ -5,7 +5,7 @@
 # shellcheck source=.mvn/tools.sh
 . "$home/.mvn/tools.sh"
 
-sources=("$home"/{,node/}pom.xml "$home"/{node/{core,server,tools},txlog,snapshot}/{pom.xml,src/main})
+sources=("$home"/{,node/}pom.xml "$home"/{node/*,txlog,snapshot}/{pom.xml,src/main})
 if [ "$module" != node ]; then
   sources+=(
     "$home"/deploy/pom.xml "$home"/{deploy/operator,deploy/control-plane,"$module"}/{pom.xml,src/main}

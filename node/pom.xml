@@ -10,7 +10,7 @@
   </parent>
   <artifactId>node</artifactId>
   <name>Engram node</name>
-  <description>Assembles core, server and tools with their libraries in target, where the launcher runs them</description>
+  <description>Assembles the modules of the node with their libraries in target, where the launcher runs them</description>
 
   <dependencies>
     <dependency>

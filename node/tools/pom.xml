@@ -18,6 +18,22 @@
   </properties>
 
   <dependencies>
+    <!-- Features are installed, and listed by INFO and MODULE LIST, in this order. -->
+    <dependency>
+      <groupId>io.engramdb</groupId>
+      <artifactId>node-search</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.engramdb</groupId>
+      <artifactId>node-changes</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.engramdb</groupId>
+      <artifactId>node-regions</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <dependency>
       <groupId>io.engramdb</groupId>
       <artifactId>node-server</artifactId>
@@ -43,6 +59,27 @@
     <dependency>
       <groupId>io.engramdb</groupId>
       <artifactId>node-server</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.engramdb</groupId>
+      <artifactId>node-search</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.engramdb</groupId>
+      <artifactId>node-changes</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.engramdb</groupId>
+      <artifactId>node-regions</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

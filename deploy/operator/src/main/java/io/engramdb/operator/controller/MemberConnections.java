@@ -9,7 +9,6 @@ import io.engramdb.node.admin.v1.MemberInfo;
 import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.base.SlotSet;
-import io.engramdb.node.config.MemberSetting.HostPort;
 import io.engramdb.node.orchestration.ClusterAccess;
 import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.ObservedCluster;
@@ -153,8 +152,7 @@ final class MemberConnections implements ClusterAccess {
     if (!pod.hasAddress(InetAddress.getByName(member.getHost()))) {
       throw new IOException("DNS still has its previous address");
     }
-    AdminClient client =
-        AdminClient.connect(new HostPort(member.getHost(), Ports.ADMIN), credentials);
+    AdminClient client = AdminClient.connect(member.getHost(), Ports.ADMIN, credentials);
     connections.put(member.getName(), new Connection(pod.process(), client));
     return client;
   }

@@ -21,7 +21,11 @@ class BuildInfoTest {
         List.of(
                 "node",
                 "lib/node-core",
+                "lib/node-client",
                 "lib/node-server",
+                "lib/node-search",
+                "lib/node-changes",
+                "lib/node-regions",
                 "lib/node-tools",
                 "lib/txlog",
                 "lib/snapshot")

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URL;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,7 @@ record MemorySample(String template, String error, long garbageBytes) {
       "#!lua name=l\nredis.register_function{function_name='f', flags={'no-writes'},"
           + " callback=function(keys, args) return args end} --";
 
+  private static final String FILE = "memory/samples.txt";
   private static final Pattern LINE =
       Pattern.compile("(.*?)(?: => (\\S+))?(?: \\| garbage (\\d+))?");
   private static final Pattern SCALED = Pattern.compile("[@\\[$]| e[12]");
@@ -146,9 +148,23 @@ record MemorySample(String template, String error, long garbageBytes) {
     return SCALED.matcher(template).find();
   }
 
+  /** The samples of all modules on the class path. */
   static List<MemorySample> all() {
-    try (InputStream in = MemorySample.class.getResourceAsStream("/memory/samples.txt")) {
-      return new String(Objects.requireNonNull(in).readAllBytes(), ISO_8859_1)
+    return MemorySample.class
+        .getClassLoader()
+        .resources(FILE)
+        .flatMap(file -> read(file).stream())
+        .toList();
+  }
+
+  /** The samples of the module under test, which is the first on the class path. */
+  static List<MemorySample> ofThisModule() {
+    return read(Objects.requireNonNull(MemorySample.class.getClassLoader().getResource(FILE)));
+  }
+
+  private static List<MemorySample> read(URL file) {
+    try (InputStream in = file.openStream()) {
+      return new String(in.readAllBytes(), ISO_8859_1)
           .lines()
           .filter(line -> !line.isEmpty() && !line.startsWith("#"))
           .map(MemorySample::parse)

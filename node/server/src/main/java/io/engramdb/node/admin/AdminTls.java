@@ -3,8 +3,6 @@ package io.engramdb.node.admin;
 import io.engramdb.node.net.TlsContexts;
 import io.engramdb.node.net.TlsSettings;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.handler.ssl.ApplicationProtocolConfig;
-import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.util.List;
@@ -17,13 +15,6 @@ import org.slf4j.LoggerFactory;
 /** Gives each new admin connection the current certificate. gRPC accepts only one fixed context. */
 final class AdminTls extends SslContext implements AutoCloseable {
 
-  static final ApplicationProtocolConfig HTTP2 =
-      new ApplicationProtocolConfig(
-          ApplicationProtocolConfig.Protocol.ALPN,
-          ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
-          ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
-          ApplicationProtocolNames.HTTP_2);
-
   private static final Logger LOG = LoggerFactory.getLogger(AdminTls.class);
 
   private final Supplier<TlsSettings> settings;
@@ -33,7 +24,7 @@ final class AdminTls extends SslContext implements AutoCloseable {
   AdminTls(Supplier<TlsSettings> settings) throws IOException {
     this.settings = settings;
     applied = settings.get();
-    contexts = new TlsContexts(applied, HTTP2);
+    contexts = new TlsContexts(applied, AdminProtocol.HTTP2);
   }
 
   private synchronized SslContext reloaded() {

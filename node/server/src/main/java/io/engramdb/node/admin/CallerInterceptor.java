@@ -1,5 +1,8 @@
 package io.engramdb.node.admin;
 
+import static io.engramdb.node.admin.AdminProtocol.AUTHORIZATION;
+import static io.engramdb.node.admin.AdminProtocol.SCHEME;
+
 import io.engramdb.node.admin.v1.Caller;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.security.PasswordHash;
@@ -22,9 +25,6 @@ import javax.net.ssl.SSLSession;
 final class CallerInterceptor implements ServerInterceptor {
 
   static final Context.Key<Caller> CALLER = Context.key("caller");
-  static final Metadata.Key<String> AUTHORIZATION =
-      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-  static final String SCHEME = "Basic ";
 
   private final boolean trustsNetwork;
 

@@ -1,6 +1,6 @@
 /**
- * The gRPC admin API of one member, and its client. Operations that span members are in {@code
- * orchestration}. Messages and stubs are generated from {@code src/main/protobuf}.
+ * The gRPC admin API of one member. Operations that span members are in {@code orchestration}. The
+ * client and the generated messages are in the module {@code node/client}.
  *
  * <p>{@link io.engramdb.node.admin.AdminListener} opens the port on demand. {@code AdminService}
  * runs each call on a virtual thread, authorizes it and delegates to the member's {@link

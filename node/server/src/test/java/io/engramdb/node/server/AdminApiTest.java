@@ -13,7 +13,6 @@ import io.engramdb.node.admin.v1.Caller;
 import io.engramdb.node.admin.v1.MemberInfo;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.admin.v1.SnapshotChunk;
-import io.engramdb.node.config.MemberSetting.HostPort;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.store.SnapshotManifest;
@@ -49,7 +48,7 @@ class AdminApiTest {
   }
 
   private static AdminClient connect(int port, AdminCredentials credentials) {
-    return AdminClient.connect(new HostPort("127.0.0.1", port), credentials);
+    return AdminClient.connect("127.0.0.1", port, credentials);
   }
 
   private static int adminPort(RespSocket node) throws IOException {

@@ -60,25 +60,6 @@ class EndpointShardsTest {
   }
 
   @Test
-  void searchCoversAllShardsFromAnyNode() throws Exception {
-    RespSocket withoutSlots = cluster.direct(2);
-    for (int node = 0; node < 3; node++) {
-      cluster.await(node, "MODULE LIST", "search");
-    }
-    check(client, "FT.CREATE i SCHEMA n NUMERIC; HSET a n 1; HSET b n 2", "+OK|:1|:1|");
-    String search = "FT.SEARCH i * NOCONTENT SORTBY n DESC";
-    for (RespSocket any : List.of(client, cluster.direct(1), withoutSlots)) {
-      check(any, search, "*3|:2|$1|b|$1|a|");
-      checkContains(any, "FT.INFO i", "+num_docs|:2|");
-      checkContains(any, "MULTI; " + search + "; EXEC", "-CROSSSLOT");
-    }
-    String page = withoutSlots.ask("FT.AGGREGATE i * SORTBY 1 @n WITHCURSOR COUNT 1");
-    checkContains(client, "FT.CURSOR READ i " + SearchReplies.cursor(page), "*2|$1|n|$1|2|");
-    check(withoutSlots, "FT.DROPINDEX i DD", "+OK|");
-    check(client, "DBSIZE; FT.INFO i", ":0|-Unknown index name|");
-  }
-
-  @Test
   void commandsCoverAllShards() throws Exception {
     check(
         client,

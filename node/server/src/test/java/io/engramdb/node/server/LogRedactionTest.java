@@ -3,7 +3,7 @@ package io.engramdb.node.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.node.base.LogRedaction;
-import io.engramdb.node.search.model.LogText;
+import io.engramdb.node.base.LogText;
 import org.junit.jupiter.api.Test;
 
 class LogRedactionTest {

@@ -65,7 +65,7 @@ public final class ClusterConnection implements ClusterAccess {
     for (HostPort seed : seeds) {
       AdminClient client = null;
       try {
-        client = AdminClient.connect(seed, credentials);
+        client = connect(seed);
         MemberStatus status = client.status();
         closeClient(clientsByNodeId.put(nodeId(status), client));
         return status;
@@ -109,9 +109,13 @@ public final class ClusterConnection implements ClusterAccess {
     AdminClient client =
         member.getRole() == MemberRole.LOG_VOTER
             ? client(locator).connectVoter(member)
-            : AdminClient.connect(clientAddress(member), credentials);
+            : connect(clientAddress(member));
     clientsByNodeId.put(member.getNodeId(), client);
     return identify(member, client);
+  }
+
+  private AdminClient connect(HostPort address) {
+    return AdminClient.connect(address.host(), address.port(), credentials);
   }
 
   private MemberStatus identify(MemberInfo member, AdminClient client) {

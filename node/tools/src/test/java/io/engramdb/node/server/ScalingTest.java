@@ -12,7 +12,6 @@ import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.base.DataCapacity;
 import io.engramdb.node.base.SlotSet;
-import io.engramdb.node.config.MemberSetting.HostPort;
 import io.engramdb.node.restore.SeedFile;
 import io.engramdb.node.server.CatalogCluster.Node;
 import io.engramdb.snapshot.rdb.ModulePolicy;
@@ -61,8 +60,7 @@ class ScalingTest {
 
   private static <T> T admin(Node node, Function<AdminClient, T> call) {
     AdminCredentials anonymous = new AdminCredentials(null, null, false, null, null, null);
-    try (AdminClient client =
-        AdminClient.connect(new HostPort("127.0.0.1", node.port), anonymous)) {
+    try (AdminClient client = AdminClient.connect("127.0.0.1", node.port, anonymous)) {
       return call.apply(client);
     }
   }

@@ -10,16 +10,24 @@ import java.util.stream.Stream;
 /** Finds the repository and its source files. */
 final class SourceTree {
 
-  private static final List<String> MODULES =
+  /** The modules on a node's class path. */
+  static final List<String> NODE_MODULES =
       List.of(
           "node/core",
+          "node/client",
           "node/server",
+          "node/search",
+          "node/changes",
+          "node/regions",
           "node/tools",
           "txlog",
-          "snapshot",
-          "client-compat",
-          "deploy/kafka-connect",
-          "integration-tests");
+          "snapshot");
+
+  private static final List<String> MODULES =
+      Stream.concat(
+              NODE_MODULES.stream(),
+              Stream.of("client-compat", "deploy/kafka-connect", "integration-tests"))
+          .toList();
 
   private SourceTree() {}
 

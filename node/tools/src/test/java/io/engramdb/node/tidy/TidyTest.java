@@ -55,13 +55,14 @@ class TidyTest {
   @Test
   void everyProductionPackageSaysWhatItIsFor() throws IOException {
     Set<String> missing = new TreeSet<>();
+    Set<String> described = new TreeSet<>();
     for (Path file : SourceTree.javaFiles()) {
-      Path folder = file.getParent();
-      if (file.toString().contains("/src/main/")
-          && !Files.exists(folder.resolve("package-info.java"))) {
-        missing.add(SourceTree.root().relativize(folder).toString());
+      String[] moduleAndPackage = file.getParent().toString().split("/src/main/");
+      if (moduleAndPackage.length == 2) {
+        (file.endsWith("package-info.java") ? described : missing).add(moduleAndPackage[1]);
       }
     }
+    missing.removeAll(described);
     assertEquals(Set.of(), missing);
   }
 

@@ -39,7 +39,8 @@ record LocalAccess(ClusterDirectory files) implements ClusterAccess {
   @Override
   public void call(ObservedMember member, Consumer<AdminClient> call) {
     HostPort address = new HostPort(member.info().getHost(), member.info().getClientPort());
-    try (AdminClient client = AdminClient.connect(address, credentials(member.name()))) {
+    try (AdminClient client =
+        AdminClient.connect(address.host(), address.port(), credentials(member.name()))) {
       call.accept(client);
     }
   }

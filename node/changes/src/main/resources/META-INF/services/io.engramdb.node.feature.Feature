@@ -1,0 +1,1 @@
+io.engramdb.node.changes.ChangesFeature

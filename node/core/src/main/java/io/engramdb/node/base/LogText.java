@@ -1,0 +1,26 @@
+package io.engramdb.node.base;
+
+
+/** Shortens, quotes and escapes a client's text, so that it cannot forge a line of the log. */
+public final class LogText {
+  private static final int MAX_BYTES = 200;
+
+  private LogText() {}
+
+  public static String of(String text) {
+    return of(Bytes.utf8(text));
+  }
+
+  public static String of(Bytes bytes) {
+    StringBuilder text = new StringBuilder("\"");
+    for (int i = 0; i < Math.min(bytes.length(), MAX_BYTES); i++) {
+      int next = bytes.array()[i] & 0xFF;
+      if (next >= ' ' && next <= '~' && next != '"' && next != '\\') {
+        text.append((char) next);
+      } else {
+        text.append("\\x%02x".formatted(next));
+      }
+    }
+    return text.append(bytes.length() > MAX_BYTES ? "\"..." : "\"").toString();
+  }
+}
