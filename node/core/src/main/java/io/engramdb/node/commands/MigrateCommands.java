@@ -50,7 +50,8 @@ import org.jspecify.annotations.Nullable;
  * read meanwhile. Values leave once what was read of them is committed. The keys are watched as
  * well: one that was changed all the same, by a script that did not declare it or by a client that
  * was blocked, stays, and the client is told. Not in transactions and scripts, which would have to
- * stand still. That it may be sent is waited for no longer than the request's time-out.
+ * stand still. As in Redis, the timeout limits only each wait for the target. It does not cover
+ * serializing the values or their commit, which a loss of leadership ends.
  *
  * <p>Shard thread only.
  */
@@ -370,7 +371,7 @@ public final class MigrateCommands implements CommandFamily {
 
     @Override
     public long deadlineMs() {
-      return transfer == null ? takenMs + delivery.timeoutMs() : Long.MAX_VALUE;
+      return Long.MAX_VALUE;
     }
   }
 }

@@ -264,6 +264,17 @@ class MigrateTest {
   }
 
   @Test
+  void theTimeoutDoesNotCoverTheTimeBeforeTheConnection() throws Exception {
+    try (Slow slow = new Slow()) {
+      // Serializing and committing this value take far longer than a millisecond.
+      node.client.send("setrange k 16000000 v\r\n" + slow.migration("k 0 1"));
+      assertEquals(":16000001|", node.client.reply());
+      slow.accept();
+      assertTrue(node.client.reply().startsWith("-IOERR"));
+    }
+  }
+
+  @Test
   void whoWaitsForATargetCanBeEnded() throws Exception {
     try (Slow slow = new Slow();
         RespSocket mover = new RespSocket(node.port)) {
