@@ -5,6 +5,7 @@ import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.admin.v1.Reason;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A planned change of a shard's primary. */
@@ -38,6 +39,8 @@ public final class Failover {
     Result result = new Result(shard.id(), previous, next, !next.equals(previous));
     return Retry.within(
         timeout,
+        // A busy target can miss a transfer or lose its election.
+        Set.of(Reason.BUSY, Reason.OPERATION_FAILED),
         remaining -> {
           ObservedMember primary = connection.observeDataNodes().shard(shard.id()).requirePrimary();
           if (primary.name().equals(next)) {

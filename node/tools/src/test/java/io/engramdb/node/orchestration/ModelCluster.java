@@ -85,6 +85,7 @@ final class ModelCluster implements Provisioner, ClusterAccess {
   /** Runs after each change, before the reconciler learns of it. */
   Runnable afterChange = () -> {};
 
+  int failingTransfers;
   int awaitedReaders;
   RegionStatus region = RegionStatus.getDefaultInstance();
 
@@ -330,6 +331,10 @@ final class ModelCluster implements Provisioner, ClusterAccess {
 
   @Override
   public void failover(ObservedMember primary, String target, Duration timeout) {
+    if (failingTransfers > 0) {
+      failingTransfers--;
+      throw new AdminException(Reason.OPERATION_FAILED, target + " did not take over");
+    }
     change(primary, group -> group.primary = target);
   }
 
