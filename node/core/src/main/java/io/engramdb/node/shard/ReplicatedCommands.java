@@ -210,9 +210,13 @@ public final class ReplicatedCommands extends HandlerContext {
   @Override
   CommandError recover(
       CommandSpec spec, Args args, RuntimeException thrown, boolean begun, boolean changed) {
-    return thrown instanceof MemoryBudget.Exceeded
-        ? CommandError.OOM
-        : errorFor(spec, thrown, changed, batch);
+    if (!(thrown instanceof MemoryBudget.Exceeded)) {
+      return errorFor(spec, thrown, changed, batch);
+    }
+    if (changed) {
+      batch.abort(CommandError.OOM);
+    }
+    return CommandError.OOM;
   }
 
   // --- what handlers see
