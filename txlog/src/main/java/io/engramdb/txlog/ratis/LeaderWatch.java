@@ -89,7 +89,7 @@ final class LeaderWatch {
         () -> {
           LOG.info("{} is gone: its port refuses connections", leader);
           control.schedule(
-              () -> standForElection(division, leader, term),
+              () -> later(() -> standForElection(division, leader, term)),
               turn * TURN_MS,
               TimeUnit.MILLISECONDS);
         });
