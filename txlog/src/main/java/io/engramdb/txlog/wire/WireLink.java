@@ -153,11 +153,6 @@ public final class WireLink implements FrameListener {
     return connection != null && connection.isWritable();
   }
 
-  /** Calls that are not answered. */
-  public int callCount() {
-    return calls.size();
-  }
-
   /** Bytes that the connection holds and could not send yet; any thread. */
   public long waitingBytes() {
     WireConnection now = connection;

@@ -1,5 +1,6 @@
 package io.engramdb.node.changes;
 
+import io.engramdb.node.base.Failures;
 import io.engramdb.node.changes.v1.ShardReply;
 import io.engramdb.node.changes.v1.ShardReply.Status;
 import io.engramdb.node.changes.v1.ShardRequest;
@@ -7,7 +8,6 @@ import io.engramdb.node.feed.LogCursor;
 import io.engramdb.node.peer.PeerCallException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,10 +36,10 @@ final class Refusal extends RuntimeException {
   }
 
   /** Classifies any failure of a request. */
-  static Refusal of(Throwable failure) {
+  static Refusal of(Throwable thrown) {
+    Throwable failure = Failures.unwrap(thrown);
     return switch (failure) {
       case Refusal refusal -> refusal;
-      case CompletionException e when e.getCause() != null -> of(e.getCause());
       case UncheckedIOException e when e.getCause() != null -> of(e.getCause());
       case LogCursor.GapException gap -> new Refusal(Status.MISSING, reason(gap));
       case LogCursor.HistoryException _ -> foreign();

@@ -62,7 +62,7 @@ final class Typed {
   /** As {@link #string}, without a copy: for reading only, and until the next change. */
   static @Nullable ByteRange stringBytes(@Nullable Entry entry) {
     if (entry != null && entry.isShortString()) {
-      return new ByteRange(entry.stringArray(), entry.stringOffset(), entry.stringLength());
+      return entry.stringRange();
     }
     StringValue string = string(entry);
     return string == null ? null : string.range();

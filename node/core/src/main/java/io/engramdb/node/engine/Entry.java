@@ -285,6 +285,11 @@ public final class Entry {
     return records().inlineLength(address());
   }
 
+  /** A short string without a copy; valid until the next change. */
+  public ByteRange stringRange() {
+    return new ByteRange(stringArray(), stringOffset(), stringLength());
+  }
+
   /** Whether the key holds a string that nothing else need be known of. */
   boolean isPlainString() {
     return isShortString() || object() instanceof byte[];

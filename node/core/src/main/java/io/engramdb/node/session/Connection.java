@@ -52,11 +52,6 @@ public interface Connection extends ReplyBuffer.Sink {
    */
   void resume();
 
-  /** Closes the present handler and passes further input to another. */
-  default void replaceHandler(RequestHandler handler) {
-    throw new UnsupportedOperationException();
-  }
-
   /** Closes when what was flushed has left. */
   void closeAfterFlush();
 

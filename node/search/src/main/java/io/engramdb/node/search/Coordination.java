@@ -1,5 +1,6 @@
 package io.engramdb.node.search;
 
+import io.engramdb.node.base.Failures;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.AsyncReply;
@@ -9,7 +10,6 @@ import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.search.Parts.Freshness;
 import io.engramdb.node.search.definitions.Definitions;
 import io.engramdb.node.search.fanout.DeniedException;
-import io.engramdb.node.search.fanout.Failures;
 import io.engramdb.node.search.fanout.Gather;
 import io.engramdb.node.search.fanout.Part;
 import io.engramdb.node.search.fanout.RetryException;

@@ -1,5 +1,6 @@
 package io.engramdb.node.search;
 
+import io.engramdb.node.base.Failures;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.AsyncReply;
 import io.engramdb.node.command.ClientState;
@@ -8,7 +9,6 @@ import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.peer.Peer;
 import io.engramdb.node.search.fanout.DeniedException;
 import io.engramdb.node.search.fanout.EncodedPart;
-import io.engramdb.node.search.fanout.Failures;
 import io.engramdb.node.search.fanout.PartCall;
 import io.engramdb.node.search.fanout.RetryException;
 import io.engramdb.node.search.fanout.Ticker;

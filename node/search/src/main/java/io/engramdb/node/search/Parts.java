@@ -1,6 +1,6 @@
 package io.engramdb.node.search;
 
-import io.engramdb.node.search.fanout.Failures;
+import io.engramdb.node.base.Failures;
 import io.engramdb.node.search.fanout.Part;
 import io.engramdb.node.search.fanout.RetryException;
 import io.engramdb.node.search.live.IndexUnavailableException;

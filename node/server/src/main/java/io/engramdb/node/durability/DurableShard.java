@@ -442,11 +442,6 @@ public final class DurableShard {
     return gate.genesis();
   }
 
-  /** How far this node's clock is ahead of the newest record it heard live, milliseconds. */
-  public long clockAheadMs() {
-    return gate.clock().aheadMs();
-  }
-
   public boolean isRebuilding() {
     return rebuilder.isRunning();
   }

@@ -3,7 +3,7 @@ package io.engramdb.node.net;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ReplyPages;
-import io.engramdb.node.session.Connection;
+import io.engramdb.node.session.ReassignableConnection;
 import io.engramdb.node.session.RequestHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>The {@link RequestPump} submits requests, and the {@link ReadThrottle} decides whether the
  * socket is read while one of them waits.
  */
-final class ConnectionHandler implements ClientSocket.Listener, Connection {
+final class ConnectionHandler implements ClientSocket.Listener, ReassignableConnection {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
 

@@ -3,6 +3,7 @@ package io.engramdb.node.peer;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.engramdb.node.base.Failures;
 import io.engramdb.node.peer.v1.CallError;
 import io.engramdb.node.peer.v1.Envelope;
 import io.engramdb.node.shard.ShardScheduler;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -295,10 +295,7 @@ public final class MessageRouter implements MemberMessages.Receiver {
   }
 
   private PeerCallException asCallException(String type, Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = Failures.unwrap(failure);
     if (cause instanceof PeerCallException intended) {
       return intended;
     }

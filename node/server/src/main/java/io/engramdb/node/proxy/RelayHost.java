@@ -8,6 +8,7 @@ import io.engramdb.node.pubsub.MessageHub;
 import io.engramdb.node.security.NodeTrust;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.session.Connection;
+import io.engramdb.node.session.ReassignableConnection;
 import io.engramdb.node.session.Relay;
 import io.engramdb.node.session.Session;
 import io.engramdb.node.session.SessionRegistry;
@@ -65,7 +66,8 @@ public final class RelayHost implements Relay.Handshake {
 
   @Override
   public boolean accepts(Connection connection, ClientState peer, Args request) {
-    if (!Control.matches(request)
+    if (!(connection instanceof ReassignableConnection socket)
+        || !Control.matches(request)
         || request.count() != ATTACH_WORDS
         || !request.is(1, Control.ATTACH.name())
         || connection.isBacklogged()) {
@@ -89,7 +91,7 @@ public final class RelayHost implements Relay.Handshake {
     RelayedSession relayed =
         attach(connection, request.longAt(Control.FIRST), address, request.text(Control.FIRST + 2));
     if (relayed != null) {
-      connection.replaceHandler(relayed.session);
+      socket.replaceHandler(relayed.session);
     }
     return true;
   }

@@ -1,5 +1,6 @@
 package io.engramdb.node.restore;
 
+import io.engramdb.node.base.LogText;
 import io.engramdb.node.config.StorageNames;
 import io.engramdb.node.encryption.KeyCheck;
 import io.engramdb.node.encryption.RecordCipher;
@@ -52,8 +53,6 @@ public final class OfflineLog implements Closeable {
    * @param command its name and first argument, escaped for a terminal
    */
   public record LostWrite(long index, String time, int database, String command) {}
-
-  private static final int MAX_ARGUMENT_BYTES = 200;
 
   private final LogRepair log;
   private final KeyRing keys;
@@ -178,23 +177,11 @@ public final class OfflineLog implements Closeable {
         String command =
             Arrays.stream(effect.words())
                 .limit(2)
-                .map(OfflineLog::escape)
+                .map(LogText::word)
                 .collect(Collectors.joining(" "));
         lost.accept(new LostWrite(index, time, effect.database(), command));
       }
     }
-  }
-
-  private static String escape(byte[] argument) {
-    StringBuilder text = new StringBuilder();
-    for (int i = 0; i < Math.min(argument.length, MAX_ARGUMENT_BYTES); i++) {
-      byte next = argument[i];
-      text.append(
-          next > ' ' && next < 127 && next != '\\'
-              ? Character.toString(next)
-              : "\\x%02x".formatted(next));
-    }
-    return text + (argument.length > MAX_ARGUMENT_BYTES ? "..." : "");
   }
 
   /** Chooses as a start does: the newest intact snapshot of the newest history. */

@@ -75,11 +75,6 @@ public final class JournalEffects {
     return JournalRows.slotsOf(effect.copy(2));
   }
 
-  /** Whether the value of an {@link #AUX_FIELD} holds the marks. */
-  public static boolean isMarksRow(byte[] row) {
-    return row.length > 0 && row[0] == JournalRows.MARKS;
-  }
-
   private static boolean is(Args effect, Kind kind) {
     return effect.equals(0, name(kind));
   }

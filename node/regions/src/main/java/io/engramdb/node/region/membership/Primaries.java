@@ -1,5 +1,6 @@
 package io.engramdb.node.region.membership;
 
+import io.engramdb.node.base.Failures;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.extension.ServerFeature;
@@ -13,7 +14,6 @@ import io.engramdb.node.region.membership.v1.ShardReport;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
@@ -103,7 +103,7 @@ final class Primaries {
 
   /** The reply for a failure of one of this class's futures. */
   static CommandError errorOf(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Failures.unwrap(failure);
     return cause instanceof CommandError error
         ? error
         : Membership.tryAgain("a shard has not answered: " + cause);

@@ -193,8 +193,7 @@ public final class Recorder implements WriteRecorder {
     }
     long expireAtMs = keyspace.expireAtMs(entry);
     if (entry.isShortString()) {
-      ByteRange string =
-          new ByteRange(entry.stringArray(), entry.stringOffset(), entry.stringLength());
+      ByteRange string = entry.stringRange();
       return Operation.putString(stamp, key.database(), key.array(), string, expireAtMs);
     }
     Value value = entry.peekValueForCommand();

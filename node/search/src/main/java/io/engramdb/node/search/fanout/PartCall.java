@@ -3,6 +3,7 @@ package io.engramdb.node.search.fanout;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.Failures;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.peer.Peer;
 import io.engramdb.node.peer.PeerCallException;

@@ -3,6 +3,7 @@ package io.engramdb.node.search.fanout;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
+import io.engramdb.node.base.Failures;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.peer.MessageRouter;
 import io.engramdb.node.peer.PeerRequest;
