@@ -89,8 +89,10 @@ final class SpecAdmission {
     SpecCheck.values(spec);
     RegionsCheck.values(spec, objects.names().cluster());
     String image = spec.image().isEmpty() ? settings.image() : spec.image();
-    Defaults defaults = defaults(spec, image, continues);
-    Desired desired = new Desired(spec, image, zones(spec, defaults, continues), defaults);
+    Zones available = new Zones(objects.client(), spec.pod());
+    Defaults defaults = defaults(spec, image, available, continues);
+    Desired desired =
+        new Desired(spec, image, zones(spec, defaults, available, continues), defaults);
     if (!continues || !desired.equals(store.get().desired())) {
       new Secrets(objects).checkMounted(spec);
     }
@@ -101,9 +103,8 @@ final class SpecAdmission {
     }
   }
 
-  private Defaults defaults(ClusterSpec spec, String image, boolean continues) {
-    DefaultsChoice choice =
-        new DefaultsChoice(settings, spec, () -> Zones.eligibleNodes(objects.client(), spec.pod()));
+  private Defaults defaults(ClusterSpec spec, String image, Zones available, boolean continues) {
+    DefaultsChoice choice = new DefaultsChoice(settings, spec, available::eligibleNodes);
     if (continues && store.get().roster().hasStarted()) {
       return choice.forRunningCluster(store.get().desired(), image, workloads.machines());
     }
@@ -117,7 +118,8 @@ final class SpecAdmission {
   }
 
   /** Discovered zones are kept, so that members do not move when nodes come and go. */
-  private List<String> zones(ClusterSpec spec, Defaults defaults, boolean continues) {
+  private List<String> zones(
+      ClusterSpec spec, Defaults defaults, Zones available, boolean continues) {
     if (!spec.zones().isEmpty()) {
       return spec.zones();
     }
@@ -125,7 +127,7 @@ final class SpecAdmission {
             && (store.get().roster().hasStarted() || store.get().spec().equals(spec))
             && store.get().spec().zones().isEmpty()
         ? store.get().desired().zones()
-        : Zones.discover(objects.client(), spec.pod(), defaults.architecture());
+        : available.discover(defaults.architecture());
   }
 
   private void create(Desired desired) {

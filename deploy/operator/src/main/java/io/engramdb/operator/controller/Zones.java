@@ -12,30 +12,46 @@ import io.fabric8.kubernetes.api.model.authorization.v1.SelfSubjectAccessReviewB
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.net.HttpURLConnection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the zones in which a cluster's pods can run. */
+/** Finds the zones in which a cluster's pods can run. Lists the nodes at most once. */
 final class Zones {
-  private Zones() {}
+  private final KubernetesClient client;
+  private final ClusterSpec.PodOptions pod;
+  private @Nullable List<Node> selected;
+
+  Zones(KubernetesClient client, ClusterSpec.PodOptions pod) {
+    this.client = client;
+    this.pod = pod;
+  }
 
   /** Returns no zones if the operator may not list nodes. An empty architecture means any. */
-  static List<String> discover(
-      KubernetesClient client, ClusterSpec.PodOptions pod, String architecture) {
-    Map<String, String> labels = new HashMap<>(pod.nodeSelector());
-    if (!architecture.isEmpty()) {
-      labels.put(MemberPod.ARCHITECTURE_LABEL, architecture);
-    }
-    return of(list(client, labels), pod.tolerations());
+  List<String> discover(String architecture) {
+    List<Node> matching =
+        selected().stream()
+            .filter(
+                node ->
+                    architecture.isEmpty()
+                        || architecture.equals(
+                            node.getMetadata().getLabels().get(MemberPod.ARCHITECTURE_LABEL)))
+            .toList();
+    return of(matching, pod.tolerations());
   }
 
   /** Returns the nodes that the pods may use, or none if the operator may not list them. */
-  static List<Node> eligibleNodes(KubernetesClient client, ClusterSpec.PodOptions pod) {
-    return tolerated(list(client, pod.nodeSelector()), pod.tolerations()).toList();
+  List<Node> eligibleNodes() {
+    return tolerated(selected(), pod.tolerations()).toList();
+  }
+
+  private List<Node> selected() {
+    if (selected == null) {
+      selected = list(client, pod.nodeSelector());
+    }
+    return selected;
   }
 
   private static List<Node> list(KubernetesClient client, Map<String, String> labels) {
