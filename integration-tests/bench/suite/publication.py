@@ -1,6 +1,9 @@
 """Generates RESULTS.md from the JSON file of one run."""
 
+import argparse
 import json
+import shlex
+import statistics
 import textwrap
 from pathlib import Path
 from typing import Any
@@ -10,6 +13,8 @@ from .rows import ROWS
 
 PAGE = Path(__file__).resolve().parents[1] / "RESULTS.md"
 WIDTH = 160
+# In CPUs. It is not lower because the kernel's work for the servers' disks counts as other load.
+MAX_OTHER_LOAD = 0.2
 COLUMNS = ("Work", "Engram", "Compared with", "Ratio [range]", "CPU µs/op")
 INTRODUCTION = """\
 `integration-tests/bench/run {arguments}` generated this page from one run of commit {engram}.
@@ -28,6 +33,8 @@ def publish(results: Path) -> None:
     machine, sizes = run["machine"], run["sizes"]
     if run["failures"] or sizes["name"] != "full" or machine["engram"].endswith("-dirty"):
         raise BenchError("only a run of a commit, at full size and without failures, is published")
+    require_quiet(run["lines"])
+    machine["arguments"] = without_paths(machine["arguments"])
     introduction = INTRODUCTION.format(
         **machine,
         memory=round(machine["memory_bytes"] / 2**30),
@@ -44,6 +51,29 @@ def publish(results: Path) -> None:
             page.append(table_row(f"**`{row.name}`: {row.title}**", *[""] * (len(COLUMNS) - 1)))
             page += [table_row(*cells(line)) for line in lines]
     PAGE.write_text("\n".join(page) + "\n")
+
+
+def require_quiet(lines: list[dict[str, Any]]) -> None:
+    loads: dict[str, list[float]] = {}
+    for line in lines:
+        for samples in line["rounds"].values():
+            for sample in samples:
+                if isinstance(sample, dict) and "other_load" in sample:
+                    loads.setdefault(line["row"], []).append(sample["other_load"])
+    medians = {row: statistics.median(samples) for row, samples in loads.items()}
+    disturbed = [f"{row} ({load:.2f})" for row, load in medians.items() if load > MAX_OTHER_LOAD]
+    if disturbed:
+        raise BenchError(
+            f"a disturbed run is not published: the median other load exceeds {MAX_OTHER_LOAD} CPUs"
+            f" in {', '.join(disturbed)}"
+        )
+
+
+def without_paths(arguments: str) -> str:
+    paths = argparse.ArgumentParser(add_help=False)
+    paths.add_argument("--json")
+    paths.add_argument("--dir")
+    return shlex.join(paths.parse_known_args(shlex.split(arguments))[1])
 
 
 def table_row(*texts: str) -> str:
