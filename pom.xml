@@ -17,6 +17,7 @@
   </licenses>
 
   <modules>
+    <module>integration-tests/support</module>
     <module>txlog</module>
     <module>snapshot</module>
     <module>node/core</module>
@@ -190,6 +191,25 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>has-tests</id>
+      <activation>
+        <file>
+          <exists>src/test/java</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.engramdb</groupId>
+          <artifactId>test-support</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 
   <build>
     <pluginManagement>

@@ -2,7 +2,7 @@ package io.engramdb.compat.clients;
 
 import io.engramdb.it.harness.Cluster;
 import io.engramdb.it.harness.ClusterOptions;
-import io.engramdb.it.harness.FreePorts;
+import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

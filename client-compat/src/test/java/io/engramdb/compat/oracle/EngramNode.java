@@ -2,9 +2,9 @@ package io.engramdb.compat.oracle;
 
 import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Endpoint;
-import io.engramdb.it.harness.FreePorts;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Settings;
+import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.engramdb.compat.oracle;
 
 import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Endpoint;
-import io.engramdb.it.harness.FreePorts;
 import io.engramdb.it.harness.RespClient;
+import io.engramdb.testing.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -10,6 +10,7 @@ import io.engramdb.control.api.Json;
 import io.engramdb.control.api.Role;
 import io.engramdb.control.audit.AuditLog;
 import io.engramdb.control.store.Store;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the API gives the console's forms and filters. */
 @Tag("long")
+@SharedFixture
 class FormsDataTest {
   private static final int OLD_ENTRIES = 5200;
   private static final long OLD_TIME = 1_700_000_000;

@@ -13,6 +13,7 @@ import io.engramdb.control.model.MultiRegionCluster;
 import io.engramdb.control.model.Operation;
 import io.engramdb.control.model.RegionalCluster;
 import io.engramdb.control.model.Resources;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The responses and refusals of the Multi-Region actions. No nodes run. */
+@SharedFixture
 class MultiRegionTest {
   private static final String INVALID = "InvalidParameterValueException";
   private static final String COMBINATION = "InvalidParameterCombinationException";

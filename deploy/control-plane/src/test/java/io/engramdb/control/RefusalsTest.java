@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.engramdb.control.api.ApiException;
 import io.engramdb.control.cli.SignedRequests;
+import io.engramdb.testing.SharedFixture;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -29,6 +30,7 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 /** Requests that must change nothing. */
+@SharedFixture
 class RefusalsTest {
   private static final String BODY = "{\"ACLName\":\"intruder\"}";
 

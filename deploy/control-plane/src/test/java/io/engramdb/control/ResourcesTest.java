@@ -13,6 +13,7 @@ import io.engramdb.control.api.Json;
 import io.engramdb.control.cluster.NodeTypes;
 import io.engramdb.control.model.ParameterGroup;
 import io.engramdb.control.parameter.Parameters;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -36,6 +37,7 @@ import software.amazon.awssdk.services.memorydb.model.ClusterNotFoundException;
 import software.amazon.awssdk.services.memorydb.model.MemoryDbRequest;
 
 /** Validation, references, paging and text, on a control plane that starts no nodes. */
+@SharedFixture
 class ResourcesTest {
   private static final String INVALID = "InvalidParameterValueException";
   private static final List<String> AWKWARD =

@@ -7,7 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.engramdb.control.api.Json;
 import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Command;
-import io.engramdb.it.harness.FreePorts;
+import io.engramdb.testing.FreePorts;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 
 /** RDB files, daily snapshots, copies, exports and point-in-time restores in a real S3 server. */
 @Tag("long")
+@SharedFixture
 class S3BackupsIT {
   private static final String CREATE =
       "create-cluster --node-type db.t4g.small --acl-name open-access --no-tls-enabled"

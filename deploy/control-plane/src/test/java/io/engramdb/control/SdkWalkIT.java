@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.engramdb.it.harness.Await;
-import io.engramdb.it.harness.FreePorts;
 import io.engramdb.it.harness.RespClient;
+import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

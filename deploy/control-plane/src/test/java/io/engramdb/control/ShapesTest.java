@@ -13,6 +13,7 @@ import io.engramdb.control.model.Operation;
 import io.engramdb.control.model.ParameterGroup;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.Snapshot;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The responses in the states that resources pass through. No nodes run, so nothing settles. */
+@SharedFixture
 class ShapesTest {
   private static TestPlane plane;
   private static Resources resources;

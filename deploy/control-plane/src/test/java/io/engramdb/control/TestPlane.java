@@ -1,8 +1,8 @@
 package io.engramdb.control;
 
 import io.engramdb.control.http.HttpServer;
-import io.engramdb.it.harness.FreePorts;
 import io.engramdb.it.harness.Settings;
+import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -1,5 +1,6 @@
 package io.engramdb.it.harness;
 
+import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -2,6 +2,7 @@ package io.engramdb.it.harness;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.testing.FreePorts;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,6 @@
 package io.engramdb.it.harness;
 
+import io.engramdb.testing.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;

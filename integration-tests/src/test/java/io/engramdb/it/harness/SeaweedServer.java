@@ -1,5 +1,6 @@
 package io.engramdb.it.harness;
 
+import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.engramdb.it.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.engramdb.it.harness.FreePorts;
+import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

@@ -12,6 +12,7 @@ import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Settings;
 import io.engramdb.it.harness.Worker;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("long")
+@SharedFixture
 class BoundsScenario {
   private static final long MB = 1 << 20;
 

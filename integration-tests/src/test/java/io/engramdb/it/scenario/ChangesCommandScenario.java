@@ -12,6 +12,7 @@ import io.engramdb.it.harness.Command;
 import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Settings;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code engram changes} as a process, against a cluster with TLS and a login. */
 @Tag("long")
 @NullMarked
+@SharedFixture
 class ChangesCommandScenario {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String PASSWORD = "a-long-enough-secret";

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.it.harness.Cluster;
 import io.engramdb.it.harness.ClusterOptions;
-import io.engramdb.it.harness.FreePorts;
 import io.engramdb.it.harness.RespClient;
+import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;

@@ -10,6 +10,7 @@ import io.engramdb.it.harness.ClusterOptions;
 import io.engramdb.it.harness.Command;
 import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @NullMarked
 @Tag("long")
+@SharedFixture
 class LedgerScenario {
   private static final long MB = 1 << 20;
   private static final long DATA_BYTES = 48 * MB;

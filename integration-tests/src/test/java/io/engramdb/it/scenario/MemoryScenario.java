@@ -8,6 +8,7 @@ import io.engramdb.it.harness.ClusterOptions;
 import io.engramdb.it.harness.NodeProcess;
 import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** What users see at the memory limit of three nodes with small heaps and no {@code maxmemory}. */
 @Tag("long")
+@SharedFixture
 class MemoryScenario {
   private static final int MB = 1 << 20;
   private static final Duration LONG = Duration.ofSeconds(60);

@@ -1,12 +1,12 @@
 package io.engramdb.snapshot.tool;
 
+import io.engramdb.testing.FreePorts;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,10 +42,7 @@ final class RedisServer implements AutoCloseable {
 
   /** Starts one that loads {@code dump.rdb} of the directory, if that is there, and checks all. */
   static RedisServer start(Path directory, String... flags) throws IOException {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = FreePorts.one();
     Path log = directory.resolve("redis.log");
     List<String> command =
         new ArrayList<>(

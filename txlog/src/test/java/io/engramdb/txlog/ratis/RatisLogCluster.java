@@ -3,6 +3,7 @@ package io.engramdb.txlog.ratis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.testing.FreePorts;
 import io.engramdb.txlog.api.LogPosition;
 import io.engramdb.txlog.api.Member;
 import io.engramdb.txlog.api.ProposeResult;
@@ -11,13 +12,9 @@ import io.engramdb.txlog.api.TxLog;
 import io.engramdb.txlog.api.TxLogConfig;
 import io.engramdb.txlog.sim.NoticeRecorder;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -46,12 +43,6 @@ import org.apache.ratis.util.TimeDuration;
 
 /** Several members of one shard in this JVM, on real disks and real connections. */
 public final class RatisLogCluster implements AutoCloseable {
-  private static final int FIRST_PORT = 12_000;
-  private static final int PORT_COUNT = 18_000;
-
-  /** Seeded by chance, so that two builds on one machine do not try the same ports. */
-  private static final SecureRandom PORTS = new SecureRandom();
-
   private static final String KILOBYTE = "x".repeat(1024);
   private static final long DEADLINE_NS = 30_000_000_000L;
   private static final long POLL_NS = 5_000_000;
@@ -86,14 +77,7 @@ public final class RatisLogCluster implements AutoCloseable {
    * start.
    */
   public static Member newMember(String name, Member.Role role) throws IOException {
-    while (true) {
-      int port = FIRST_PORT + PORTS.nextInt(PORT_COUNT);
-      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return new Member(name, "127.0.0.1", socket.getLocalPort(), role);
-      } catch (BindException e) {
-        // Taken: the next one may be free.
-      }
-    }
+    return new Member(name, "127.0.0.1", FreePorts.one(), role);
   }
 
   public static RaftServer.Division division(RatisTxLog log) {

@@ -11,6 +11,7 @@ import io.engramdb.control.PlaneClient;
 import io.engramdb.control.TestPlane;
 import io.engramdb.control.api.Json;
 import io.engramdb.control.cluster.ClusterAccess;
+import io.engramdb.testing.SharedFixture;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import redis.clients.jedis.Jedis;
 
 /** The console's actions on data, against two real shards. {a} and {b} are on different ones. */
 @Tag("long")
+@SharedFixture
 class DataActionsIT {
   private static TestPlane plane;
   private static ConsoleClient console;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.engramdb.control.TestPlane;
 import io.engramdb.control.cluster.ClusterAccess;
+import io.engramdb.testing.SharedFixture;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 
 /** The key browser, the slow log and the metrics against a real node. */
+@SharedFixture
 class NodeQueriesIT {
   private static final Map<String, String> CLUSTER = Map.of("ClusterName", "shop");
 

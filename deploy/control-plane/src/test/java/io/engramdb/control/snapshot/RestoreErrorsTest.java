@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.control.model.RestoreSource;
 import io.engramdb.control.platform.CallerText;
-import io.engramdb.it.harness.FreePorts;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.orchestration.local.LocalCluster;
 import io.engramdb.node.orchestration.local.Seed;
 import io.engramdb.node.restore.RestoreRequest;
 import io.engramdb.snapshot.objects.StoreUrl;
+import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

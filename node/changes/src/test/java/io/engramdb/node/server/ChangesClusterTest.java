@@ -9,6 +9,7 @@ import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.server.ChangeReader.Event;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,16 +31,17 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SharedFixture
 class ChangesClusterTest {
   private static final String NO_SHARD = "9".repeat(40);
 
-  private EndpointCluster cluster;
+  private TestCluster cluster;
   private RespClient client;
   private ChangeReader reader;
 
   @BeforeAll
   void start(@TempDir Path root) throws Exception {
-    cluster = new EndpointCluster(root, 3);
+    cluster = new TestCluster(root, 3);
     cluster.startShards("0-5000", "5001-10000", "10001-16383");
     for (int node = 0; node < 3; node++) {
       cluster.await(node, "MODULE LIST", "ReJSON");
@@ -50,7 +52,7 @@ class ChangesClusterTest {
   @BeforeEach
   void empty() throws Exception {
     run(client, "FLUSHALL");
-    reader = new ChangeReader(cluster.arguments.clientPorts[1]).start("NOW");
+    reader = new ChangeReader(cluster.node(1).port).start("NOW");
   }
 
   @AfterEach
@@ -122,7 +124,7 @@ class ChangesClusterTest {
     run(client, "RPUSH moving 0");
     long timeMs = reader.peek("").getFirst().timeMs();
     try (ChangeReader late = new ChangeReader(cluster.endpointPort(2)).start("SNAPSHOT");
-        ChangeReader past = new ChangeReader(cluster.arguments.clientPorts[0])) {
+        ChangeReader past = new ChangeReader(cluster.node(0).port)) {
       List<Event> live = new ArrayList<>(reader.read(""));
       int owner = ownerOf("moving");
       for (int i = 1; i <= 4; i++) {
@@ -149,7 +151,7 @@ class ChangesClusterTest {
     cluster.direct(target).ask("FLUSHALL");
     List<Event> events = reader.drain("COUNT 1");
     assertEquals(1, events.size());
-    assertTrue(SlotSet.parse("" + events.getFirst().slots()).contains(TwoShards.slot("joining")));
+    assertTrue(SlotSet.parse("" + events.getFirst().slots()).contains(SlotImports.slot("joining")));
   }
 
   @Test
@@ -182,7 +184,7 @@ class ChangesClusterTest {
   private void move(String key, int node) throws Exception {
     cluster.move(key, node);
     for (int other : List.of((node + 1) % 3, (node + 2) % 3)) {
-      cluster.await(other, "EXISTS " + key, ":" + cluster.arguments.clientPorts[node] + "|");
+      cluster.await(other, "EXISTS " + key, ":" + cluster.node(node).port + "|");
     }
   }
 }

@@ -30,11 +30,11 @@ class ChangesRetentionTest {
   private static final int WRITES = 28;
 
   @TempDir Path root;
-  private EndpointCluster cluster;
+  private TestCluster cluster;
 
   @BeforeEach
   void create() throws IOException {
-    cluster = new EndpointCluster(root, 3);
+    cluster = new TestCluster(root, 3);
   }
 
   @AfterEach
@@ -55,7 +55,7 @@ class ChangesRetentionTest {
       assertTrue(forgotten.error().contains("CURSOREXPIRED"));
       run(active.client(), "SET rare 1");
       assertEquals("[set rare 1]", active.drain("").toString());
-      EndpointCluster.checkContains(cluster.direct(0), "CHANGES START AT 1", "-CURSOREXPIRED");
+      Pipelines.checkContains(cluster.direct(0), "CHANGES START AT 1", "-CURSOREXPIRED");
       cluster.await(0, "INFO changes", "changes_expired_cursors:2");
     }
   }
@@ -83,7 +83,7 @@ class ChangesRetentionTest {
     cluster.start(0, List.of(0));
     cluster.await(0, "INFO catalog", "catalog_state:active");
     try (ChangeReader reader = reader(0).start("NOW")) {
-      EndpointCluster.checkContains(cluster.direct(0), "CONFIG SET changes-retention 60", "-ERR");
+      Pipelines.checkContains(cluster.direct(0), "CONFIG SET changes-retention 60", "-ERR");
       run(reader.client(), "CONFIG SET changes-retention 1h");
       long beforeMs = System.currentTimeMillis();
       fill(0);
@@ -225,7 +225,7 @@ class ChangesRetentionTest {
   }
 
   private int port(int node) {
-    return cluster.arguments.clientPorts[node];
+    return cluster.node(node).port;
   }
 
   private ChangeReader reader(int node) throws IOException {

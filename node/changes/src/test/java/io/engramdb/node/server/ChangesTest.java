@@ -10,6 +10,7 @@ import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.server.ChangeReader.Event;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** CHANGES on one node without cluster mode. */
 @NullMarked
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SharedFixture
 class ChangesTest {
   private static final String ALL_TYPES =
       "SET s 1; INCRBYFLOAT s 0.5; APPEND s \u00ff\u0000; SETEX ttl 1000 v; MSET m1 a m2 b; RPUSH l"
@@ -44,7 +46,7 @@ class ChangesTest {
           + " COUNT 1; XDEL x 9999999999998-1; XADD empty MAXLEN 0 * a 1; COPY h h2; RENAME m2 m3;"
           + " SELECT 3; SET other 1; SELECT 0";
 
-  private EndpointCluster cluster;
+  private TestCluster cluster;
   private ReferenceServer redis;
   private RespClient client;
   private RespClient copy;
@@ -52,16 +54,16 @@ class ChangesTest {
 
   @BeforeAll
   void start(@TempDir Path root) throws Exception {
-    cluster = new EndpointCluster(root, 1);
+    cluster = new TestCluster(root, 1);
     cluster.start(0, List.of(0));
     redis = ReferenceServer.redis(root);
-    client = ChangeReader.connect(cluster.arguments.clientPorts[0]);
+    client = ChangeReader.connect(cluster.node(0).port);
     copy = ChangeReader.connect(redis.port);
   }
 
   @BeforeEach
   void empty() throws Exception {
-    reader = new ChangeReader(cluster.arguments.clientPorts[0]).start("NOW");
+    reader = new ChangeReader(cluster.node(0).port).start("NOW");
     run(client, "FLUSHALL");
     run(copy, "FLUSHALL");
     assertEquals(List.of("flushall in 0-16383"), reader.lines());
@@ -110,13 +112,13 @@ class ChangesTest {
     errors.put("MULTI; " + read + "; DISCARD", "not allowed inside a transaction");
     errors.put("EVAL \"return redis.call('changes','start','now')\" 0", "not allowed from script");
     for (Map.Entry<String, String> error : errors.entrySet()) {
-      EndpointCluster.checkContains(socket, error.getKey(), error.getValue());
+      Pipelines.checkContains(socket, error.getKey(), error.getValue());
     }
   }
 
   @Test
   void countStopsBetweenBatchesAndACursorCanBeReadAgain() throws Exception {
-    EndpointCluster.pipeline(cluster.direct(0), "SET a 1; MULTI; SET b 1; SET c 1; EXEC; SET d 1");
+    Pipelines.pipeline(cluster.direct(0), "SET a 1; MULTI; SET b 1; SET c 1; EXEC; SET d 1");
     List<Event> all = reader.peek("");
     assertEquals(all.subList(0, 1), reader.read("COUNT 1"));
     assertEquals(all.subList(1, 3), reader.read("COUNT 1"));
@@ -169,7 +171,7 @@ class ChangesTest {
   @Test
   void clientUnblockEndsAWait() throws Exception {
     RespSocket socket = cluster.direct(0);
-    String id = EndpointCluster.id(socket);
+    String id = Pipelines.id(socket);
     for (String kind : List.of("TIMEOUT", "ERROR")) {
       socket.send("CHANGES READ " + reader.cursor + " BLOCK 0\r\n");
       cluster.await(0, "INFO changes", "changes_blocked_readers:1");
@@ -251,7 +253,7 @@ class ChangesTest {
       events.addAll(reader.read(""));
     }
     long timeMs = events.get(25).timeMs();
-    try (ChangeReader past = new ChangeReader(cluster.arguments.clientPorts[0])) {
+    try (ChangeReader past = new ChangeReader(cluster.node(0).port)) {
       assertEquals(
           events.stream().filter(event -> event.timeMs() >= timeMs).toList(),
           past.start("AT " + timeMs).drain(""));

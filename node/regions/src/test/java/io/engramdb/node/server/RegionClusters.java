@@ -127,7 +127,7 @@ final class RegionClusters implements AutoCloseable {
   /** One region. The nodes of a shard have consecutive numbers. */
   final class Cluster {
     final int id;
-    final EndpointCluster nodes;
+    final TestCluster nodes;
     final List<String> directives;
 
     /** One for each node. Peers use them, and they lead to the client ports. */
@@ -145,9 +145,9 @@ final class RegionClusters implements AutoCloseable {
       this.shards = shards;
       this.nodesPerShard = nodesPerShard;
       directives = new ArrayList<>(List.of(more));
-      nodes = new EndpointCluster(root.resolve("region-" + id), shards * nodesPerShard);
+      nodes = new TestCluster(root.resolve("region-" + id), shards * nodesPerShard);
       for (int node = 0; node < shards * nodesPerShard; node++) {
-        relays.add(new CutRelay(nodes.arguments.clientPorts[node], Long.MAX_VALUE));
+        relays.add(new CutRelay(nodes.node(node).port, Long.MAX_VALUE));
       }
     }
 
@@ -257,7 +257,7 @@ final class RegionClusters implements AutoCloseable {
     /** Sends commands, separated by "; ", through the endpoint of a running node. */
     String ask(String commands) throws IOException {
       try (RespSocket client = new RespSocket(nodes.endpointPort(anyNode()))) {
-        return EndpointCluster.pipeline(client, commands);
+        return Pipelines.pipeline(client, commands);
       }
     }
 
@@ -266,8 +266,8 @@ final class RegionClusters implements AutoCloseable {
     }
 
     String direct(int node, String commands) throws IOException {
-      try (RespSocket client = new RespSocket(nodes.arguments.clientPorts[node])) {
-        return EndpointCluster.pipeline(client, commands);
+      try (RespSocket client = new RespSocket(nodes.node(node).port)) {
+        return Pipelines.pipeline(client, commands);
       }
     }
 

@@ -82,8 +82,7 @@ class RegionFaultsTest {
           replicated.start(killed);
           replicated.awaitReady(killed);
           sharded.restart(1);
-          String handOver =
-              "FAILOVER TO 127.0.0.1 " + replicated.nodes.arguments.clientPorts[killed];
+          String handOver = "FAILOVER TO 127.0.0.1 " + replicated.nodes.node(killed).port;
           until(handOver, () -> replicated.direct(replicated.primary(0), handOver), "+OK|"::equals);
           replicated.awaitInfo(killed, "peer_2_state", "up");
           sharded.restart(0);
@@ -118,7 +117,7 @@ class RegionFaultsTest {
     source.ask("INCR a");
     reader.await("GET a", "$1|1|");
     String release =
-        "CLUSTER MIGRATION RELEASE " + TwoShards.slot("a") + " " + "9".repeat(40) + " id";
+        "CLUSTER MIGRATION RELEASE " + SlotImports.slot("a") + " " + "9".repeat(40) + " id";
     assertEquals("+OK|", source.direct(0, release));
     long releasedMs = System.currentTimeMillis();
     for (int i = 1; i <= 2; i++) {

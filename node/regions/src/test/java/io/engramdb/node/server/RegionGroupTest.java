@@ -1,7 +1,7 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
-import static io.engramdb.node.server.EndpointCluster.checkContains;
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,14 +32,14 @@ class RegionGroupTest {
 
   @TempDir Path root;
   private final Socket absentPeer = new Socket();
-  private EndpointCluster cluster;
+  private TestCluster cluster;
   private RespSocket admin;
   private RegionGroup group;
 
   @BeforeEach
   void start() throws Exception {
     absentPeer.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    cluster = new EndpointCluster(root, 1);
+    cluster = new TestCluster(root, 1);
     cluster.startShards("0-16383");
     cluster.await(0, "REGIONS HELP", "LEAVE");
     admin = cluster.direct(0);

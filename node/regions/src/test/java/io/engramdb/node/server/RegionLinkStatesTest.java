@@ -14,6 +14,7 @@ import io.engramdb.node.region.group.RegionAccess;
 import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.server.RegionClusters.Cluster;
+import io.engramdb.testing.FreePorts;
 import io.engramdb.txlog.api.TxLogConfig;
 import io.engramdb.txlog.ratis.TestAuthority;
 import java.io.IOException;
@@ -70,7 +71,7 @@ class RegionLinkStatesTest {
     Cluster one = regions.define(1, 1);
     Cluster two = regions.define(1, 1);
     for (Cluster cluster : List.of(one, two)) {
-      int port = cluster.nodes.arguments.freePort();
+      int port = FreePorts.one();
       cluster.directives.addAll(
           List.of(
               "cluster-enabled no",
@@ -126,7 +127,7 @@ class RegionLinkStatesTest {
       regions.link();
       two.ask("SET k 1");
       awaitState(one, "stopped", "unknown kind of operation");
-      two.relays.getFirst().redirect(two.nodes.arguments.clientPorts[0]);
+      two.relays.getFirst().redirect(two.nodes.node(0).port);
     }
     one.await("GET k", "$1|1|");
   }
@@ -168,7 +169,7 @@ class RegionLinkStatesTest {
     two.ask("SET a 1");
     two.move(SlotSet.share(1, 2).ranges().getFirst(), 0);
     AdminCredentials anonymous = new AdminCredentials(null, null, false, null, null, null);
-    HostPort drained = new HostPort("127.0.0.1", two.nodes.arguments.clientPorts[1]);
+    HostPort drained = new HostPort("127.0.0.1", two.nodes.node(1).port);
     try (AdminClient admin = AdminClient.connect(drained.host(), drained.port(), anonymous)) {
       assertTrue(admin.status().getRegion().getKeepsLog());
       two.heal();
@@ -244,7 +245,7 @@ class RegionLinkStatesTest {
   }
 
   private static void writeMuch(Cluster cluster) throws Exception {
-    try (RespClient client = ChangeReader.connect(cluster.nodes.arguments.clientPorts[0])) {
+    try (RespClient client = ChangeReader.connect(cluster.nodes.node(0).port)) {
       for (int i = 0; i < LARGE_WRITES; i++) {
         client.call("SET", "k", "v".repeat(1 << 20));
         client.call("INCR", "n");

@@ -14,6 +14,8 @@ import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.region.link.v1.Hello;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.server.RegionClusters.Cluster;
+import io.engramdb.testing.FreePorts;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two regions of one node each, outside cluster mode. */
 @NullMarked
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SharedFixture
 class RegionLinkTest {
   private RegionClusters regions;
   private Cluster first;
@@ -39,7 +42,7 @@ class RegionLinkTest {
   void start(@TempDir Path root) throws Exception {
     regions = new RegionClusters(root);
     first = regions.define(1, 1, "cluster-enabled no");
-    metricsPort = first.nodes.arguments.freePort();
+    metricsPort = FreePorts.one();
     first.directives.add("metrics-port " + metricsPort);
     first.start(0);
     second = regions.start(1, 1, "cluster-enabled no");
@@ -90,7 +93,7 @@ class RegionLinkTest {
 
   @Test
   void changeReadersSeeRemoteWritesAsOrdinaryCommands() throws Exception {
-    try (ChangeReader reader = new ChangeReader(first.nodes.arguments.clientPorts[0])) {
+    try (ChangeReader reader = new ChangeReader(first.nodes.node(0).port)) {
       reader.start("NOW");
       first.ask("SET local 1");
       second.ask("SET remote 2");
@@ -171,7 +174,7 @@ class RegionLinkTest {
   }
 
   private Object link(Hello.Builder hello) throws IOException {
-    try (RespClient client = ChangeReader.connect(first.nodes.arguments.clientPorts[0])) {
+    try (RespClient client = ChangeReader.connect(first.nodes.node(0).port)) {
       client.send(
           "CHANGES".getBytes(US_ASCII), "LINK".getBytes(US_ASCII), hello.build().toByteArray());
       client.flush();

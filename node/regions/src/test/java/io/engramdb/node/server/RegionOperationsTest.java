@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.server.RegionClusters.Cluster;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SharedFixture
 class RegionOperationsTest {
   private RegionClusters regions;
   private Cluster first;
@@ -44,7 +46,7 @@ class RegionOperationsTest {
   }
 
   private static int port(Cluster cluster) {
-    return cluster.nodes.arguments.clientPorts[0];
+    return cluster.nodes.node(0).port;
   }
 
   @Test

@@ -28,14 +28,14 @@ final class SearchCluster implements AutoCloseable {
   /** Slots move in blocks, four of which each shard has at first. */
   private static final int BLOCKS = 4 * SHARDS;
 
-  final EndpointCluster nodes;
+  final TestCluster nodes;
   private final int[] owners = IntStream.range(0, BLOCKS).map(block -> block / 4).toArray();
 
   /** Counts each node's stops and starts, so it is odd while the node is down. */
   private final AtomicIntegerArray lives = new AtomicIntegerArray(NODES);
 
   SearchCluster(Path root) throws IOException {
-    nodes = new EndpointCluster(root, NODES);
+    nodes = new TestCluster(root, NODES);
   }
 
   void start() throws Exception {
@@ -98,7 +98,7 @@ final class SearchCluster implements AutoCloseable {
 
   void handOver(int shard) throws Exception {
     int successor = shard * SHARD_SIZE + (primary(shard) + 1) % SHARD_SIZE;
-    String command = "FAILOVER TO 127.0.0.1 " + nodes.arguments.clientPorts[successor];
+    String command = "FAILOVER TO 127.0.0.1 " + nodes.node(successor).port;
     // A successor that has just restarted may not count as online yet.
     await(primary(shard), command, "+OK");
     await(successor, "INFO raft", "raft_state:leading");

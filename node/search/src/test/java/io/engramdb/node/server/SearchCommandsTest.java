@@ -1,8 +1,8 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
-import static io.engramdb.node.server.EndpointCluster.checkContains;
-import static io.engramdb.node.server.EndpointCluster.pipeline;
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
+import static io.engramdb.node.server.Pipelines.pipeline;
 import static io.engramdb.node.server.SearchReplies.cursor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.net.RespSocket;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The reading commands of search on a lone server. */
 @NullMarked
+@SharedFixture
 class SearchCommandsTest {
   private static final String CAT = "FT.SEARCH i cat NOCONTENT";
   private static final String FOUND_CAT = "*2|:1|$3|d:1|";

@@ -1,12 +1,11 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
-import static io.engramdb.node.server.EndpointCluster.checkContains;
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.net.RespSocket;
-import io.engramdb.node.server.CatalogCluster.Node;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +41,7 @@ class SearchDefinitionsTest {
   @Test
   @Tag("long")
   void throughTheEndpointOfOneShard() throws Exception {
-    try (EndpointCluster cluster = new EndpointCluster(root, 1)) {
+    try (TestCluster cluster = new TestCluster(root, 1)) {
       cluster.startShards("0-16383");
       cluster.await(0, "FT._LIST", "*0|");
       RespSocket client = cluster.endpoint(0);
@@ -119,12 +118,12 @@ class SearchDefinitionsTest {
   @Test
   @Tag("long")
   void everyNodeOfAClusterAcceptsChanges() throws Exception {
-    try (CatalogCluster cluster = new CatalogCluster(root)) {
-      List<Node> first = cluster.addShard("0-16383", 3);
+    try (TestCluster cluster = new TestCluster(root)) {
+      List<TestNode> first = cluster.addShard("0-16383", 3);
       cluster.start();
-      Node home = CatalogCluster.awaitPrimary(first);
+      TestNode home = TestCluster.awaitPrimary(first);
       for (int round = 0; round < 15; round++) {
-        Node node = first.get(round % first.size());
+        TestNode node = first.get(round % first.size());
         assertEquals(OK, home.ask("FLUSHALL"));
         assertEquals(OK + "-Index already exists|", node.ask(CREATE, CREATE));
       }
@@ -132,11 +131,11 @@ class SearchDefinitionsTest {
 
       cluster.addShard("", 1);
       cluster.start();
-      for (Node node : cluster.nodes()) {
+      for (TestNode node : cluster.nodes()) {
         node.await("FT._ALIASLIST", "|a|");
       }
       assertEquals("+OK|*1|+i|", home.ask("FLUSHALL", "FT._LIST"));
-      for (Node node : cluster.nodes()) {
+      for (TestNode node : cluster.nodes()) {
         assertEquals(OK, node.ask("FT.DROPINDEX i"));
         cluster.nodes().forEach(each -> assertEquals("*0|", each.ask("FT._LIST")));
         List<String> replies = race(cluster.nodes());
@@ -147,7 +146,7 @@ class SearchDefinitionsTest {
     }
   }
 
-  private static List<String> race(List<Node> nodes) {
+  private static List<String> race(List<TestNode> nodes) {
     List<CompletableFuture<String>> replies =
         nodes.stream()
             .map(

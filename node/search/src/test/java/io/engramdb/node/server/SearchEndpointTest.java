@@ -1,7 +1,7 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
-import static io.engramdb.node.server.EndpointCluster.checkContains;
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
 
 import io.engramdb.node.net.RespSocket;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SearchEndpointTest {
   @Test
   void searchCoversAllShardsFromAnyNode(@TempDir Path root) throws Exception {
-    try (EndpointCluster cluster = new EndpointCluster(root, 3)) {
+    try (TestCluster cluster = new TestCluster(root, 3)) {
       cluster.startShards("0-8191", "8192-16383", "\"\"");
       RespSocket client = cluster.endpoint(0);
       RespSocket withoutSlots = cluster.direct(2);

@@ -1,6 +1,6 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
+import static io.engramdb.node.server.Pipelines.check;
 import static io.engramdb.node.server.SearchReplies.documents;
 import static io.engramdb.node.server.SearchReplies.strings;
 import static io.engramdb.node.server.SearchReplies.total;
@@ -137,7 +137,7 @@ class SearchFaultsTest {
     String count = "FT.SEARCH new4 * LIMIT 0 0";
     check(replica, "READONLY", "+OK|");
     Eventually.holds("the replica catches up", () -> total(replica.ask(count)) == 5);
-    Semaphore resume = cluster.nodes.stall(primary);
+    Semaphore resume = cluster.nodes.node(primary).stall();
     try {
       assertEquals(5, total(replica.ask(count)));
     } finally {

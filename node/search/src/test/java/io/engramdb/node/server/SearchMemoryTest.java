@@ -1,6 +1,6 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
+import static io.engramdb.node.server.Pipelines.check;
 import static io.engramdb.node.server.SearchReplies.ask;
 import static io.engramdb.node.server.SearchReplies.total;
 import static io.engramdb.node.server.SearchReplies.words;
@@ -51,7 +51,7 @@ class SearchMemoryTest {
 
   @Test
   void whatDoesNotFitIsRefusedAndLeavesNothing(@TempDir Path root) throws Exception {
-    try (EndpointCluster cluster = new EndpointCluster(root, 2, HEAP_BYTES)) {
+    try (TestCluster cluster = new TestCluster(root, 2, HEAP_BYTES)) {
       cluster.startShards("0-8191", "8192-16383");
       cluster.await(0, "MODULE LIST", "search");
       cluster.await(1, "MODULE LIST", "search");

@@ -1,7 +1,7 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
-import static io.engramdb.node.server.EndpointCluster.checkContains;
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
 import static io.engramdb.node.server.SearchReplies.cursor;
 import static io.engramdb.node.server.SearchReplies.documents;
 import static io.engramdb.node.server.SearchReplies.strings;
@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.net.RespSocket;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,15 +30,16 @@ import org.junit.jupiter.api.io.TempDir;
 /** Search on two shards of one node each. The user {@code local} differs between the nodes. */
 @NullMarked
 @Tag("long")
+@SharedFixture
 class SearchShardsTest {
   private static final int DOCUMENTS = 12;
   private static final String COUNT = "FT.SEARCH i * LIMIT 0 0";
 
-  private static EndpointCluster cluster;
+  private static TestCluster cluster;
 
   @BeforeAll
   static void start(@TempDir Path root) throws Exception {
-    cluster = new EndpointCluster(root, 2);
+    cluster = new TestCluster(root, 2);
     for (int node = 0; node < 2; node++) {
       cluster.start(
           node,
@@ -136,8 +138,8 @@ class SearchShardsTest {
     RespSocket killed = cluster.direct(0);
     RespSocket patient = cluster.direct(0);
     RespSocket operator = cluster.direct(0);
-    String killedId = EndpointCluster.id(killed);
-    Semaphore resume = cluster.stall(1);
+    String killedId = Pipelines.id(killed);
+    Semaphore resume = cluster.node(1).stall();
     try {
       killed.send(COUNT + " TIMEOUT 0\r\n");
       cluster.await(0, "CLIENT LIST ID " + killedId, "cmd=ft.search");
@@ -156,7 +158,7 @@ class SearchShardsTest {
 
   @Test
   void aSilentShardIsNamedInTheError() throws IOException {
-    Semaphore resume = cluster.stall(1);
+    Semaphore resume = cluster.node(1).stall();
     try {
       String error = cluster.direct(0).ask(COUNT + " TIMEOUT 2000");
       assertTrue(error.startsWith("-CLUSTERDOWN Cannot search the slots 8192-16383: "), error);

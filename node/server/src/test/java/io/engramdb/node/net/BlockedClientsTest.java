@@ -35,6 +35,7 @@ class BlockedClientsTest {
     long end = System.nanoTime() + PATIENCE_NANOS;
     while (local.onLoop(() -> local.shard().blocked().size()) != clients) {
       assertTrue(System.nanoTime() - end < 0, "not " + clients + " clients wait");
+      Eventually.pause();
     }
   }
 

@@ -72,6 +72,7 @@ class ClientMemoryTest {
     long deadline = System.nanoTime() + 20_000_000_000L;
     while (!line(name).contains(" qbuf=" + bytes + " ")) {
       assertTrue(System.nanoTime() < deadline, () -> "not all of the input of " + name + " came");
+      Eventually.pause();
     }
   }
 

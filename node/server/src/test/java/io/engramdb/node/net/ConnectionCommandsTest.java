@@ -292,7 +292,7 @@ class ConnectionCommandsTest {
       old.ask("ping");
       while (!client.ask("client kill maxage 1").equals(":1|")) {
         // Ages are counted in whole seconds.
-        Thread.onSpinWait();
+        Eventually.pause();
       }
       assertEquals("", old.rest());
       assertEquals("+PONG|", client.ask("ping"));

@@ -1,9 +1,11 @@
 package io.engramdb.node.net;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
 
 /** Waits for a condition whose evaluation is a round trip to a server. */
@@ -15,6 +17,13 @@ public final class Eventually {
     long start = System.nanoTime();
     while (!condition.call()) {
       assertTrue(System.nanoTime() - start < TimeUnit.SECONDS.toNanos(20), "never: " + description);
+      pause();
     }
+  }
+
+  /** Leaves the CPU to the server between two polls. */
+  public static void pause() {
+    assertFalse(Thread.currentThread().isInterrupted(), "interrupted while waiting");
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
   }
 }

@@ -141,6 +141,7 @@ class PubSubTest extends ServerClients {
     long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
     while (!asker.ask("pubsub channels").equals("*0|")) {
       assertTrue(System.nanoTime() < endNs, "a listener that has gone is still there");
+      Eventually.pause();
     }
   }
 
@@ -209,7 +210,7 @@ class PubSubTest extends ServerClients {
     }
     RespSocket sender = client();
     while (sender.ask("publish a x").equals(":0|")) {
-      Thread.onSpinWait();
+      Eventually.pause();
     }
     if (Integer.getInteger("oracle") == null) {
       expectMore(client, ">3|$7|message|$1|a|$1|x|");
@@ -261,7 +262,7 @@ class PubSubTest extends ServerClients {
     stopLog(true);
     writer.send("set k v\r\n");
     while (local.onLoop(() -> local.keyCount()) == 0) {
-      Thread.onSpinWait();
+      Eventually.pause();
     }
     sender.send("publish a k-was-set\r\n");
     expectSilence(listener);
@@ -298,7 +299,7 @@ class PubSubTest extends ServerClients {
     stopLog(true);
     writer.send("multi\r\nset k v\r\npublish a x\r\nexec\r\n");
     while (local.onLoop(() -> local.keyCount()) == 0) {
-      Thread.onSpinWait();
+      Eventually.pause();
     }
     local.onLoop(() -> local.shard().demote());
     // Who was to hear of it must not take silence for "nothing happened".

@@ -196,6 +196,7 @@ class TlsTest {
       long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(120);
       while (!nameSeen(local.port).equals("CN=second")) {
         assertTrue(System.nanoTime() < deadlineNs, "the new certificate is not used");
+        Eventually.pause();
       }
     }
   }

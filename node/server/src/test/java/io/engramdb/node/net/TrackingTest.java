@@ -185,7 +185,7 @@ class TrackingTest extends ServerClients {
     expect(reader, "get k", "_|");
     listener.close();
     while (!writer.ask("pubsub channels").equals("*0|")) {
-      Thread.onSpinWait();
+      Eventually.pause();
     }
     expect(writer, "set k 2", "+OK|");
     expectMore(reader, ">2|$21|tracking-redir-broken|:" + id + "|");
@@ -259,7 +259,7 @@ class TrackingTest extends ServerClients {
 
   private void awaitKeys(long count) throws Exception {
     while (local.onLoop(() -> local.keyCount()) != count) {
-      Thread.onSpinWait();
+      Eventually.pause();
     }
   }
 
@@ -292,7 +292,7 @@ class TrackingTest extends ServerClients {
     reader.send("get k\r\n");
     // Read for the second time, with the first change in flight; then the second one.
     while (local.onLoop(() -> local.metrics.trackedKeys) == 0) {
-      Thread.onSpinWait();
+      Eventually.pause();
     }
     writer.send("set k 2\r\nset done 1\r\n");
     awaitKeys(2);

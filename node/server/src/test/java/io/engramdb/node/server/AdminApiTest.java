@@ -150,12 +150,13 @@ class AdminApiTest {
 
   @Test
   void failoverIsIdempotentAndItsErrorsAreTyped() throws Exception {
-    try (LocalShard shard = new LocalShard()) {
-      shard.start(temp);
+    try (TestCluster cluster = new TestCluster(temp)) {
+      List<TestNode> shard = cluster.startReplicatedShard();
       try (AdminClient primary =
-              connect(adminPort(shard.inState("leading").getFirst()), ANONYMOUS);
+              connect(adminPort(TestCluster.awaitPrimary(shard).connect()), ANONYMOUS);
           AdminClient replica =
-              connect(adminPort(shard.inState("following").getFirst()), ANONYMOUS)) {
+              connect(
+                  adminPort(TestCluster.awaitReplicas(shard).getFirst().connect()), ANONYMOUS)) {
         RatisLogCluster.await(
             "heartbeats",
             () -> primary.status().getMembersList().stream().allMatch(MemberInfo::getOnline));

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.checkpoint.ShardSeed;
 import io.engramdb.node.net.RespSocket;
-import io.engramdb.node.server.CatalogCluster.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,17 +31,17 @@ class CatalogTest {
 
   @Test
   void changesReachEveryNodeAndOutliveTheHomeShard(@TempDir Path root) throws Exception {
-    try (CatalogCluster cluster = new CatalogCluster(root)) {
-      Node home = cluster.addShard(LOW, 1).getFirst();
-      List<Node> other = cluster.addShard(HIGH, 3);
+    try (TestCluster cluster = new TestCluster(root)) {
+      TestNode home = cluster.addShard(LOW, 1).getFirst();
+      List<TestNode> other = cluster.addShard(HIGH, 3);
       cluster.start();
       assertFanOutWorks(cluster.nodes());
       assertConcurrentChangesAllHold(cluster.nodes());
       assertEquals(OK, home.ask("CONFIG SET maxmemory-policy volatile-ttl maxclients 77"));
 
       home.stop();
-      CatalogCluster.awaitPrimary(other).stop();
-      Node successor = CatalogCluster.awaitPrimary(other);
+      TestCluster.awaitPrimary(other).stop();
+      TestNode successor = TestCluster.awaitPrimary(other);
 
       assertEquals(OK + OK, successor.ask("AUTH app new", "SET foo 1"));
       assertContains("volatile-ttl", successor.ask("CONFIG GET maxmemory-policy"));
@@ -53,9 +52,9 @@ class CatalogTest {
     }
   }
 
-  private static void assertFanOutWorks(List<Node> nodes) {
+  private static void assertFanOutWorks(List<TestNode> nodes) {
     assertEquals(OK, nodes.getLast().ask("ACL SETUSER app on >old ~* +set"));
-    for (Node node : nodes) {
+    for (TestNode node : nodes) {
       assertEquals(OK + OK, node.ask("ACL SETUSER app <old >new (+get ~a)", "AUTH app new"));
       assertContains("selectors|*1|", node.ask("ACL GETUSER app"));
       assertContains("does not exist", node.ask("ACL SETUSER app <typo"));
@@ -78,9 +77,9 @@ class CatalogTest {
     }
   }
 
-  private static void assertConcurrentChangesAllHold(List<Node> nodes) throws IOException {
+  private static void assertConcurrentChangesAllHold(List<TestNode> nodes) throws IOException {
     List<RespSocket> clients = new ArrayList<>();
-    for (Node node : nodes) {
+    for (TestNode node : nodes) {
       clients.add(new RespSocket(node.port));
       clients.getLast().send("ACL SETUSER shared ~" + node.name + "\r\n");
     }
@@ -96,8 +95,8 @@ class CatalogTest {
   @Test
   @Tag("long")
   void aNewShardGetsTheCatalogAndIsNamedWhileItIsDown(@TempDir Path root) throws Exception {
-    try (CatalogCluster cluster = new CatalogCluster(root)) {
-      Node home = cluster.addShard("0-16383", 1).getFirst();
+    try (TestCluster cluster = new TestCluster(root)) {
+      TestNode home = cluster.addShard("0-16383", 1).getFirst();
       cluster.start();
       assertEquals(
           OK.repeat(3),
@@ -105,7 +104,7 @@ class CatalogTest {
               "ACL SETUSER shop on >pw ~* +@all",
               "ACL SETUSER default -set",
               "CONFIG SET maxmemory-policy volatile-lru"));
-      Node added = cluster.addShard("", 1).getFirst();
+      TestNode added = cluster.addShard("", 1).getFirst();
       cluster.start();
       assertEquals(OK, added.ask("AUTH shop pw"));
       assertContains("-NOPERM", added.ask("SET foo 1"));
@@ -115,7 +114,7 @@ class CatalogTest {
       added.stop();
       home.stop();
       home.start();
-      CatalogCluster.awaitPrimary(List.of(home));
+      TestCluster.awaitPrimary(List.of(home));
       assertContains("volatile-lru", home.ask("CONFIG GET maxmemory-policy"));
       assertEquals(
           "-ERR The change is stored, but shard " + added.shardId + " (n1) has not confirmed it|",
@@ -131,9 +130,9 @@ class CatalogTest {
   @Test
   @Tag("long")
   void shardsWithDifferentUsersKeepThemUntilAReset(@TempDir Path root) throws Exception {
-    try (CatalogCluster cluster = new CatalogCluster(root)) {
-      Node home = cluster.addShard(LOW, 1).getFirst();
-      Node other = cluster.addShard(HIGH, 1).getFirst();
+    try (TestCluster cluster = new TestCluster(root)) {
+      TestNode home = cluster.addShard(LOW, 1).getFirst();
+      TestNode other = cluster.addShard(HIGH, 1).getFirst();
       // With different secrets the catalog stays inactive, as it does beside an earlier release.
       String secret = secretDirective(root, "a");
       home.start(secret);
@@ -164,7 +163,7 @@ class CatalogTest {
     }
   }
 
-  private static void assertRevocationsNameTheOtherShard(Node node, Node other) {
+  private static void assertRevocationsNameTheOtherShard(TestNode node, TestNode other) {
     node.await("CLUSTER INFO", "cluster_state:ok");
     assertEquals(OK + OK, node.ask("ACL SETUSER u reset on nopass -@all", "ACL SETUSER u +get ~*"));
     for (String change :
@@ -181,8 +180,8 @@ class CatalogTest {
 
   @Test
   void repliesKeepTheirPlace(@TempDir Path root) throws Exception {
-    try (CatalogCluster cluster = new CatalogCluster(root)) {
-      Node node = cluster.addShard("0-16383", 1).getFirst();
+    try (TestCluster cluster = new TestCluster(root)) {
+      TestNode node = cluster.addShard("0-16383", 1).getFirst();
       cluster.start();
       String large = "$300001|" + "\0".repeat(300_000) + "x|";
       assertEquals(
@@ -209,9 +208,9 @@ class CatalogTest {
   @Test
   void aclLoadReplacesTheUsersOfEveryShard(@TempDir Path root) throws Exception {
     Path file = Files.writeString(root.resolve("users.acl"), "user old on >pw\n");
-    try (CatalogCluster cluster = new CatalogCluster(root)) {
-      Node home = cluster.addShard(LOW, 1).getFirst();
-      Node other = cluster.addShard(HIGH, 1).getFirst();
+    try (TestCluster cluster = new TestCluster(root)) {
+      TestNode home = cluster.addShard(LOW, 1).getFirst();
+      TestNode other = cluster.addShard(HIGH, 1).getFirst();
       cluster.start("aclfile ../users.acl");
       Files.writeString(file, "user new on >pw\n");
       assertEquals(OK, other.ask("ACL LOAD"));
@@ -221,8 +220,8 @@ class CatalogTest {
 
   @Test
   void snapshotsDropOldTombstonesAndRestoresDropTheCatalog(@TempDir Path root) throws Exception {
-    try (CatalogCluster cluster = new CatalogCluster(root)) {
-      Node node = cluster.addShard("0-16383", 1).getFirst();
+    try (TestCluster cluster = new TestCluster(root)) {
+      TestNode node = cluster.addShard("0-16383", 1).getFirst();
       cluster.start("user configured on >pw");
       assertEquals(":1|", node.ask("ACL DELUSER configured"));
       for (int i = 0; i < 100; i++) {

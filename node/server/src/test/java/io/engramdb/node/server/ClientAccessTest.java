@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.security.SdkTokens;
-import io.engramdb.node.server.CatalogCluster.Node;
+import io.engramdb.testing.FreePorts;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -23,24 +24,25 @@ import org.junit.jupiter.api.io.TempDir;
 /** The allow list and token login across two shards. */
 @NullMarked
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SharedFixture
 class ClientAccessTest {
   private static final String DENIED = "-DENIED This address is not in client-allow-list|";
   private static final String OLD_KEY = "OLD:first-secret";
   private static final String NEW_KEY = "NEW:second-secret";
 
-  private CatalogCluster cluster;
-  private Node home;
-  private Node other;
+  private TestCluster cluster;
+  private TestNode home;
+  private TestNode other;
   private int sentinelPort;
   private String secretFile;
 
   @BeforeAll
   void start(@TempDir Path root) throws Exception {
     secretFile = "cluster-secret-file " + Files.writeString(root.resolve("secret"), "s".repeat(32));
-    cluster = new CatalogCluster(root);
+    cluster = new TestCluster(root);
     home = cluster.addShard("0-8191", 1).getFirst();
     other = cluster.addShard("8192-16383", 1).getFirst();
-    sentinelPort = cluster.freePort();
+    sentinelPort = FreePorts.one();
     home.start(secretFile, "sentinel-port " + sentinelPort, "slowlog-log-slower-than 0");
     cluster.start(secretFile);
     assertEquals(
@@ -49,7 +51,7 @@ class ClientAccessTest {
   }
 
   @AfterAll
-  void stop() {
+  void stop() throws Exception {
     cluster.close();
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Statistics about clients and Valkey's client commands, compared with the real servers. */
 @NullMarked
 @Timeout(60)
+@SharedFixture
 class ClientParityTest {
 
   @TempDir private static Path directory;

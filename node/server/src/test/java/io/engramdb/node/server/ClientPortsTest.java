@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.net.RespSocket;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Addresses that change while the node runs, and its Unix socket. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@SharedFixture
 class ClientPortsTest {
   @TempDir static Path directory;
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Applies each event to a connection in each state, on Engram and on Redis, and compares. */
 @NullMarked
 @Timeout(120)
+@SharedFixture
 class ConnectionStatesTest {
 
   /** The requests that lead to a state, and what CLIENT LIST shows once it is reached. */

@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.engramdb.node.server.CatalogCluster.Node;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.objects.sealed.MissingKeyException;
 import io.engramdb.snapshot.store.SnapshotStore;
@@ -43,8 +42,8 @@ class EncryptionTest {
         });
   }
 
-  private static void awaitOn(List<Node> members, String key) {
-    for (Node each : members) {
+  private static void awaitOn(List<TestNode> members, String key) {
+    for (TestNode each : members) {
       each.await("INFO encryption", "encryption_state:on\r\nencryption_active_key:" + idOf(key));
     }
   }
@@ -149,17 +148,17 @@ class EncryptionTest {
   @Test
   @Tag("long")
   void shardSwitchesOnAndRotatesOnlyWhenAllMembersHaveTheKey() throws Exception {
-    try (CatalogCluster cluster = new CatalogCluster(root)) {
-      List<Node> all = cluster.addShard("0-16383", 4);
-      List<Node> servers = all.subList(0, 3);
-      Node snapshotter = all.get(2);
+    try (TestCluster cluster = new TestCluster(root)) {
+      List<TestNode> all = cluster.addShard("0-16383", 4);
+      List<TestNode> servers = all.subList(0, 3);
+      TestNode snapshotter = all.get(2);
       snapshotter.role = "snapshotter";
       all.get(3).role = "log-voter";
-      for (Node each : all) {
+      for (TestNode each : all) {
         each.start();
       }
       write(servers, "plain");
-      for (Node each : all.subList(0, 2)) {
+      for (TestNode each : all.subList(0, 2)) {
         restart(each, KEY_A);
       }
       all.get(0).await("INFO encryption", "encryption_waiting_for:n2\r");
@@ -181,41 +180,41 @@ class EncryptionTest {
       all.get(3).start("log-create no");
       awaitOn(servers, KEY_B);
       assertEquals(List.of(), containing(root, storedId(KEY_A)));
-      for (Node each : servers) {
+      for (TestNode each : servers) {
         restart(each, KEY_B);
       }
       write(servers, "second");
-      assertTrue(CatalogCluster.awaitPrimary(servers).ask("DBSIZE").startsWith(":3"));
+      assertTrue(TestCluster.awaitPrimary(servers).ask("DBSIZE").startsWith(":3"));
     }
   }
 
   @Test
   @Tag("long")
   void memberWithoutTheKeyStopsAndRecoversWithIt() throws Exception {
-    try (CatalogCluster cluster = new CatalogCluster(root)) {
-      List<Node> all = cluster.addShard("0-16383", 3);
-      for (Node each : all) {
+    try (TestCluster cluster = new TestCluster(root)) {
+      List<TestNode> all = cluster.addShard("0-16383", 3);
+      for (TestNode each : all) {
         each.start("data-key-file " + writeKeys(keysOf(each), KEY_A));
       }
       write(all, "first");
-      Node primary = CatalogCluster.awaitPrimary(all);
-      Node keyless = cluster.addJoining(primary, "data");
+      TestNode primary = TestCluster.awaitPrimary(all);
+      TestNode keyless = cluster.addJoining(primary, "data");
       keyless.start();
-      RatisLogCluster.await("its end", () -> keyless.failure.contains("no data-key-file is given"));
+      keyless.awaitFailure("no data-key-file is given");
       keyless.stop();
       assertThrows(MissingKeyException.class, keyless::start);
 
       // The others lose the old key, so they cannot wait for a member that is down.
-      Node down = all.get((all.indexOf(primary) + 1) % all.size());
-      List<Node> running = all.stream().filter(each -> each != down).toList();
+      TestNode down = all.get((all.indexOf(primary) + 1) % all.size());
+      List<TestNode> running = all.stream().filter(each -> each != down).toList();
       down.stop();
-      for (Node each : running) {
+      for (TestNode each : running) {
         writeKeys(keysOf(each), KEY_B);
       }
       primary.await("INFO encryption", "active_key:" + idOf(KEY_B));
       write(running, "second");
       restart(down, KEY_A);
-      RatisLogCluster.await("its end", () -> down.failure.contains("with key " + idOf(KEY_B)));
+      down.awaitFailure("with key " + idOf(KEY_B));
       restart(down, KEY_B, KEY_A);
       RatisLogCluster.await(
           "its recovery",
@@ -228,18 +227,18 @@ class EncryptionTest {
     }
   }
 
-  private Path keysOf(Node node) {
+  private Path keysOf(TestNode node) {
     return root.resolve(node.name + ".keys");
   }
 
-  private void restart(Node node, String... keys) throws Exception {
+  private void restart(TestNode node, String... keys) throws Exception {
     node.stop();
     node.start("log-create no", "data-key-file " + writeKeys(keysOf(node), keys));
   }
 
-  private static void write(List<Node> members, String key) {
+  private static void write(List<TestNode> members, String key) {
     RatisLogCluster.await(
         "a write",
-        () -> CatalogCluster.awaitPrimary(members).ask("SET " + key + " " + SECRET).contains("OK"));
+        () -> TestCluster.awaitPrimary(members).ask("SET " + key + " " + SECRET).contains("OK"));
   }
 }

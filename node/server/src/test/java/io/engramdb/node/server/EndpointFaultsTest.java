@@ -1,7 +1,7 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
-import static io.engramdb.node.server.EndpointCluster.checkContains;
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -33,7 +33,7 @@ class EndpointFaultsTest {
   @Test
   void onlyAWriteOfUnknownOutcomeLosesItsConnection() throws Exception {
     List<Integer> shard = List.of(0, 1, 2);
-    try (EndpointCluster cluster = new EndpointCluster(root, shard.size())) {
+    try (TestCluster cluster = new TestCluster(root, shard.size())) {
       for (int node : shard) {
         cluster.start(node, shard, CLUSTER_MODE, "endpoint-timeout-ms 19000");
       }
@@ -61,7 +61,7 @@ class EndpointFaultsTest {
 
   @Test
   void aSilentShardDelaysOnlyItsOwnRequests() throws Exception {
-    try (EndpointCluster cluster = new EndpointCluster(root, 2)) {
+    try (TestCluster cluster = new TestCluster(root, 2)) {
       for (int node = 0; node < 2; node++) {
         cluster.start(
             node, List.of(node), CLUSTER_MODE, SLOTS.get(node), "watchdog-timeout-ms 60000");
@@ -74,7 +74,7 @@ class EndpointFaultsTest {
       check(transaction, "WATCH b", "+OK|");
       RespSocket settings = cluster.direct(1);
       check(settings, "CONFIG SET endpoint-timeout-ms 1000", "+OK|");
-      Semaphore resume = cluster.stall(0);
+      Semaphore resume = cluster.node(0).stall();
       try {
         reader.send("GET b\r\n");
         transaction.send("MULTI\r\n");
@@ -99,7 +99,7 @@ class EndpointFaultsTest {
     TestAuthority authority = new TestAuthority(root.resolve("authority"));
     TxLogConfig.Tls files = authority.issue("node", "/CN=node", 9, "subjectAltName=IP:127.0.0.1");
     Path secret = Files.writeString(root.resolve("secret"), "s".repeat(32));
-    try (EndpointCluster cluster = new EndpointCluster(root, 2)) {
+    try (TestCluster cluster = new TestCluster(root, 2)) {
       for (int node = 0; node < 2; node++) {
         cluster.start(
             node,
@@ -107,7 +107,7 @@ class EndpointFaultsTest {
             CLUSTER_MODE,
             SLOTS.get(node),
             "port 0",
-            "tls-port " + cluster.arguments.clientPorts[node],
+            "tls-port " + cluster.node(node).port,
             "tls-cluster yes",
             "requirepass p",
             "tls-cert-file " + files.certificate(),

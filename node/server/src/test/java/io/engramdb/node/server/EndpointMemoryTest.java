@@ -1,12 +1,13 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
-import static io.engramdb.node.server.EndpointCluster.checkContains;
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.net.RespSocket;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,9 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Requests of many clients that together need several times the budget of two small shards. */
 @NullMarked
 @Tag("long")
+@SharedFixture
 class EndpointMemoryTest {
   private static final int CLIENTS = 32;
-  private static EndpointCluster cluster;
+  private static TestCluster cluster;
 
   private final RespSocket client = cluster.endpoint(0);
 
@@ -41,7 +43,7 @@ class EndpointMemoryTest {
 
   @BeforeAll
   static void start(@TempDir Path root) throws Exception {
-    cluster = new EndpointCluster(root, 2, 40 << 20);
+    cluster = new TestCluster(root, 2, 40 << 20);
     cluster.startShards("0-8191", "8192-16383");
   }
 
@@ -90,7 +92,7 @@ class EndpointMemoryTest {
 
   private void store(List<String> keys, int repeats) throws IOException {
     for (String key : keys) {
-      client.send(EndpointCluster.set(key, value(key, repeats)));
+      client.send(Pipelines.set(key, value(key, repeats)));
       assertEquals("+OK|", client.reply());
     }
   }
@@ -164,7 +166,7 @@ class EndpointMemoryTest {
     List<String> expected = new ArrayList<>(List.of("+OK|"));
     expected.addAll(Collections.nCopies(commands, "+QUEUED|"));
     expected.add(array(Collections.nCopies(commands, "+OK|")));
-    String write = EndpointCluster.set("b", value("b", 1000));
+    String write = Pipelines.set("b", value("b", 1000));
     askTogether("MULTI\r\n" + write.repeat(commands) + "EXEC\r\n", expected);
   }
 

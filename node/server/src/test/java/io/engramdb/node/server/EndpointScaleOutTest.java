@@ -1,7 +1,7 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
-import static io.engramdb.node.server.EndpointCluster.checkContains;
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
 
 import io.engramdb.node.net.RespSocket;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ class EndpointScaleOutTest {
 
   @Test
   void standaloneCommandsWorkUntilASlotMoves(@TempDir Path root) throws Exception {
-    try (EndpointCluster cluster = new EndpointCluster(root, 2)) {
+    try (TestCluster cluster = new TestCluster(root, 2)) {
       cluster.startShards("0-16383");
       RespSocket client = cluster.endpoint(0);
       check(client, "RPUSH order x y; MSET rank:x 2 rank:y 1 label:x X label:y Y", ":2|+OK|");

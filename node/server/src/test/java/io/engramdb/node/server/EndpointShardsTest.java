@@ -1,17 +1,18 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
-import static io.engramdb.node.server.EndpointCluster.checkContains;
-import static io.engramdb.node.server.EndpointCluster.countDuring;
-import static io.engramdb.node.server.EndpointCluster.id;
-import static io.engramdb.node.server.EndpointCluster.readDuring;
-import static io.engramdb.node.server.EndpointCluster.set;
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
+import static io.engramdb.node.server.Pipelines.countDuring;
+import static io.engramdb.node.server.Pipelines.id;
+import static io.engramdb.node.server.Pipelines.readDuring;
+import static io.engramdb.node.server.Pipelines.set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.script.ScriptCache;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -29,8 +30,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Key b is on shard 0, a is on shard 1, and shard 2 starts without slots. */
 @NullMarked
+@SharedFixture
 class EndpointShardsTest {
-  private static EndpointCluster cluster;
+  private static TestCluster cluster;
 
   private final RespSocket client = cluster.endpoint(0);
   private final RespSocket other = cluster.endpoint(2);
@@ -41,7 +43,7 @@ class EndpointShardsTest {
 
   @BeforeAll
   static void start(@TempDir Path root) throws Exception {
-    cluster = new EndpointCluster(root, 3);
+    cluster = new TestCluster(root, 3);
     cluster.startShards("0-8191", "8192-16383", "\"\"");
   }
 

@@ -1,17 +1,18 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
-import static io.engramdb.node.server.EndpointCluster.checkContains;
-import static io.engramdb.node.server.EndpointCluster.countDuring;
-import static io.engramdb.node.server.EndpointCluster.id;
-import static io.engramdb.node.server.EndpointCluster.readDuring;
-import static io.engramdb.node.server.EndpointCluster.set;
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
+import static io.engramdb.node.server.Pipelines.countDuring;
+import static io.engramdb.node.server.Pipelines.id;
+import static io.engramdb.node.server.Pipelines.readDuring;
+import static io.engramdb.node.server.Pipelines.set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.script.ScriptCache;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,10 +31,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NullMarked
 @ParameterizedClass
 @ValueSource(ints = {0, 1})
+@SharedFixture
 class EndpointTest {
   private static final List<Integer> SHARD = List.of(0, 1, 2);
   private static final String FLUSH = ">2|$10|invalidate|_|";
-  private static EndpointCluster cluster;
+  private static TestCluster cluster;
 
   private final int primary;
   private final int node;
@@ -52,7 +54,7 @@ class EndpointTest {
 
   @BeforeAll
   static void start(@TempDir Path root) throws Exception {
-    cluster = new EndpointCluster(root, SHARD.size());
+    cluster = new TestCluster(root, SHARD.size());
     for (int node : SHARD) {
       cluster.start(node, SHARD, "cluster-enabled no", "busy-reply-threshold 50");
     }
@@ -73,10 +75,7 @@ class EndpointTest {
 
   private boolean failOver() throws Exception {
     int next = (primary + 1) % SHARD.size();
-    check(
-        cluster.direct(primary),
-        "FAILOVER TO 127.0.0.1 " + cluster.arguments.clientPorts[next],
-        "+OK|");
+    check(cluster.direct(primary), "FAILOVER TO 127.0.0.1 " + cluster.node(next).port, "+OK|");
     cluster.await(next, "INFO raft", "raft_state:leading");
     return true;
   }

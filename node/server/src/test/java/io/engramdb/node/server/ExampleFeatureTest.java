@@ -1,7 +1,7 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
-import static io.engramdb.node.server.EndpointCluster.checkContains;
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.node.net.Eventually;
@@ -20,13 +20,13 @@ class ExampleFeatureTest {
   private static final List<Integer> SHARD = List.of(0, 1, 2);
   private static final String READS = "TALLY.GET t 2; TALLY.GET u 2; TALLY.UNIT; TALLY.NOTE t";
 
-  private static void start(EndpointCluster cluster, int node) throws Exception {
+  private static void start(TestCluster cluster, int node) throws Exception {
     cluster.start(node, SHARD, "cluster-enabled yes", "enable-debug-command yes");
   }
 
   @Test
   void worksThroughEndpointReplicaFailoverAndRestart(@TempDir Path root) throws Exception {
-    try (EndpointCluster cluster = new EndpointCluster(root, SHARD.size())) {
+    try (TestCluster cluster = new TestCluster(root, SHARD.size())) {
       cluster.features = Tallies.FEATURES;
       for (int node : SHARD) {
         start(cluster, node);
@@ -49,10 +49,7 @@ class ExampleFeatureTest {
       check(cluster.direct(first), "TALLY.EDITS n" + second, ":3|");
 
       check(cluster.direct(first), "SAVE", "+OK|");
-      check(
-          cluster.direct(first),
-          "FAILOVER TO 127.0.0.1 " + cluster.arguments.clientPorts[second],
-          "+OK|");
+      check(cluster.direct(first), "FAILOVER TO 127.0.0.1 " + cluster.node(second).port, "+OK|");
       cluster.await(second, "INFO raft", "raft_state:leading");
       check(client, "TALLY.ADD t 2 1; TALLY.UNIT", ":7|$4|cars|");
       awaitEqual(cluster, second, first);
@@ -68,8 +65,7 @@ class ExampleFeatureTest {
     }
   }
 
-  private static void awaitEqual(EndpointCluster cluster, int primary, int replica)
-      throws Exception {
+  private static void awaitEqual(TestCluster cluster, int primary, int replica) throws Exception {
     RespSocket one = cluster.direct(primary);
     RespSocket other = cluster.direct(replica);
     Eventually.holds("equal digests", () -> Tallies.digests(one).equals(Tallies.digests(other)));

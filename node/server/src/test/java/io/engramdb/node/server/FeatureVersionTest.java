@@ -11,7 +11,6 @@ import io.engramdb.node.base.UnsupportedFeatureVersionException;
 import io.engramdb.node.checkpoint.LoadedSnapshot;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ValueLimits;
-import io.engramdb.node.server.CatalogCluster.Node;
 import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import java.io.IOException;
@@ -103,14 +102,14 @@ class FeatureVersionTest {
 
   @Test
   void aSnapshotterThatIsDownHoldsEveryShardBack() throws Exception {
-    try (CatalogCluster cluster = new CatalogCluster(root)) {
-      Node home = cluster.addShard("0-8191", 1).getFirst();
-      List<Node> other = cluster.addShard("8192-16383", 2);
-      Node snapshotter = other.getLast();
+    try (TestCluster cluster = new TestCluster(root)) {
+      TestNode home = cluster.addShard("0-8191", 1).getFirst();
+      List<TestNode> other = cluster.addShard("8192-16383", 2);
+      TestNode snapshotter = other.getLast();
       snapshotter.role = "snapshotter";
       home.start(QUICK_ELECTIONS);
       other.getFirst().start(QUICK_ELECTIONS);
-      for (Node node : List.of(home, other.getFirst())) {
+      for (TestNode node : List.of(home, other.getFirst())) {
         node.await("INFO catalog", "catalog_state:active");
         node.await("INFO catalog", "feature_version_held_by:" + snapshotter.name + "\r");
         assertTrue(node.ask("INFO catalog").contains("feature_version:1\r"));
@@ -118,7 +117,7 @@ class FeatureVersionTest {
       }
 
       snapshotter.start(QUICK_ELECTIONS);
-      for (Node node : cluster.nodes()) {
+      for (TestNode node : cluster.nodes()) {
         node.await("INFO catalog", "feature_version:" + LATEST + "\r");
         assertTrue(node.ask("INFO catalog").contains("feature_version_held_by:\r"));
         assertTrue(isFenced(node.directory));

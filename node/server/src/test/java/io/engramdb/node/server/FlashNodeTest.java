@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.config.ConfigException;
+import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.tier.FlashFiles;
 import java.io.IOException;
@@ -104,7 +105,7 @@ class FlashNodeTest {
       assertNotSame(damaged, node.runtime().shard());
       try (RespSocket client = new RespSocket(node.port)) {
         while (!client.ask("INFO raft").contains("raft_state:leading")) {
-          Thread.onSpinWait();
+          Eventually.pause();
         }
         verify(client);
       }

@@ -3,6 +3,7 @@ package io.engramdb.node.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.net.Eventually;
 import io.engramdb.node.rdb.StockRedis;
 import io.engramdb.node.rdb.TextClient;
 import java.io.IOException;
@@ -59,6 +60,7 @@ class FollowerTest {
     String value = "";
     while (!value.contains(word)) {
       assertTrue(System.nanoTime() < endNs, "the node stays at " + value);
+      Eventually.pause();
       value = node.client.ask("GET marker");
     }
   }

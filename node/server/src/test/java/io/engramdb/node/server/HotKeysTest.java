@@ -1,13 +1,14 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
-import static io.engramdb.node.server.EndpointCluster.checkContains;
-import static io.engramdb.node.server.EndpointCluster.pipeline;
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
+import static io.engramdb.node.server.Pipelines.pipeline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.net.RespSocket;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** HOTKEYS and CLUSTER SLOT-STATS. Errors and reply shapes are those of Redis 8.8.0. */
 @Tag("long")
 @Timeout(60)
+@SharedFixture
 class HotKeysTest {
   /** The slot of the key {@code a}. */
   private static final String STATS_OF_A = "CLUSTER SLOT-STATS SLOTSRANGE 15495 15495";

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.net.RespSocket;
+import io.engramdb.testing.SharedFixture;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Fields of INFO that are counted far from INFO, asked of a whole node. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@SharedFixture
 class InfoIsFedTest {
   @TempDir private static Path directory;
 

@@ -2,7 +2,6 @@ package io.engramdb.node.server;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.engramdb.node.server.CatalogCluster.Node;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -13,9 +12,9 @@ import org.junit.jupiter.api.io.TempDir;
 class InitialSlotsTest {
   @Test
   void aNewShardLeavesSlotsToTheirOwner(@TempDir Path root) throws Exception {
-    try (CatalogCluster cluster = new CatalogCluster(root)) {
-      Node survivor = cluster.addShard("0-13000", 1).getFirst();
-      List<Node> empty = cluster.addShard("8192-16383", 2);
+    try (TestCluster cluster = new TestCluster(root)) {
+      TestNode survivor = cluster.addShard("0-13000", 1).getFirst();
+      List<TestNode> empty = cluster.addShard("8192-16383", 2);
       survivor.start();
       // Without a quorum it receives the survivor's report, but cannot claim slots yet.
       empty.getFirst().start();
@@ -23,7 +22,7 @@ class InitialSlotsTest {
       empty.getLast().start();
       empty.getLast().await("CLUSTER NODES", " 0-13000");
 
-      Node primary = CatalogCluster.awaitPrimary(empty);
+      TestNode primary = TestCluster.awaitPrimary(empty);
 
       primary.await("INFO raft", "raft_slots:13001-16383\r");
       assertTrue(primary.ask("SET foo 1").startsWith("-MOVED 12182 "));

@@ -1,8 +1,8 @@
 package io.engramdb.node.server;
 
 import static io.engramdb.node.server.Documents.bulks;
-import static io.engramdb.node.server.EndpointCluster.check;
-import static io.engramdb.node.server.EndpointCluster.checkContains;
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -72,7 +72,7 @@ class JsonDurabilityTest {
 
   @Test
   void replicasApplyEditsAndTakeOver() throws Exception {
-    try (EndpointCluster cluster = new EndpointCluster(root, SHARD.size())) {
+    try (TestCluster cluster = new TestCluster(root, SHARD.size())) {
       for (int node : SHARD) {
         cluster.start(node, SHARD, "cluster-enabled yes", "enable-debug-command yes");
       }
@@ -101,7 +101,7 @@ class JsonDurabilityTest {
 
   @Test
   void theEndpointSplitsCommandsAndSlotsMove() throws Exception {
-    try (EndpointCluster cluster = new EndpointCluster(root, 2)) {
+    try (TestCluster cluster = new TestCluster(root, 2)) {
       cluster.startShards("0-8191", "8192-16383");
       cluster.await(0, "MODULE LIST", "ReJSON");
       cluster.await(1, "MODULE LIST", "ReJSON");

@@ -1,12 +1,13 @@
 package io.engramdb.node.server;
 
 import static io.engramdb.node.server.Documents.bulks;
-import static io.engramdb.node.server.EndpointCluster.check;
-import static io.engramdb.node.server.EndpointCluster.checkContains;
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.net.RespSocket;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SharedFixture
 class JsonIntegrationTest {
   private LoneNode node;
   private RespSocket client;
@@ -89,7 +91,7 @@ class JsonIntegrationTest {
       subscriber.ask("SUBSCRIBE __keyspace@0__:e");
       for (String classes : List.of("Kd", "Kg", "KA")) {
         check(client, "CONFIG SET notify-keyspace-events " + classes, "+OK|");
-        EndpointCluster.pipeline(
+        Pipelines.pipeline(
             client,
             "JSON.SET e $ [1]; JSON.SET e $ 0 NX; JSON.DEL e $.absent; JSON.ARRAPPEND e $ 2;"
                 + " JSON.MSET a $ 1 e $[0] 3; JSON.FORGET e");

@@ -1,8 +1,8 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
-import static io.engramdb.node.server.EndpointCluster.checkContains;
-import static io.engramdb.node.server.EndpointCluster.pipeline;
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
+import static io.engramdb.node.server.Pipelines.pipeline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -110,7 +110,7 @@ class KeyStatsTest {
 
   @Test
   void theEndpointMergesTheShardsAndASlotMovesWithItsSizeButNotItsTraffic() throws Exception {
-    try (EndpointCluster cluster = new EndpointCluster(directory, 2)) {
+    try (TestCluster cluster = new TestCluster(directory, 2)) {
       cluster.startShards("0-8191", "8192-16383");
       RespSocket endpoint = cluster.endpoint(0);
       RespSocket first = cluster.direct(0);

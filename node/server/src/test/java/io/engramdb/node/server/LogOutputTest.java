@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import io.engramdb.node.config.Configuration;
+import io.engramdb.node.net.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ class LogOutputTest {
         Duration.ofSeconds(20),
         () -> {
           while (!Files.exists(file) || !Files.readString(file).endsWith(end)) {
-            Thread.onSpinWait();
+            Eventually.pause();
           }
         });
   }

@@ -3,29 +3,21 @@ package io.engramdb.node.server;
 import io.engramdb.node.backup.FinalSnapshot;
 import io.engramdb.node.backup.StoreArchive;
 import io.engramdb.node.feature.Features;
+import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
+import io.engramdb.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 
 /** A whole data node in this JVM: client port, shard, and a log with one voter on disk. */
 final class LoneNode implements AutoCloseable {
   private static final long LIMIT_NS = 30_000_000_000L;
-
-  /** Client, log and HTTP ports that no outgoing connection of this machine takes. */
-  private static final int FIRST_PORT = 12_000;
-
-  private static final int PORTS = 10_000;
-  private static final int LOG_PORT_DISTANCE = 10_000;
-  private static final int METRICS_PORT_DISTANCE = 1;
 
   private final DataMember server;
   final int port;
@@ -38,8 +30,8 @@ final class LoneNode implements AutoCloseable {
   }
 
   LoneNode(Features features, Path directory, String... more) throws Exception {
-    port = freePort();
-    metricsPort = port + METRICS_PORT_DISTANCE;
+    port = FreePorts.one();
+    metricsPort = FreePorts.one();
     List<String> words = new ArrayList<>(List.of("--bind", "127.0.0.1", "--port", "" + port));
     words.addAll(List.of("--dir", directory.toString()));
     words.addAll(List.of(more));
@@ -56,26 +48,6 @@ final class LoneNode implements AutoCloseable {
     server.start();
     client = new RespSocket(port);
     await("raft", facts -> facts.get("raft_state").equals("leading"));
-  }
-
-  private static int freePort() {
-    for (int i = 0; i < PORTS; i++) {
-      int port = FIRST_PORT + ThreadLocalRandom.current().nextInt(PORTS);
-      if (isFree(port)
-          && isFree(port + METRICS_PORT_DISTANCE)
-          && isFree(port + LOG_PORT_DISTANCE)) {
-        return port;
-      }
-    }
-    throw new IllegalStateException("no free port");
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return socket.isBound();
-    } catch (IOException taken) {
-      return false;
-    }
   }
 
   /** Occupies the shard's thread until that is done. */
@@ -135,6 +107,7 @@ final class LoneNode implements AutoCloseable {
       if (System.nanoTime() > deadline) {
         throw new AssertionError("INFO " + section + " stays at " + fields);
       }
+      Eventually.pause();
     }
   }
 
@@ -146,6 +119,7 @@ final class LoneNode implements AutoCloseable {
       if (System.nanoTime() > deadline) {
         throw new AssertionError(request + " is still answered with " + reply);
       }
+      Eventually.pause();
       reply = client.ask(request);
     }
   }

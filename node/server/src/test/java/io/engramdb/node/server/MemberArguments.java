@@ -1,14 +1,11 @@
 package io.engramdb.node.server;
 
-import io.engramdb.txlog.api.Member;
-import io.engramdb.txlog.ratis.RatisLogCluster;
+import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
 
@@ -18,7 +15,6 @@ final class MemberArguments {
   final int[] clientPorts;
   final int[] logPorts;
   IntFunction<String> clientHosts = _ -> "127.0.0.1";
-  private final Set<Integer> used = new HashSet<>();
   private final Path root;
   private final List<String> logHosts;
 
@@ -33,16 +29,8 @@ final class MemberArguments {
   }
 
   void assignNewPorts(int node) throws IOException {
-    clientPorts[node] = freePort();
-    logPorts[node] = freePort();
-  }
-
-  int freePort() throws IOException {
-    int port;
-    do {
-      port = RatisLogCluster.newMember("any", Member.Role.DATA).port();
-    } while (!used.add(port));
-    return port;
+    clientPorts[node] = FreePorts.one();
+    logPorts[node] = FreePorts.one();
   }
 
   /** Writes the configuration file of a node in the shard with the given members. */

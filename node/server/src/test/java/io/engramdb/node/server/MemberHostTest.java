@@ -8,7 +8,7 @@ import io.engramdb.node.config.HostFile;
 import io.engramdb.node.config.HostStatus;
 import io.engramdb.node.config.HostStatus.State;
 import io.engramdb.node.net.RespSocket;
-import io.engramdb.txlog.api.Member;
+import io.engramdb.testing.FreePorts;
 import io.engramdb.txlog.ratis.RatisLogCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -108,8 +108,8 @@ class MemberHostTest {
   }
 
   private void create(String name) throws IOException {
-    int port = RatisLogCluster.newMember(name, Member.Role.DATA).port();
-    int logPort = RatisLogCluster.newMember(name, Member.Role.DATA).port();
+    int port = FreePorts.one();
+    int logPort = FreePorts.one();
     ports.put(name, port);
     Files.write(
         file(name),

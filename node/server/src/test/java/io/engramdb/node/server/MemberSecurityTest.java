@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.ServerAddress;
-import io.engramdb.txlog.api.Member;
+import io.engramdb.testing.FreePorts;
 import io.engramdb.txlog.api.TxLogConfig;
 import io.engramdb.txlog.ratis.RatisLogCluster;
 import io.engramdb.txlog.ratis.TestAuthority;
@@ -85,7 +85,7 @@ class MemberSecurityTest {
       authority.issue("node", "/CN=node", 30, LOCAL);
       RatisLogCluster.await("the renewal", () -> servedExpiry(files, logPort) > first);
 
-      int port = RatisLogCluster.newMember("any", Member.Role.DATA).port();
+      int port = FreePorts.one();
       assertEquals("+OK|", node.client.ask("CONFIG SET tls-auth-clients no tls-port " + port));
       // The client of imports and replication finds its root anywhere in a bundle.
       Path other = new TestAuthority(root.resolve("other")).certificate();

@@ -3,7 +3,9 @@ package io.engramdb.node.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
+import io.engramdb.testing.SharedFixture;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** MIGRATE from one whole node to another, and to one that answers when the test wants it. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@SharedFixture
 class MigrateTest {
   private static final String SELECT = "SELECT\r\n$1\r\n0\r\n";
   private static final String NOT_READ = "-IOERR error or timeout reading to target instance|";
@@ -328,7 +331,7 @@ class MigrateTest {
       slow.accept();
       slow.await(SELECT);
       while (number(node.client.ask("exists k")) == 1) {
-        Thread.onSpinWait();
+        Eventually.pause();
       }
       long leftMs = number(node.client.ask("pttl l"));
       slow.answer("+OK\r\n");
@@ -423,6 +426,7 @@ class MigrateTest {
       }
       String reply = migrate("k 0 60000 copy");
       while (reply.startsWith(TOO_MUCH)) {
+        Eventually.pause();
         reply = migrate("k 0 60000 copy");
       }
       assertEquals("+OK|", reply);

@@ -1,7 +1,7 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
-import static io.engramdb.node.server.EndpointCluster.checkContains;
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;

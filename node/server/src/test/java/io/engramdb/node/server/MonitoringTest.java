@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.testing.SharedFixture;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The monitoring port of a whole node. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@SharedFixture
 class MonitoringTest {
   @TempDir private static Path directory;
 

@@ -3,8 +3,7 @@ package io.engramdb.node.server;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.engramdb.testing.FreePorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -29,9 +28,7 @@ final class ReferenceServer implements AutoCloseable {
   }
 
   private ReferenceServer(String program, Path directory) throws Exception {
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = probe.getLocalPort();
-    }
+    port = FreePorts.one();
     process =
         new ProcessBuilder(program, "--bind", "127.0.0.1", "--port", "" + port, "--save", "")
             .directory(directory.toFile())

@@ -3,6 +3,7 @@ package io.engramdb.node.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.net.Eventually;
 import io.engramdb.node.rdb.TextClient;
 import java.io.IOException;
 import java.util.List;
@@ -58,6 +59,7 @@ final class SameContent {
     long endNs = System.nanoTime() + EXPIRY_LIMIT_NS;
     while (!client.call("KEYS", "*" + RandomWriter.SHORT_LIVED + "*").isEmpty()) {
       assertTrue(System.nanoTime() < endNs, "keys do not expire");
+      Eventually.pause();
     }
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.engramdb.node.net.RespSocket;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Scripts on a lone node with a real log, snapshots and connections. */
 @Timeout(120)
+@SharedFixture
 class ScriptingTest {
 
   private static final String EXCEED_MEMORY = "local s = ('x'):rep(2^40)";

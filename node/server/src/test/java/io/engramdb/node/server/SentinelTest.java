@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
-import io.engramdb.node.server.CatalogCluster.Node;
+import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -30,16 +30,16 @@ import org.junit.jupiter.api.io.TempDir;
 class SentinelTest {
   private static final String ADDRESS = "SENTINEL get-master-addr-by-name mymaster";
 
-  private final Map<Node, Integer> sentinelPorts = new HashMap<>();
-  private CatalogCluster cluster;
-  private Node primary;
-  private Node replica;
+  private final Map<TestNode, Integer> sentinelPorts = new HashMap<>();
+  private TestCluster cluster;
+  private TestNode primary;
+  private TestNode replica;
 
   @BeforeAll
   void start(@TempDir Path root) throws Exception {
-    cluster = new CatalogCluster(root);
-    for (Node node : cluster.addShard("0-16383", 3)) {
-      sentinelPorts.put(node, cluster.freePort());
+    cluster = new TestCluster(root);
+    for (TestNode node : cluster.addShard("0-16383", 3)) {
+      sentinelPorts.put(node, FreePorts.one());
       node.start("sentinel-port " + sentinelPorts.get(node), "linearizable-read-timeout-ms 15000");
     }
     cluster.start();
@@ -47,18 +47,18 @@ class SentinelTest {
 
   @BeforeEach
   void findRoles() {
-    primary = CatalogCluster.awaitPrimary(cluster.nodes());
+    primary = TestCluster.awaitPrimary(cluster.nodes());
     replica = cluster.nodes().get((cluster.nodes().indexOf(primary) + 1) % 3);
     replica.await(ADDRESS, "|" + primary.port + "|");
     replica.await("INFO raft", "raft_state:following");
   }
 
   @AfterAll
-  void stop() {
+  void stop() throws Exception {
     cluster.close();
   }
 
-  private RespSocket sentinel(Node node) throws IOException {
+  private RespSocket sentinel(TestNode node) throws IOException {
     return new RespSocket(sentinelPorts.get(node));
   }
 
@@ -198,7 +198,9 @@ class SentinelTest {
             "CONFIG SET linearizable-read-users app linearizable-read-timeout-ms 100"));
     try (RespSocket pooled = new RespSocket(primary.port)) {
       assertEquals("+PONG|", pooled.ask("PING"));
-      cluster.nodes().parallelStream().filter(node -> !node.equals(primary)).forEach(Node::stop);
+      cluster.nodes().parallelStream()
+          .filter(node -> !node.equals(primary))
+          .forEach(TestNode::stop);
       primary.await(ADDRESS, "*-1|");
       assertTrue(pooled.ask("GET x").startsWith("-"));
       assertEquals("", pooled.rest());

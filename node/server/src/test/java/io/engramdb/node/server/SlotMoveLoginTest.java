@@ -3,7 +3,7 @@ package io.engramdb.node.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.engramdb.node.server.CatalogCluster.Node;
+import io.engramdb.testing.FreePorts;
 import io.engramdb.txlog.ratis.RatisLogCluster;
 import io.engramdb.txlog.ratis.TestAuthority;
 import java.nio.file.Path;
@@ -19,9 +19,9 @@ class SlotMoveLoginTest {
 
   @Test
   void aMoveNeedsNoValidPassword() throws Exception {
-    try (CatalogCluster cluster = new CatalogCluster(root)) {
-      Node source = cluster.addShard("0-16383", 1).getFirst();
-      Node target = cluster.addShard("", 1).getFirst();
+    try (TestCluster cluster = new TestCluster(root)) {
+      TestNode source = cluster.addShard("0-16383", 1).getFirst();
+      TestNode target = cluster.addShard("", 1).getFirst();
       cluster.start("masteruser revoked", "masterauth outdated");
       lock(source);
 
@@ -38,11 +38,11 @@ class SlotMoveLoginTest {
   @Tag("long")
   void otherwiseItUsesMasterauthAndAClientCertificate() throws Exception {
     new TestAuthority(root).issue("node", "/CN=node", 1, "subjectAltName=IP:127.0.0.1");
-    try (CatalogCluster cluster = new CatalogCluster(root)) {
-      Node source = cluster.addShard("0-16383", 1).getFirst();
-      Node target = cluster.addShard("", 1).getFirst();
-      for (Node node : cluster.nodes()) {
-        node.listedPort = cluster.freePort();
+    try (TestCluster cluster = new TestCluster(root)) {
+      TestNode source = cluster.addShard("0-16383", 1).getFirst();
+      TestNode target = cluster.addShard("", 1).getFirst();
+      for (TestNode node : cluster.nodes()) {
+        node.listedPort = FreePorts.one();
         node.start(
             "tls-port " + node.listedPort,
             "tls-auth-clients yes",
@@ -61,7 +61,7 @@ class SlotMoveLoginTest {
     }
   }
 
-  private static void lock(Node node) {
+  private static void lock(TestNode node) {
     assertEquals(
         "+OK|".repeat(4),
         node.ask(
@@ -71,14 +71,14 @@ class SlotMoveLoginTest {
             "ACL SETUSER default off"));
   }
 
-  private static void moveFoo(Node target) {
+  private static void moveFoo(TestNode target) {
     await(target, "CLUSTER INFO", "cluster_state:ok");
     await(target, "CLUSTER MIGRATION IMPORT 12182 12182", "$40|");
     await(target, "CLUSTER MIGRATION STATUS ALL", "|completed|");
     assertEquals("+OK|:2|", target.ask(LOGIN, "INCR foo"));
   }
 
-  private static void await(Node node, String command, String expected) {
+  private static void await(TestNode node, String command, String expected) {
     RatisLogCluster.await(expected, () -> node.ask(LOGIN, command).contains(expected));
   }
 }

@@ -13,12 +13,12 @@ import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.node.replication.SourceLink;
-import io.engramdb.node.server.TwoShards.Node;
 import io.engramdb.snapshot.rdb.KeyVisitor;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbReader;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,58 +34,87 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What clients see when the slot of {@code {go}} moves to a shard that has no slots. */
 @NullMarked
+@SharedFixture
 class SlotMoveTest {
-  private static final TwoShards CLUSTER = new TwoShards();
-  private static final int SLOT = TwoShards.slot("go");
+  private static final int SLOT = SlotImports.slot("go");
+
+  private static TestCluster cluster;
+  private static List<TestNode> sourceShard;
+  private static List<TestNode> targetShard;
 
   private final List<RespSocket> connections = new ArrayList<>();
-  private Node source;
-  private Node sourceReplica;
-  private Node target;
-  private Node targetReplica;
+  private TestNode source;
+  private TestNode sourceReplica;
+  private TestNode target;
+  private TestNode targetReplica;
 
   @BeforeAll
   static void start(@TempDir Path root) throws Exception {
-    CLUSTER.start(root);
+    cluster = new TestCluster(root);
+    sourceShard = cluster.addShard("0-16383", 3);
+    targetShard = cluster.addShard("", 3);
+    cluster.start(
+        "enable-debug-command yes",
+        "notify-keyspace-events EAn",
+        "election-timeout-min-ms 2500",
+        "election-timeout-max-ms 4000",
+        "watchdog-timeout-ms 20000");
+    cluster.nodes().forEach(node -> node.await("CLUSTER INFO", "cluster_known_nodes:6"));
   }
 
   @AfterAll
   static void stop() throws IOException {
-    CLUSTER.close();
+    cluster.close();
   }
 
   @BeforeEach
   void findNodes() throws Exception {
-    source = CLUSTER.find(0, "leading");
-    sourceReplica = CLUSTER.find(0, "following");
-    target = CLUSTER.find(1, "leading");
-    targetReplica = CLUSTER.find(1, "following");
+    source = TestCluster.awaitPrimary(sourceShard);
+    sourceReplica = TestCluster.awaitReplicas(sourceShard).getFirst();
+    target = TestCluster.awaitPrimary(targetShard);
+    targetReplica = TestCluster.awaitReplicas(targetShard).getFirst();
   }
 
   @AfterEach
   void reset() throws Exception {
-    for (RespSocket connection : connections) {
-      connection.close();
-    }
-    for (Node primary : List.of(source, target)) {
+    cluster.disconnectClients();
+    for (TestNode primary : List.of(source, target)) {
       primary.run("CLIENT UNPAUSE", "FLUSHALL", "FUNCTION FLUSH", "SCRIPT FLUSH", "WAIT 2 0");
     }
     if (source.ask("EXISTS go").startsWith("-MOVED")) {
-      CLUSTER.move(source, "go");
+      move(source, "go");
     }
-    sourceReplica.awaitStoredKeys(0);
-    targetReplica.awaitStoredKeys(0);
+    awaitStoredKeys(sourceReplica, 0);
+    awaitStoredKeys(targetReplica, 0);
   }
 
-  private RespSocket connect(Node node, String... commands) throws IOException {
-    RespSocket connection = new RespSocket(node.port());
+  private RespSocket connect(TestNode node, String... commands) throws IOException {
+    RespSocket connection = node.connect(commands);
     connections.add(connection);
-    new Node(node.port(), connection).run(commands);
     return connection;
   }
 
+  private static void move(TestNode to, String key) throws Exception {
+    finishMove(to, key, SlotImports.beginMove(to.connect(), key));
+  }
+
+  /** Waits until a move has succeeded and every node names the new owner. */
+  private static void finishMove(TestNode to, String key, String id) throws Exception {
+    SlotImports.awaitCompletion(to.connect(), id);
+    for (TestNode node : cluster.nodes()) {
+      if (node.port != to.port) {
+        node.await("DEL {" + key + "}absent", ":" + to.port + "|");
+      }
+    }
+  }
+
+  /** Waits for a number of keys in memory, hidden ones included. */
+  private static void awaitStoredKeys(TestNode node, int count) {
+    node.await("MEMORY STATS", "keys.count|:" + count + "|");
+  }
+
   private String moved() {
-    return "-MOVED " + SLOT + " 127.0.0.1:" + target.port() + "|";
+    return "-MOVED " + SLOT + " 127.0.0.1:" + target.port + "|";
   }
 
   private static String load(String library, String function, int result) {
@@ -100,14 +129,14 @@ class SlotMoveTest {
   @Test
   void copyAndCleanupCauseNoEvents() throws Exception {
     source.run("SET {go}a 1 EX 1000", "HSET {go}b f v");
-    sourceReplica.awaitStoredKeys(2);
+    awaitStoredKeys(sourceReplica, 2);
     List<RespSocket> listeners = new ArrayList<>();
-    for (Node node : List.of(source, sourceReplica, target, targetReplica)) {
+    for (TestNode node : List.of(source, sourceReplica, target, targetReplica)) {
       listeners.add(connect(node, "PSUBSCRIBE __keyevent*"));
     }
     listeners.add(connect(target, "HELLO 3", "CLIENT TRACKING ON BCAST"));
-    CLUSTER.move(target, "go");
-    sourceReplica.awaitStoredKeys(0);
+    move(target, "go");
+    awaitStoredKeys(sourceReplica, 0);
     source.run("SET {stay}marker 1");
     target.run("SET {go}marker 1");
     for (RespSocket listener : listeners) {
@@ -121,7 +150,7 @@ class SlotMoveTest {
   void shardSubscribersLoseOnlyTheMovedChannel() throws Exception {
     RespSocket resp2 = connect(source, "SSUBSCRIBE go", "SSUBSCRIBE stay");
     RespSocket resp3 = connect(sourceReplica, "HELLO 3", "SSUBSCRIBE go", "SSUBSCRIBE stay");
-    CLUSTER.move(target, "go");
+    move(target, "go");
     assertEquals("*3|$12|sunsubscribe|$2|go|:1|", resp2.reply());
     assertEquals(">3|$12|sunsubscribe|$2|go|:1|", resp3.reply());
     source.run("SPUBLISH stay hello");
@@ -137,7 +166,7 @@ class SlotMoveTest {
     connect(sourceReplica, "READONLY").send("XREAD BLOCK 0 STREAMS {go}s $\r\n");
     source.await("INFO clients", "blocked_clients:2");
     sourceReplica.await("INFO clients", "blocked_clients:1");
-    CLUSTER.move(target, "go");
+    move(target, "go");
     for (RespSocket blocked : connections) {
       assertEquals(moved(), blocked.reply());
     }
@@ -151,7 +180,7 @@ class SlotMoveTest {
     RespSocket broadcast = connect(sourceReplica, "HELLO 3", "CLIENT TRACKING ON BCAST");
     String[] reads = {"HELLO 3", "READONLY", "CLIENT TRACKING ON", "GET stay", "GET go"};
     List<RespSocket> caches = List.of(connect(source, reads), connect(sourceReplica, reads));
-    CLUSTER.move(target, "go");
+    move(target, "go");
     assertEquals("*1|+PONG|", unaffected.ask("EXEC"));
     assertEquals("*-1|", broken.ask("EXEC"));
     assertEquals(moved(), redirected.ask("EXEC"));
@@ -169,11 +198,12 @@ class SlotMoveTest {
     source.run("CLUSTER MIGRATION RELEASE " + SLOT + " " + "c".repeat(40) + " move");
     RespSocket held = connect(source);
     held.send("DBSIZE\r\n");
+    RespSocket replica = sourceReplica.connect("READONLY");
     sourceReplica.await("INFO raft", "raft_slots_leaving:" + SLOT);
-    assertEquals(":1|", sourceReplica.ask("DBSIZE"));
-    assertEquals("*1|$4|stay|", sourceReplica.ask("KEYS *"));
-    assertEquals("*2|$1|0|*1|$4|stay|", sourceReplica.ask("SCAN 0 COUNT 1000"));
-    assertEquals(":0|", sourceReplica.ask("CLUSTER COUNTKEYSINSLOT " + SLOT));
+    assertEquals(":1|", replica.ask("DBSIZE"));
+    assertEquals("*1|$4|stay|", replica.ask("KEYS *"));
+    assertEquals("*2|$1|0|*1|$4|stay|", replica.ask("SCAN 0 COUNT 1000"));
+    assertEquals(":0|", replica.ask("CLUSTER COUNTKEYSINSLOT " + SLOT));
     assertContains("keys=1,expires=0,avg_ttl=0", source.ask("INFO keyspace"));
     assertContains("-MOVED", target.ask("GET go"));
     source.run("CLUSTER MIGRATION RECLAIM move");
@@ -185,7 +215,7 @@ class SlotMoveTest {
     source.run(load("shop", "price", 2), load("other", "tax", 3));
     target.run(load("shop", "price", 1), load("own", "local_only", 4));
     String sha = source.ask("SCRIPT LOAD \"return 7\"").substring(4, 44);
-    CLUSTER.move(target, "go");
+    move(target, "go");
     assertEquals(":2|", target.ask("FCALL price 1 go"));
     assertEquals(":3|", target.ask("FCALL tax 1 go"));
     assertEquals(":4|", target.ask("FCALL local_only 1 go"));
@@ -195,7 +225,7 @@ class SlotMoveTest {
 
     // A shard that serves slots keeps its own version.
     target.run(load("shop", "price", 5));
-    CLUSTER.move(source, "go");
+    move(source, "go");
     assertEquals(":2|", source.ask("FCALL price 1 go"));
     assertEquals(":4|", source.ask("FCALL local_only 1 go"));
   }
@@ -206,10 +236,10 @@ class SlotMoveTest {
     target.run(load("renamed", "price", 2));
     assertContains(
         "cannot copy function library shop",
-        TwoShards.outcome(target, TwoShards.beginMove(target, "go")));
+        SlotImports.outcome(target.connect(), SlotImports.beginMove(target.connect(), "go")));
     assertEquals(":0|", target.ask("DBSIZE"));
     assertEquals("$1|1|", source.ask("GET go"));
-    target.awaitStoredKeys(0);
+    awaitStoredKeys(target, 0);
   }
 
   @Test
@@ -219,7 +249,7 @@ class SlotMoveTest {
     source.run("INCR go", "SET stay 1", "FUNCTION DELETE old", load("late", "added", 2));
     String sha = source.ask("SCRIPT LOAD \"return 8\"").substring(4, 44);
     target.run("CLIENT UNPAUSE");
-    CLUSTER.finishMove(target, "go", id);
+    finishMove(target, "go", id);
     assertEquals("$1|2|", target.ask("GET go"));
     assertEquals(":2|", target.ask("FCALL added 1 go"));
     assertEquals("-ERR Function not found|", target.ask("FCALL gone 1 go"));
@@ -230,13 +260,12 @@ class SlotMoveTest {
   private String beginPausedMove(String key) throws Exception {
     Eventually.holds(
         "earlier importers are gone", () -> !source.ask("CLIENT LIST").contains("flags=S"));
-    int slot = TwoShards.slot(key);
-    target
-        .client()
-        .send(
-            "CLUSTER MIGRATION IMPORT %d %d\r\nCLIENT PAUSE 60000 WRITE\r\n".formatted(slot, slot));
-    String id = target.client().reply().substring(4, 44);
-    assertEquals("+OK|", target.client().reply());
+    int slot = SlotImports.slot(key);
+    RespSocket importer = target.connect();
+    importer.send(
+        "CLUSTER MIGRATION IMPORT %d %d\r\nCLIENT PAUSE 60000 WRITE\r\n".formatted(slot, slot));
+    String id = importer.reply().substring(4, 44);
+    assertEquals("+OK|", importer.reply());
     source.await("CLIENT LIST", "flags=S");
     // Exports run in order.
     try (SourceLink later = openImport()) {
@@ -246,7 +275,7 @@ class SlotMoveTest {
   }
 
   private SourceLink openImport() throws IOException {
-    ServerAddress address = new ServerAddress("127.0.0.1", source.port(), false, null, null, null);
+    ServerAddress address = new ServerAddress("127.0.0.1", source.port, false, null, null, null);
     return SourceLink.openWithSlots(
         RespClient.connect(address, 30_000), SlotSet.of(SLOT, SLOT), FeatureVersion.LATEST);
   }
@@ -259,7 +288,7 @@ class SlotMoveTest {
   @Test
   void writesOfAllKindsDuringTheCopyArrive() throws Exception {
     String id;
-    try (RandomWriter writer = new RandomWriter(source.port(), 22, 1).withoutShortLived()) {
+    try (RandomWriter writer = new RandomWriter(source.port, 22, 1).withoutShortLived()) {
       writer.write(150);
       id = beginPausedMove("t");
       writer.write(400);
@@ -273,21 +302,21 @@ class SlotMoveTest {
     assertContains("connected_slaves:2", source.ask("INFO replication"));
 
     target.run("CLIENT UNPAUSE");
-    CLUSTER.finishMove(target, "t", id);
+    finishMove(target, "t", id);
 
     assertIterableEquals(before, answers(target, queries, ignored));
-    CLUSTER.move(source, "t");
+    move(source, "t");
   }
 
   @Test
   void aShardCanBeDrainedAndRefilled() throws Exception {
     source.run("SET go 1", "SET stay 2");
     long saves = saves();
-    for (List<Node> move : List.of(List.of(source, target), List.of(target, source))) {
-      Node from = move.getFirst();
-      Node to = move.getLast();
-      CLUSTER.finishMove(to, "go", to.ask("CLUSTER MIGRATION IMPORT 0 16383").substring(4, 44));
-      from.awaitStoredKeys(0);
+    for (List<TestNode> move : List.of(List.of(source, target), List.of(target, source))) {
+      TestNode from = move.getFirst();
+      TestNode to = move.getLast();
+      finishMove(to, "go", to.ask("CLUSTER MIGRATION IMPORT 0 16383").substring(4, 44));
+      awaitStoredKeys(from, 0);
       assertEquals(":2|", to.ask("DBSIZE"));
       assertContains("cluster_state:ok", from.ask("CLUSTER INFO"));
     }
@@ -383,16 +412,17 @@ class SlotMoveTest {
 
   private void assertSameAfterMove(List<String> queries, String ignoredFields) throws Exception {
     List<String> before = answers(source, queries, ignoredFields);
-    CLUSTER.move(target, "go");
+    move(target, "go");
     assertIterableEquals(before, answers(target, queries, ignoredFields));
     assertIterableEquals(before, answers(targetReplica, queries, ignoredFields));
   }
 
-  private static List<String> answers(Node node, List<String> queries, String ignoredFields)
+  private static List<String> answers(TestNode node, List<String> queries, String ignoredFields)
       throws IOException {
     List<String> parts = new ArrayList<>();
+    RespSocket client = node.connect("READONLY");
     for (String query : queries) {
-      String reply = node.ask(query);
+      String reply = client.ask(query);
       assertFalse(reply.startsWith("-"), reply);
       parts.addAll(
           List.of(reply.replaceAll("(" + ignoredFields + ")\\|:\\d+", "").split("\\$", -1)));

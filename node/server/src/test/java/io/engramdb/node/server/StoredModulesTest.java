@@ -1,7 +1,7 @@
 package io.engramdb.node.server;
 
 import static io.engramdb.node.server.Documents.bulks;
-import static io.engramdb.node.server.EndpointCluster.check;
+import static io.engramdb.node.server.Pipelines.check;
 
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;

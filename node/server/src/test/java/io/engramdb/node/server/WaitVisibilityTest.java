@@ -15,10 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 class WaitVisibilityTest {
   @Test
   void replicasThatWaitCountsReturnTheNewValue(@TempDir Path root) throws Exception {
-    try (LocalShard shard = new LocalShard()) {
-      shard.start(root);
-      RespSocket primary = shard.inState("leading").getFirst();
-      List<RespSocket> replicas = shard.inState("following");
+    try (TestCluster cluster = new TestCluster(root)) {
+      List<TestNode> shard = cluster.startReplicatedShard();
+      RespSocket primary = TestCluster.awaitPrimary(shard).connect();
+      List<TestNode> followers = TestCluster.awaitReplicas(shard);
+      List<RespSocket> replicas = List.of(followers.get(0).connect(), followers.get(1).connect());
       for (int value = 100; value < 150; value++) {
         assertEquals("+OK|", primary.ask("SET key " + value));
         assertEquals(":2|", primary.ask("WAIT 2 0"));
@@ -28,7 +29,7 @@ class WaitVisibilityTest {
       }
 
       // This replica's log still acknowledges, but nothing is applied.
-      Semaphore resume = shard.stall(replicas.getFirst());
+      Semaphore resume = followers.getFirst().stall();
       try {
         assertEquals("+OK|", primary.ask("SET key new"));
         assertEquals("*2|:1|:2|", primary.ask("WAITAOF 1 2 0"));

@@ -17,7 +17,7 @@ import io.engramdb.node.orchestration.local.HeapSize;
 import io.engramdb.node.orchestration.local.MemberConfig;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.server.MemberGroup;
-import io.engramdb.txlog.api.Member;
+import io.engramdb.testing.FreePorts;
 import io.engramdb.txlog.ratis.RatisLogCluster;
 import java.io.IOException;
 import java.net.URI;
@@ -29,7 +29,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,7 +52,6 @@ class RemoteClusterTest {
   @TempDir Path temp;
 
   private final MemberGroup group = new MemberGroup();
-  private final Set<Integer> ports = new HashSet<>();
   private ClusterDirectory files;
   private ClusterFile cluster;
   private String options = "";
@@ -66,7 +64,7 @@ class RemoteClusterTest {
   @Test
   void statusFailoverAndReplacementWithALogVoter() throws Exception {
     plan(ClusterPlan.create(settings(1, false)), _ -> true);
-    String voterPort = "" + freePort();
+    String voterPort = "" + FreePorts.one();
     int healthPort = startUnreadyVoter(voterPort);
     group.startNode(config("node-a"), "--log-create", "yes");
     group.startNode(config("node-b"), "--log-create", "yes");
@@ -128,7 +126,7 @@ class RemoteClusterTest {
 
   /** Returns the port of its health pages. */
   private int startUnreadyVoter(String adminPort) throws IOException {
-    int healthPort = freePort();
+    int healthPort = FreePorts.one();
     group.startVoter(
         config("log-c"),
         HeapSize.OF_LOG_VOTER,
@@ -215,7 +213,7 @@ class RemoteClusterTest {
   private void plan(ClusterFile planned, Predicate<ClusterMember> wanted) throws Exception {
     List<ClusterMember> members = new ArrayList<>();
     for (ClusterMember each : planned.members().stream().filter(wanted).toList()) {
-      members.add(each.withPorts(freePort(), freePort()));
+      members.add(each.withPorts(FreePorts.one(), FreePorts.one()));
     }
     files = new ClusterDirectory(temp);
     cluster = planned.withMembers(members);
@@ -226,11 +224,6 @@ class RemoteClusterTest {
     for (ClusterMember member : members) {
       MemberConfig.write(files, cluster, member);
     }
-  }
-
-  private int freePort() throws IOException {
-    int port = RatisLogCluster.newMember("any", Member.Role.DATA).port();
-    return ports.add(port) ? port : freePort();
   }
 
   private ClusterMember member(String name) {

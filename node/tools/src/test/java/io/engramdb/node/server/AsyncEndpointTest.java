@@ -1,8 +1,8 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
-import static io.engramdb.node.server.EndpointCluster.checkContains;
-import static io.engramdb.node.server.EndpointCluster.countDuring;
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
+import static io.engramdb.node.server.Pipelines.countDuring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -24,12 +24,12 @@ class AsyncEndpointTest {
 
   @TempDir Path root;
 
-  private static void awaitFeatureVersion(EndpointCluster cluster, int node) throws Exception {
+  private static void awaitFeatureVersion(TestCluster cluster, int node) throws Exception {
     cluster.await(node, "INFO catalog", "feature_version:2");
   }
 
-  private EndpointCluster threeNodes() throws Exception {
-    EndpointCluster cluster = new EndpointCluster(root, SHARD.size());
+  private TestCluster threeNodes() throws Exception {
+    TestCluster cluster = new TestCluster(root, SHARD.size());
     for (int node : SHARD) {
       cluster.start(node, SHARD, "cluster-enabled yes");
     }
@@ -42,14 +42,14 @@ class AsyncEndpointTest {
     return client;
   }
 
-  private static void requireEarlyReplies(EndpointCluster cluster, int node) throws Exception {
+  private static void requireEarlyReplies(TestCluster cluster, int node) throws Exception {
     String info = cluster.direct(node).ask("INFO async");
     assertFalse(info.contains("async_replies:0") || !info.contains("async_replies:"), info);
   }
 
   @Test
   void aPlannedFailoverKeepsTheConnectionAndAFailureClosesIt() throws Exception {
-    try (EndpointCluster cluster = threeNodes()) {
+    try (TestCluster cluster = threeNodes()) {
       int first = cluster.primary();
       RespSocket local = async(cluster.endpoint(first));
       RespSocket remote = async(cluster.endpoint((first + 1) % SHARD.size()));
@@ -80,7 +80,7 @@ class AsyncEndpointTest {
 
   @Test
   void aSilentPrimaryThatIsReplacedClosesItsAsyncClients() throws Exception {
-    try (EndpointCluster cluster = threeNodes()) {
+    try (TestCluster cluster = threeNodes()) {
       int primary = cluster.primary();
       int replica = (primary + 1) % SHARD.size();
       check(cluster.direct(primary), "CONFIG SET async-users default", "+OK|");
@@ -88,9 +88,9 @@ class AsyncEndpointTest {
       RespSocket client = cluster.endpoint(replica);
       check(sync, "CLIENT DURABILITY SYNC; INCR sync", "+OK|:1|");
       check(client, "INCR n", ":1|");
-      Semaphore resume = cluster.stall(primary);
+      Semaphore resume = cluster.node(primary).stall();
       try {
-        cluster.depose(primary, "n" + replica);
+        cluster.node(primary).depose("n" + replica);
         check(cluster.endpoint(replica), "PING", "+PONG|");
         assertEquals("", client.rest());
         check(sync, "INCR sync", ":2|");
@@ -102,7 +102,7 @@ class AsyncEndpointTest {
 
   @Test
   void theLevelFollowsAClientOverShardsAndSlotMoves() throws Exception {
-    try (EndpointCluster cluster = new EndpointCluster(root, 2)) {
+    try (TestCluster cluster = new TestCluster(root, 2)) {
       cluster.startShards("0-8191", "8192-16383");
       awaitFeatureVersion(cluster, 0);
       awaitFeatureVersion(cluster, 1);

@@ -1,6 +1,6 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
+import static io.engramdb.node.server.Pipelines.check;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -59,7 +59,7 @@ class ExampleTransfersTest {
 
   @Test
   void aSlotMoveCarriesValuesAndConcurrentChanges() throws Exception {
-    try (EndpointCluster cluster = new EndpointCluster(root, 2)) {
+    try (TestCluster cluster = new TestCluster(root, 2)) {
       cluster.features = Tallies.FEATURES;
       cluster.startShards("0-8191", "8192-16383");
       Tallies.awaitFeatureVersion(cluster.direct(0));

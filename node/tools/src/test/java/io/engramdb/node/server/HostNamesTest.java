@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.cli.EngramMain;
 import io.engramdb.node.net.RespSocket;
+import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -78,7 +79,7 @@ class HostNamesTest {
   void anEndpointFollowsAFailoverWithoutDns() throws Exception {
     members.clientHosts = node -> "client" + node + ".test";
     publish(0, "127.0.0.1 client0.test client1.test client2.test\n127.0.0.20");
-    int[] endpoints = {members.freePort(), members.freePort(), members.freePort()};
+    int[] endpoints = {FreePorts.one(), FreePorts.one(), FreePorts.one()};
     for (int node : SHARD) {
       start(node, "endpoint-port " + endpoints[node], "endpoint-timeout-ms 19000");
     }

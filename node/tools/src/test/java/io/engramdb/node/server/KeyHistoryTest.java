@@ -17,6 +17,7 @@ import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.store.SnapshotSeries;
 import io.engramdb.snapshot.store.SnapshotStore;
 import io.engramdb.snapshot.store.StoredSnapshot;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The past of keys, from the archive of a real node without cluster mode. */
 @NullMarked
 @Timeout(120)
+@SharedFixture
 class KeyHistoryTest {
   @TempDir static Path directory;
 

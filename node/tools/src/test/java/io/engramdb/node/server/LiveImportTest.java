@@ -3,6 +3,7 @@ package io.engramdb.node.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.net.Eventually;
 import io.engramdb.node.rdb.StockRedis;
 import io.engramdb.node.rdb.TextClient;
 import java.io.IOException;
@@ -255,6 +256,7 @@ class LiveImportTest {
     long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
     while (!replica.call("INFO", "replication").contains("master_link_status:up")) {
       assertTrue(System.nanoTime() < endNs, "the replica does not come up");
+      Eventually.pause();
     }
   }
 

@@ -13,7 +13,8 @@ import io.engramdb.node.config.ManagerLocks;
 import io.engramdb.node.config.Parameter;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.security.PasswordHash;
-import io.engramdb.node.server.CatalogCluster.Node;
+import io.engramdb.testing.FreePorts;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,23 +34,24 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SharedFixture
 class ManagedClusterTest {
   private static final String LOGIN = "AUTH boss secret";
   private static final String LOCKS = "boss user:default timeout slowlog-max-len search-timeout";
   private static final String OK = "+OK|";
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  private CatalogCluster cluster;
-  private Node home;
-  private Node other;
+  private TestCluster cluster;
+  private TestNode home;
+  private TestNode other;
   private int endpointPort;
 
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {
-    cluster = new CatalogCluster(directory);
+    cluster = new TestCluster(directory);
     home = cluster.addShard("0-8191", 1).getFirst();
     other = cluster.addShard("8192-16383", 1).getFirst();
-    endpointPort = cluster.freePort();
+    endpointPort = FreePorts.one();
     String user = "user boss on >secret ~* &* +@all";
     // Only the home shard knows these locks, as if the other were of an earlier release.
     home.start(user, "managed-by-control-plane \"boss user:known-at-home lfu-log-factor\"");
@@ -58,7 +60,7 @@ class ManagedClusterTest {
   }
 
   @AfterAll
-  void stop() {
+  void stop() throws Exception {
     cluster.close();
   }
 

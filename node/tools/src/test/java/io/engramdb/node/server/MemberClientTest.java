@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.replication.ServerAddress;
-import io.engramdb.node.server.CatalogCluster.Node;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,9 +26,9 @@ class MemberClientTest {
 
   @Test
   void neitherARefusalNorAStoppedShardHoldsUpARevocation(@TempDir Path root) throws Exception {
-    try (CatalogCluster cluster = new CatalogCluster(root)) {
-      Node home = cluster.addShard("0-8191", 1).getFirst();
-      Node other = cluster.addShard("8192-16383", 1).getFirst();
+    try (TestCluster cluster = new TestCluster(root)) {
+      TestNode home = cluster.addShard("0-8191", 1).getFirst();
+      TestNode other = cluster.addShard("8192-16383", 1).getFirst();
       cluster.start();
       ServerAddress address = new ServerAddress("127.0.0.1", home.port, false, null, null, null);
       try (MemberClient client = new MemberClient(address, Duration.ofSeconds(60))) {

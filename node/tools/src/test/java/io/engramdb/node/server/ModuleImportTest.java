@@ -1,6 +1,6 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
+import static io.engramdb.node.server.Pipelines.check;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -192,7 +192,7 @@ class ModuleImportTest {
         assertHas(work.done(), "1 index definitions", "3 warnings");
       }
     }
-    try (EndpointCluster cluster = new EndpointCluster(directory.resolve("cluster"), 1);
+    try (TestCluster cluster = new TestCluster(directory.resolve("cluster"), 1);
         Source source = new Source(SearchTransfersTest.rediSearchFile(), stream)) {
       cluster.start(0, List.of(0), "cluster-enabled no");
       cluster.await(0, "FT._LIST", "*0|");

@@ -20,6 +20,7 @@ import io.engramdb.snapshot.restore.RestoreTarget;
 import io.engramdb.snapshot.store.SnapshotSeries;
 import io.engramdb.snapshot.store.SnapshotStore;
 import io.engramdb.snapshot.store.StoredSnapshot;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * they were all there was; twenty more, a snapshot; a large transaction; FLUSHALL; one more key.
  */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@SharedFixture
 class PointInTimeTest {
   private static final int PART_BYTES = 200_000;
 

@@ -67,7 +67,7 @@ class RegionAdminTest {
   private static RegionCluster describe(String name, Cluster cluster, List<Endpoint> links) {
     List<ServerAddress> addresses =
         IntStream.range(0, cluster.relays.size())
-            .map(node -> cluster.nodes.arguments.clientPorts[node])
+            .map(node -> cluster.nodes.node(node).port)
             .mapToObj(port -> new ServerAddress("127.0.0.1", port, false, null, null, null))
             .toList();
     return new RegionCluster(name, addresses, links);
@@ -142,7 +142,7 @@ class RegionAdminTest {
       for (; !stop.get(); round++) {
         for (int key = 0; key < KEYS; key++) {
           String replies =
-              EndpointCluster.pipeline(
+              Pipelines.pipeline(
                   client,
                   "INCR n%d; HINCRBY h%d f%d 1; RPUSH l%d %d; LTRIM l%d -5 -1; SET t%d v PX 200"
                       .formatted(key, key, random.nextInt(500), key, round, key, key));
@@ -191,10 +191,10 @@ class RegionAdminTest {
     for (int key = 0; key < 400; key++) {
       String value =
           random.ints(10_000, 'a', 'z').mapToObj(Character::toString).collect(Collectors.joining());
-      client.send(EndpointCluster.set("k" + key, value));
+      client.send(Pipelines.set("k" + key, value));
       assertEquals("+OK|", client.reply());
     }
-    try (CutRelay failing = new CutRelay(one.nodes.arguments.clientPorts[0], 2_500_000)) {
+    try (CutRelay failing = new CutRelay(one.nodes.node(0).port, 2_500_000)) {
       RegionCluster unreliable =
           describe("region-1", one, List.of(new Endpoint("127.0.0.1", failing.port())));
       FutureTask<?> adding =
@@ -229,7 +229,7 @@ class RegionAdminTest {
     regions.await("MGET a b", "*2|$1|1|$1|1|");
     // Only the first region still reaches the third.
     RegionGroup group = regions.groupOf(two);
-    try (CutRelay closed = new CutRelay(three.nodes.arguments.clientPorts[0], 0)) {
+    try (CutRelay closed = new CutRelay(three.nodes.node(0).port, 0)) {
       RegionAccess nowhere =
           new RegionAccess(List.of(new Endpoint("127.0.0.1", closed.port())), false, "");
       two.describe(group.with(group.region(3).with(nowhere)));
@@ -330,7 +330,7 @@ class RegionAdminTest {
     Cluster one = regions.start(1, 1, STANDALONE);
     Cluster two = regions.start(1, 1, STANDALONE);
     RegionGroup group = regions.groupOf(two);
-    String follow = "REPLICAOF 127.0.0.1 " + one.nodes.arguments.clientPorts[0];
+    String follow = "REPLICAOF 127.0.0.1 " + one.nodes.node(0).port;
     for (RegionState state :
         List.of(RegionState.JOINING, RegionState.ACTIVE, RegionState.LEAVING)) {
       two.describe(group.with(group.own().with(state)));

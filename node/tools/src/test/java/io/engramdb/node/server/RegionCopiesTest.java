@@ -52,7 +52,7 @@ class RegionCopiesTest {
   }
 
   private static int port(Cluster cluster) {
-    return cluster.nodes.arguments.clientPorts[0];
+    return cluster.nodes.node(0).port;
   }
 
   private LoneNode node(String name) throws Exception {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.net.Eventually;
 import io.engramdb.node.rdb.StockRedis;
 import io.engramdb.node.rdb.TextClient;
 import java.io.BufferedInputStream;
@@ -68,6 +69,7 @@ class ReplicaTest {
       String value = client.attempt("GET", "marker");
       while (!value.equals(word)) {
         assertTrue(System.nanoTime() < endNs, "the replica stays at " + value);
+        Eventually.pause();
         value = client.attempt("GET", "marker");
       }
     }
@@ -395,6 +397,7 @@ class ReplicaTest {
         long endNs = System.nanoTime() + LIMIT_NS;
         while (!other.client.ask("GET marker").contains("last")) {
           assertTrue(System.nanoTime() < endNs, "the marker does not come");
+          Eventually.pause();
         }
         work.tellToEnd();
         work.done();

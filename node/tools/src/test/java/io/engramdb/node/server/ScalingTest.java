@@ -13,7 +13,6 @@ import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.base.DataCapacity;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.restore.SeedFile;
-import io.engramdb.node.server.CatalogCluster.Node;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.txlog.ratis.RatisLogCluster;
 import io.engramdb.txlog.ratis.TestAuthority;
@@ -46,35 +45,35 @@ class ScalingTest {
   private static final String ALL = "0-16383";
 
   @TempDir Path root;
-  private CatalogCluster cluster;
+  private TestCluster cluster;
 
   @BeforeEach
   void create() {
-    cluster = new CatalogCluster(root);
+    cluster = new TestCluster(root);
   }
 
   @AfterEach
-  void close() {
+  void close() throws Exception {
     cluster.close();
   }
 
-  private static <T> T admin(Node node, Function<AdminClient, T> call) {
+  private static <T> T admin(TestNode node, Function<AdminClient, T> call) {
     AdminCredentials anonymous = new AdminCredentials(null, null, false, null, null, null);
     try (AdminClient client = AdminClient.connect("127.0.0.1", node.port, anonymous)) {
       return call.apply(client);
     }
   }
 
-  private static boolean changes(Node node, Predicate<AdminClient> call) {
+  private static boolean changes(TestNode node, Predicate<AdminClient> call) {
     return admin(node, call::test);
   }
 
-  private static Reason refusal(Node node, Predicate<AdminClient> call) {
+  private static Reason refusal(TestNode node, Predicate<AdminClient> call) {
     return assertThrows(AdminException.class, () -> changes(node, call)).reason();
   }
 
-  private Node join(Node primary, String role, String... directives) throws Exception {
-    Node node = cluster.addJoining(primary, role);
+  private TestNode join(TestNode primary, String role, String... directives) throws Exception {
+    TestNode node = cluster.addJoining(primary, role);
     node.start(directives);
     primary.await("ENGRAM MEMBERS", "|" + node.name + "|");
     CompletableFuture<String> reply =
@@ -89,25 +88,25 @@ class ScalingTest {
     return node;
   }
 
-  private static void remove(Node primary, Node node) {
+  private static void remove(TestNode primary, TestNode node) {
     assertEquals(OK, primary.ask("ENGRAM REMOVE " + node.name));
-    RatisLogCluster.await("its end", () -> node.failure.endsWith("was removed from the shard"));
+    node.awaitFailure("was removed from the shard");
     node.stop();
   }
 
-  private static void replacePrimary(Node primary, Node successor) {
+  private static void replacePrimary(TestNode primary, TestNode successor) {
     successor.await("INFO raft", "raft_state:following");
     primary.await("ENGRAM REMOVE " + primary.name, "has handed over");
-    remove(CatalogCluster.awaitPrimary(List.of(successor)), primary);
+    remove(TestCluster.awaitPrimary(List.of(successor)), primary);
   }
 
-  private static void awaitNodes(Node node, int count) {
+  private static void awaitNodes(TestNode node, int count) {
     node.await("CLUSTER INFO", "cluster_state:ok");
     node.await("CLUSTER INFO", "cluster_known_nodes:" + count + "\r");
   }
 
   /** Seeds the node with a value that takes several messages to fetch. */
-  private void seed(Node node) throws IOException {
+  private void seed(TestNode node) throws IOException {
     byte[] value = new byte[600_000];
     new Random(1).nextBytes(value);
     Path file = root.resolve("seed.rdb");
@@ -131,11 +130,11 @@ class ScalingTest {
   @Test
   @Tag("long")
   void aVoterWithoutTheSeedDeclinesToLeadAndFetchesItAfterARestart() throws Exception {
-    Node first = cluster.addShard(ALL, 1).getFirst();
+    TestNode first = cluster.addShard(ALL, 1).getFirst();
     seed(first);
     cluster.start();
     assertEquals(OK, first.ask("SET bar 1"));
-    Node second = join(first, "data", "snapshot-fetch-rate 1");
+    TestNode second = join(first, "data", "snapshot-fetch-rate 1");
     first.await("FAILOVER TO 127.0.0.1 " + second.port, OK);
     first.await("INFO raft", "raft_promotions:2");
     assertTrue(second.ask("INFO raft").contains("raft_promotions:0"));
@@ -156,12 +155,12 @@ class ScalingTest {
   @Test
   @Tag("long")
   void aShardMovesToAnotherNode() throws Exception {
-    Node first = cluster.addShard(ALL, 1).getFirst();
+    TestNode first = cluster.addShard(ALL, 1).getFirst();
     cluster.start();
     assertEquals(":100001|" + OK, first.ask("SETRANGE foo 100000 x", "SET bar 1"));
     assertEquals(Reason.FAILED_PRECONDITION, refusal(first, c -> c.removeMember("n0", LIMIT)));
     assertEquals(Reason.FAILED_PRECONDITION, refusal(first, c -> c.addMember("n1", LIMIT)));
-    Node second = join(first, "data");
+    TestNode second = join(first, "data");
     assertFalse(changes(first, c -> c.addMember("n1", LIMIT)));
     assertEquals(OK + ":1|", first.ask("SET bar 2", "WAIT 1 0"));
     RatisLogCluster.await("readiness", () -> admin(second, AdminClient::status).getPromotable());
@@ -184,8 +183,8 @@ class ScalingTest {
   @Test
   @Tag("long")
   void anEmptyShardIsForgottenForGood() throws Exception {
-    Node home = cluster.addShard("0-16382", 1).getFirst();
-    Node other = cluster.addShard("16383", 1).getFirst();
+    TestNode home = cluster.addShard("0-16382", 1).getFirst();
+    TestNode other = cluster.addShard("16383", 1).getFirst();
     cluster.start();
     assertEquals(Reason.BUSY, refusal(home, c -> c.removeShard(other.shardId, LIMIT)));
     assertEquals(
@@ -201,7 +200,7 @@ class ScalingTest {
     assertEquals(OK, home.ask("SAVE"));
     home.stop();
     home.start();
-    CatalogCluster.awaitPrimary(List.of(home));
+    TestCluster.awaitPrimary(List.of(home));
     assertEquals(OK, home.ask("ACL SETUSER late"));
     other.await("ACL USERS", "late");
     awaitNodes(home, 1);
@@ -220,35 +219,35 @@ class ScalingTest {
       String[] lines = lone.client.ask("ENGRAM CONFIG").split("\\|", -1);
       identity = new String[] {lines[2], lines[4], "cluster-enabled no", "snapshot-log-size 1mb"};
     }
-    Node first = cluster.addShard(ALL, 1).getFirst();
+    TestNode first = cluster.addShard(ALL, 1).getFirst();
     first.known = List.of(first);
     cluster.start(identity);
     writeUntilCompacted(first, first);
-    Node voter = join(first, "log-voter", identity);
-    Node second = join(first, "data", identity);
-    Node snapshotter = join(first, "snapshotter", identity);
+    TestNode voter = join(first, "log-voter", identity);
+    TestNode second = join(first, "data", identity);
+    TestNode snapshotter = join(first, "snapshotter", identity);
     writeUntilCompacted(first, second);
     first.stop();
-    assertEquals(":2|", CatalogCluster.awaitPrimary(List.of(second)).ask("INCR kept"));
+    assertEquals(":2|", TestCluster.awaitPrimary(List.of(second)).ask("INCR kept"));
     first.start(identity);
     first.await("GET kept", "|2|");
     assertEquals("", snapshotter.failure);
-    for (Node node : List.of(snapshotter, first, voter)) {
+    for (TestNode node : List.of(snapshotter, first, voter)) {
       remove(second, node);
     }
 
     second.stop();
     second.start(identity);
-    assertEquals(":3|", CatalogCluster.awaitPrimary(List.of(second)).ask("INCR kept"));
+    assertEquals(":3|", TestCluster.awaitPrimary(List.of(second)).ask("INCR kept"));
     writeUntilCompacted(second, second);
   }
 
-  private static long firstIndex(Node node) {
+  private static long firstIndex(TestNode node) {
     return Long.parseLong(
         node.ask("INFO everything").replaceFirst("(?s).*first_index:(-?\\d+).*", "$1"));
   }
 
-  private static void writeUntilCompacted(Node primary, Node observed) {
+  private static void writeUntilCompacted(TestNode primary, TestNode observed) {
     long before = Math.max(0, firstIndex(observed));
     String write = "SET filler " + "x".repeat(60_000);
     RatisLogCluster.await(
@@ -273,10 +272,10 @@ class ScalingTest {
       "masteruser mover",
       "masterauth pw"
     };
-    Node home = cluster.addShard(ALL, 1).getFirst();
+    TestNode home = cluster.addShard(ALL, 1).getFirst();
     cluster.start(secure);
     assertEquals(OK + OK, home.ask("SET foo 1", "ACL SETUSER mover on >pw ~* &* +@all"));
-    List<Node> added =
+    List<TestNode> added =
         List.of(cluster.addShard("", 1).getFirst(), cluster.addShard("", 1).getFirst());
     added.forEach(node -> node.known = List.of(home, node));
     cluster.start(secure);
@@ -284,14 +283,14 @@ class ScalingTest {
     assertTrue(added.getFirst().ask("CLUSTER MIGRATION IMPORT 12182 12182").startsWith("$40"));
     added.getFirst().await("CLUSTER MIGRATION STATUS ALL", "completed");
 
-    List<Node> successors = new ArrayList<>();
-    for (Node node : added) {
+    List<TestNode> successors = new ArrayList<>();
+    for (TestNode node : added) {
       successors.add(join(node, "data", secure));
       replacePrimary(node, successors.getLast());
     }
     assertEquals(OK, home.ask("ACL SETUSER barrier"));
     cluster.close();
-    for (Node node : successors) {
+    for (TestNode node : successors) {
       node.start(secure);
     }
     successors.getLast().await("GET foo", "-MOVED 12182 127.0.0.1:" + successors.getFirst().port);

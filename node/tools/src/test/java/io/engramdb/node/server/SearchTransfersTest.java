@@ -1,6 +1,6 @@
 package io.engramdb.node.server;
 
-import static io.engramdb.node.server.EndpointCluster.check;
+import static io.engramdb.node.server.Pipelines.check;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,7 +9,6 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.restore.PointInTime;
 import io.engramdb.node.restore.SeedFile;
-import io.engramdb.node.server.CatalogCluster.Node;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.ReadWatcher;
@@ -45,11 +44,11 @@ class SearchTransfersTest {
     }
   }
 
-  private static String seed(CatalogCluster cluster, List<Path> files, String... slots)
+  private static String seed(TestCluster cluster, List<Path> files, String... slots)
       throws Exception {
     List<SeedFile.Shard> shards = new ArrayList<>();
     for (String range : slots) {
-      Node node = cluster.addShard(range, 1).getFirst();
+      TestNode node = cluster.addShard(range, 1).getFirst();
       shards.add(new SeedFile.Shard(node.shardId, SlotSet.parse(range), List.of(node.directory)));
     }
     String report =
@@ -59,7 +58,7 @@ class SearchTransfersTest {
     return report;
   }
 
-  private static Path snapshotOf(Node node) throws IOException {
+  private static Path snapshotOf(TestNode node) throws IOException {
     assertEquals("+OK|", node.ask("SAVE"));
     try (Stream<Path> files = Files.list(node.directory.resolve("snapshots"))) {
       return files
@@ -73,10 +72,10 @@ class SearchTransfersTest {
   void aFileOfRediSearchSeedsTwoShardsWhoseSnapshotsRestoreToOne() throws Exception {
     Path file = Files.write(root.resolve("redisearch.rdb"), rediSearchFile());
     List<Path> snapshots = new ArrayList<>();
-    try (CatalogCluster cluster = new CatalogCluster(root.resolve("two"))) {
+    try (TestCluster cluster = new TestCluster(root.resolve("two"))) {
       String report = seed(cluster, List.of(file), "0-8191", "8192-16383");
       assertTrue(report.endsWith(", 1 index definitions"), report);
-      for (Node node : cluster.nodes()) {
+      for (TestNode node : cluster.nodes()) {
         node.await("FT.SEARCH a @g:{c} NOCONTENT", "*2|:1|$3|d:2|");
       }
       assertEquals(
@@ -89,13 +88,13 @@ class SearchTransfersTest {
                   "FT.ALIASUPDATE a j",
                   "FT.CREATE gone SCHEMA t TEXT",
                   "FT.DROPINDEX gone"));
-      for (Node node : cluster.nodes()) {
+      for (TestNode node : cluster.nodes()) {
         snapshots.add(snapshotOf(node));
       }
     }
-    try (CatalogCluster cluster = new CatalogCluster(root.resolve("one"))) {
+    try (TestCluster cluster = new TestCluster(root.resolve("one"))) {
       seed(cluster, snapshots, "0-16383");
-      Node node = cluster.nodes().getFirst();
+      TestNode node = cluster.nodes().getFirst();
       assertEquals(
           "*2|+i|+j|*1|*2|$1|a|$1|j|*2|:1|$3|d:9|",
           node.ask("FT._LIST", "FT._ALIASLIST", "FT.SEARCH a zebra NOCONTENT"));
@@ -126,7 +125,7 @@ class SearchTransfersTest {
       RestorePlan plan = new RestorePlanner(store, null).plan(new RestoreTarget.Index(index));
       PointInTime.write(store, plan, null, past, ReadWatcher.NONE, Features.installed());
     }
-    try (CatalogCluster cluster = new CatalogCluster(root.resolve("new"))) {
+    try (TestCluster cluster = new TestCluster(root.resolve("new"))) {
       seed(cluster, List.of(past), "0-16383");
       assertEquals("*2|:1|$1|k|", cluster.nodes().getFirst().ask("FT.SEARCH i @t:{x} NOCONTENT"));
     }

@@ -26,7 +26,11 @@ final class SourceTree {
   private static final List<String> MODULES =
       Stream.concat(
               NODE_MODULES.stream(),
-              Stream.of("client-compat", "deploy/kafka-connect", "integration-tests"))
+              Stream.of(
+                  "client-compat",
+                  "deploy/kafka-connect",
+                  "integration-tests",
+                  "integration-tests/support"))
           .toList();
 
   private SourceTree() {}

@@ -1,10 +1,9 @@
-package io.engramdb.it.harness;
+package io.engramdb.testing;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.concurrent.ThreadLocalRandom;
 
 /** Finds runs of ports that nobody listens on. */
 public final class FreePorts {
@@ -17,16 +16,21 @@ public final class FreePorts {
   /** Leaves room for a cluster that grows beyond the ports that it asked for. */
   private static final int GAP = 50;
 
-  /** Moves on with each run, because a caller may ask again before it listens on the last one. */
-  private static int next = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);
-
   private FreePorts() {}
 
   /** The first of {@code count} neighbouring free ports on 127.0.0.1. */
-  public static synchronized int consecutive(int count) {
+  public static int consecutive(int count) {
+    return find(count, count + GAP);
+  }
+
+  /** A port for a server that needs no neighbouring one. */
+  public static int one() {
+    return find(1, 1);
+  }
+
+  private static int find(int count, int reserved) {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      int first = next + count + GAP <= HIGHEST ? next : LOWEST;
-      next = first + count + GAP;
+      int first = PortCursor.advance(reserved, LOWEST, HIGHEST);
       if (allFree(first, count) && allFree(first + 10_000, count)) {
         return first;
       }

@@ -1,0 +1,101 @@
+package io.engramdb.node.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.node.net.RespSocket;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+
+/** Sends pipelines over a {@link RespSocket} and checks their replies. */
+final class Pipelines {
+  private Pipelines() {}
+
+  /** Sends commands, separated by "; ", as one pipeline and returns their replies. */
+  static String pipeline(RespSocket client, String commands) throws IOException {
+    client.send(commands.replace("; ", "\r\n") + "\r\n");
+    StringBuilder replies = new StringBuilder();
+    for (int left = commands.split("; ", -1).length; left > 0; left--) {
+      replies.append(client.reply());
+    }
+    return replies.toString();
+  }
+
+  static void check(RespSocket client, String commands, String replies) throws IOException {
+    assertEquals(replies, pipeline(client, commands), commands);
+  }
+
+  static void checkContains(RespSocket client, String commands, String part) throws IOException {
+    String replies = pipeline(client, commands);
+    assertTrue(replies.contains(part), commands + ": " + replies);
+  }
+
+  static String id(RespSocket client) throws IOException {
+    return client.ask("CLIENT ID").replaceAll("\\D", "");
+  }
+
+  static String set(String key, String value) {
+    return "*3\r\n$3\r\nSET\r\n$"
+        + key.length()
+        + "\r\n"
+        + key
+        + "\r\n$"
+        + value.length()
+        + "\r\n"
+        + value
+        + "\r\n";
+  }
+
+  /**
+   * Keeps pipelines in flight while the action runs, and returns how often the key was incremented.
+   */
+  static int countDuring(RespSocket client, String key, Callable<?> action) throws Exception {
+    int depth = 50;
+    String batch =
+        ("INCR " + key + "\r\nMULTI\r\nINCRBY " + key + " 0\r\nEXEC\r\nGET " + key + "\r\n")
+            .repeat(depth);
+    FutureTask<?> task = new FutureTask<>(action);
+    client.send(batch);
+    Thread.ofPlatform().start(task);
+    int count = 0;
+    for (boolean more = true; more; ) {
+      more = !task.isDone();
+      client.send(more ? batch : "");
+      for (int i = 0; i < depth; i++) {
+        String n = Integer.toString(++count);
+        assertEquals(
+            ":" + n + "|+OK|+QUEUED|*1|:" + n + "|$" + n.length() + "|" + n + "|",
+            client.reply() + client.reply() + client.reply() + client.reply() + client.reply());
+      }
+    }
+    task.get();
+    return count;
+  }
+
+  /** Keeps pipelines of reads in flight while the action runs. Every value names its key. */
+  static void readDuring(RespSocket client, List<String> keys, Callable<?> action)
+      throws Exception {
+    StringBuilder batch = new StringBuilder();
+    StringBuilder expected = new StringBuilder();
+    for (String key : keys) {
+      check(client, "SET " + key + " " + key, "+OK|");
+      batch.append("GET ").append(key).append("\r\n");
+      expected.append('$').append(key.length()).append('|').append(key).append('|');
+    }
+    FutureTask<?> task = new FutureTask<>(action);
+    client.send(batch.toString());
+    Thread.ofPlatform().start(task);
+    for (boolean more = true; more; ) {
+      more = !task.isDone();
+      client.send(more ? batch.toString() : "");
+      StringBuilder replies = new StringBuilder();
+      for (int i = 0; i < keys.size(); i++) {
+        replies.append(client.reply());
+      }
+      assertEquals(expected.toString(), replies.toString());
+    }
+    task.get();
+  }
+}
