@@ -12,6 +12,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@code engram test --release} in a small repository whose checks exit with $RESULT. */
 class ReleaseChecksIT {
@@ -26,9 +28,10 @@ class ReleaseChecksIT {
   @BeforeEach
   void publishOneFailureAndOnePass() {
     bash("""
-    git init -q && mkdir .mvn integration-tests && cp "$0/.mvn/release" .mvn
-    echo target >.gitignore
-    printf '#!/bin/sh\\nexit $RESULT\\n' >engram && chmod +x engram && commit
+    git init -q && mkdir .ci .mvn integration-tests && cp "$0"/.mvn/release* .mvn
+    printf 'target\\n__pycache__\\n' >.gitignore
+    printf '#!/bin/sh\\neval "$DURING"; exit $RESULT\\n' >engram && chmod +x engram
+    cp engram .ci/run && commit
     RESULT=1 .mvn/release kafka || true
     RESULT=0 .mvn/release default --publish
     commit && rm -r target
@@ -47,12 +50,51 @@ class ReleaseChecksIT {
 
   @Test
   void aChangeOfTheCodeVoidsThem() {
-    assertEquals(3, bash("echo >>engram && RESULT=0 .mvn/release kafka").exitCode());
-
-    Command.Result status = bash("commit && .mvn/release --status");
+    Command.Result status = bash("echo >>engram && commit && .mvn/release --status");
 
     assertEquals(1, status.exitCode());
     assertTrue(status.out().contains(": 0 of "), status::toString);
+  }
+
+  @Test
+  void aNamedCommitIsTestedWhileTheCheckoutMovesOn() {
+    String script =
+        """
+        git tag candidate && echo 'exit 1' >engram && commit
+        DURING="echo edit >>$PWD/engram" RESULT=0 .mvn/release candidate kafka
+        test "$(git worktree list | wc -l)" -eq 1
+        """;
+    bash(script).orFail();
+    assertEquals("default kafka", passedParts("candidate"));
+    assertEquals("", passedParts("HEAD"));
+  }
+
+  @Test
+  void aPartThatChangesItsSourcesDoesNotCount() {
+    assertEquals(3, bash("DURING='touch new' RESULT=0 .mvn/release kafka").exitCode());
+    assertEquals("default", passedParts("HEAD"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "README.md, default flash kafka",
+    "docs/tutorial.md, default flash kafka",
+    "docs/search.md, default flash kafka install",
+    "deploy/console/src/style.css, flash kafka",
+    "deploy/kafka-connect/pom.xml, flash",
+    "node/search/src/test/java/ATest.java, kafka install",
+    "node/search/src/main/java/A.java, ''"
+  })
+  void aCommitVoidsOnlyThePartsThatUseItsFiles(String file, String remaining) {
+    bash("RESULT=0 .mvn/release flash kafka install").orFail();
+    bash("mkdir -p $(dirname %1$s) && touch %1$s && commit".formatted(file)).orFail();
+    assertEquals(remaining, passedParts("HEAD"));
+  }
+
+  private String passedParts(String commit) {
+    return bash(".mvn/release --status " + commit + " | awk '/passed in/ {print $1}' | xargs")
+        .out()
+        .strip();
   }
 
   private Command.Result bash(String script) {
