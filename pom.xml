@@ -39,8 +39,8 @@
     <!-- Failsafe ignores -DskipTests by itself. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
-    <!-- A JUnit tag expression. "./engram test" sets it to "long" for the long suite. -->
-    <test.tags>!long</test.tags>
+    <!-- A JUnit tag expression for "mvn verify". -->
+    <test.tags>!long &amp; !specimen</test.tags>
     <!-- The long suite leaves the linters and the format check to the default run. -->
     <lint.skip>false</lint.skip>
 
@@ -209,6 +209,30 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <!-- "./engram test" starts the tests and the linters itself, with these class paths. -->
+      <id>class-paths</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-class-path</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/test.classpath</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 
   <build>
@@ -316,10 +340,10 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <inherited>false</inherited>
         <executions>
           <execution>
             <id>formatter</id>
+            <inherited>false</inherited>
             <phase>validate</phase>
             <goals>
               <goal>copy</goal>

@@ -26,7 +26,7 @@ needs_build() {
 }
 
 build() {
-  local log pid seconds=0 begun jar
+  local log pid seconds=0 begun
   provide_maven
   if [ "$module" != node ]; then
     provide_node
@@ -35,10 +35,7 @@ build() {
   fi
   log=$(mktemp) || exit 3
   begun=$(mktemp) || exit 3
-  # Maven writes into the jars that it replaces; servers that run go on reading the old ones.
-  for jar in "$home"/node/target/*.jar "$home"/node/target/lib/{node,txlog,snapshot}-*.jar; do
-    [ -f "$jar" ] && cp -p "$jar" "$jar.new" && mv "$jar.new" "$jar"
-  done
+  detach_jars "$home"
   say "building (the first time takes a minute or more, libraries are downloaded) ..."
   (cd "$home" && exec mvn -q -Dmaven.test.skip=true -pl "$module" -am package) >"$log" 2>&1 9>&- </dev/null &
   pid=$!

@@ -45,13 +45,13 @@ provide_container_tools() {
   has systemd-analyze || require_packages systemd
 }
 
-# provide_long_suite_tools PART
+# provide_long_suite_tools 'PART...'
 provide_long_suite_tools() {
-  [[ $1 =~ all|install|kubernetes ]] && provide_container_tools
-  [[ $1 =~ all|cluster ]] && provide_cluster_tools
-  [[ $1 =~ all|cluster|kubernetes ]] && provide_programs weed seaweedfs seaweedfs=4.18
-  [[ $1 =~ all|install ]] && provide_programs docker-compose compose docker-compose=5.5.1
-  [[ $1 =~ all|kubernetes ]] &&
+  [[ $1 =~ instkubernetes ]] && provide_container_tools
+  [[ $1 =~ cluster ]] && provide_cluster_tools
+  [[ $1 =~ cluster|kubernetes ]] && provide_programs weed seaweedfs seaweedfs=4.18
+  [[ $1 =~ install ]] && provide_programs docker-compose compose docker-compose=5.5.1
+  [[ $1 =~ kubernetes ]] &&
     provide_programs 'etcd helm kubectl kube-apiserver kube-controller-manager kube-scheduler' \
       kubernetes kubernetes-server=1.34.3 kubernetes-client=1.34.3 etcd=3.4.16 kubernetes-helm=4.2.0
   return 0

@@ -108,6 +108,15 @@ provide_maven() {
   fi
 }
 
+# detach_jars CHECKOUT: Maven writes into the jars that it replaces. After this, servers that run
+# go on reading the old ones.
+detach_jars() {
+  local jar
+  for jar in "$1"/node/target/*.jar "$1"/node/target/lib/{node,txlog,snapshot}-*.jar; do
+    [ -f "$jar" ] && cp -p "$jar" "$jar.new" && mv "$jar.new" "$jar"
+  done
+}
+
 # provide_server VARIABLE PROGRAM VERSION CONSEQUENCE: exports the path of a reference server.
 provide_server() {
   if [ -n "${!1:-}" ]; then

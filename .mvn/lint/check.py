@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
-"""Lints the files that exempt.txt does not cover. Maven runs both forms.
+"""Lints the files that exempt.txt does not cover. Without a FILE, it takes all of them.
 
-usage: check.py scripts                    ShellCheck, ruff, mypy, RuboCop, ESLint, tsc and Prettier
+usage: check.py scripts [FILE...]          ShellCheck, ruff, mypy, RuboCop, ESLint, tsc and Prettier
        check.py java MODULE [CLASS_PATH]   Error Prone and NullAway, on a compiled module
+       check.py built [FILE...]            the same on the modules that ./engram test has built
 """
 
 from __future__ import annotations
@@ -74,8 +75,8 @@ def run(command: list[str], files: list[Path]) -> list[str]:
     return [f"{name} reported the problems above"] if failed else []
 
 
-def check_scripts() -> list[str]:
-    files, stale = select()
+def check_scripts(named: list[Path]) -> list[str]:
+    files, stale = select(named)
     languages = {path: language(path) for path in files}
     errors = [f"{path} no longer exists: remove its line from {EXEMPTIONS}" for path in stale]
     for path in files:
@@ -118,12 +119,25 @@ def linter_class_path() -> str:
     return cache.read_text()
 
 
-def check_java(module: Path, class_path: str) -> list[str]:
+def java_files(named: list[Path]) -> list[Path]:
+    return [path for path in select(named)[0] if path.suffix == ".java"]
+
+
+def check_built(named: list[Path]) -> list[str]:
+    """Checks all modules together, because each start of Error Prone takes seconds."""
+    files = [path for path in java_files(named) if path.is_relative_to(module_of(path) / "src")]
+    targets = sorted({module_of(path) / "target" for path in files})
+    entries = [str(target / name) for target in targets for name in ("test-classes", "classes")]
+    for target in targets:
+        entries += (target / "test.classpath").read_text().split(os.pathsep)
+    return check_java(files, os.pathsep.join(dict.fromkeys(entries)))
+
+
+def check_java(files: list[Path], class_path: str) -> list[str]:
     """Recompiles only the files to lint, so that exempt files cost no time."""
-    files = [path for path in select()[0] if path.suffix == ".java" and module == module_of(path)]
     if not files:
         return []
-    main = [path for path in files if path.is_relative_to(module / "src/main")]
+    main = [path for path in files if path.is_relative_to(module_of(path) / "src/main")]
     tests = [path for path in files if path not in main]
     errors = [
         f"{path}: @NullUnmarked would disable NullAway"
@@ -135,10 +149,12 @@ def check_java(module: Path, class_path: str) -> list[str]:
     if not compiler.exists():
         return [f"{java} is not part of a JDK; set ENGRAM_JAVA"]
     linters = linter_class_path()
+    modules = sorted(set(map(module_of, files)))
+    uncompiled = [f"{module}/src/{kind}/java" for module in modules for kind in ("bench", "fuzz")]
     with tempfile.TemporaryDirectory() as output:
         javac = [str(compiler), *JAVAC_FLAGS, "-d", output, "-processorpath", linters]
         javac += ["-classpath", os.pathsep.join([class_path, linters])]
-        javac += ["-sourcepath", f"{module}/src/bench/java{os.pathsep}{module}/src/fuzz/java"]
+        javac += ["-sourcepath", os.pathsep.join(uncompiled)]
         with ThreadPoolExecutor() as pool:
             of_main = pool.submit(run_javac, [*javac, MAIN_CHECKS], main)
             of_tests = pool.submit(run_javac, [*javac, TEST_CHECKS], tests)
@@ -162,10 +178,15 @@ def module_of(path: Path) -> Path:
 
 def main(arguments: list[str]) -> int:
     os.chdir(ROOT)
-    if arguments == ["scripts"]:
-        errors = check_scripts()
+    named = [Path(name) for name in arguments[1:]]
+    if arguments[:1] == ["scripts"]:
+        errors = check_scripts(named)
+    elif arguments[:1] == ["built"]:
+        errors = check_built(named)
     elif len(arguments) in (2, 3) and arguments[0] == "java":
-        errors = check_java(Path(arguments[1]).resolve().relative_to(ROOT), "".join(arguments[2:]))
+        module = named[0].resolve().relative_to(ROOT)
+        files = [path for path in java_files([]) if module_of(path) == module]
+        errors = check_java(files, "".join(arguments[2:]))
     else:
         print(__doc__, file=sys.stderr)
         return 64

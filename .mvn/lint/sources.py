@@ -47,8 +47,8 @@ def all_files() -> set[Path]:
     return {path.relative_to(ROOT) for path in paths if path.is_file()}
 
 
-def select() -> tuple[list[Path], list[Path]]:
-    """Returns the files that are not exempt, and the exemptions that match no file."""
+def select(named: list[Path]) -> tuple[list[Path], list[Path]]:
+    """Returns the named files, or else all, that are not exempt, and the stale exemptions."""
     lines = (ROOT / EXEMPTIONS).read_text().splitlines()
     listed = {Path(line.split(" -> ")[-1]) for line in lines if line and line[0] != "#"}
     files = all_files()
@@ -62,4 +62,4 @@ def select() -> tuple[list[Path], list[Path]]:
             checked -= moved
         else:
             stale.append(missing)
-    return sorted(checked), stale
+    return sorted(checked.intersection(named) if named else checked), stale

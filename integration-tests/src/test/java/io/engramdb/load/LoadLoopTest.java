@@ -39,6 +39,7 @@ class LoadLoopTest {
           BufferedReader lines =
               new BufferedReader(
                   new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))) {
+        socket.setTcpNoDelay(true);
         for (int line = 1; lines.readLine() != null; line++) {
           if (line % LINES_OF_A_REQUEST == 0) {
             if (requests.incrementAndGet() == stallAt) {

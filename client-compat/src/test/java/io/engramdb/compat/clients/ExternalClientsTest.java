@@ -34,6 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
+@Tag("cluster")
 class ExternalClientsTest {
   private static final Duration INSTALL_LIMIT = Duration.ofMinutes(5);
   private static final Duration EXIT_LIMIT = Duration.ofMinutes(3);
@@ -74,6 +75,7 @@ class ExternalClientsTest {
       List.of("many", "failures", "dependencies", "schedules", "workers");
 
   @Test
+  @Tag("smoke")
   void redisPy(@Wants(Kind.SINGLE) Cluster cluster) throws Exception {
     requirePython("redis.cluster", "python3-redis");
     check(cluster, PYTHON_CHECKS, PYTHON, "-B", clients().resolve("python/checklist.py") + "");

@@ -40,6 +40,7 @@ import redis.clients.jedis.RedisProtocol;
 @NullMarked
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
+@Tag("cluster")
 class JsonClientsTest {
   private final List<Runnable> closers = new ArrayList<>();
 

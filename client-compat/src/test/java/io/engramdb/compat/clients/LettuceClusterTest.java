@@ -18,8 +18,10 @@ import io.lettuce.core.codec.ByteArrayCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 
 /** Lettuce as a cluster client: TLS, user and password, a topology refresh each second. */
+@Tag("cluster")
 class LettuceClusterTest extends ClusterChecklist {
   private static final Duration SHUTDOWN_LIMIT = Duration.ofSeconds(10);
 

@@ -6,9 +6,12 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.codec.ByteArrayCodec;
+import org.junit.jupiter.api.Tag;
 
 /** Lettuce without cluster mode. */
 @SharedCluster.Wants(SharedCluster.Kind.SINGLE)
+@Tag("cluster")
+@Tag("smoke")
 class LettuceTest extends Checklist {
   @Override
   ChecklistClient open(Cluster target) {

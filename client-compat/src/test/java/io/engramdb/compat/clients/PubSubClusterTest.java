@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import redis.clients.jedis.HostAndPort;
@@ -35,6 +36,7 @@ import redis.clients.jedis.JedisPubSub;
 /** What is published on any node of a cluster is heard on every node, by every client. */
 @SharedCluster.Wants(SharedCluster.Kind.OPEN)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("cluster")
 class PubSubClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final int LARGE_BYTES = 3_000_000;

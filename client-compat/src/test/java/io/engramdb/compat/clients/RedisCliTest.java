@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** redis-cli prints the same whether it talks to redis-server or to Engram. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("cluster")
 class RedisCliTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -15,6 +15,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.redisson.Redisson;
@@ -29,6 +30,7 @@ import org.redisson.config.Config;
 /** Redisson's locks and a few of its objects: Lua scripts, messages that wake who waits. */
 @SharedCluster.Wants(SharedCluster.Kind.SINGLE)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("cluster")
 class RedissonTest {
   private static final long PATIENCE_S = 60;
   private static final Duration LIMIT = Duration.ofSeconds(PATIENCE_S);

@@ -13,12 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code search/replay.py} on its examples. */
 @NullMarked
 @Wants(Kind.SINGLE)
+@Tag("cluster")
 class SearchReplayTest {
   private static final Path SEARCH = Settings.root().resolve("client-compat/search");
   private static final Path EXAMPLES = SEARCH.resolve("examples");

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.cache.annotation.Cacheable;
@@ -52,6 +53,7 @@ import org.springframework.data.repository.CrudRepository;
 /** An application context with Spring Data Redis on Lettuce: repositories, cache, listeners. */
 @SharedCluster.Wants(SharedCluster.Kind.SINGLE)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("cluster")
 class SpringDataRedisTest {
   private static final long PATIENCE_S = 60;
   private static final Duration LIMIT = Duration.ofSeconds(PATIENCE_S);

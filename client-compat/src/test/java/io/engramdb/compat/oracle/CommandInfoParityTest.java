@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @SharedCluster.Wants(SharedCluster.Kind.SINGLE)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("cluster")
 class CommandInfoParityTest {
   private static final List<String> COLUMNS =
       List.of("name", "arity", "flags", "first key", "last key", "step", "categories", "tips");

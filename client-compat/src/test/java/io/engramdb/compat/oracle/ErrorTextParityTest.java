@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @SharedCluster.Wants(SharedCluster.Kind.SINGLE)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("cluster")
 class ErrorTextParityTest {
   /** Calls whose reply may differ, each with the reason. */
   private static final Map<String, String> ALLOWED =

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @SharedCluster.Wants(SharedCluster.Kind.SINGLE)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("cluster")
 class EveryCommandParityTest {
   private static final int MOST_WORDS = 6;
   private static final List<String> NUMBERS = List.of("1", "2");

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @SharedCluster.Wants(SharedCluster.Kind.SINGLE)
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("cluster")
 class OracleDiffTest {
   private static final int COMMANDS_PER_ROUND = 300;
   private static final int DIFFERENCES_SHOWN = 25;

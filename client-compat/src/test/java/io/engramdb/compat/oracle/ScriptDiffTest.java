@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @SharedCluster.Wants(SharedCluster.Kind.SINGLE)
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("cluster")
 class ScriptDiffTest {
 
   private static final int SCRIPTS_PER_ROUND = 100;

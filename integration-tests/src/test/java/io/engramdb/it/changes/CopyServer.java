@@ -39,7 +39,7 @@ public final class CopyServer implements AutoCloseable {
         directory, Settings.launcher().toString(), "node", "--cluster-enabled", "no");
   }
 
-  RespClient connect(int database) throws IOException {
+  public RespClient connect(int database) throws IOException {
     Await.until(
         "the server of the copies takes writes",
         Cluster.UP_LIMIT,

@@ -1,6 +1,7 @@
 package io.engramdb.it.harness;
 
 import io.engramdb.testing.FreePorts;
+import io.engramdb.testing.Tiers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -51,6 +52,7 @@ public final class Cluster implements AutoCloseable {
   private final Thread atExit = new Thread(this::killEverStarted);
 
   private Cluster(Path directory, @Nullable Path owned, int firstPort, ClusterOptions options) {
+    Tiers.requireCluster();
     Runtime.getRuntime().addShutdownHook(atExit);
     this.directory = directory;
     this.ownedDirectory = owned;

@@ -101,8 +101,8 @@ public final class SharedCluster implements ParameterResolver, AfterEachCallback
 
   private static Slot slot(ExtensionContext context, Kind kind) {
     return context
-        .getRoot()
-        .getStore(Namespace.create(SharedCluster.class))
+        .getStore(
+            ExtensionContext.StoreScope.LAUNCHER_SESSION, Namespace.create(SharedCluster.class))
         .computeIfAbsent(kind, k -> new Slot(), Slot.class);
   }
 

@@ -32,6 +32,8 @@ import org.junit.jupiter.api.Timeout;
  */
 @SharedCluster.Wants(SharedCluster.Kind.OPEN)
 @Timeout(value = 40, unit = TimeUnit.MINUTES)
+@Tag("cluster")
+@Tag("smoke")
 class LinearizabilityScenario {
   private static final int WRITES_BETWEEN = 200;
   private static final int TOKEN_LENGTH = 10;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Wants(Kind.OPEN)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("cluster")
 class NoMajorityScenario {
   /** Far more than any lease: a read that is answered after this was answered without one. */
   private static final Duration LEASE_IS_OVER = Duration.ofMillis(1500);
@@ -36,6 +37,7 @@ class NoMajorityScenario {
   private static final Duration REPLY_LIMIT = Duration.ofSeconds(1);
 
   @Test
+  @Tag("smoke")
   void aPrimaryWithoutItsReplicasAcknowledgesNothing(Cluster cluster) throws IOException {
     int primary = cluster.awaitWritable();
     List<Integer> others = cluster.othersThan(primary);

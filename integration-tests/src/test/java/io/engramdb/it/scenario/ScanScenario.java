@@ -14,10 +14,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A scan that moves between processes, each with its own hash secret, misses no element. */
 @SharedCluster.Wants(SharedCluster.Kind.OPEN)
+@Tag("cluster")
 class ScanScenario {
   private static final int ELEMENTS = 2000;
   private static final String FILL =

@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -40,12 +39,6 @@ class ShardedRestoreScenario {
   private static final int KEYS = 100;
 
   @TempDir Path temp;
-
-  private static Map<String, String> environment() {
-    Map<String, String> environment = new HashMap<>(S3Service.credentials());
-    environment.put("AWS_EC2_METADATA_DISABLED", "true");
-    return environment;
-  }
 
   private static Command.Result engram(Map<String, String> environment, String... words) {
     List<String> command = new ArrayList<>(List.of(Settings.launcher().toString()));
@@ -85,7 +78,8 @@ class ShardedRestoreScenario {
 
   @Test
   void allShardsReturnToOneMomentAndAStopLosesNothing() throws IOException {
-    ClusterOptions small = ClusterOptions.plain().withReplicas(0).withEnvironment(environment());
+    ClusterOptions small =
+        ClusterOptions.plain().withReplicas(0).withEnvironment(S3Service.credentials());
     try (S3Service s3 = S3Service.start()) {
       String store = s3.url("shop");
       Instant archived;
@@ -95,9 +89,20 @@ class ShardedRestoreScenario {
         // Longer than one broadcast may take.
         Await.passes(Duration.ofMillis(1100));
         flush(cluster, 1);
-        engram(environment(), "snapshot", "archive", "--dir", cluster.directory().toString())
+        engram(
+                S3Service.credentials(),
+                "snapshot",
+                "archive",
+                "--dir",
+                cluster.directory().toString())
             .orFail();
-        engram(environment(), "restore", store, "--before-command", "FLUSHALL", "--dry-run")
+        engram(
+                S3Service.credentials(),
+                "restore",
+                store,
+                "--before-command",
+                "FLUSHALL",
+                "--dry-run")
             .orFail();
         archived = Instant.now();
         writeAll(cluster, "after");
@@ -109,7 +114,7 @@ class ShardedRestoreScenario {
       }
       assertRestores("before", small.with("--restore", store, "--before-command", "FLUSHALL"));
       String plan =
-          engram(environment(), "restore", store, "--to-time", "newest", "--dry-run")
+          engram(S3Service.credentials(), "restore", store, "--to-time", "newest", "--dry-run")
               .orFail()
               .out();
       long shardsWithTail =
@@ -136,7 +141,7 @@ class ShardedRestoreScenario {
             sso_role_name = backup
             """);
     try (S3Service s3 = S3Service.start()) {
-      Map<String, String> environment = environment();
+      Map<String, String> environment = S3Service.credentials();
       environment.putAll(
           Map.of(
               "AWS_ACCESS_KEY_ID",

@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Warnings that depend on the environment of a server process. */
 @NullMarked
+@Tag("cluster")
 class StartupWarningScenario {
   @TempDir Path temp;
 

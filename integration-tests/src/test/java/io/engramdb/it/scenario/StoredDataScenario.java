@@ -21,12 +21,14 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Opens the data that a released build stored; {@code stored-data/write-fixture} wrote it. */
+@Tag("cluster")
 class StoredDataScenario {
   private static final String FIXTURE =
       "integration-tests/src/test/resources/stored-data/023cf1c.tar.gz";

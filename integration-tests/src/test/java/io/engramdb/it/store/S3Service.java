@@ -1,11 +1,16 @@
 package io.engramdb.it.store;
 
 import io.engramdb.it.harness.Await;
+import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
 import org.gaul.s3proxy.S3Proxy;
 import org.gaul.s3proxy.nio2blob.TransientNio2BlobStore;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CreateBucketRequest;
 
 /**
@@ -56,6 +61,19 @@ public final class S3Service implements AutoCloseable {
         .formatted(BUCKET, prefix, gate.port());
   }
 
+  /** Stores a file in its bucket. */
+  public void upload(String name, Path file) {
+    try (S3Client client =
+        S3Client.builder()
+            .endpointOverride(URI.create("http://127.0.0.1:" + gate.port()))
+            .forcePathStyle(true)
+            .region(Region.US_EAST_1)
+            .credentialsProvider(() -> AwsBasicCredentials.create(KEY, SECRET))
+            .build()) {
+      client.putObject(request -> request.bucket(BUCKET).key(name), file);
+    }
+  }
+
   /** What a process needs in its environment to be let in. */
   public static Map<String, String> credentials() {
     return credentials(SECRET);
@@ -67,7 +85,13 @@ public final class S3Service implements AutoCloseable {
   }
 
   private static Map<String, String> credentials(String secret) {
-    return Map.of("AWS_ACCESS_KEY_ID", KEY, "AWS_SECRET_ACCESS_KEY", secret);
+    return Map.of(
+        "AWS_ACCESS_KEY_ID",
+        KEY,
+        "AWS_SECRET_ACCESS_KEY",
+        secret,
+        "AWS_EC2_METADATA_DISABLED",
+        "true");
   }
 
   @Override

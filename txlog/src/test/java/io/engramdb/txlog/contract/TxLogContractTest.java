@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** One story per promise of the contract, told to the real log and to its twin alike. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class TxLogContractTest {
   @TempDir Path root;
 

@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.util.PureJavaCrc32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class LogChecksumTest {
   private static final int MAX_BYTES = 5_000;
   private static final int ROUNDS = 1_000;

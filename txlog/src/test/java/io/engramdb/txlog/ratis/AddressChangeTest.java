@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /** Members change their log addresses, under mutual TLS. */
 @NullMarked
+@Tag("cluster")
 class AddressChangeTest {
   private static final List<String> NAMES = List.of("a", "b", "c");
 

@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
  * listener by holding its monitor.
  */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class ApplyBacklogTest {
   private static final String RECORD = "x".repeat(1 << 20);
 

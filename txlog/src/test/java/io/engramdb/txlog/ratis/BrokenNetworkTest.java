@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Connections that break in the middle, or stand still: nothing is lost, reordered or piled up. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class BrokenNetworkTest {
   private static final String APPEND = "RaftServerImpl.appendEntries";
 

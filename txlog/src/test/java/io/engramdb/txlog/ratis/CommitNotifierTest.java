@@ -9,11 +9,13 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Followers learn of a commit without a later append or a periodic heartbeat. */
 @NullMarked
+@Tag("cluster")
 class CommitNotifierTest {
   @Test
   void theLastWriteIsDeliveredAlthoughHeartbeatsAreMinutesApart(@TempDir Path root)

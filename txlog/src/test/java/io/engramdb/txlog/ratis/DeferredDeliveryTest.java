@@ -18,12 +18,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A follower whose listener has no room keeps storing entries, and delivers them from disk. */
 @Timeout(120)
+@Tag("cluster")
 class DeferredDeliveryTest {
   private static final int PLENTY = 1_000_000;
 

@@ -20,6 +20,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -108,6 +109,7 @@ class EnvelopeAndGuardTest {
 
   /** Ratis asks for the future first, and only then corrects what it takes for flushed. */
   @Test
+  @Tag("cluster")
   void aTruncationIsDueUntilRatisFlushesWhatFollowsIt(@TempDir Path root) throws Exception {
     NoticeLane lane = new NoticeLane("test", failure -> {});
     CommittedEntryStateMachine bridge = bridge(new NoticeRecorder(), lane);

@@ -18,10 +18,12 @@ import java.util.Objects;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @NullMarked
+@Tag("cluster")
 class FeatureFenceTest {
   private static final Member SELF = new Member("a", "127.0.0.1", 1, Member.Role.DATA);
 

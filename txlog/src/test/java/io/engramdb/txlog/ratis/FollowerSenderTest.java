@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Interleavings of a real sender with the thread that appends. */
 @NullMarked
 @Timeout(120)
+@Tag("cluster")
 class FollowerSenderTest {
   private final ThreadLocal<Runnable> beforeLogRead = ThreadLocal.withInitial(() -> () -> {});
 

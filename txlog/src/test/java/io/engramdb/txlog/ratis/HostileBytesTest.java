@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whoever reaches a member's port and is no member costs it a connection, for a moment. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class HostileBytesTest {
   private static final String APPEND = "RaftServerImpl.appendEntries";
   private static final String VOTE = "RaftServerImpl.requestVote";

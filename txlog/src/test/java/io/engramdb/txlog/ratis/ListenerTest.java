@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and nobody waits for it.
  */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class ListenerTest {
   private static final String LISTENER = "l";
 

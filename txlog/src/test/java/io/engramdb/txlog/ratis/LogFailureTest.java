@@ -18,12 +18,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member whose log or listener is broken says so, and acknowledges nothing any more. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class LogFailureTest {
   @TempDir Path root;
 

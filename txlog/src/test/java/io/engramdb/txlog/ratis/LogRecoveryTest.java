@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * lone member wrote in three terms: two closed segments and an open one.
  */
 @NullMarked
+@Tag("cluster")
 class LogRecoveryTest {
   private static final int SECTOR = TornWrite.SECTOR_BYTES;
   private static final List<String> VALUES =

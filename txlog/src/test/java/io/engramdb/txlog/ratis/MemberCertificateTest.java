@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The log port admits a certificate only for the member that it was issued to. */
 @NullMarked
+@Tag("cluster")
 class MemberCertificateTest {
   private static final String LOCAL = "subjectAltName=IP:127.0.0.1";
   private static final int MESSAGES = 3;

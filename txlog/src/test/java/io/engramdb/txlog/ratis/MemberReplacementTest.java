@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A lost member's place is taken by a new one, and by nobody else. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class MemberReplacementTest {
   private static final String NOTE = "where its clients are";
 

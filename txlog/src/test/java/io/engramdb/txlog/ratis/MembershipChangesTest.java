@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Adding and removing the members of a real log that begins with the single voter "a". */
 @NullMarked
 @Timeout(120)
+@Tag("cluster")
 class MembershipChangesTest {
   private RatisLogCluster cluster;
 

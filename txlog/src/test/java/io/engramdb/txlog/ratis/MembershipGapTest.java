@@ -50,6 +50,7 @@ import org.slf4j.Marker;
  * the log alone, "c" joined it and "b" leads it.
  */
 @Timeout(120)
+@Tag("cluster")
 class MembershipGapTest {
   private final LoggerContext logging = (LoggerContext) LoggerFactory.getILoggerFactory();
   private final Map<String, TxLogConfig> configs = new HashMap<>();

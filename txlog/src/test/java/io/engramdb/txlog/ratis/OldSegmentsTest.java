@@ -14,10 +14,12 @@ import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @NullMarked
+@Tag("cluster")
 class OldSegmentsTest {
   @Test
   void readsAllButTheOpenSegmentFromAnyIndexAndStopsAtDamage(@TempDir Path root) throws Exception {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A voter with a damaged log stays out of elections until its peers have restored it. */
 @NullMarked
+@Tag("cluster")
 class PeerRecoveryTest {
   private static final int RECORDS = 40;
   @TempDir Path root;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.testing.FreePorts;
+import io.engramdb.testing.Tiers;
 import io.engramdb.txlog.api.LogPosition;
 import io.engramdb.txlog.api.Member;
 import io.engramdb.txlog.api.ProposeResult;
@@ -65,6 +66,7 @@ public final class RatisLogCluster implements AutoCloseable {
 
   /** Members are named by the letters of {@code names}, on free ports. */
   public RatisLogCluster(Path root, String names) throws IOException {
+    Tiers.requireCluster();
     this.root = root;
     for (String name : names.split("")) {
       members.add(newMember(name, Member.Role.DATA));

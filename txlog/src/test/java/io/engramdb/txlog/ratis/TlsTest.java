@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that speak TLS understand each other and nobody else. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class TlsTest {
   private static final String PASSWORD = "changeit";
 

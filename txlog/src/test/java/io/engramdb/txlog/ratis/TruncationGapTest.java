@@ -9,6 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Would A lead, each record would be committed as soon as C alone has it on disk.
  */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class TruncationGapTest {
   private static final String APPEND = "RaftServerImpl.appendEntries";
   private static final String VOTE = "RaftServerImpl.requestVote";

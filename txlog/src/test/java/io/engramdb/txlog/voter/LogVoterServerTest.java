@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A voter without data: counts for majorities, never keeps leadership, cuts its log. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class LogVoterServerTest {
   @TempDir Path root;
 

@@ -20,12 +20,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 
 /** The key browser, the slow log and the metrics against a real node. */
 @SharedFixture
+@Tag("cluster")
 class NodeQueriesIT {
   private static final Map<String, String> CLUSTER = Map.of("ClusterName", "shop");
 

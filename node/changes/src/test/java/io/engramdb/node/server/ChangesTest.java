@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NullMarked
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SharedFixture
+@Tag("cluster")
 class ChangesTest {
   private static final String ALL_TYPES =
       "SET s 1; INCRBYFLOAT s 0.5; APPEND s \u00ff\u0000; SETEX ttl 1000 v; MSET m1 a m2 b; RPUSH l"

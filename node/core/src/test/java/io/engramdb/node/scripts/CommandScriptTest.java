@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestFactory;
  */
 class CommandScriptTest {
 
-  private static final Path SCRIPTS = Path.of("src/test/resources/scripts");
+  private static final Path SCRIPTS = Path.of("../core/src/test/resources/scripts");
 
   @TestFactory
   List<DynamicTest> everyScriptHoldsInEveryMode() throws IOException {

@@ -158,7 +158,7 @@ record Reply(char type, String text, List<Reply> elements) {
         case '\t' -> quoted.append("\\t");
         default -> {
           if (c < ' ' || c > '~') {
-            quoted.append(String.format("\\x%02x", (int) c));
+            quoted.append(c < 0x10 ? "\\x0" : "\\x").append(Integer.toHexString(c));
           } else {
             quoted.append(c);
           }

@@ -24,6 +24,7 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SharedFixture
+@Tag("cluster")
 class RegionLinkTest {
   private RegionClusters regions;
   private Cluster first;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The reading commands of search on a lone server. */
 @NullMarked
 @SharedFixture
+@Tag("cluster")
 class SearchCommandsTest {
   private static final String CAT = "FT.SEARCH i cat NOCONTENT";
   private static final String FOUND_CAT = "*2|:1|$3|d:1|";

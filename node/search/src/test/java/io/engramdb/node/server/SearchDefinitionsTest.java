@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands that change index definitions, on real nodes. */
 @NullMarked
 @Timeout(180)
+@Tag("cluster")
 class SearchDefinitionsTest {
   private static final String OK = "+OK|";
   private static final String CREATE = "FT.CREATE i PREFIX 1 d: SCHEMA t TAG";

@@ -6,10 +6,12 @@ import static io.engramdb.node.server.Pipelines.checkContains;
 import io.engramdb.node.net.RespSocket;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Key b is on shard 0, a is on shard 1, and shard 2 has no slots. */
+@Tag("cluster")
 class SearchEndpointTest {
   @Test
   void searchCoversAllShardsFromAnyNode(@TempDir Path root) throws Exception {

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The admin API of real nodes in this JVM. */
 @NullMarked
 @Timeout(120)
+@Tag("cluster")
 class AdminApiTest {
 
   private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients are told announced addresses. Nothing listens there, so nodes must not use them. */
 @NullMarked
+@Tag("cluster")
 class AnnouncedAddressTest {
   private static final List<Integer> FIRST_SHARD = List.of(0, 1, 2);
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Cluster-wide users and parameters on real nodes. */
 @NullMarked
 @Timeout(180)
+@Tag("cluster")
 class CatalogTest {
   private static final String OK = "+OK|";
   private static final String LOW = "0-8191";

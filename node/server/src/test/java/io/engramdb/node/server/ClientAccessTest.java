@@ -17,6 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SharedFixture
+@Tag("cluster")
 class ClientAccessTest {
   private static final String DENIED = "-DENIED This address is not in client-allow-list|";
   private static final String OLD_KEY = "OLD:first-secret";

@@ -21,6 +21,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Addresses that change while the node runs, and its Unix socket. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 @SharedFixture
+@Tag("cluster")
 class ClientPortsTest {
   @TempDir static Path directory;
 

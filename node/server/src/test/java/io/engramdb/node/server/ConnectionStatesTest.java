@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @NullMarked
 @Timeout(120)
 @SharedFixture
+@Tag("cluster")
 class ConnectionStatesTest {
 
   /** The requests that lead to a state, and what CLIENT LIST shows once it is reached. */

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Encryption at rest on real nodes, logs and disks. */
+@Tag("cluster")
 class EncryptionTest {
   private static final String SECRET = "a-stored-secret";
 

@@ -9,6 +9,7 @@ import io.engramdb.node.net.RespSocket;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The example feature on a shard of three real members, which know it only by its registration. */
 @NullMarked
 @Timeout(120)
+@Tag("cluster")
 class ExampleFeatureTest {
   private static final List<Integer> SHARD = List.of(0, 1, 2);
   private static final String READS = "TALLY.GET t 2; TALLY.GET u 2; TALLY.UNIT; TALLY.NOTE t";

@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The rise of the feature version on real nodes. */
 @NullMarked
+@Tag("cluster")
 class FeatureVersionTest {
   private static final int LATEST = FeatureVersion.LATEST.number();
   private static final String[] QUICK_ELECTIONS = {

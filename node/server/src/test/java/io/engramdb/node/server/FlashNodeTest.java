@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** One node with a flash tier on RocksDB. */
 @NullMarked
 @Timeout(120)
+@Tag("cluster")
 class FlashNodeTest {
   private static final int KEYS = 4000;
   private static final int BATCH = 100;

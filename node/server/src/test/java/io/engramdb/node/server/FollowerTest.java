@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node that follows another server by REPLICAOF. {@code -Dseed=N} for other commands. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class FollowerTest {
   private static final int COMMANDS = 800;
   private static final int DATABASES = 4;

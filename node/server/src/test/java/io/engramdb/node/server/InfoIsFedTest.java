@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Fields of INFO that are counted far from INFO, asked of a whole node. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 @SharedFixture
+@Tag("cluster")
 class InfoIsFedTest {
   @TempDir private static Path directory;
 

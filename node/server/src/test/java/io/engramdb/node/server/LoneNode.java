@@ -6,6 +6,7 @@ import io.engramdb.node.feature.Features;
 import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.testing.FreePorts;
+import io.engramdb.testing.Tiers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ final class LoneNode implements AutoCloseable {
   }
 
   LoneNode(Features features, Path directory, String... more) throws Exception {
+    Tiers.requireCluster();
     port = FreePorts.one();
     metricsPort = FreePorts.one();
     List<String> words = new ArrayList<>(List.of("--bind", "127.0.0.1", "--port", "" + port));

@@ -1,6 +1,7 @@
 package io.engramdb.node.server;
 
 import io.engramdb.testing.FreePorts;
+import io.engramdb.testing.Tiers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ final class MemberArguments {
   private final List<String> logHosts;
 
   MemberArguments(Path root, List<String> logHosts) throws IOException {
+    Tiers.requireCluster();
     this.root = root;
     this.logHosts = logHosts;
     clientPorts = new int[logHosts.size()];

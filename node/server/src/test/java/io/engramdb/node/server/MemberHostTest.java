@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real members that share this JVM under one host file. */
 @NullMarked
 @Timeout(120)
+@Tag("cluster")
 class MemberHostTest {
 
   private static final long SHARE_BYTES = 128L << 20;

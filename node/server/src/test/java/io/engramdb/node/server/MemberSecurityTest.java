@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** TLS directives, certificate renewal and file permissions on a real node. */
 @NullMarked
+@Tag("cluster")
 class MemberSecurityTest {
   private static final String LOCAL = "subjectAltName=IP:127.0.0.1";
   private static final String TLS_12 = "TLSv1.2";

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.base.Excerpt;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What clients leave on a node besides keys is either charged to the budget or bounded. */
 @Timeout(120)
+@Tag("cluster")
 class MetadataMemoryTest {
   @TempDir private Path directory;
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** MIGRATE from one whole node to another, and to one that answers when the test wants it. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @SharedFixture
+@Tag("cluster")
 class MigrateTest {
   private static final String SELECT = "SELECT\r\n$1\r\n0\r\n";
   private static final String NOT_READ = "-IOERR error or timeout reading to target instance|";

@@ -7,12 +7,14 @@ import io.engramdb.node.net.RespSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What looks on at a whole server: MONITOR, the slow log, the figures of messages. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class MonitorTest {
 
   @TempDir Path directory;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The monitoring port of a whole node. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 @SharedFixture
+@Tag("cluster")
 class MonitoringTest {
   @TempDir private static Path directory;
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that clients call by other names are logged under their own. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class RenamedCommandsTest {
 
   @Test

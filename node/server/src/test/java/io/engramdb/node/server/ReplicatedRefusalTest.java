@@ -24,10 +24,12 @@ import io.engramdb.node.feature.Features;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command from a replication source runs out of memory after its first change. */
+@Tag("cluster")
 class ReplicatedRefusalTest {
   private final AtomicInteger refusals = new AtomicInteger();
 

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Scripts on a lone node with a real log, snapshots and connections. */
 @Timeout(120)
 @SharedFixture
+@Tag("cluster")
 class ScriptingTest {
 
   private static final String EXCEED_MEMORY = "local s = ('x'):rep(2^40)";

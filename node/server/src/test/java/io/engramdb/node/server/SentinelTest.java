@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("cluster")
 class SentinelTest {
   private static final String ADDRESS = "SENTINEL get-master-addr-by-name mymaster";
 

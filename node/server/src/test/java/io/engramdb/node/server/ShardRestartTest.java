@@ -12,12 +12,14 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The restart of a shard within its process, as after fetching a snapshot. */
 @Timeout(120)
+@Tag("cluster")
 class ShardRestartTest {
   @TempDir Path directory;
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How the target of a slot move logs in to the source. */
+@Tag("cluster")
 class SlotMoveLoginTest {
   private static final String LOGIN = "AUTH admin secret";
 

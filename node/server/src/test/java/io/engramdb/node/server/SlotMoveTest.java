@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What clients see when the slot of {@code {go}} moves to a shard that has no slots. */
 @NullMarked
 @SharedFixture
+@Tag("cluster")
 class SlotMoveTest {
   private static final int SLOT = SlotImports.slot("go");
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A whole node that makes snapshots, loses parts of them, and comes back. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class SnapshotTest {
 
   private static final String SMALL_LOG = "64kb";

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A whole node that archives its log. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class StoreArchiveTest {
   private static final String INTERVAL_MS = "200";
 

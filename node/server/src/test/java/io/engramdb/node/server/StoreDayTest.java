@@ -14,12 +14,14 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A whole node in its snapshot window. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class StoreDayTest {
   @TempDir Path directory;
 

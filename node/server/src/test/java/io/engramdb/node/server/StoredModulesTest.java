@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * log has every kind of their writes, and its snapshot was taken between them.
  */
 @NullMarked
+@Tag("cluster")
 class StoredModulesTest {
   @TempDir Path root;
 

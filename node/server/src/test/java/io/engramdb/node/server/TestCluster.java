@@ -4,6 +4,7 @@ import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
+import io.engramdb.testing.Tiers;
 import io.engramdb.txlog.ratis.RatisLogCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** The memory budget of each member is that of the given heap. */
   public TestCluster(Path root, int reservedNodes, long heapBytes) {
+    Tiers.requireCluster();
     this.root = root;
     this.heapBytes = heapBytes;
     for (int i = 0; i < reservedNodes; i++) {

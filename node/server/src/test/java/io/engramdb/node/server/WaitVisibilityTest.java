@@ -7,11 +7,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** WAIT counts a data replica only when a read there sees the write. */
 @NullMarked
+@Tag("cluster")
 class WaitVisibilityTest {
   @Test
   void replicasThatWaitCountsReturnTheNewValue(@TempDir Path root) throws Exception {

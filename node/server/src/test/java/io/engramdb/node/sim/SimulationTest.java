@@ -103,7 +103,7 @@ class SimulationTest {
                 + violations.size()
                 + " violations after "
                 + run.world().events()
-                + " events; replay with: mvn -pl node/server -am test -Dtest=SimulationTest"
+                + " events; replay with: ./engram test --unit SimulationTest"
                 + " -Dsurefire.failIfNoSpecifiedTests=false -Dseed="
                 + seed);
     return run.world();

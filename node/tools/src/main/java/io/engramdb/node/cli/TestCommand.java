@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
     description = "Installs what the tests need, then runs the linters and tests.",
     mixinStandardHelpOptions = true)
 final class TestCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "MAVEN_ARGUMENT", description = "Passed to `mvn verify`.")
-  List<String> mavenArguments = List.of();
+  @Parameters(paramLabel = "NAME", description = "A test class, or the directory of a module.")
+  List<String> names = List.of();
 
   @Override
   public Integer call() throws CliException {

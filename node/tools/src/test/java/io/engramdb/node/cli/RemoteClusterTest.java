@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands with {@code --cluster}, against members that no {@code engram up} manages. */
 @NullMarked
 @Timeout(180)
+@Tag("cluster")
 class RemoteClusterTest {
 
   private static final String HOST = "127.0.0.1";

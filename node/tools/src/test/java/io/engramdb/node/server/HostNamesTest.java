@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Server processes that resolve each other through a hosts file, which the test changes. */
 @NullMarked
 @Timeout(180)
+@Tag("cluster")
 class HostNamesTest {
   private static final List<Integer> SHARD = List.of(0, 1, 2);
 

@@ -3,10 +3,12 @@ package io.engramdb.node.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with all feature modules on its class path. */
+@Tag("cluster")
 class InstalledFeaturesTest {
   @Test
   void modulesAreListedInTheReleasedOrder(@TempDir Path directory) throws Exception {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of a server with more databases than are usual. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class ManyDatabasesTest {
   @TempDir Path directory;
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dseed=N} for other commands, {@code -Dreplica.commands=N} for more of them.
  */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("cluster")
 class ReplicaTest {
   private static final int COMMANDS = Integer.getInteger("replica.commands", 1500);
   private static final int DATABASES = 4;

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Adding and removing members and shards of real nodes in this JVM. */
 @NullMarked
 @Timeout(180)
+@Tag("cluster")
 class ScalingTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String OK = "+OK|";

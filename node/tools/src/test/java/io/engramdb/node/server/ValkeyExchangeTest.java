@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Hash field TTLs travel between a real Valkey 9 and Engram. */
 @Timeout(120)
 @NullMarked
+@Tag("cluster")
 class ValkeyExchangeTest {
   private static final String EXPIRY_MS = "4102444800123";
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** S3 when it denies, is slow, fails in the middle, and comes back. */
+@Tag("cluster")
 class S3FaultsTest {
   private static final int PART = S3Server.PART_SIZE_BYTES;
   private static final int LARGE = 4 * PART + 17;

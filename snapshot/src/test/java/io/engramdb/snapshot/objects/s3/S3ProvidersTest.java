@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** The real S3 server, behind a client that adds the quirks and policies of other providers. */
 @NullMarked
+@Tag("cluster")
 class S3ProvidersTest {
   private enum Quirk {
     NONE,

@@ -5,7 +5,9 @@ import io.engramdb.snapshot.objects.ObjectStoreContract;
 import io.engramdb.snapshot.objects.sealed.SealKey;
 import io.engramdb.snapshot.objects.sealed.SealedObjects;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 
+@Tag("cluster")
 class SealedS3Test extends ObjectStoreContract {
   @Override
   protected ObjectStore empty() throws Exception {

@@ -1,0 +1,148 @@
+"""Implements `./engram test`: builds with Maven, then runs linters and tests side by side.
+
+Maven would test one module after another and stop at the first failure. Here, no test waits for
+the tests of another module. .mvn/test prints the help and installs the tools.
+"""
+
+from __future__ import annotations
+
+import argparse
+import fcntl
+import os
+import shutil
+import signal
+import sys
+from collections.abc import Callable
+from functools import partial
+from typing import NoReturn
+
+import phases
+import processes
+import selection
+from modules import LOGS, ROOT, all_modules
+from report import Report
+from selection import CLUSTER, LONG_PARTS, REST, SMOKE, UNIT, Selection, UsageError
+from suites import Suite, help_out, run_jobs
+
+USAGE_ERROR = 64
+INTERRUPTED = 130
+# Each job may take a few gigabytes.
+MAX_DEFAULT_JOBS = 4
+
+
+class Parser(argparse.ArgumentParser):
+    def error(self, message: str) -> NoReturn:
+        raise UsageError(message)
+
+
+def parse() -> argparse.Namespace:
+    cpus = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count()
+    parser = Parser(add_help=False, allow_abbrev=False)
+    parser.add_argument("names", nargs="*")
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--changed", nargs="?", const="")
+    mode.add_argument("--long", choices=LONG_PARTS)
+    mode.add_argument("--lint", action="store_true")
+    for flag, tier in {"--unit": UNIT, "--cluster": CLUSTER, "--rest": REST}.items():
+        mode.add_argument(flag, dest="tier", action="store_const", const=tier)
+    parser.add_argument("--list", action="store_true")
+    parser.add_argument("--jobs", type=int)
+    parser.add_argument("-D", dest="properties", action="append", default=[], type="-D{}".format)
+    # For .mvn/test, which installs the tools of the parts that this prints.
+    parser.add_argument("--print-long-parts", action="store_true")
+    parser.set_defaults(cpus=min(cpus or 1, MAX_DEFAULT_JOBS))
+    options = parser.parse_intermixed_args()
+    if options.names and (options.lint or options.changed is not None):
+        raise UsageError("--changed and --lint take no names")
+    if options.jobs is not None and options.jobs < 1:
+        raise UsageError("--jobs must be at least 1")
+    return options
+
+
+def select(options: argparse.Namespace) -> Selection:
+    if options.changed is not None:
+        return selection.by_changes(selection.changed_files(options.changed))
+    if options.long or options.tier:
+        return selection.by_names(options.names, [options.tier or LONG_PARTS[options.long]])
+    if options.names:
+        long = [] if all(map(os.path.isdir, options.names)) else [LONG_PARTS["all"]]
+        return selection.by_names(options.names, [UNIT, CLUSTER, *long])
+    tiers = [] if options.lint else [UNIT, SMOKE]
+    return Selection(tiers, {module: ["*"] for module in all_modules()}, lint=None)
+
+
+def execute(chosen: Selection, options: argparse.Namespace, report: Report) -> list[Suite] | None:
+    """Returns None if the build has failed."""
+    threads = options.jobs or options.cpus
+    files = [str(file) for file in chosen.lint or []]
+    lints = chosen.lint != [] and not options.list
+
+    def check(name: str, *command: str) -> list[Callable[[], object]]:
+        return [partial(phases.run, f"lint: {name}", [*command, *files], report)] if lints else []
+
+    # The largest first, so that the run does not end with one long job.
+    modules = sorted(chosen.tests, key=lambda module: -len(module.test_sources()))
+    built = []
+
+    def build() -> None:
+        built.append(not modules or phases.build(modules, options.properties, report))
+
+    run_jobs([build, *check("scripts", ".mvn/lint/check.py", "scripts")], threads, report)
+    if built != [True]:
+        return None
+    suites = [
+        Suite(module, tier, chosen.tests[module], options.properties, report, options.list)
+        for tier in chosen.tiers
+        for module in modules
+        if module.test_sources()
+    ]
+    linters = check("Java", ".mvn/lint/check.py", "built") + check("format", ".mvn/format", "check")
+    # Long tests fill heaps, disks and both CPUs, and some use fixed names of the machine.
+    for tier, width in (("unit", threads), ("cluster", threads), ("long", options.jobs or 1)):
+        stage = [suite for suite in suites if suite.tier.name == tier]
+        jobs = [*(linters if tier == "unit" else []), *(suite.run for suite in stage)]
+        run_jobs([*jobs, *[partial(help_out, stage)] * width], width, report)
+    return suites
+
+
+def lock_checkout() -> None:
+    """A second run would replace the jars and logs of the first."""
+    lock = os.open(ROOT / ".mvn/test", os.O_RDONLY)
+    try:
+        fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        print("engram: waiting for another test run in this checkout ...", file=sys.stderr)
+        fcntl.flock(lock, fcntl.LOCK_EX)
+
+
+def main() -> int:
+    os.chdir(ROOT)
+    options = parse()
+    chosen = select(options)
+    if options.print_long_parts:
+        print(*[] if options.list else selection.long_parts(chosen))
+        return 0
+    lock_checkout()
+    shutil.rmtree(LOGS, ignore_errors=True)
+    LOGS.mkdir(parents=True)
+    report = Report()
+    report.say(f"Modules: {' '.join(str(module.path) for module in chosen.tests) or 'none'}")
+    suites = execute(chosen, options, report)
+    for pattern in chosen.required if suites is not None and not report.has_failures() else []:
+        if not any(suite.has_match(pattern) for suite in suites or []):
+            raise UsageError(f"no test of the selected tiers matches '{pattern}'")
+    return 0 if options.list and not report.has_failures() else report.finish()
+
+
+if __name__ == "__main__":
+    for interruption in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        signal.signal(interruption, signal.default_int_handler)
+    try:
+        sys.exit(main())
+    except UsageError as error:
+        print(f"engram: {error}; see engram test --help", file=sys.stderr)
+        sys.exit(USAGE_ERROR)
+    except KeyboardInterrupt:
+        sys.exit(INTERRUPTED)
+    finally:
+        processes.shut_down()

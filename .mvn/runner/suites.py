@@ -1,0 +1,135 @@
+"""Runs the classes of one module and tier, in as many JVMs as there are free CPUs."""
+
+from __future__ import annotations
+
+import re
+import threading
+import time
+import traceback
+from collections import deque
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
+from typing import TypeVar
+
+import phases
+from modules import LOGS, Module
+from report import Report
+from selection import UNIT, Tier, matches
+from worker import Worker, WorkerError
+
+T = TypeVar("T")
+SHOWN_LINES = 60
+FRAMEWORK_FRAME = re.compile(r"\tat (org\.junit|java\.base|io\.engramdb\.testing)")
+
+
+def consume(queue: deque[T]) -> Iterator[T]:
+    """Yields the items of a queue that other threads consume too."""
+    while True:
+        try:
+            item = queue.popleft()
+        except IndexError:
+            return
+        yield item
+
+
+@dataclass
+class Suite:
+    module: Module
+    tier: Tier
+    patterns: list[str]
+    properties: list[str]
+    report: Report
+    only_lists: bool
+    methods: dict[str, list[str]] = field(default_factory=dict)
+    waiting: deque[str] = field(default_factory=deque)
+    discovered: threading.Event = field(default_factory=threading.Event)
+
+    def run(self) -> None:
+        try:
+            worker = Worker(self.module, self.tier, self.properties)
+            self._discover(worker)
+        finally:
+            self.discovered.set()
+        self._drain(worker)
+        self.run_waiting()
+
+    def run_waiting(self) -> None:
+        """Several threads may call this, each of which starts a JVM."""
+        while self.waiting:
+            self._drain(Worker(self.module, self.tier, self.properties))
+
+    def has_match(self, pattern: str) -> bool:
+        tests = ((name, method) for name in self.methods for method in self.methods[name])
+        return any(matches(pattern, *test) for test in tests)
+
+    def _discover(self, worker: Worker) -> None:
+        for _, name, method in worker.request("list", str(self.module.target / "test-classes")):
+            if any(matches(pattern, name, method) for pattern in self.patterns):
+                self.methods.setdefault(name, []).append(method)
+                if self.only_lists:
+                    self.report.say(f"{self.tier.name} {self.module.path} {name}#{method}")
+        if self.methods and not self.only_lists:
+            if self.module.uses_launcher and self.tier.name != UNIT.name:
+                phases.make_aot_cache(self.report)
+            self.waiting.extend(sorted(self.methods))
+
+    def _drain(self, worker: Worker) -> None:
+        # A failure ends the JVM, so that its leftovers cannot affect another class.
+        passed = all(self._run_class(worker, name) for name in consume(self.waiting))
+        if worker.close() != 0 and passed:
+            self.report.count("failed", str(self.module.path), excerpt(worker.take_output()))
+
+    def _run_class(self, worker: Worker, name: str) -> bool:
+        began = time.monotonic()
+        short = name.rpartition(".")[2]
+        results: list[list[str]] = []
+        try:
+            results.extend(worker.request("run", name, *self.methods[name]))
+        except WorkerError as error:
+            results.append(["failed", "*", str(error)])
+        for outcome, test, reason in results:
+            self.report.count(outcome, f"{short}#{test}", reason)
+        passed = all(outcome != "failed" for outcome, _, _ in results)
+        output = worker.take_output()
+        log = LOGS / f"{self.module.path.name}-{self.tier.name}-{name}.log"
+        log.write_text(output)
+        label = f"{self.tier.name}: {self.module.path} {short}"
+        self.report.timed(label, began, "ok" if passed else "FAILED")
+        if not passed:
+            self.report.say(f"{excerpt(output)}\nAll output is in {log}")
+        return passed
+
+
+def help_out(suites: list[Suite]) -> None:
+    """Adds a JVM to suites that have started, beginning with the one that has most classes left."""
+    for suite in suites:
+        suite.discovered.wait()
+    for suite in sorted(suites, key=lambda each: -len(each.waiting)):
+        suite.run_waiting()
+
+
+def excerpt(output: str) -> str:
+    """Returns the lines around the first failure, or else the last ones."""
+    lines = [line[:400] for line in output.splitlines() if not FRAMEWORK_FRAME.match(line)]
+    failures = (i for i, line in enumerate(lines) if re.match(r"== .* failed in \d+ ms", line))
+    first = next(failures, len(lines) - SHOWN_LINES + 10) - 10
+    return "\n".join(lines[max(0, first) :][:SHOWN_LINES])
+
+
+def run_jobs(jobs: list[Callable[[], object]], threads: int, report: Report) -> None:
+    """Starts the jobs in their order, and returns when all have ended."""
+    waiting = deque(jobs)
+
+    def work() -> None:
+        for job in consume(waiting):
+            try:
+                job()
+            except Exception:
+                report.count("failed", "the test runner", traceback.format_exc())
+
+    # As daemons, they do not delay an interrupted run.
+    pool = [threading.Thread(target=work, daemon=True) for _ in range(threads)]
+    for thread in pool:
+        thread.start()
+    for thread in pool:
+        thread.join()

@@ -1,0 +1,55 @@
+package io.engramdb.it.runner;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.engramdb.it.harness.Command;
+import io.engramdb.it.harness.Settings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What {@code engram test} selects in this repository. */
+class TestSelectionTest {
+  private static final Path RUNNER = Settings.root().resolve(".mvn/runner");
+
+  @ParameterizedTest
+  @CsvSource({
+    "node/search/src/main/java/Deleted.java, node/search:*",
+    "node/core/pom.xml txlog/src/test/resources/a.txt, node/core:* txlog:*",
+    "node/SEARCH.md, node/tools:TidyTest",
+    "deploy/helm/engram/values.yaml, deploy/operator:*",
+    "deploy/console/src/main.tsx, ''"
+  })
+  void aChangeSelectsOnlyItsModules(String files, String expected) {
+    String program =
+        """
+        import pathlib, selection, sys
+        chosen = selection.by_changes([pathlib.Path(name) for name in sys.argv[1].split()])
+        print(*(f"{module.path}:{'+'.join(names)}" for module, names in chosen.tests.items()))
+        """;
+    assertEquals(expected, python("-c", program, files).orFail().out().strip());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"MigrateTest, ''", "KafkaConnectIT, kafka", "ManualIT, install", "client-compat, ''"})
+  void aNameInstallsOnlyTheToolsOfItsPart(String name, String parts) {
+    assertEquals(parts, python("main.py", "--print-long-parts", name).orFail().out().strip());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"MigrateTset", "docs", "--long=none", "--changed=no-commit", "--jobs=0"})
+  void aWrongArgumentIsRefusedBeforeTheBuild(String argument) {
+    Command.Result result = python("main.py", "--print-long-parts", argument);
+    assertEquals(64, result.exitCode(), result::toString);
+  }
+
+  private static Command.Result python(String... arguments) {
+    List<String> command = Stream.concat(Stream.of("python3"), Stream.of(arguments)).toList();
+    return Command.run(Duration.ofMinutes(1), RUNNER, Map.of(), command);
+  }
+}
