@@ -35,7 +35,7 @@ build() {
   fi
   log=$(mktemp) || exit 3
   begun=$(mktemp) || exit 3
-  detach_jars "$home"
+  prepare_build "$home"
   say "building (the first time takes a minute or more, libraries are downloaded) ..."
   (cd "$home" && exec mvn -q -Dmaven.test.skip=true -pl "$module" -am package) >"$log" 2>&1 9>&- </dev/null &
   pid=$!

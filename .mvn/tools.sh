@@ -108,10 +108,12 @@ provide_maven() {
   fi
 }
 
-# detach_jars CHECKOUT: Maven writes into the jars that it replaces. After this, servers that run
-# go on reading the old ones.
-detach_jars() {
+# prepare_build CHECKOUT
+prepare_build() {
   local jar
+  # A build of release 0.3 leaves resources and generated sources that now belong to other modules.
+  [ ! -e "$1/node/server/target/classes/commands/search.json" ] || rm -rf "$1"/node/{core,server}/target
+  # Maven writes into the jars that it replaces; servers that run go on reading the old ones.
   for jar in "$1"/node/target/*.jar "$1"/node/target/lib/{node,txlog,snapshot}-*.jar; do
     [ -f "$jar" ] && cp -p "$jar" "$jar.new" && mv "$jar.new" "$jar"
   done
