@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs on the shard what its source has said, a batch at a time, as long as that source is to be
@@ -65,6 +66,7 @@ final class BatchRunner implements CommitWaiter {
   private int loads;
 
   private boolean ended;
+  private @Nullable IOException rollback;
 
   /**
    * Runs what the server says that the shard follows now.
@@ -116,6 +118,11 @@ final class BatchRunner implements CommitWaiter {
     return position;
   }
 
+  /** The failure of a batch that was rolled back, which ends this runner; otherwise null. */
+  @Nullable IOException rollback() {
+    return rollback;
+  }
+
   /** Nothing more is run. */
   void end() {
     ended = true;
@@ -151,8 +158,12 @@ final class BatchRunner implements CommitWaiter {
     shard.runEnded();
     shard.serveBlocked();
     if (failure != null) {
-      batch.done.completeExceptionally(
-          new IOException("what the source sent can't be run: " + failure.getMessage()));
+      IOException refusal =
+          new IOException("what the source sent can't be run: " + failure.getMessage());
+      if (shard.state() == ShardState.ROLLING_BACK) {
+        rollback = refusal;
+      }
+      batch.done.completeExceptionally(refusal);
       return;
     }
     // maxmemory does not count for what a source sends.

@@ -8,6 +8,7 @@ import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,9 @@ public final class Follower implements AutoCloseable {
   private final InstantSource clock;
   private @Nullable Following following;
 
+  /** Ended by a rollback. Its successor must pause, or it would copy and roll back in a loop. */
+  private @Nullable Following rolledBack;
+
   /** One server that is followed. */
   private record Following(BatchRunner runner, SourceReader reader, Thread thread) {}
 
@@ -55,6 +59,7 @@ public final class Follower implements AutoCloseable {
   public void look() {
     Following present = following;
     if (present != null && !present.runner.isWanted()) {
+      rolledBack = present.runner.rollback() == null ? null : present;
       close();
     }
     if (following != null || shard.state() != ShardState.LEADING) {
@@ -90,6 +95,10 @@ public final class Follower implements AutoCloseable {
             runner,
             new ShardTarget(address, shard.keyspaces().count(), runner, scheduler),
             clock);
+    if (rolledBack != null) {
+      reader.inherit(rolledBack.reader, Objects.requireNonNull(rolledBack.runner.rollback()));
+      rolledBack = null;
+    }
     Thread thread = Thread.ofPlatform().daemon().name("source-" + address).start(reader);
     following = new Following(runner, reader, thread);
   }

@@ -48,7 +48,8 @@ final class SourceReader implements Runnable {
   private final InstantSource clock;
   private final AtomicBoolean ended = new AtomicBoolean();
 
-  private long pauseMs = FIRST_PAUSE_MS;
+  private @Nullable IOException inheritedFailure;
+  private volatile long pauseMs = FIRST_PAUSE_MS;
   private long acknowledgedNs;
   private long upSinceMs;
 
@@ -87,6 +88,14 @@ final class SourceReader implements Runnable {
     downSinceMs = clock.millis();
   }
 
+  /** Continues the backoff of an earlier reader of the same source. Call before {@link #run}. */
+  void inherit(SourceReader earlier, IOException failure) {
+    if (source.equals(earlier.source)) {
+      pauseMs = earlier.pauseMs;
+      inheritedFailure = failure;
+    }
+  }
+
   /** Nothing more is read. Any thread. */
   void end() {
     ended.set(true);
@@ -114,6 +123,9 @@ final class SourceReader implements Runnable {
 
   @Override
   public void run() {
+    if (inheritedFailure != null) {
+      failed(inheritedFailure);
+    }
     while (!ended.get()) {
       try {
         follow();

@@ -23,7 +23,6 @@ import io.engramdb.node.feature.Feature;
 import io.engramdb.node.feature.Features;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A command from a replication source runs out of memory after its first change. */
 @Tag("cluster")
 class ReplicatedRefusalTest {
-  private final AtomicInteger refusals = new AtomicInteger();
+  private volatile boolean memoryIsFull = true;
 
   /** Adds {@code CREATE key value}, which is refused halfway if a source has sent it. */
   private final class Refusing implements Feature {
@@ -50,10 +49,10 @@ class ReplicatedRefusalTest {
     }
 
     private void create(ExecutionContext context, Args args, ReplyWriter reply) {
-      byte[] value = context.fromSource() ? new byte[0] : args.copy(2);
+      boolean refused = context.fromSource() && memoryIsFull;
+      byte[] value = refused ? new byte[0] : args.copy(2);
       context.db().add(args.array(), args.offset(1), args.length(1), StringValue.owning(value));
-      if (context.fromSource()) {
-        refusals.incrementAndGet();
+      if (refused) {
         throw MemoryBudget.Exceeded.permanently();
       }
       reply.ok();
@@ -72,6 +71,9 @@ class ReplicatedRefusalTest {
         source.client.ask(command);
       }
       copy.awaitReply(
+          "INFO replication", info -> info.contains("can't be run: command not allowed"));
+      memoryIsFull = false;
+      copy.awaitReply(
           "MGET count key",
           reply -> {
             boolean copied = reply.equals("*2|$1|2|$5|whole|");
@@ -79,7 +81,6 @@ class ReplicatedRefusalTest {
                 copied || reply.equals("*2|$1|1|$-1|") || reply.startsWith("-LOADING"), reply);
             return copied;
           });
-      assertEquals(1, refusals.get());
       assertEquals("+OK|", copy.client.ask("REPLICAOF NO ONE"));
     }
     try (LoneNode restarted = new LoneNode(features, root.resolve("copy"))) {
