@@ -5,7 +5,7 @@ import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.admin.v1.Reason;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** A planned change of a shard's primary. */
@@ -13,6 +13,8 @@ public final class Failover {
 
   /** The outcome; {@code changed} is false if the target was the primary already. */
   public record Result(String shard, String previous, String primary, boolean changed) {}
+
+  private static final Duration MIN_PAUSE = Duration.ofMillis(500);
 
   private Failover() {}
 
@@ -37,12 +39,39 @@ public final class Failover {
     // Chosen once, so that a retry cannot transfer leadership back.
     String next = target == null ? bestReplica(shard) : eligible(shard, target);
     Result result = new Result(shard.id(), previous, next, !next.equals(previous));
+    return transfer(connection, result, timeout);
+  }
+
+  /**
+   * Repeats a transfer that a busy target has missed. The shard holds its clients during each
+   * attempt, so it then serves for at least twice as long, and no attempt starts without its time.
+   */
+  private static Result transfer(ClusterAccess connection, Result result, Duration timeout) {
+    long endNanos = System.nanoTime() + timeout.toNanos();
+    while (true) {
+      long startNanos = System.nanoTime();
+      try {
+        return attempt(connection, result, Duration.ofNanos(endNanos - startNanos));
+      } catch (AdminException e) {
+        long attemptNanos = System.nanoTime() - startNanos;
+        long pauseNanos = Math.max(MIN_PAUSE.toNanos(), 2 * attemptNanos);
+        if (e.reason() != Reason.OPERATION_FAILED
+            || endNanos - System.nanoTime() < pauseNanos + attemptNanos
+            || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+        LockSupport.parkNanos(pauseNanos);
+      }
+    }
+  }
+
+  private static Result attempt(ClusterAccess connection, Result result, Duration timeout) {
+    String next = result.primary();
     return Retry.within(
         timeout,
-        // A busy target can miss a transfer or lose its election.
-        Set.of(Reason.BUSY, Reason.OPERATION_FAILED),
         remaining -> {
-          ObservedMember primary = connection.observeDataNodes().shard(shard.id()).requirePrimary();
+          ObservedMember primary =
+              connection.observeDataNodes().shard(result.shard()).requirePrimary();
           if (primary.name().equals(next)) {
             return result;
           }

@@ -3,7 +3,6 @@ package io.engramdb.node.orchestration;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
@@ -19,11 +18,6 @@ final class Retry {
 
   /** Runs the step, which receives the remaining time, until it succeeds or fails for good. */
   static <T> T within(Duration timeout, Function<Duration, T> step) {
-    return within(timeout, Set.of(Reason.BUSY), step);
-  }
-
-  /** As above, and repeats the step after these reasons for as long as the timeout allows. */
-  static <T> T within(Duration timeout, Set<Reason> temporary, Function<Duration, T> step) {
     long start = System.nanoTime();
     long outageStart = start;
     while (true) {
@@ -31,11 +25,10 @@ final class Retry {
       try {
         return step.apply(timeout.minus(since(start)));
       } catch (AdminException e) {
-        boolean isTemporary = temporary.contains(e.reason());
-        if (isTemporary || since(attemptStart).compareTo(MAX_OUTAGE) > 0) {
+        if (e.reason() == Reason.BUSY || since(attemptStart).compareTo(MAX_OUTAGE) > 0) {
           outageStart = System.nanoTime();
         }
-        if (!(isTemporary || e.isRetryable())
+        if (!e.isRetryable()
             || since(start).plus(PAUSE).compareTo(timeout) >= 0
             || since(outageStart).compareTo(MAX_OUTAGE) > 0
             || Thread.currentThread().isInterrupted()) {
