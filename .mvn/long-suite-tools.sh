@@ -47,7 +47,7 @@ provide_container_tools() {
 
 # provide_long_suite_tools 'PART...'
 provide_long_suite_tools() {
-  [[ $1 =~ instkubernetes ]] && provide_container_tools
+  [[ $1 =~ install|kubernetes ]] && provide_container_tools
   [[ $1 =~ cluster ]] && provide_cluster_tools
   [[ $1 =~ cluster|kubernetes ]] && provide_programs weed seaweedfs seaweedfs=4.18
   [[ $1 =~ install ]] && provide_programs docker-compose compose docker-compose=5.5.1

@@ -46,8 +46,11 @@ DEPENDENTS: dict[str, list[str]] = {
     # Tests execute the commands on these pages.
     "README.md": ["install"],
     "docs/tutorial.md": ["install"],
-    "docs/install.md": ["install"],
+    "docs/install.md": ["default", "install"],
     "docs/operations.md": ["install"],
+    # Tests compare these with the product.
+    "docs/configuration.md": ["default"],
+    "docs/monitoring.md": ["default", "install"],
     "*/THIRD-PARTY.md": ["install"],
     "*.md": [],
     "docs/*": [],

@@ -91,7 +91,7 @@
   <profiles>
     <profile>
       <!-- Coverage-guided fuzzing of the RDB reader, from the files in fuzz.seeds:
-           mvn -pl snapshot -Pfuzz -DskipTests -Dfuzz.seconds=600 verify
+           mvn -pl snapshot -am -Pfuzz -DskipTests -Dfuzz.seconds=600 verify
            What it learns stays in target/fuzz; a finding fails the build and is kept there too. -->
       <id>fuzz</id>
       <properties>

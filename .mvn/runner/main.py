@@ -7,7 +7,6 @@ the tests of another module. .mvn/test prints the help and installs the tools.
 from __future__ import annotations
 
 import argparse
-import fcntl
 import os
 import shutil
 import signal
@@ -71,8 +70,7 @@ def select(options: argparse.Namespace) -> Selection:
     return Selection(tiers, {module: ["*"] for module in all_modules()}, lint=None)
 
 
-def execute(chosen: Selection, options: argparse.Namespace, report: Report) -> list[Suite] | None:
-    """Returns None if the build has failed."""
+def execute(chosen: Selection, options: argparse.Namespace, report: Report) -> list[Suite]:
     threads = options.jobs or options.cpus
     files = [str(file) for file in chosen.lint or []]
     lints = chosen.lint != [] and not options.list
@@ -89,7 +87,7 @@ def execute(chosen: Selection, options: argparse.Namespace, report: Report) -> l
 
     run_jobs([build, *check("scripts", ".mvn/lint/check.py", "scripts")], threads, report)
     if built != [True]:
-        return None
+        return []
     suites = [
         Suite(module, tier, chosen.tests[module], options.properties, report, options.list)
         for tier in chosen.tiers
@@ -105,16 +103,6 @@ def execute(chosen: Selection, options: argparse.Namespace, report: Report) -> l
     return suites
 
 
-def lock_checkout() -> None:
-    """A second run would replace the jars and logs of the first."""
-    lock = os.open(ROOT / ".mvn/test", os.O_RDONLY)
-    try:
-        fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except BlockingIOError:
-        print("engram: waiting for another test run in this checkout ...", file=sys.stderr)
-        fcntl.flock(lock, fcntl.LOCK_EX)
-
-
 def main() -> int:
     os.chdir(ROOT)
     options = parse()
@@ -122,21 +110,24 @@ def main() -> int:
     if options.print_long_parts:
         print(*[] if options.list else selection.long_parts(chosen))
         return 0
-    lock_checkout()
     shutil.rmtree(LOGS, ignore_errors=True)
     LOGS.mkdir(parents=True)
     report = Report()
     report.say(f"Modules: {' '.join(str(module.path) for module in chosen.tests) or 'none'}")
     suites = execute(chosen, options, report)
-    for pattern in chosen.required if suites is not None and not report.has_failures() else []:
-        if not any(suite.has_match(pattern) for suite in suites or []):
+    if report.has_failures():
+        return report.finish()
+    for pattern in chosen.required:
+        if not any(suite.has_match(pattern) for suite in suites):
             raise UsageError(f"no test of the selected tiers matches '{pattern}'")
-    return 0 if options.list and not report.has_failures() else report.finish()
+    return 0 if options.list else report.finish()
 
 
 if __name__ == "__main__":
     for interruption in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-        signal.signal(interruption, signal.default_int_handler)
+        # nohup ignores SIGHUP.
+        if signal.getsignal(interruption) != signal.SIG_IGN:
+            signal.signal(interruption, signal.default_int_handler)
     try:
         sys.exit(main())
     except UsageError as error:

@@ -37,6 +37,7 @@ LONG_PARTS = {
 # The tests of files that are no part of their module. The first pattern that matches applies.
 READERS = {
     "docs/install.md": ("node/tools", ["TidyTest", "DoctorTest"]),
+    "docs/monitoring.md": ("integration-tests", ["AlertRulesIT"]),
     "*.md": ("node/tools", ["TidyTest"]),
     "deploy/engram.conf": ("node/tools", ["TidyTest"]),
     ".mvn/lint/exempt.txt": ("node/tools", ["LintExemptionsTest"]),

@@ -24,6 +24,7 @@ class ReleaseChecksIT {
       """;
 
   @TempDir Path directory;
+  @TempDir Path worktrees;
 
   @BeforeEach
   void publishOneFailureAndOnePass() {
@@ -62,11 +63,16 @@ class ReleaseChecksIT {
         """
         git tag candidate && echo 'exit 1' >engram && commit
         DURING="echo edit >>$PWD/engram" RESULT=0 .mvn/release candidate kafka
-        test "$(git worktree list | wc -l)" -eq 1
+        test "$(git worktree list | wc -l)" -eq 2 # Only the earlier failure has left one.
         """;
     bash(script).orFail();
     assertEquals("default kafka", passedParts("candidate"));
     assertEquals("", passedParts("HEAD"));
+  }
+
+  @Test
+  void partsThatDifferFromThoseOfTheCommitAreRefused() {
+    assertEquals(3, bash("echo >>.mvn/release_parts.py && RESULT=0 .mvn/release kafka").exitCode());
   }
 
   @Test
@@ -99,6 +105,7 @@ class ReleaseChecksIT {
 
   private Command.Result bash(String script) {
     List<String> command = List.of("bash", "-ec", PRELUDE + script, Settings.root().toString());
-    return Command.run(Duration.ofMinutes(1), directory, Map.of(), command);
+    return Command.run(
+        Duration.ofMinutes(1), directory, Map.of("TMPDIR", worktrees.toString()), command);
   }
 }

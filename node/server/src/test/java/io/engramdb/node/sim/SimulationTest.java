@@ -104,7 +104,7 @@ class SimulationTest {
                 + " violations after "
                 + run.world().events()
                 + " events; replay with: ./engram test --unit SimulationTest"
-                + " -Dsurefire.failIfNoSpecifiedTests=false -Dseed="
+                + " -Dseed="
                 + seed);
     return run.world();
   }
