@@ -17,7 +17,7 @@ import processes
 from modules import LOGS, ROOT, Module
 from selection import Tier
 
-# These tell a stuck class from a slow one. The long tier has no limit, because its sizes vary.
+# These tell a stuck class from a slow one. The long tier and chosen sizes have no limit.
 CLASS_LIMIT_SECONDS = 900
 EXIT_LIMIT_SECONDS = 120
 # The Kafka tests download these versions.
@@ -49,7 +49,7 @@ def jvm_options(module: Module, tier: Tier) -> list[str]:
 
 class Worker:
     def __init__(self, module: Module, tier: Tier, properties: list[str]) -> None:
-        self._tier = tier
+        self._limited = tier.name != "long" and not properties
         self._log = LOGS / f"jvm-{next(_numbers)}-{module.path.name}.log"
         their_requests, requests = os.pipe()
         events, their_events = os.pipe()
@@ -72,7 +72,7 @@ class Worker:
         """Sends a request and yields its events."""
         limit = threading.Timer(CLASS_LIMIT_SECONDS, self._abandon)
         limit.daemon = True
-        if self._tier.name != "long":
+        if self._limited:
             limit.start()
         try:
             with suppress(BrokenPipeError):
