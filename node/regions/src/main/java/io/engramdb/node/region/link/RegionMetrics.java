@@ -8,7 +8,9 @@ import io.engramdb.node.region.journal.RegionJournal;
 import io.engramdb.node.shard.RegionHealth;
 import io.engramdb.node.shard.Shard;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -68,13 +70,15 @@ final class RegionMetrics implements MetricSource {
   @Override
   public void report(Sink sink) {
     RegionGroup group = links.group();
-    List<Region> pulled = links.pulledPeers();
+    // Read once, because the threads of the links change them during the report.
+    Map<Region, PeerStatus.Condition> pulled = new LinkedHashMap<>();
+    links.pulledPeers().forEach(peer -> pulled.put(peer, links.status(peer.id()).condition()));
     sink.gauge("id", "The id of this region, or 0", group == null ? 0 : group.ownId());
     sink.gauge("peers", "Other regions of the group", group == null ? 0 : group.peers().size());
     sink.gauge(
         "links_down",
         "Peers from which this primary cannot pull",
-        (double) pulled.stream().filter(peer -> state(peer) != LinkState.UP).count());
+        (double) pulled.values().stream().filter(each -> each.state() != LinkState.UP).count());
     boolean hasPeers = group != null && !group.peers().isEmpty();
     long sinceMs =
         group == null ? 0 : group.regions().stream().mapToLong(Region::sinceMs).max().orElse(0);
@@ -101,7 +105,9 @@ final class RegionMetrics implements MetricSource {
     sink.counter("refused_links", "Requests of other regions that were refused", counters.refusals);
     sink.durations("apply_lag", "Age of remote operations when they run here", counters.applyLag);
     others.forEach(reporter -> reporter.accept(sink));
-    pulled.forEach(peer -> reportPeer(sink.of("peer", Integer.toString(peer.id())), peer));
+    pulled.forEach(
+        (peer, condition) ->
+            reportPeer(sink.of("peer", Integer.toString(peer.id())), peer, condition));
   }
 
   private static void reportJournals(Sink sink, JournalStats stats) {
@@ -113,10 +119,8 @@ final class RegionMetrics implements MetricSource {
     sink.counter("refreshes", "Keys that were recomputed from a journal", stats.refreshes());
   }
 
-  private void reportPeer(Sink sink, Region peer) {
+  private void reportPeer(Sink sink, Region peer, PeerStatus.Condition condition) {
     PeerStatus status = links.status(peer.id());
-    PeerStatus.Condition condition = status.condition();
-
     sink.text("name", "The peer's name", peer.name());
     sink.text("state", "The state of the link", condition.state().text());
     sink.text("reason", "Why the link is not up", condition.reason());
@@ -133,10 +137,6 @@ final class RegionMetrics implements MetricSource {
     sink.counter("operations", "Operations received from the peer", status.operations.sum());
     sink.counter("received_bytes", "Size of those operations", status.receivedBytes.sum());
     sink.counter("failures", "Connections to the peer that failed", status.failures.sum());
-  }
-
-  private LinkState state(Region peer) {
-    return links.status(peer.id()).condition().state();
   }
 
   /** A time that is still 0 counts from the registration of the region that it waits for. */
