@@ -3,6 +3,7 @@ package io.engramdb.it.runner;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.engramdb.it.harness.Command;
 import io.engramdb.it.harness.Settings;
@@ -64,7 +65,7 @@ class FailureIsolationTest {
   static class FailsToStart {
     @BeforeAll
     static void start() {
-      throw new IllegalStateException("no server");
+      fail("no server");
     }
 
     @Test
@@ -94,6 +95,6 @@ class FailureIsolationTest {
     assertEquals(1, result.exitCode(), result::toString);
     assertTrue(result.out().endsWith("\n2 passed, 3 failed, 0 skipped\n"), result::toString);
     assertTrue(result.out().contains("its JVM has ended with exit code 0"), result::toString);
-    assertTrue(result.out().contains("IllegalStateException: no server"), result::toString);
+    assertTrue(result.out().contains("AssertionFailedError: no server"), result::toString);
   }
 }
