@@ -123,6 +123,9 @@
     <!-- A module whose tests mostly wait may run more at once, or without the optimizing compiler. -->
     <test.forks>2</test.forks>
     <test.jit.flags/>
+    <!-- For the unit tier, and for JVMs that only drive a cluster of processes. They end before
+         the optimizing compiler has repaid its CPU time. -->
+    <test.short.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.short.flags>
   </properties>
 
   <dependencyManagement>

@@ -11,7 +11,6 @@ import os
 import shutil
 import signal
 import sys
-from collections.abc import Callable
 from functools import partial
 from typing import NoReturn
 
@@ -21,7 +20,7 @@ import selection
 from modules import LOGS, ROOT, all_modules
 from report import Report
 from selection import CLUSTER, LONG_PARTS, REST, SMOKE, UNIT, Selection, UsageError
-from suites import Suite, help_out, run_jobs
+from suites import Job, Suite, run_jobs, run_suites
 
 USAGE_ERROR = 64
 INTERRUPTED = 130
@@ -75,7 +74,7 @@ def execute(chosen: Selection, options: argparse.Namespace, report: Report) -> l
     files = [str(file) for file in chosen.lint or []]
     lints = chosen.lint != [] and not options.list
 
-    def check(name: str, *command: str) -> list[Callable[[], object]]:
+    def check(name: str, *command: str) -> list[Job]:
         return [partial(phases.run, f"lint: {name}", [*command, *files], report)] if lints else []
 
     # The largest first, so that the run does not end with one long job.
@@ -92,14 +91,16 @@ def execute(chosen: Selection, options: argparse.Namespace, report: Report) -> l
         Suite(module, tier, chosen.tests[module], options.properties, report, options.list)
         for tier in chosen.tiers
         for module in modules
-        if module.test_sources()
+        if selection.may_have_tests(module, tier)
     ]
     linters = check("Java", ".mvn/lint/check.py", "built") + check("format", ".mvn/format", "check")
-    # Long tests fill heaps, disks and both CPUs, and some use fixed names of the machine.
-    for tier, width in (("unit", threads), ("cluster", threads), ("long", options.jobs or 1)):
-        stage = [suite for suite in suites if suite.tier.name == tier]
-        jobs = [*(linters if tier == "unit" else []), *(suite.run for suite in stage)]
-        run_jobs([*jobs, *[partial(help_out, stage)] * width], width, report)
+    short = [suite for suite in suites if suite.tier.name != "long"]
+    # Clusters of processes run beside the linters, which have no time limits.
+    short.sort(key=lambda suite: not suite.starts_processes)
+    run_suites(linters, short, threads, report)
+    # Long tests fill heaps, disks and all CPUs, and some use fixed names of the machine.
+    long = [suite for suite in suites if suite.tier.name == "long"]
+    run_suites([], long, options.jobs or 1, report)
     return suites
 
 

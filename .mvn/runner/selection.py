@@ -98,6 +98,13 @@ def sources(module: Module, pattern: str) -> list[Path]:
     return [file for name, file in module.test_sources().items() if matches(pattern, name)]
 
 
+def may_have_tests(module: Module, tier: Tier) -> bool:
+    """Saves the start of a JVM for a module in which a required tag does not occur."""
+    texts = [file.read_text(encoding="utf-8") for file in module.test_sources().values()]
+    required = [tag for tag in tier.tags.split(" & ") if not tag.startswith("!")]
+    return bool(texts) and all(any(f'"{tag}"' in text for text in texts) for tag in required)
+
+
 def long_parts(chosen: Selection) -> set[str]:
     """Returns the parts whose tools the selected long tests may need, before they are compiled."""
     wanted = {part for part, tier in LONG_PARTS.items() if tier in chosen.tiers}

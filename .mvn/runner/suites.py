@@ -9,6 +9,7 @@ import traceback
 from collections import deque
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
+from functools import partial
 from typing import TypeVar
 
 import phases
@@ -18,6 +19,7 @@ from selection import UNIT, Tier, matches
 from worker import Worker, WorkerError
 
 T = TypeVar("T")
+Job = Callable[[], object]
 SHOWN_LINES = 60
 FRAMEWORK_FRAME = re.compile(r"\tat (org\.junit|java\.base|io\.engramdb\.testing)")
 
@@ -44,6 +46,10 @@ class Suite:
     waiting: deque[str] = field(default_factory=deque)
     discovered: threading.Event = field(default_factory=threading.Event)
 
+    @property
+    def starts_processes(self) -> bool:
+        return self.module.uses_launcher and self.tier.name != UNIT.name
+
     def run(self) -> None:
         try:
             worker = Worker(self.module, self.tier, self.properties)
@@ -69,7 +75,7 @@ class Suite:
                 if self.only_lists:
                     self.report.say(f"{self.tier.name} {self.module.path} {name}#{method}")
         if self.methods and not self.only_lists:
-            if self.module.uses_launcher and self.tier.name != UNIT.name:
+            if self.starts_processes:
                 phases.make_aot_cache(self.report)
             self.waiting.extend(sorted(self.methods))
 
@@ -100,6 +106,11 @@ class Suite:
         return passed
 
 
+def run_suites(first: list[Job], suites: list[Suite], threads: int, report: Report) -> None:
+    helpers = [partial(help_out, suites)] * threads
+    run_jobs([*first, *(suite.run for suite in suites), *helpers], threads, report)
+
+
 def help_out(suites: list[Suite]) -> None:
     """Adds a JVM to suites that have started, beginning with the one that has most classes left."""
     for suite in suites:
@@ -116,7 +127,7 @@ def excerpt(output: str) -> str:
     return "\n".join(lines[max(0, first) :][:SHOWN_LINES])
 
 
-def run_jobs(jobs: list[Callable[[], object]], threads: int, report: Report) -> None:
+def run_jobs(jobs: list[Job], threads: int, report: Report) -> None:
     """Starts the jobs in their order, and returns when all have ended."""
     waiting = deque(jobs)
 

@@ -36,10 +36,12 @@ def java() -> str:
 
 
 def jvm_options(module: Module, tier: Tier) -> list[str]:
+    is_short = tier.name == "unit" or (tier.name == "cluster" and module.uses_launcher)
     return [
         "-ea",
         *module.setting("test.jvm.flags").split(),
         *module.setting("test.jit.flags").split(),
+        *(module.setting("test.short.flags").split() if is_short else []),
         *(f"-D{name}={module.setting(name)}" for name in VERSIONS),
         f"-Dengram.root={ROOT}",
         f"-Dengram.target={module.target}",

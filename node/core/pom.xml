@@ -13,6 +13,11 @@
   <name>Engram core</name>
   <description>The data engine, the commands and the shard, without network, consensus or storage libraries</description>
 
+  <properties>
+    <!-- The allocation and heap tests need the compiler and collector of a server. -->
+    <test.short.flags/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.engramdb</groupId>

@@ -13,6 +13,11 @@
   <name>Engram search</name>
   <description>Indexes and the FT.* commands</description>
 
+  <properties>
+    <!-- The Vector API is slow without the optimizing compiler. -->
+    <test.short.flags/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.engramdb</groupId>

@@ -21,12 +21,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code engram audit verify} on stores that were edited with SQL. */
+@Tag("cluster")
 class AuditChainTest {
   private static final Caller CALLER = new Caller("KEY", Role.ADMINISTRATOR, "127.0.0.1", "api");
 

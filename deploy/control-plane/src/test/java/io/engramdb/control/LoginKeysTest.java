@@ -12,11 +12,13 @@ import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 /** Login keys in the API, and {@code engram token}. {@link ClusterEndpointIT} logs in with them. */
+@Tag("cluster")
 class LoginKeysTest {
   @Test
   void aLoginKeyIsValidatedAndOpensNeitherApiNorConsole(@TempDir Path directory)

@@ -20,11 +20,13 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The responses and refusals of the Multi-Region actions. No nodes run. */
 @SharedFixture
+@Tag("cluster")
 class MultiRegionTest {
   private static final String INVALID = "InvalidParameterValueException";
   private static final String COMBINATION = "InvalidParameterCombinationException";

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -31,6 +32,7 @@ import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 /** Requests that must change nothing. */
 @SharedFixture
+@Tag("cluster")
 class RefusalsTest {
   private static final String BODY = "{\"ACLName\":\"intruder\"}";
 

@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.SdkField;
@@ -38,6 +39,7 @@ import software.amazon.awssdk.services.memorydb.model.MemoryDbRequest;
 
 /** Validation, references, paging and text, on a control plane that starts no nodes. */
 @SharedFixture
+@Tag("cluster")
 class ResourcesTest {
   private static final String INVALID = "InvalidParameterValueException";
   private static final List<String> AWKWARD =

@@ -21,11 +21,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The responses in the states that resources pass through. No nodes run, so nothing settles. */
 @SharedFixture
+@Tag("cluster")
 class ShapesTest {
   private static TestPlane plane;
   private static Resources resources;

@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Snapshots in every kind of store; S3 by the client's own chain of credentials. */
+@Tag("cluster")
 class SnapshotStoreTest {
   private static S3Server server;
 

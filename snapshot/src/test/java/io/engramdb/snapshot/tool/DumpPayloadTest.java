@@ -20,10 +20,12 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Payloads of DUMP and FUNCTION DUMP, with a real server at the other end. */
+@Tag("cluster")
 class DumpPayloadTest {
   /** What is read: of the servers that tests are run with, the newest writes it. */
   private static final int NEWEST = RdbVersion.NEWEST_READ;
