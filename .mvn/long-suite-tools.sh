@@ -26,6 +26,7 @@ provide_redisvl() {
 }
 
 provide_cluster_tools() {
+  compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' >/dev/null || require_packages libfaketime
   provide_redis_py
   provide_redisvl
   has chromium || require_packages chromium fonts-liberation
@@ -40,14 +41,33 @@ provide_container_tools() {
     "containers, so they need root; the parts 'cluster' and 'flash' do not"
   { has runc && has umoci && has ip && has dnsmasq; } ||
     require_packages runc umoci iproute2 dnsmasq-base
+  [ -d /usr/share/i18n/locales ] || require_packages locales
   has promtool || require_packages prometheus
   has skopeo || require_packages skopeo
   has systemd-analyze || require_packages systemd
 }
 
+# debian_unpack_arm64_java PREFIX VERSION: PREFIX/bin/java runs that Java under emulation.
+debian_unpack_arm64_java() {
+  local java=$1/usr/lib/jvm/java-$2-openjdk-arm64
+  debian_architecture=arm64 debian_unpack "$1" "openjdk-$2-jre-headless" || return
+  mkdir -p "$1/bin" && ln -sfn usr/lib "$1/lib" && cp "$java/release" "$1/" || return
+  printf '#!/usr/bin/env bash\nexec qemu-aarch64 -cpu neoverse-n1 -L %q %q "$@"\n' \
+    "$1" "$java/bin/java" >"$1/bin/java" && chmod +x "$1/bin/java"
+}
+
+provide_arm64_java() {
+  [ -n "${ENGRAM_ARM64_JAVA:-}" ] && return
+  has qemu-aarch64 || require_packages qemu-user
+  install_once arm64-java debian_unpack_arm64_java 25 ||
+    setup_failed "the part 'arm64' needs Debian, or ENGRAM_ARM64_JAVA set to an ARM64 Java 25"
+  export ENGRAM_ARM64_JAVA=$tools/arm64-java/bin/java
+}
+
 # provide_long_suite_tools 'PART...'
 provide_long_suite_tools() {
   [[ $1 =~ install|kubernetes ]] && provide_container_tools
+  [[ $1 =~ arm64 ]] && provide_arm64_java
   [[ $1 =~ cluster ]] && provide_cluster_tools
   [[ $1 =~ cluster|kubernetes ]] && provide_programs weed seaweedfs seaweedfs=4.18
   [[ $1 =~ install ]] && provide_programs docker-compose compose docker-compose=5.5.1

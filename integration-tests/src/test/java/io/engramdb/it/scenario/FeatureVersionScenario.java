@@ -29,13 +29,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster of the previous release rises to feature version 2 under checked load. */
+/** A cluster of the previous release rises to feature version 3 under checked load. */
 @NullMarked
 @Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FeatureVersionScenario {
   private static final String GATED = "needs feature version 2";
-  private static final String TOO_OLD = "feature version 2, which needs a newer build of Engram";
+  private static final String TOO_OLD = "feature version 3, which needs a newer build of Engram";
 
   /** A key of each shard. */
   private static final List<String> KEYS = List.of("b", "a");
@@ -76,14 +76,14 @@ class FeatureVersionScenario {
       load.awaitWrites();
 
       cluster.useLauncher(current);
-      assertEquals(2, cluster.json("upgrade --wait-seconds 60").get("featureVersion").asInt());
+      assertEquals(3, cluster.json("upgrade --wait-seconds 60").get("featureVersion").asInt());
       for (String key : KEYS) {
         assertEquals(5, call(endpointPort, "TALLY.ADD", key, "0", "5").number());
       }
       takeSnapshots(2);
       assertPreviousReleaseIsRefused();
       for (Member member : dataNodes(2)) {
-        assertTrue(info(member, "catalog").contains("feature_version:2\r"), member.name());
+        assertTrue(info(member, "catalog").contains("feature_version:3\r"), member.name());
       }
       cluster.run("failover --shard " + primary(2).name());
       assertEquals(5, call(primary(2).port(), "TALLY.GET", KEYS.getLast(), "0").number());
@@ -158,7 +158,7 @@ class FeatureVersionScenario {
 
   private void assertPreviousReleaseIsRefused() throws IOException {
     cluster.useLauncher(previous);
-    assertContains("(feature version 2), which is newer", cluster.attempt("upgrade").err());
+    assertContains("(feature version 3), which is newer", cluster.attempt("upgrade").err());
     assertContains(TOO_OLD, joinWithPreviousRelease().toString());
 
     Member leader = primary(2);

@@ -30,9 +30,9 @@ public final class SegmentBuilder {
   private long lastIndex;
   private int checksum;
   private long records;
-  private long firstTimeMs;
-  private long lastTimeMs;
-  private long coveredMs;
+  private long firstLogTime;
+  private long lastLogTime;
+  private long coveredLogTime;
 
   private SegmentBuilder(
       UUID shard,
@@ -65,8 +65,8 @@ public final class SegmentBuilder {
             before.lastGapIndex(),
             before.checksumAfter(),
             before.recordsAfter());
-    next.lastTimeMs = before.lastTimeMs();
-    next.coveredMs = before.coveredMs();
+    next.lastLogTime = before.lastLogTime();
+    next.coveredLogTime = before.coveredLogTime();
     return next;
   }
 
@@ -77,7 +77,7 @@ public final class SegmentBuilder {
    * @param afterIndex last index of the segment before, if there is one; else {@code firstIndex-1}
    * @param checksum running checksum of the state
    * @param records DATA records that made it
-   * @param timeMs time of the newest of them
+   * @param logTime time of the newest of them
    */
   public static SegmentBuilder behind(
       UUID shard,
@@ -86,7 +86,7 @@ public final class SegmentBuilder {
       long afterIndex,
       int checksum,
       long records,
-      long timeMs) {
+      long logTime) {
     SegmentBuilder next =
         new SegmentBuilder(
             shard,
@@ -96,8 +96,8 @@ public final class SegmentBuilder {
             afterIndex == firstIndex - 1 ? 0 : firstIndex,
             checksum,
             records);
-    next.lastTimeMs = timeMs;
-    next.coveredMs = timeMs;
+    next.lastLogTime = logTime;
+    next.coveredLogTime = logTime;
     return next;
   }
 
@@ -121,13 +121,13 @@ public final class SegmentBuilder {
   }
 
   /** Adds a DATA record with its running checksum. */
-  public void data(byte kind, long term, long index, long timeMs, int runningChecksum, byte[] of) {
-    put(kind, term, index, timeMs, of);
+  public void data(byte kind, long term, long index, long logTime, int runningChecksum, byte[] of) {
+    put(kind, term, index, logTime, of);
     checksum = runningChecksum;
     records++;
-    firstTimeMs = firstTimeMs == 0 ? timeMs : firstTimeMs;
-    lastTimeMs = Math.max(lastTimeMs, timeMs);
-    coveredMs = Math.max(coveredMs, timeMs);
+    firstLogTime = firstLogTime == 0 ? logTime : firstLogTime;
+    lastLogTime = Math.max(lastLogTime, logTime);
+    coveredLogTime = Math.max(coveredLogTime, logTime);
   }
 
   /** Adds a record that is no DATA. */
@@ -136,11 +136,11 @@ public final class SegmentBuilder {
   }
 
   /** What was acknowledged before that time stands before what comes next. */
-  public void covered(long timeMs) {
-    coveredMs = Math.max(coveredMs, timeMs);
+  public void covered(long logTime) {
+    coveredLogTime = Math.max(coveredLogTime, logTime);
   }
 
-  private void put(byte kind, long term, long index, long timeMs, byte[] of) {
+  private void put(byte kind, long term, long index, long logTime, byte[] of) {
     Invariant.check(index > lastIndex, "index %d behind %d", index, lastIndex);
     int size = ENTRY_BYTES + of.length;
     Invariant.check(bytes.position() + size <= MAX_BYTES, "a segment of more than %d", MAX_BYTES);
@@ -149,7 +149,7 @@ public final class SegmentBuilder {
       bytes = ByteBuffer.wrap(Arrays.copyOf(bytes.array(), room)).position(bytes.position());
     }
     int from = bytes.position();
-    bytes.putInt(of.length).put(kind).putLong(term).putLong(index).putLong(timeMs).put(of);
+    bytes.putInt(of.length).put(kind).putLong(term).putLong(index).putLong(logTime).put(of);
     bytes.putInt(crc(bytes.array(), from, bytes.position() - from));
     lastIndex = index;
     entries++;
@@ -175,9 +175,9 @@ public final class SegmentBuilder {
             checksum,
             recordsBefore,
             records,
-            firstTimeMs,
-            lastTimeMs,
-            coveredMs,
+            firstLogTime,
+            lastLogTime,
+            coveredLogTime,
             entries,
             size,
             crc(bytes.array(), SegmentHead.BYTES, size));

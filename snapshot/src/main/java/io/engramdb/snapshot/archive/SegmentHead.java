@@ -1,5 +1,6 @@
 package io.engramdb.snapshot.archive;
 
+import io.engramdb.snapshot.time.LogTime;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -18,9 +19,9 @@ import java.util.UUID;
  * @param checksumAfter the same behind its last record
  * @param recordsBefore DATA records before it
  * @param recordsAfter the same behind its last record
- * @param firstTimeMs time of its first DATA record; 0 if it has none
- * @param lastTimeMs time of the newest DATA record up to its end; 0 if there was none
- * @param coveredMs what was acknowledged before this time lies at or before {@code lastIndex}
+ * @param firstLogTime time of its first DATA record; 0 if it has none
+ * @param lastLogTime time of the newest DATA record up to its end; 0 if there was none
+ * @param coveredLogTime what was acknowledged before this time lies at or before {@code lastIndex}
  * @param entries how many it has
  * @param bodySizeBytes of all entries
  * @param bodyCrc32c over them
@@ -36,9 +37,9 @@ public record SegmentHead(
     int checksumAfter,
     long recordsBefore,
     long recordsAfter,
-    long firstTimeMs,
-    long lastTimeMs,
-    long coveredMs,
+    long firstLogTime,
+    long lastLogTime,
+    long coveredLogTime,
     int entries,
     int bodySizeBytes,
     int bodyCrc32c) {
@@ -53,6 +54,21 @@ public record SegmentHead(
   /** Whether what stands in the log between the segment before and this one is in neither. */
   public boolean isBehindGap() {
     return afterIndex != firstIndex - 1;
+  }
+
+  /** The same as {@link #firstLogTime}, in Unix milliseconds. */
+  public long firstTimeMs() {
+    return LogTime.ms(firstLogTime);
+  }
+
+  /** The same as {@link #lastLogTime}, in Unix milliseconds. */
+  public long lastTimeMs() {
+    return LogTime.ms(lastLogTime);
+  }
+
+  /** The same as {@link #coveredLogTime}, in Unix milliseconds. */
+  public long coveredMs() {
+    return LogTime.ms(coveredLogTime);
   }
 
   /** Where it is in a store. */
@@ -73,7 +89,7 @@ public record SegmentHead(
     to.putLong(firstIndex).putLong(lastIndex).putLong(afterIndex).putLong(lastGapIndex);
     to.putInt(checksumBefore).putInt(checksumAfter);
     to.putLong(recordsBefore).putLong(recordsAfter);
-    to.putLong(firstTimeMs).putLong(lastTimeMs).putLong(coveredMs);
+    to.putLong(firstLogTime).putLong(lastLogTime).putLong(coveredLogTime);
     to.putInt(entries).putInt(bodySizeBytes).putInt(bodyCrc32c);
     to.putInt(SegmentBuilder.crc(to.array(), to.arrayOffset() + from, CRC_AT));
   }

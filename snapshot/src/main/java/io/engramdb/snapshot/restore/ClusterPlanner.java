@@ -2,6 +2,7 @@ package io.engramdb.snapshot.restore;
 
 import io.engramdb.snapshot.archive.ArchiveException;
 import io.engramdb.snapshot.store.SnapshotStore;
+import io.engramdb.snapshot.time.Occurrence;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -64,13 +65,23 @@ public final class ClusterPlanner {
   public ClusterPlanner(
       List<SnapshotStore> stores, Map<SnapshotStore, Long> removals, Consumer<String> notes)
       throws IOException {
+    this(stores, removals, Occurrence.ONLY, notes);
+  }
+
+  /** The same with a choice for times that a step of the clocks has made unclear. */
+  public ClusterPlanner(
+      List<SnapshotStore> stores,
+      Map<SnapshotStore, Long> removals,
+      Occurrence occurrence,
+      Consumer<String> notes)
+      throws IOException {
     this.notes = notes;
     for (SnapshotStore store : stores) {
       Long removed = removals.get(store);
       if (removed != null && store.archive().histories().isEmpty()) {
         continue;
       }
-      RestorePlanner planner = new RestorePlanner(store, null);
+      RestorePlanner planner = new RestorePlanner(store, null, occurrence);
       planner.pinListing();
       shards.put(planner, store);
       if (removed != null) {
@@ -204,7 +215,7 @@ public final class ClusterPlanner {
       RestorePlan plan = exact.get(shard);
       if (plan != null) {
         plans.add(new ShardPlan(entry.getValue(), plan));
-      } else if (shard.coveredMs() < ms) {
+      } else if (!shard.reaches(ms)) {
         throw new ArchiveException(
             ("the archive in %s does not reach %s: run engram snapshot archive if the cluster"
                     + " is up, or restore with only --to-time %s")

@@ -7,6 +7,8 @@ import io.engramdb.snapshot.archive.Segment;
 import io.engramdb.snapshot.archive.SegmentHead;
 import io.engramdb.snapshot.store.SnapshotStore;
 import io.engramdb.snapshot.store.StoredSnapshot;
+import io.engramdb.snapshot.time.LogTime;
+import io.engramdb.snapshot.time.Occurrence;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,6 +28,7 @@ public final class RestorePlanner {
   private final SnapshotStore store;
   private final LogArchive archive;
   private final @Nullable String wantedHistory;
+  private final Occurrence occurrence;
 
   /** Heads that were read, by name: a segment never changes. */
   private final Map<String, SegmentHead> heads = new HashMap<>();
@@ -40,7 +43,8 @@ public final class RestorePlanner {
       List<LogArchive.Place> places,
       SegmentHead first,
       SegmentHead last,
-      long firstTimeMs) {
+      long firstLogTime,
+      ArchiveClock clock) {
 
     /** Whether the log makes the state alone, from its first record on. */
     boolean beganEmpty() {
@@ -51,7 +55,7 @@ public final class RestorePlanner {
     long beginsMs() {
       long snapshotMs =
           snapshots.stream().mapToLong(RestorePlanner::momentMs).min().orElse(Long.MAX_VALUE);
-      return beganEmpty() && firstTimeMs > 0 ? Math.min(firstTimeMs, snapshotMs) : snapshotMs;
+      return beganEmpty() && firstLogTime > 0 ? Math.min(firstLogTime, snapshotMs) : snapshotMs;
     }
 
     long beginsAt() {
@@ -67,7 +71,7 @@ public final class RestorePlanner {
       return "%s (from %s, index %d, to %s, index %d)"
           .formatted(
               history,
-              Instant.ofEpochMilli(beginsMs()),
+              Instant.ofEpochMilli(clock.lowestMs(beginsMs())),
               beginsAt(),
               Instant.ofEpochMilli(last.coveredMs()),
               last.lastIndex());
@@ -80,6 +84,13 @@ public final class RestorePlanner {
    * @param wantedHistory how the incarnation, or the shard and it, begin in writing; null: any
    */
   public RestorePlanner(SnapshotStore store, @Nullable String wantedHistory) {
+    this(store, wantedHistory, Occurrence.ONLY);
+  }
+
+  /** The same with a choice for times that a step of the shard's clock has made unclear. */
+  public RestorePlanner(
+      SnapshotStore store, @Nullable String wantedHistory, Occurrence occurrence) {
+    this.occurrence = occurrence;
     this.store = store;
     this.wantedHistory = wantedHistory;
     archive = store.archive();
@@ -90,15 +101,45 @@ public final class RestorePlanner {
    * shard's own has no time, such as the file that a restored cluster begins with.
    */
   private static long momentMs(StoredSnapshot snapshot) {
-    long timeMs = snapshot.manifest().timeMs();
-    return timeMs == 0 ? snapshot.manifest().createdMs() : timeMs;
+    long logTime = snapshot.manifest().logTime();
+    return logTime == 0 ? snapshot.manifest().createdMs() : logTime;
   }
 
   /** A plan for a moment. */
   public RestorePlan plan(RestoreTarget target) throws IOException {
+    Line line = lineWith(target, target.text());
+    return plan(line, located(line, target), target.text());
+  }
+
+  private Line lineWith(RestoreTarget target, String what) throws IOException {
     List<Line> all = lines();
-    Line line = only(all, all.stream().filter(each -> has(each, target)).toList(), target.text());
-    return plan(line, target, target.text());
+    List<Line> fitting = new ArrayList<>();
+    for (Line line : all) {
+      if (has(line, located(line, target))) {
+        fitting.add(line);
+      }
+    }
+    return only(all, fitting, what);
+  }
+
+  /** Replaces a user's time with a {@link LogTime}, which is what the private methods compare. */
+  private static RestoreTarget located(Line line, RestoreTarget target) throws IOException {
+    return target instanceof RestoreTarget.Time time
+        ? new RestoreTarget.Time(line.clock().locate(time.ms()))
+        : target;
+  }
+
+  /** Returns what translates the times of a history. */
+  public ArchiveClock clock(LogArchive.History history) throws IOException {
+    return lineOf(history).clock();
+  }
+
+  private Line lineOf(LogArchive.History history) throws IOException {
+    List<Line> all = lines();
+    return only(
+        all,
+        all.stream().filter(each -> each.history().equals(history)).toList(),
+        "history " + history);
   }
 
   /**
@@ -118,8 +159,8 @@ public final class RestorePlanner {
             line ->
                 new Coverage(
                     line.history(),
-                    writesKnownFromMs(line, 0),
-                    writesKnownFromMs(line, line.last().lastGapIndex()),
+                    line.clock().lowestMs(writesKnownFromMs(line, 0)),
+                    line.clock().lowestMs(writesKnownFromMs(line, line.last().lastGapIndex())),
                     line.last().coveredMs()))
         .toList();
   }
@@ -137,17 +178,32 @@ public final class RestorePlanner {
 
   /** Plans to read all writes of a period that lies within the history's {@link Coverage}. */
   public RestorePlan period(LogArchive.History history, long fromMs, long toMs) throws IOException {
-    List<Line> all = lines();
-    RestoreTarget end = new RestoreTarget.Time(toMs);
-    Line line =
-        only(all, all.stream().filter(each -> each.history().equals(history)).toList(), end.text());
-    return plan(line, new RestoreTarget.Time(fromMs - 1), end, end.text());
+    ArchiveClock clock = clock(history);
+    return span(history, clock.locate(fromMs - 1) + 1, clock.locate(toMs));
+  }
+
+  /** The same between two log times. */
+  public RestorePlan span(LogArchive.History history, long from, long to) throws IOException {
+    String words = new RestoreTarget.Time(LogTime.ms(to)).text();
+    Line line = lineOf(history);
+    if (from < writesKnownFromMs(line, 0)) {
+      throw new ArchiveException(words + " precedes " + line.text());
+    }
+    return plan(line, new RestoreTarget.Time(from - 1), new RestoreTarget.Time(to), words);
+  }
+
+  /** Returns the first log time from which a history has all writes, and none before a time. */
+  public long earliest(LogArchive.History history, long ms) throws IOException {
+    Line line = lineOf(history);
+    long gapFree = writesKnownFromMs(line, line.last().lastGapIndex());
+    long known = ms >= line.clock().lowestMs(gapFree) ? gapFree : writesKnownFromMs(line, 0);
+    return Math.max(known, line.clock().earliest(ms));
   }
 
   private static boolean has(Line line, RestoreTarget target) {
     return switch (target) {
       case RestoreTarget.Time time ->
-          line.beginsMs() <= time.ms() && time.ms() <= line.last().coveredMs();
+          line.beginsMs() <= time.ms() && time.ms() <= line.last().coveredLogTime();
       case RestoreTarget.Index index ->
           line.beginsAt() <= index.index() && index.index() <= line.last().lastIndex();
       case RestoreTarget.Newest newest -> line.beginsAt() < Long.MAX_VALUE;
@@ -163,7 +219,8 @@ public final class RestorePlanner {
    */
   public RestorePlan before(RecordSearch search, String what, long untilMs) throws IOException {
     Line line = lineUntil(what, untilMs);
-    Instant until = Instant.ofEpochMilli(Math.min(untilMs, line.last().coveredMs()));
+    Instant until =
+        Instant.ofEpochMilli(untilMs == Long.MAX_VALUE ? line.last().coveredMs() : untilMs);
     Match found = last(line, search, 0, untilMs);
     if (found == null) {
       throw new ArchiveException("no " + what + " until " + until + " in " + line.text());
@@ -194,13 +251,24 @@ public final class RestorePlanner {
 
   /** Whether the archive proves that the shard had no data yet: it may have been added later. */
   public boolean wasEmptyAt(long ms) throws IOException {
-    return lines().stream()
-        .allMatch(
-            line ->
-                line.beganEmpty()
-                    && line.last().lastGapIndex() <= 0
-                    && ms <= line.last().coveredMs()
-                    && (line.firstTimeMs() == 0 || ms < line.firstTimeMs()));
+    boolean empty = true;
+    for (Line line : lines()) {
+      empty &=
+          line.beganEmpty()
+              && line.last().lastGapIndex() <= 0
+              && line.clock().reaches(ms)
+              && (line.firstLogTime() == 0 || line.clock().locate(ms) < line.firstLogTime());
+    }
+    return empty;
+  }
+
+  /** Whether some history has every write up to this time. */
+  boolean reaches(long ms) throws IOException {
+    boolean reaches = false;
+    for (Line line : lines()) {
+      reaches |= line.clock().reaches(ms);
+    }
+    return reaches;
   }
 
   /** Every write acknowledged before this time is archived. */
@@ -212,10 +280,11 @@ public final class RestorePlanner {
     return store.description();
   }
 
+  /** What an archive has not heard of yet could be the last time. */
   private Line lineUntil(String what, long untilMs) throws IOException {
-    List<Line> all = lines();
-    return only(
-        all, all.stream().filter(each -> isKnownUntil(each, untilMs)).toList(), "before " + what);
+    RestoreTarget end =
+        untilMs == Long.MAX_VALUE ? new RestoreTarget.Newest() : new RestoreTarget.Time(untilMs);
+    return lineWith(end, "before " + what);
   }
 
   private @Nullable Match last(Line line, RecordSearch search, long sinceMs, long untilMs)
@@ -225,27 +294,20 @@ public final class RestorePlanner {
       starts.add(line.first().firstIndex());
     }
     for (StoredSnapshot each : line.snapshots()) {
-      if (momentMs(each) < sinceMs) {
+      if (momentMs(each) < line.clock().earliest(sinceMs)) {
         starts.clear();
       }
       starts.add(firstBehind(each));
     }
     long end = line.last().lastIndex();
     for (int i = starts.size() - 1; i >= 0; i--) {
-      Match found = lastIn(line, starts.get(i), end, search, untilMs);
+      Match found = lastIn(line, starts.get(i), end, search, line.clock().locate(untilMs));
       if (found != null) {
         return found;
       }
       end = Math.min(end, starts.get(i) - 1);
     }
     return null;
-  }
-
-  /** What an archive has not heard of yet could be the last time. */
-  private static boolean isKnownUntil(Line line, long untilMs) {
-    return untilMs == Long.MAX_VALUE
-        ? line.beginsAt() < Long.MAX_VALUE
-        : has(line, new RestoreTarget.Time(untilMs));
   }
 
   private @Nullable Match lastIn(Line line, long from, long to, RecordSearch search, long untilMs)
@@ -267,7 +329,7 @@ public final class RestorePlanner {
   }
 
   private static boolean isUntil(ArchivedRecord record, long untilMs) {
-    return record.timeMs() != 0 && record.timeMs() <= untilMs;
+    return record.logTime() != 0 && record.logTime() <= untilMs;
   }
 
   /**
@@ -340,7 +402,9 @@ public final class RestorePlanner {
             .sorted(Comparator.comparing(each -> each.manifest().index()))
             .toList();
     SegmentHead last = head(places.getLast());
-    return new Line(history, own, places, first, last, firstTimeMs(places));
+    ArchiveClock clock =
+        new ArchiveClock(new ArchivedTimes(archive, places, own, this::head), last, occurrence);
+    return new Line(history, own, places, first, last, firstLogTime(places), clock);
   }
 
   /** Each is a request to the store, and a search is followed by a plan over the same ones. */
@@ -354,11 +418,11 @@ public final class RestorePlanner {
   }
 
   /** Time of the first write that is archived; 0 if there is none. */
-  private long firstTimeMs(List<LogArchive.Place> places) throws IOException {
+  private long firstLogTime(List<LogArchive.Place> places) throws IOException {
     for (LogArchive.Place each : places) {
-      long firstTimeMs = head(each).firstTimeMs();
-      if (firstTimeMs > 0) {
-        return firstTimeMs;
+      long firstLogTime = head(each).firstLogTime();
+      if (firstLogTime > 0) {
+        return firstLogTime;
       }
     }
     return 0;
@@ -415,15 +479,15 @@ public final class RestorePlanner {
     List<SegmentHead> segments =
         segments(line, from, Math.min(toIndex, line.last().lastIndex()), toMs);
     long lastIndex = from - 1;
-    long lastMs = base == null ? 0 : base.manifest().timeMs();
+    long lastMs = base == null ? 0 : base.manifest().logTime();
     for (SegmentHead each : segments) {
-      boolean whole = each.lastIndex() <= toIndex && each.lastTimeMs() <= toMs;
+      boolean whole = each.lastIndex() <= toIndex && each.lastLogTime() <= toMs;
       long[] end =
-          whole ? new long[] {each.lastIndex(), each.lastTimeMs()} : end(each, toIndex, toMs);
+          whole ? new long[] {each.lastIndex(), each.lastLogTime()} : end(each, toIndex, toMs);
       lastIndex = Math.max(lastIndex, end[0]);
       lastMs = Math.max(lastMs, end[1]);
     }
-    return new RestorePlan(line.history(), words, base, segments, lastIndex, lastMs);
+    return new RestorePlan(line.history(), words, base, segments, lastIndex, LogTime.ms(lastMs));
   }
 
   /** Index and time of the newest record of a segment that counts. */
@@ -435,10 +499,10 @@ public final class RestorePlanner {
           if (record.index() > end[0]) {
             return;
           }
-          if (record.timeMs() > toMs) {
+          if (record.logTime() > toMs) {
             end[0] = record.index() - 1;
           } else {
-            end[1] = Math.max(end[1], record.timeMs());
+            end[1] = Math.max(end[1], record.logTime());
           }
         });
     return end;
@@ -463,7 +527,7 @@ public final class RestorePlanner {
       }
       chosen.add(head);
       expected = head.lastIndex() + 1;
-      if (head.lastTimeMs() > untilMs) {
+      if (head.lastLogTime() > untilMs) {
         return chosen;
       }
     }

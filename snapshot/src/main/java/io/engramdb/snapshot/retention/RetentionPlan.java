@@ -145,11 +145,16 @@ public record RetentionPlan(List<Step> steps) {
     List<Step> steps = new ArrayList<>();
     Set<LogArchive.History> haveOld = new HashSet<>();
     Map<LogArchive.History, Long> oldestKept = new HashMap<>();
+    Map<LogArchive.History, Long> successorMs = new HashMap<>();
     // The newest first.
     for (StoredSnapshot each : store.list(ours)) {
       LogArchive.History history = each.history();
       int limit = history.equals(own) ? days : MAX_DAYS;
-      if (each.manifest().createdMs() < oldestMs(nowMs, limit)
+      long statedMs = each.manifest().createdMs();
+      // A snapshot that a wrong clock has dated in the future is as old as its successor.
+      long createdMs = statedMs > nowMs ? successorMs.getOrDefault(history, nowMs) : statedMs;
+      successorMs.put(history, createdMs);
+      if (createdMs < oldestMs(nowMs, limit)
           && !haveOld.add(history)
           && !each.path().equals(verified.path())) {
         steps.add(new Delete(each, limit));
@@ -160,7 +165,9 @@ public record RetentionPlan(List<Step> steps) {
     for (Map.Entry<LogArchive.History, Long> each : oldestKept.entrySet()) {
       LogArchive.History history = each.getKey();
       long oldestMs = oldestMs(nowMs, history.equals(own) ? days : MAX_DAYS);
-      DeleteSegments step = segments(store.archive(), history, each.getValue(), oldestMs);
+      long futureMs =
+          haveOld.contains(history) ? Math.max(nowMs, System.currentTimeMillis()) : Long.MAX_VALUE;
+      DeleteSegments step = segments(store.archive(), history, each.getValue(), oldestMs, futureMs);
       if (step.count() > 0) {
         steps.add(step);
       }
@@ -203,9 +210,14 @@ public record RetentionPlan(List<Step> steps) {
    *
    * @param neededIndex of the oldest snapshot that is kept
    * @param oldestMs what was put since then stays
+   * @param futureMs a later time comes from a wrong clock, and does not keep a segment
    */
   private static DeleteSegments segments(
-      LogArchive archive, LogArchive.History history, long neededIndex, long oldestMs)
+      LogArchive archive,
+      LogArchive.History history,
+      long neededIndex,
+      long oldestMs,
+      long futureMs)
       throws IOException {
     int[] count = {0};
     LogArchive.Place[] last = {null};
@@ -219,7 +231,7 @@ public record RetentionPlan(List<Step> steps) {
           boolean goes =
               before == null
                   || (place.firstIndex() <= neededIndex
-                      && before.modifiedMs() < oldestMs
+                      && (before.modifiedMs() < oldestMs || before.modifiedMs() > futureMs)
                       && count[0] < MAX_SEGMENTS_OF_STEP);
           count[0] += before != null && goes ? 1 : 0;
           last[0] = goes ? place : before;

@@ -1,5 +1,6 @@
 package io.engramdb.snapshot.store;
 
+import io.engramdb.snapshot.time.LogTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -15,7 +16,7 @@ import java.util.zip.CRC32C;
  * @param incarnation which of the shard's histories; a restore begins a new one
  * @param term of the newest log entry that it contains
  * @param index of that entry; -1 if it stands before the first one
- * @param timeMs shard time of the newest record in it, Unix milliseconds
+ * @param logTime {@link LogTime} of the newest record in it
  * @param records DATA records that made the state
  * @param runningChecksum over those records
  * @param leaseMs the shard's lease duration
@@ -31,7 +32,7 @@ public record SnapshotManifest(
     UUID incarnation,
     long term,
     long index,
-    long timeMs,
+    long logTime,
     long records,
     int runningChecksum,
     long leaseMs,
@@ -51,6 +52,11 @@ public record SnapshotManifest(
     return index < 0 ? "seed" : String.format("%019d-%d", index, term);
   }
 
+  /** The same as {@link #logTime}, in Unix milliseconds. */
+  public long timeMs() {
+    return LogTime.ms(logTime);
+  }
+
   /** The same state, seen at another time. */
   public SnapshotManifest withCreatedMs(long atMs) {
     return new SnapshotManifest(
@@ -58,7 +64,7 @@ public record SnapshotManifest(
         incarnation,
         term,
         index,
-        timeMs,
+        logTime,
         records,
         runningChecksum,
         leaseMs,
@@ -78,7 +84,7 @@ public record SnapshotManifest(
     line(text, "incarnation", incarnation);
     line(text, "term", term);
     line(text, "index", index);
-    line(text, "time-ms", timeMs);
+    line(text, "time-ms", logTime);
     line(text, "records", records);
     line(text, "running-checksum", Integer.toHexString(runningChecksum));
     line(text, "lease-ms", leaseMs);

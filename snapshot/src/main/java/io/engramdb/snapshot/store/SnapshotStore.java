@@ -28,7 +28,6 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -210,11 +209,7 @@ public final class SnapshotStore implements Closeable {
         damaged.accept(path, String.valueOf(e.getMessage()));
       }
     }
-    found.sort(
-        Comparator.comparing((StoredSnapshot each) -> each.manifest().createdMs())
-            .thenComparing(each -> each.manifest().index())
-            .thenComparing(StoredSnapshot::path)
-            .reversed());
+    SnapshotOrder.sortNewestFirst(found);
     return found;
   }
 

@@ -84,7 +84,11 @@ final class KeyArchive {
           }
           List<Long> numbers = List.of(token.split(":", -1)).stream().map(Long::valueOf).toList();
           return page(
-              archive, archive.period(numbers.get(0), numbers.get(1)), key, numbers.get(2), false);
+              archive,
+              archive.period(numbers.get(0), numbers.get(1)).widest(),
+              key,
+              numbers.get(2),
+              false);
         });
   }
 
@@ -104,7 +108,7 @@ final class KeyArchive {
       throws IOException {
     ClusterArchive.Period all = archive.period(null, null);
     long fromMs = all.toMs() - seconds * 1000;
-    return fromMs <= all.fromMs() ? all : archive.period(fromMs, all.toMs());
+    return fromMs <= all.fromMs() ? all : archive.period(fromMs, all.toMs()).widest();
   }
 
   /** Returns the newest of the period's first {@code limit} changes. */

@@ -102,7 +102,7 @@ final class ArchivedLog implements CommittedLog {
   }
 
   /** Returns the start of the last segment with a write before a time, or else of the first. */
-  long indexBefore(long timeMs) throws IOException {
+  long indexBefore(long logTime) throws IOException {
     List<LogArchive.Place> places = archive.list(history.shard(), history.incarnation());
     if (places.isEmpty()) {
       throw new Refusal(Status.MISSING, "nothing is archived");
@@ -111,7 +111,7 @@ final class ArchivedLog implements CommittedLog {
     int high = places.size() - 1;
     while (low < high) {
       int middle = (low + high + 1) >>> 1;
-      if (archive.head(places.get(middle).name()).lastTimeMs() < timeMs) {
+      if (archive.head(places.get(middle).name()).lastLogTime() < logTime) {
         low = middle;
       } else {
         high = middle - 1;

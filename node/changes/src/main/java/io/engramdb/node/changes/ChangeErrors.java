@@ -38,6 +38,9 @@ final class ChangeErrors {
                   + "). "
                   + START_AGAIN
                   + ", and raise changes-retention or archive the log");
+      case UNCLEAR_TIME ->
+          CommandError.err(
+              "AT is ambiguous (" + reason + "). Start at an earlier time or with SNAPSHOT");
       case NO_PRIMARY -> new CommandError("CLUSTERDOWN", passing(reason));
       default -> tryAgain(reason);
     };

@@ -9,6 +9,7 @@ import io.engramdb.node.changes.v1.ShardRequest.Kind;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.snapshot.time.LogTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,8 @@ final class ChangeStart extends ChangeCommand {
   enum From {
     NOW,
     SNAPSHOT,
-    TIME
+    TIME,
+    LOG_TIME
   }
 
   private final From from;
@@ -32,6 +34,9 @@ final class ChangeStart extends ChangeCommand {
 
   /** Parts whose shard has been written since {@link #timeMs}. */
   private final List<Part> later = new ArrayList<>();
+
+  /** Those of them that only an earlier era of the shard's clock can have written since then. */
+  private final List<Part> idle = new ArrayList<>();
 
   private SlotSet unplaced;
   private String cursor = "";
@@ -83,7 +88,7 @@ final class ChangeStart extends ChangeCommand {
       }
     }
     if (unplaced.isEmpty()) {
-      new Rewind(this, timeMs, parts::add, this::finish).start(later);
+      new Rewind(this, timeMs, parts::add, this::finish).start(later, idle);
     } else if (patient) {
       retry(this::begin);
     } else {
@@ -91,13 +96,17 @@ final class ChangeStart extends ChangeCommand {
     }
   }
 
-  private void place(Part part, long lastWriteMs) {
+  private void place(Part part, long lastLogTime) {
     unplaced = unplaced.minus(part.slots());
     Part.Export export = part.export();
     if (export != null) {
       parts.add(part.withExport(new Part.Export(export.id(), 0, false)));
     } else {
-      (from == From.TIME && lastWriteMs >= timeMs ? later : parts).add(part);
+      boolean isPast = from == From.TIME || from == From.LOG_TIME;
+      (isPast && lastLogTime >= timeMs ? later : parts).add(part);
+      if (from == From.TIME && LogTime.ms(lastLogTime) < timeMs) {
+        idle.add(part);
+      }
     }
   }
 

@@ -11,6 +11,7 @@ import io.engramdb.node.feed.LogCursor;
 import io.engramdb.node.shard.EffectCodec;
 import io.engramdb.node.shard.RecordBatches;
 import io.engramdb.snapshot.archive.ArchivedRecord;
+import io.engramdb.snapshot.time.Eras;
 import io.engramdb.txlog.api.RecordKind;
 import io.engramdb.txlog.api.TxLog;
 import java.io.IOException;
@@ -24,7 +25,9 @@ final class History {
   private static final int STEP = 16;
 
   /** What a search has found so far. */
-  private static final class Search {
+  static final class Search {
+    long timeBefore = Eras.NONE;
+    long timeFound = Eras.NONE;
     boolean reachesBack;
     @Nullable Position found;
   }
@@ -32,21 +35,31 @@ final class History {
   private History() {}
 
   /** Returns the position before the first batch at or after a time. */
-  static Position seek(LogView view, long timeMs) throws IOException {
+  static Position seek(LogView view, long logTime) throws IOException {
+    Search search = search(view, logTime);
+    if (!search.reachesBack) {
+      throw new Refusal(Status.MISSING, "no log or archive reaches back to that time");
+    }
+    return search.found == null ? Position.before(view.endIndex() + 1) : search.found;
+  }
+
+  static Search search(LogView view, long logTime) throws IOException {
     long from =
         view.log() instanceof ArchivedLog archive
-            ? archive.indexBefore(timeMs)
-            : indexBefore(view, timeMs);
+            ? archive.indexBefore(logTime)
+            : indexBefore(view, logTime);
     Search search = new Search();
     TxLog.ReplayConsumer consumer =
         (_, index, kind, payload) -> {
           if (kind == RecordKind.GENESIS) {
             search.reachesBack = !Genesis.decode(payload).seeded();
           } else if (kind == RecordKind.DATA && search.found == null) {
-            if (EffectCodec.timeMs(payload) < timeMs) {
+            if (EffectCodec.logTime(payload) < logTime) {
               search.reachesBack = true;
+              search.timeBefore = EffectCodec.logTime(payload);
             } else if (RecordBatches.beginsBatch(payload)) {
               search.found = Position.before(index);
+              search.timeFound = EffectCodec.logTime(payload);
             }
           }
         };
@@ -61,20 +74,17 @@ final class History {
         }
       }
     }
-    if (!search.reachesBack) {
-      throw new Refusal(Status.MISSING, "no log or archive reaches back to that time");
-    }
-    return search.found == null ? Position.before(view.endIndex() + 1) : search.found;
+    return search;
   }
 
   /** Bisects the log for its last write before a time, and otherwise returns its start. */
-  private static long indexBefore(LogView view, long timeMs) throws IOException {
+  private static long indexBefore(LogView view, long logTime) throws IOException {
     long low = Math.max(0, view.log().firstIndex());
     long high = view.endIndex();
     while (high - low > STEP) {
       long middle = (low + high) >>> 1;
       ArchivedRecord probe = firstWrite(view.log(), middle, high);
-      if (probe != null && probe.timeMs() < timeMs) {
+      if (probe != null && probe.logTime() < logTime) {
         low = probe.index();
       } else {
         high = middle - 1;
@@ -101,8 +111,8 @@ final class History {
           STEP,
           (term, index, kind, payload) -> {
             if (kind == RecordKind.DATA && writes.isEmpty()) {
-              long timeMs = EffectCodec.timeMs(payload);
-              writes.add(new ArchivedRecord(kind.code(), term, index, timeMs, payload));
+              long logTime = EffectCodec.logTime(payload);
+              writes.add(new ArchivedRecord(kind.code(), term, index, logTime, payload));
             }
           });
     }

@@ -45,14 +45,14 @@ public final class LogReader {
     node = ChangesNode.install(host, new ShardService(host, callName, outputs));
   }
 
-  /** Returns a cursor before the first batch at or after a time. */
-  public CompletableFuture<String> start(long timeMs, SlotSet slots) {
+  /** Returns a cursor before the first batch at or after a log time. */
+  public CompletableFuture<String> start(long logTime, SlotSet slots) {
     CursorData identity =
         CursorData.newBuilder()
             .setCluster(node.cluster())
             .setReader(ThreadLocalRandom.current().nextLong())
             .build();
-    ChangeStart start = new ChangeStart(node, new Args(), From.TIME, timeMs, slots, identity);
+    ChangeStart start = new ChangeStart(node, new Args(), From.LOG_TIME, logTime, slots, identity);
     return run(start, start::cursor);
   }
 

@@ -6,6 +6,7 @@ import io.engramdb.node.changes.v1.ShardReply.Status;
 import io.engramdb.node.changes.v1.ShardRequest;
 import io.engramdb.node.feed.LogCursor;
 import io.engramdb.node.peer.PeerCallException;
+import io.engramdb.snapshot.time.UnclearTimeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.RejectedExecutionException;
@@ -43,6 +44,7 @@ final class Refusal extends RuntimeException {
       case UncheckedIOException e when e.getCause() != null -> of(e.getCause());
       case LogCursor.GapException gap -> new Refusal(Status.MISSING, reason(gap));
       case LogCursor.HistoryException _ -> foreign();
+      case UnclearTimeException _ -> new Refusal(Status.UNCLEAR_TIME, reason(failure));
       case IOException _, PeerCallException _ -> retry(reason(failure));
       case RejectedExecutionException _ -> retry("too many reads are waiting");
       default -> {

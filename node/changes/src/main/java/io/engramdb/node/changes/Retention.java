@@ -68,7 +68,7 @@ final class Retention {
       return;
     }
     loaded |= host.shard().state().showsData();
-    long nowMs = host.scheduler().wallMs();
+    long nowMs = host.shard().time().steadyMs();
     long records = host.shard().replay().appliedRecords();
     if (loaded && records != tickRecords) {
       samples.add(new Sample(nowMs, tickIndex));

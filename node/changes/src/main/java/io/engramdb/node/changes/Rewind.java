@@ -23,6 +23,7 @@ final class Rewind {
   private final long timeMs;
   private final Consumer<Part> results;
   private final Runnable whenDone;
+  private List<Part> idle = List.of();
   private int running;
 
   Rewind(ChangeCommand command, long timeMs, Consumer<Part> results, Runnable whenDone) {
@@ -32,7 +33,9 @@ final class Rewind {
     this.whenDone = whenDone;
   }
 
-  void start(List<Part> current) {
+  /** An idle part stays where it is if its shard retains nothing from before the time. */
+  void start(List<Part> current, List<Part> idleParts) {
+    idle = idleParts;
     running = 1;
     for (Part part : current) {
       rewind(part, ShardRequest.newBuilder().setUntil(part.position().toData()), null);
@@ -69,7 +72,11 @@ final class Rewind {
         reply -> {
           if (reply.getStatus() == Status.OK) {
             next.accept(reply);
+          } else if (reply.getStatus() == Status.MISSING && idle.contains(part)) {
+            results.accept(part);
+            ended();
           } else if (reply.getStatus() != Status.MISSING
+              && reply.getStatus() != Status.UNCLEAR_TIME
               && command.elapsedMs() - sinceMs < ChangeCommand.PATIENCE_MS) {
             command.retry(() -> ask(part, request, sinceMs, next));
           } else {

@@ -175,7 +175,7 @@ final class ShardService implements AutoCloseable {
               Part placed = part.placed(incarnation, new Position(index + 1, 0, checksum), slots);
               return ShardReply.newBuilder()
                   .setPart(placed.toData())
-                  .setLastWriteMs(shard.replay().lastStampMs())
+                  .setLastWriteMs(shard.replay().logTime())
                   .build();
             });
   }
@@ -367,7 +367,7 @@ final class ShardService implements AutoCloseable {
     }
 
     private EventFilter filter(Part part, CallMemory memory) {
-      EventCommands commands = new EventCommands(moduleTypes, System.currentTimeMillis());
+      EventCommands commands = new EventCommands(moduleTypes, host.shard().time().currentMs());
       EventWriter out = new EventWriter(part.shard(), request.getResp3(), memory::events);
       return new EventFilter(request, table, commands, out);
     }
@@ -381,7 +381,12 @@ final class ShardService implements AutoCloseable {
         case READ -> new LogScan(request, part, view, output(part, memory), memory::batch).run();
         case TAKES -> History.takes(request, part, view, memory::batch);
         case SEEK -> {
-          Position found = History.seek(view, request.getTimeMs());
+          // Clients name a Unix time, and other features a log time.
+          long logTime =
+              outputs == null
+                  ? LoggedTimes.locate(view, request.getTimeMs(), host.shard().time().currentMs())
+                  : request.getTimeMs();
+          Position found = History.seek(view, logTime);
           Part placed = part.placed(view.incarnation(), found, part.slots());
           yield ShardReply.newBuilder().setPart(placed.toData()).build();
         }

@@ -11,7 +11,8 @@ import org.jspecify.annotations.NullMarked;
 public enum FeatureVersion {
   INITIAL(0),
   CATALOG(1),
-  EXTENSIONS(2);
+  EXTENSIONS(2),
+  CLOCK_STEPS(3);
 
   /** The newest version that this build supports. A cluster rises to it by itself. */
   public static final FeatureVersion LATEST = values()[values().length - 1];
@@ -69,5 +70,10 @@ public enum FeatureVersion {
   /** Whether log records may carry an origin and a cause. */
   public boolean supportsRecordOrigin() {
     return isAtLeast(EXTENSIONS);
+  }
+
+  /** Whether a primary may step the shard's clock, after which log times carry an era. */
+  public boolean supportsClockSteps() {
+    return isAtLeast(CLOCK_STEPS);
   }
 }

@@ -24,7 +24,7 @@ public final class ClientState {
   public final String localAddress;
 
   /** Shard time when the connection was made, milliseconds. */
-  public final long createdMs;
+  public long createdMs;
 
   public int database;
   public int protocol = 2;
@@ -179,5 +179,14 @@ public final class ClientState {
   public boolean isReplica() {
     ReplicaState said = replica;
     return said != null && said.attached;
+  }
+
+  /** Keeps the ages and the rest of a token login when the shard's clock jumps. */
+  public void shiftTimes(long deltaMs) {
+    createdMs += deltaMs;
+    lastCommandMs += deltaMs;
+    if (loginExpiresMs != Long.MAX_VALUE) {
+      loginExpiresMs += deltaMs;
+    }
   }
 }

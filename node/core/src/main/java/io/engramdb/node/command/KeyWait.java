@@ -1,6 +1,7 @@
 package io.engramdb.node.command;
 
 import io.engramdb.node.engine.value.ValueType;
+import java.util.function.LongUnaryOperator;
 
 /**
  * What a command waits for that found nothing: that one of its keys holds a value of a type. It is
@@ -43,6 +44,18 @@ public record KeyWait(
         ? this
         : new KeyWait(
             request, firstKey, keyCount, type, alsoWhenGone, deadlineMs + aheadMs, againMs);
+  }
+
+  /** The same wait with both of its times converted to another clock. */
+  public KeyWait withTimes(LongUnaryOperator conversion) {
+    return new KeyWait(
+        request,
+        firstKey,
+        keyCount,
+        type,
+        alsoWhenGone,
+        conversion.applyAsLong(deadlineMs),
+        conversion.applyAsLong(againMs));
   }
 
   /** The same with another deadline. */

@@ -74,7 +74,7 @@ public interface KeyedState extends ReplicatedState {
   void apply(int database, Args effect, CommandTable table);
 
   /** The latest time that the state refers to. A shard that imports it must pass that time. */
-  long latestMs();
+  long latestLogTime();
 
   /** Lets a primary log what the next owner of these slots must know. */
   void beforeRelease(SlotSet slots, long nowMs, EffectRecorder effects);

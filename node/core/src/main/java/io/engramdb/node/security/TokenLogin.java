@@ -24,11 +24,16 @@ public final class TokenLogin {
 
   private record Settings(String cluster, Set<String> users, Map<String, Key> keys) {}
 
-  private final InstantSource clock;
+  private volatile InstantSource clock;
   private volatile Settings settings = new Settings("", Set.of(), Map.of());
 
   TokenLogin(InstantSource clock) {
     this.clock = clock;
+  }
+
+  /** Replaces the clock by which tokens expire. */
+  public void useClock(InstantSource newClock) {
+    clock = newClock;
   }
 
   /** Replaces the settings. A key is {@code ID:SECRET}, or {@code ID:SECRET:USER,...} for some. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ClientPause {
 
-  /** Shard time of its end; 0 if there is none. */
+  /** Steady time of its end; 0 if there is none. */
   private long untilMs;
 
   private boolean writesOnly;

@@ -205,7 +205,8 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
 
   /** Ends the connection if its waiting output exceeds the limits for replies. */
   void checkOutput(long bytes) {
-    if (!doomed && registry.limits().exceededByReply(kind(), bytes, this, shard.nowMs())) {
+    if (!doomed
+        && registry.limits().exceededByReply(kind(), bytes, this, shard.time().steadyMs())) {
       doom();
     }
   }
@@ -625,7 +626,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
       pushAwaited = neededSequence;
       shard.pipeline().awaitAhead(neededSequence, this);
     }
-    if (registry.limits().exceeded(kind(), outputBytes(), this, shard.nowMs())) {
+    if (registry.limits().exceeded(kind(), outputBytes(), this, shard.time().steadyMs())) {
       doom();
     } else {
       registry.memory().changed(this);

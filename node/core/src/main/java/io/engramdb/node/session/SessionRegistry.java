@@ -63,6 +63,12 @@ public final class SessionRegistry implements ClientDirectory {
     asyncMetrics = new AsyncMetrics(byId.values(), shard.lossWindow());
     pages = new ReplyPages(shard.memory());
     sentinelClients = new SentinelClients(shard, () -> false);
+    shard.time().onJump(this::shiftTimes);
+  }
+
+  private void shiftTimes(long deltaMs) {
+    nextLoginCheckMs = 0;
+    byId.values().forEach(session -> session.state().shiftTimes(deltaMs));
   }
 
   /** A client has connected. */
@@ -253,7 +259,7 @@ public final class SessionRegistry implements ClientDirectory {
   @Override
   public void pause(long untilMs, boolean writesOnly, ClientState caller) {
     ClientPause pause = caller.isRestricted() ? applicationPause : generalPause;
-    pause.extend(untilMs, writesOnly, shard.nowMs());
+    pause.extend(shard.time().toSteadyMs(untilMs), writesOnly, shard.time().steadyMs());
     pausesChanged();
     // Backups and cut-overs take the reply to mean that every acknowledged write is in the log.
     Session pausing = byId.get(caller.id);
@@ -276,8 +282,8 @@ public final class SessionRegistry implements ClientDirectory {
 
   private void resumeAfter(ClientPause pause) {
     shard.beginTurn();
-    if (pause.lasts(shard.nowMs())) {
-      scheduler.schedule(() -> resumeAfter(pause), pause.untilMs() - shard.nowMs());
+    if (pause.lasts(shard.time().steadyMs())) {
+      scheduler.schedule(() -> resumeAfter(pause), pause.untilMs() - shard.time().steadyMs());
     } else {
       pause.end();
       pausesChanged();
@@ -304,8 +310,8 @@ public final class SessionRegistry implements ClientDirectory {
       return false;
     }
     // The manager is not recognized before its login has run.
-    return generalPause.holds(spec, args, client, shard.nowMs())
-        || (applicationPause.holds(spec, args, client, shard.nowMs())
+    return generalPause.holds(spec, args, client, shard.time().steadyMs())
+        || (applicationPause.holds(spec, args, client, shard.time().steadyMs())
             && !spec.has(CommandFlag.NO_AUTH)
             && !client.isProtected());
   }

@@ -6,6 +6,7 @@ import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.shard.EffectLog.Kind;
 import io.engramdb.node.shard.EffectLog.Position;
+import io.engramdb.snapshot.time.LogTime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 
@@ -61,9 +62,9 @@ public final class CommitPipeline {
      * A record of this epoch is committed; its waiters are told next.
      *
      * @param checksum running checksum up to and with this record
-     * @param stampMs shard time of the newest DATA record so far
+     * @param logTime shard time of the newest DATA record so far
      */
-    void committed(long sequence, Kind kind, int checksum, long stampMs, long submittedNanos);
+    void committed(long sequence, Kind kind, int checksum, long logTime, long submittedNanos);
 
     /** A record was refused by the log: this node can append nothing more in this epoch. */
     void refused();
@@ -106,7 +107,7 @@ public final class CommitPipeline {
   private long readyBytes;
   private long inFlightBytes;
   private boolean refused;
-  private long lastStampMs;
+  private long lastLogTime;
   private boolean timerRuns;
 
   /** No later than the execution of the open record's first effect. */
@@ -136,9 +137,9 @@ public final class CommitPipeline {
    * Begins an epoch with nothing pending.
    *
    * @param checksum running checksum of the last applied DATA record
-   * @param stampMs its shard time
+   * @param logTime its shard time
    */
-  void begin(long newEpoch, int checksum, long stampMs) {
+  void begin(long newEpoch, int checksum, long logTime) {
     Invariant.check(inFlight.isEmpty(), "%d records in flight at promotion", inFlight.size());
     Invariant.check(ready.isEmpty() && open.isEmpty(), "unsent effects at promotion");
     Invariant.check(changes.isEmpty(), "%d changes at promotion", changes.size());
@@ -149,7 +150,7 @@ public final class CommitPipeline {
     committedIndex = 0;
     appendedSequence = 0;
     runningChecksum = checksum;
-    lastStampMs = stampMs;
+    lastLogTime = logTime;
     refused = false;
   }
 
@@ -186,9 +187,29 @@ public final class CommitPipeline {
     }
   }
 
-  /** Makes the shard time later than this, and so the time of every further record. */
-  void advanceClockPast(long timeMs) {
-    clock.observe(timeMs + 1);
+  /** Makes the log time of every further record later than this one. */
+  void advanceClockPast(long logTime) {
+    int era = LogTime.era(logTime);
+    long timeMs = LogTime.ms(logTime);
+    if (era < clock.era()) {
+      return;
+    }
+    // Adopting a time that is far ahead would expire this shard's keys.
+    if (timeMs - clock.readMs() > LogTime.TOLERANCE_MS
+        && era < LogTime.MAX_ERA
+        && features.current().supportsClockSteps()) {
+      clock.step(era + 1, 0);
+    } else {
+      clock.step(era, 0);
+      clock.observe(timeMs + 1);
+    }
+  }
+
+  /** Steps the clock between two batches, and logs the first time of the new era. */
+  void beginEra(int era, long deltaMs) {
+    endRecord();
+    clock.step(era, deltaMs);
+    sealOpen(deltaMs);
   }
 
   /** Number of the record that is being filled. */
@@ -281,10 +302,18 @@ public final class CommitPipeline {
   }
 
   private void sealOpen() {
+    sealOpen(0);
+  }
+
+  private void sealOpen(long stepMs) {
 
     int effects = open.effectCount();
     boolean labeled = open.isLabeled();
-    lastStampMs = Math.max(lastStampMs, clock.readMs());
+    long nowMs = clock.readMs();
+    if (clock.era() > LogTime.era(lastLogTime)) {
+      closeEra(nowMs - stepMs);
+    }
+    lastLogTime = Math.max(lastLogTime, LogTime.of(clock.era(), nowMs));
     int flags = EffectCodec.FIRST_PART;
     for (byte[] part : open.detachParts()) {
       seal(part, flags, 0, labeled);
@@ -295,10 +324,19 @@ public final class CommitPipeline {
     ready.getLast().changeNumber = keyChanges.recordEnded();
   }
 
+  /** Logs the last time of an era in an empty record, for which no reply waits. */
+  private void closeEra(long endMs) {
+    lastLogTime = Math.max(lastLogTime, LogTime.of(LogTime.era(lastLogTime), endMs));
+    byte[] bytes = new byte[EffectCodec.HEADER_BYTES];
+    runningChecksum =
+        EffectCodec.seal(bytes, bytes.length, EffectCodec.WHOLE, 0, lastLogTime, runningChecksum);
+    enqueue(Kind.DATA, bytes, bytes.length, false);
+  }
+
   /** Seals a whole record, or a part of a larger run; replies wait for the last part. */
   private void seal(byte[] bytes, int flags, int effects, boolean labeled) {
     runningChecksum =
-        EffectCodec.seal(bytes, bytes.length, flags, effects, lastStampMs, runningChecksum);
+        EffectCodec.seal(bytes, bytes.length, flags, effects, lastLogTime, runningChecksum);
     if (labeled) {
       EffectCodec.markLabeled(bytes);
     }
@@ -309,7 +347,7 @@ public final class CommitPipeline {
     ArrayList<ShardClient> waiters = completes ? openWaiters : NO_WAITERS;
     PendingRecord record =
         new PendingRecord(
-            openSequence, kind, bytes, length, completes, waiters, runningChecksum, lastStampMs);
+            openSequence, kind, bytes, length, completes, waiters, runningChecksum, lastLogTime);
     record.executedNanos = openSinceNanos;
     ready.addLast(record);
     readyBytes += length;
@@ -433,7 +471,7 @@ public final class CommitPipeline {
     long now = scheduler.nanoTime();
     long took = now - head.submittedNanos;
     group.committed(head.effects, took, inFlight.size(), open.effectCount(), now);
-    listener.committed(head.sequence, head.kind, head.checksum, head.stampMs, head.submittedNanos);
+    listener.committed(head.sequence, head.kind, head.checksum, head.logTime, head.submittedNanos);
     if (!head.completes) {
       return true;
     }

@@ -24,12 +24,14 @@ public final class Deferrals {
   @FunctionalInterface
   public interface Attempt extends Predicate<Boolean> {}
 
-  private record Deferral(DeferredReply reply, Attempt attempt) {}
+  private record Deferral(DeferredReply reply, Attempt attempt, long deadlineMs) {}
 
   /** What deferred commands need of the shard. */
   interface Host {
-    /** Begins a turn unless one runs and answers its shard time in milliseconds. */
+    /** Begins a turn unless one runs and answers {@link ShardTime#steadyMs}. */
     long beginTurn();
+
+    long toSteadyMs(long deadlineMs);
 
     /** Whether this command may be executed again just now. */
     boolean mayRun(@Nullable CommandSpec spec, ClientState client);
@@ -71,7 +73,7 @@ public final class Deferrals {
     Args again = reply.executedAgain();
     Attempt made =
         again == null ? attempt : expired -> executeAgain(client, state, reply, again, expired);
-    waiting.put(client, new Deferral(reply, made));
+    waiting.put(client, new Deferral(reply, made, host.toSteadyMs(reply.deadlineMs())));
     keepPolling();
   }
 
@@ -122,7 +124,7 @@ public final class Deferrals {
     long nowMs = host.beginTurn();
     for (Map.Entry<ShardClient, Deferral> entry : List.copyOf(waiting.entrySet())) {
       Deferral deferral = entry.getValue();
-      boolean expired = nowMs >= deferral.reply().deadlineMs();
+      boolean expired = nowMs >= deferral.deadlineMs();
       if (waiting.get(entry.getKey()) == deferral && deferral.attempt().test(expired)) {
         end(entry.getKey(), deferral);
       }

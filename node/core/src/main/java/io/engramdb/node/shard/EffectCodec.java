@@ -1,5 +1,6 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.snapshot.time.LogTime;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -14,7 +15,7 @@ import java.util.zip.CRC32C;
  *              and {@value #LABELED_VERSION} may contain labels
  *      1    1  parts: bit 0 first part of a run, bit 1 last part; 3 = the run is whole
  *      2    4  effects that end in this record
- *      6    8  shard time of the record, Unix milliseconds
+ *      6    8  {@link LogTime} of the record
  *     14    4  running checksum: CRC32C of the previous DATA record's running checksum (4 bytes)
  *              and this record's body
  *     18    n  body: effects one after another, or a piece of them if the run is split
@@ -118,6 +119,11 @@ public final class EffectCodec {
 
   /** Shard time of a record, Unix milliseconds. */
   public static long timeMs(byte[] record) {
+    return LogTime.ms(logTime(record));
+  }
+
+  /** The same with its era, which never decreases along the log. */
+  public static long logTime(byte[] record) {
     return (long) LONGS.get(record, TIME_AT);
   }
 

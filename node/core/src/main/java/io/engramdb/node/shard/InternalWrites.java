@@ -97,8 +97,8 @@ public final class InternalWrites {
     pipeline.whenCommitted(task);
   }
 
-  /** From the next turn on, the shard's time is later than this. */
-  public void advanceClockPast(long timeMs) {
-    pipeline.advanceClockPast(timeMs);
+  /** From the next turn on, the shard's log time is later than this. */
+  public void advanceClockPast(long logTime) {
+    pipeline.advanceClockPast(logTime);
   }
 }

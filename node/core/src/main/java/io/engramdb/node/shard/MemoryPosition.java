@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  *     applied position counts
  * @param index index of that record
  * @param checksum running checksum up to the position
- * @param timeMs newest timestamp up to the position
+ * @param logTime newest timestamp up to the position
  * @param records number of DATA records up to the position
  */
 public record MemoryPosition(
-    boolean inFlight, long term, long index, int checksum, long timeMs, long records) {
+    boolean inFlight, long term, long index, int checksum, long logTime, long records) {
 
   /** Returns null while data are hidden, effects are unsent, or an atomic batch is incomplete. */
   public static @Nullable MemoryPosition of(Shard shard) {
@@ -33,7 +33,7 @@ public record MemoryPosition(
           newest.term,
           newest.index,
           newest.checksum,
-          newest.stampMs,
+          newest.logTime,
           replay.appliedRecords() + pending);
     }
     // An index from an earlier epoch is meaningless: memory may have been rebuilt since.
@@ -43,7 +43,7 @@ public record MemoryPosition(
         committed == 0 ? 0 : pipeline.epoch(),
         committed,
         replay.runningChecksum(),
-        replay.lastStampMs(),
+        replay.logTime(),
         replay.appliedRecords());
   }
 }

@@ -18,7 +18,7 @@ final class PendingRecord {
 
   final ArrayList<ShardClient> waiters;
   final int checksum;
-  final long stampMs;
+  final long logTime;
 
   /** Effects that it carries; those of a split run count in its last part. */
   int effects;
@@ -41,7 +41,7 @@ final class PendingRecord {
       boolean completes,
       ArrayList<ShardClient> waiters,
       int checksum,
-      long stampMs) {
+      long logTime) {
     this.sequence = sequence;
     this.kind = kind;
     this.bytes = bytes;
@@ -49,7 +49,7 @@ final class PendingRecord {
     this.completes = completes;
     this.waiters = waiters;
     this.checksum = checksum;
-    this.stampMs = stampMs;
+    this.logTime = logTime;
   }
 
   /** The record as it is sent. */

@@ -14,6 +14,7 @@ import io.engramdb.node.command.TransactionPort;
 import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.StateChange;
+import io.engramdb.snapshot.time.LogTime;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ public final class ReplayExecutor extends HandlerContext {
 
   private CommandTable table;
   private int runningChecksum;
-  private long lastStampMs;
+  private long lastLogTime;
   private long appliedRecords;
   private @Nullable OpenRun openRun;
   private long openRunEpoch;
@@ -78,7 +79,12 @@ public final class ReplayExecutor extends HandlerContext {
 
   /** Shard time of the newest DATA record applied, Unix milliseconds; 0 before the first. */
   public long lastStampMs() {
-    return lastStampMs;
+    return LogTime.ms(lastLogTime);
+  }
+
+  /** The same with its era. */
+  public long logTime() {
+    return lastLogTime;
   }
 
   /** DATA records applied or taken over. */
@@ -96,25 +102,25 @@ public final class ReplayExecutor extends HandlerContext {
    *
    * @param checksum running checksum that the record carries
    */
-  void adopt(int checksum, long stampMs) {
+  void adopt(int checksum, long logTime) {
     runningChecksum = checksum;
-    lastStampMs = Math.max(lastStampMs, stampMs);
+    lastLogTime = Math.max(lastLogTime, logTime);
     appliedRecords++;
   }
 
   /** Goes on where another one has arrived that rebuilt this memory. */
   void continueFrom(ReplayExecutor other) {
     runningChecksum = other.runningChecksum;
-    lastStampMs = other.lastStampMs;
+    lastLogTime = other.lastLogTime;
     appliedRecords = other.appliedRecords;
     openRun = other.openRun;
     openRunEpoch = other.openRunEpoch;
   }
 
   /** Goes on behind a snapshot. */
-  public void restore(int checksum, long stampMs, long records) {
+  public void restore(int checksum, long logTime, long records) {
     runningChecksum = checksum;
-    lastStampMs = stampMs;
+    lastLogTime = logTime;
     appliedRecords = records;
   }
 
@@ -137,7 +143,7 @@ public final class ReplayExecutor extends HandlerContext {
     int parts = EffectCodec.parts(record);
     verify(epoch, record, checksum);
     runningChecksum = checksum;
-    lastStampMs = Math.max(lastStampMs, EffectCodec.timeMs(record));
+    lastLogTime = Math.max(lastLogTime, EffectCodec.logTime(record));
     appliedRecords++;
     if (parts == EffectCodec.WHOLE) {
       Invariant.check(openRun == null, "a whole record inside a split run, epoch %d", epoch);
@@ -180,7 +186,7 @@ public final class ReplayExecutor extends HandlerContext {
 
   private void applyBody(byte[] body, int from, int effectCount) {
     // A replica with a flash tier keeps the recently written values in memory.
-    keyspaces.beginCommand(lastStampMs, ExpiryMode.REPLAY, keyspaces.tier() != null);
+    keyspaces.beginCommand(lastStampMs(), ExpiryMode.REPLAY, keyspaces.tier() != null);
     EffectScanner scanner = new EffectScanner(body, from);
     while (scanner.nextCommand()) {
       Args effect = filter == null ? scanner.args() : filter.select(scanner.args());
@@ -240,7 +246,7 @@ public final class ReplayExecutor extends HandlerContext {
 
   @Override
   public long nowMs() {
-    return lastStampMs;
+    return lastStampMs();
   }
 
   @Override

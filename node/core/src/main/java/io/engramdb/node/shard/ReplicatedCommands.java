@@ -132,7 +132,7 @@ public final class ReplicatedCommands extends HandlerContext {
     } finally {
       keyspaces.endCommand();
     }
-    pipeline.advanceClockPast(state.latestMs());
+    pipeline.advanceClockPast(state.latestLogTime());
     return null;
   }
 

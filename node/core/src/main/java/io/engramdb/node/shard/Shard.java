@@ -16,6 +16,7 @@ import io.engramdb.node.engine.ColdTier;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.metrics.NodeMetrics;
 import io.engramdb.node.shard.EffectLog.Kind;
+import io.engramdb.snapshot.time.LogTime;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -59,8 +60,8 @@ public final class Shard {
     /** The log refused a record; nothing more can be appended in this epoch. */
     void appendRefused();
 
-    /** A tick has passed (about ten a second). */
-    void tick(long nowMs);
+    /** A tick has passed (about ten a second); see {@link ShardTime#steadyMs}. */
+    void tick(long steadyMs);
 
     /** A record of ours is committed, or everything in flight is. */
     void progressed();
@@ -68,6 +69,7 @@ public final class Shard {
 
   private final ShardScheduler scheduler;
   private final ShardClock clock;
+  private final ShardTime time;
   private final Keyspaces keyspaces;
   private final CommitPipeline pipeline;
   private final CommandExecutor executor;
@@ -112,6 +114,7 @@ public final class Shard {
     scheduler = parts.scheduler();
     metrics = parts.metrics();
     clock = new ShardClock(scheduler);
+    time = new ShardTime(this, clock);
     keyspaces = parts.keyspaces();
     memory = new CommandMemory(parts.budget());
     DataGauge.register(parts.budget(), keyspaces, this::state);
@@ -333,6 +336,10 @@ public final class Shard {
     return nowMs;
   }
 
+  public ShardTime time() {
+    return time;
+  }
+
   /** Turns so far. */
   public long turnCount() {
     return turnCount;
@@ -398,7 +405,12 @@ public final class Shard {
 
   /** The client waits for keys from now on. */
   public void block(ShardClient client, ClientState state, KeyWait wait) {
-    blocked.add(client, Objects.requireNonNull(state.lastCommand), wait, state.database, nowMs);
+    blocked.add(
+        client,
+        Objects.requireNonNull(state.lastCommand),
+        wait.withTimes(time::toSteadyMs),
+        state.database,
+        time.steadyMs());
   }
 
   /**
@@ -480,8 +492,9 @@ public final class Shard {
     }
   }
 
-  private void readClock() {
+  void readClock() {
     nowMs = clock.readMs();
+    time.update();
     executor.timeIs(nowMs);
   }
 
@@ -525,7 +538,7 @@ public final class Shard {
 
   private long turnTimeMs() {
     beginTurn();
-    return nowMs;
+    return time.steadyMs();
   }
 
   private void endTurn() {
@@ -558,7 +571,8 @@ public final class Shard {
       keyspaces.database(i).rehash(REHASHED_PER_TICK);
     }
     deferrals.poll();
-    listener.tick(nowMs);
+    time.publish();
+    listener.tick(time.steadyMs());
   }
 
   /** Nothing is scheduled any more; the shard is not used after this. */
@@ -596,10 +610,11 @@ public final class Shard {
       // Other regions would hold back this shard's writes until they reach a wrong wall time.
       clock.readMs();
     }
+    clock.step(LogTime.era(replay.logTime()), 0);
     clock.observe(replay.lastStampMs());
     // A turn may be open that began as a replica: what executes in it must not see older time.
     readClock();
-    pipeline.begin(epoch, replay.runningChecksum(), replay.lastStampMs());
+    pipeline.begin(epoch, replay.runningChecksum(), replay.logTime());
     tracker.lead(pipeline);
     leaseKeeper.beginEpoch();
     metrics.promotions++;
@@ -619,7 +634,7 @@ public final class Shard {
     boolean unsent = pipeline.hasUnsent() || state == ShardState.ROLLING_BACK;
     whenSent = null;
     metrics.demotions++;
-    demotedAtMs = clock.readMs();
+    demotedAtMs = time.toSteadyMs(clock.readMs());
     tracker.follow();
     lease.drop();
     lossWindow.endEpoch();
@@ -638,7 +653,7 @@ public final class Shard {
 
   /** Shard time since the last demotion; very long if there was none. */
   public long msSinceDemotion() {
-    return nowMs - demotedAtMs;
+    return time.steadyMs() - demotedAtMs;
   }
 
   /** Memory holds something that the log does not: it is thrown away. */
@@ -681,10 +696,10 @@ public final class Shard {
   }
 
   /** Takes over what a snapshot holds, before anything else happened. */
-  public void restore(Keyspaces loaded, int checksum, long timeMs, long records) {
+  public void restore(Keyspaces loaded, int checksum, long logTime, long records) {
     keyspaces.takeOver(loaded);
     keyspaces.features().set(loaded.features().current());
-    replay.restore(checksum, timeMs, records);
+    replay.restore(checksum, logTime, records);
   }
 
   /** Writes up to where the log may be cut; only while LEADING. */
@@ -700,7 +715,8 @@ public final class Shard {
   public void submitTime() {
     if (state == ShardState.LEADING) {
       beginTurn();
-      submitControl(Kind.LEASE_RENEWAL, ByteBuffer.allocate(Long.BYTES).putLong(nowMs).array());
+      submitControl(
+          Kind.LEASE_RENEWAL, ByteBuffer.allocate(Long.BYTES).putLong(time.logTime()).array());
     }
   }
 
@@ -812,7 +828,8 @@ public final class Shard {
 
     @Override
     public @Nullable KeyWait newestWait() {
-      return executor.outcome().blocked;
+      KeyWait wait = executor.outcome().blocked;
+      return wait == null ? null : wait.withTimes(time::toSteadyMs);
     }
 
     @Override
@@ -825,6 +842,11 @@ public final class Shard {
     @Override
     public long beginTurn() {
       return turnTimeMs();
+    }
+
+    @Override
+    public long toSteadyMs(long deadlineMs) {
+      return time.toSteadyMs(deadlineMs);
     }
 
     @Override
@@ -841,10 +863,10 @@ public final class Shard {
   private final class PipelineEvents implements CommitPipeline.Listener {
     @Override
     public void committed(
-        long sequence, Kind kind, int checksum, long stampMs, long submittedNanos) {
+        long sequence, Kind kind, int checksum, long logTime, long submittedNanos) {
       metrics.recordCommitted(scheduler.nanoTime() - submittedNanos, nowMs);
       if (kind == Kind.DATA) {
-        replay.adopt(checksum, stampMs);
+        replay.adopt(checksum, logTime);
       }
       leaseKeeper.committed(sequence, submittedNanos);
     }

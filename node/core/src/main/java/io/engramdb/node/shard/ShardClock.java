@@ -1,11 +1,13 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.snapshot.time.LogTime;
+import java.util.OptionalLong;
+
 /**
- * Shard time: never goes back, not even from one primary to the next, and never stands still.
+ * Shard time: never stands still, and goes back only by a {@link #step}.
  *
  * <p>It runs on the monotonic clock from the later of wall time and the last stamp heard, and is
- * steered towards wall time by at most a tenth of its speed, so that a primary whose clock is a day
- * ahead neither freezes expiry for a day nor makes time jump back. Shard thread only.
+ * steered towards wall time by at most a tenth of its speed. Shard thread only.
  */
 public final class ShardClock {
 
@@ -23,6 +25,11 @@ public final class ShardClock {
   private final ShardScheduler scheduler;
   private long shardNanos;
   private long readAtNanos;
+  private int era;
+  private long jumpedNanos;
+
+  /** The time of the other clocks minus the monotonic one, if it is known. */
+  private OptionalLong trustedOriginMs = OptionalLong.empty();
 
   public ShardClock(ShardScheduler scheduler) {
     this.scheduler = scheduler;
@@ -35,8 +42,42 @@ public final class ShardClock {
     long nowNanos = scheduler.nanoTime();
     long passed = Math.max(0, nowNanos - readAtNanos);
     readAtNanos = nowNanos;
-    shardNanos = steered(shardNanos + passed, passed, scheduler.wallMs() * NANOS_PER_MS);
+    shardNanos = steered(shardNanos + passed, passed, wallMs() * NANOS_PER_MS);
     return shardNanos / NANOS_PER_MS;
+  }
+
+  /** The machine's time, unless other clocks show that it is wrong. */
+  private long wallMs() {
+    long ownMs = scheduler.wallMs();
+    if (trustedOriginMs.isEmpty()) {
+      return ownMs;
+    }
+    long trustedMs = trustedOriginMs.getAsLong() + readAtNanos / NANOS_PER_MS;
+    return Math.abs(ownMs - trustedMs) > LogTime.TOLERANCE_MS ? trustedMs : ownMs;
+  }
+
+  /** From now on, ignores a wall clock that is far from a clock that now shows this time. */
+  void trust(long timeMs) {
+    trustedOriginMs = OptionalLong.of(timeMs - scheduler.nanoTime() / NANOS_PER_MS);
+  }
+
+  int era() {
+    return era;
+  }
+
+  /** The sum of all jumps, which a duration must not include. */
+  long jumpedMs() {
+    return jumpedNanos / NANOS_PER_MS;
+  }
+
+  void step(int newEra, long deltaMs) {
+    era = newEra;
+    jump(deltaMs * NANOS_PER_MS);
+  }
+
+  private void jump(long nanos) {
+    shardNanos += nanos;
+    jumpedNanos += nanos;
   }
 
   /** Wall time is known to the millisecond: whatever lies within that one agrees with it. */
@@ -52,14 +93,14 @@ public final class ShardClock {
 
   /** A record with this stamp was applied: time must not be earlier. */
   public void observe(long stampMs) {
-    shardNanos = Math.max(shardNanos, stampMs * NANOS_PER_MS);
+    jump(Math.max(0, stampMs * NANOS_PER_MS - shardNanos));
   }
 
   /**
    * Starts again from wall time if that is later; at promotion, when a replica's clock has idled.
    */
   public void restart() {
-    shardNanos = Math.max(shardNanos, scheduler.wallMs() * NANOS_PER_MS);
-    readAtNanos = scheduler.nanoTime();
+    readMs();
+    observe(wallMs());
   }
 }

@@ -14,9 +14,9 @@ final class BodyReader {
 
   /** Skips the kind, and reads the stamp. */
   Stamp stamp() {
-    skip(1);
+    boolean hasEra = (array[skip(1)] & BodyWriter.WITH_ERA) != 0;
     long ms = 0;
-    for (int at = skip(BodyWriter.TIME_BYTES); at < position; at++) {
+    for (int at = skip(hasEra ? Long.BYTES : BodyWriter.TIME_BYTES); at < position; at++) {
       ms = (ms << 8) | (array[at] & 0xFF);
     }
     int counter = length();

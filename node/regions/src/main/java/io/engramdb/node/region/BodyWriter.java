@@ -4,16 +4,20 @@ package io.engramdb.node.region;
 final class BodyWriter {
   static final int TIME_BYTES = 6;
 
+  /** Added to the kind if the time has 8 bytes, because it includes an era. */
+  static final int WITH_ERA = 0x40;
+
   private final byte[] body;
   private int end;
 
   /** Writes the kind and the stamp, and leaves room for exactly that many more bytes. */
   BodyWriter(byte kind, Stamp stamp, long contentBytes) {
-    int headerBytes = 1 + TIME_BYTES + sizeOf(stamp.counter()) + sizeOf(stamp.region());
+    int timeBytes = stamp.era() == 0 ? TIME_BYTES : Long.BYTES;
+    int headerBytes = 1 + timeBytes + sizeOf(stamp.counter()) + sizeOf(stamp.region());
     body = new byte[Math.toIntExact(headerBytes + contentBytes)];
-    body[end++] = kind;
-    for (int shift = 8 * (TIME_BYTES - 1); shift >= 0; shift -= 8) {
-      body[end++] = (byte) (stamp.ms() >>> shift);
+    body[end++] = (byte) (stamp.era() == 0 ? kind : kind | WITH_ERA);
+    for (int shift = 8 * (timeBytes - 1); shift >= 0; shift -= 8) {
+      body[end++] = (byte) (stamp.logTime() >>> shift);
     }
     varint(stamp.counter());
     varint(stamp.region());

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * body:     1 byte kind, 6 bytes time, varint counter, varint region, then by kind
+ *           (after the first era: 0x40 is added to the kind, and the time has 8 bytes)
  * DELETE:   nothing
  * STRING:   varint deadline (0 for none), the string
  * VALUE:    varint deadline, a DUMP payload
@@ -126,7 +127,7 @@ public final class Operation {
     BodyReader in = new BodyReader(body, 0, body.length);
     Stamp stamp = in.stamp();
     OperationCommand command = null;
-    switch (body[0]) {
+    switch (kindOf(body)) {
       case DELETE -> in.requireEnd();
       case STRING, VALUE -> in.varint();
       case COMMAND -> {
@@ -139,6 +140,10 @@ public final class Operation {
       default -> throw new IllegalArgumentException("unknown kind of operation " + body[0]);
     }
     return new Operation(stamp, database, key, body, command);
+  }
+
+  private static int kindOf(byte[] body) {
+    return body[0] & ~BodyWriter.WITH_ERA;
   }
 
   /** Reads only the stamp of a body, and throws as {@link #decode} does. */
@@ -195,11 +200,11 @@ public final class Operation {
     in.stamp();
     if (command != null) {
       return request(in, command.keyWord());
-    } else if (body[0] == DELETE) {
+    } else if (kindOf(body) == DELETE) {
       return Args.of(DEL, key);
     }
     long deadline = in.varint();
-    if (body[0] == VALUE) {
+    if (kindOf(body) == VALUE) {
       return withValue(in, 3, RESTORE, key, Numbers.bytes(deadline), REPLACE, ABSTTL);
     }
     return deadline == 0

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ByteRange;
+import io.engramdb.snapshot.time.LogTime;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -106,5 +107,13 @@ class OperationTest {
             new Stamp(6, 0, 1),
             Stamp.MAX);
     assertEquals(ordered, ordered.reversed().stream().sorted().toList());
+  }
+
+  @Test
+  void theStampOfALaterEraKeepsItsFormat() {
+    Stamp stamp = new Stamp(LogTime.of(2, 1_700_000_000_000L), 3, 1);
+    byte[] body = HexFormat.of().parseHex("410002018bcfe568000301");
+    assertEquals(Operation.delete(stamp, 0, new byte[1]), Operation.decode(0, new byte[1], body));
+    assertEquals(1_700_000_000_000L, Operation.stampOf(body, 0, body.length).ms());
   }
 }

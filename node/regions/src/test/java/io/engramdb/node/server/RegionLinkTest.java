@@ -119,7 +119,7 @@ class RegionLinkTest {
         "databases is 16 in region-1, but 4 in region-2", hello().putTerms("databases", "4"));
     assertRefused(
         "feature-version is %d in region-1, but 99 in region-2"
-            .formatted(FeatureVersion.LATEST.number()),
+            .formatted(FeatureVersion.EXTENSIONS.number()),
         hello().putTerms("feature-version", "99"));
     assertRefused("new is unset in region-1, but 1 in region-2", hello().putTerms("new", "1"));
   }
@@ -172,7 +172,7 @@ class RegionLinkTest {
         .addAllSlots(List.of(0, 16_383))
         .putTerms("cluster-enabled", "no")
         .putTerms("databases", "16")
-        .putTerms("feature-version", "" + FeatureVersion.LATEST.number());
+        .putTerms("feature-version", "" + FeatureVersion.EXTENSIONS.number());
   }
 
   private Object link(Hello.Builder hello) throws IOException {

@@ -1,6 +1,7 @@
 package io.engramdb.node.admin;
 
 import io.engramdb.snapshot.objects.AtomicFiles;
+import io.engramdb.snapshot.time.LogTime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,9 @@ public final class BackupRecord {
 
   /** Records the time if it is later than the recorded one, and returns whether it was. */
   public static synchronized boolean advance(Path directory, long takenMs) throws IOException {
-    if (takenMs <= read(directory)) {
+    long recordedMs = read(directory);
+    // A time in the future comes from a wrong clock, and would hide all further backups.
+    if (takenMs <= recordedMs && recordedMs <= System.currentTimeMillis() + LogTime.TOLERANCE_MS) {
       return false;
     }
     byte[] text = (takenMs + "\n").getBytes(StandardCharsets.US_ASCII);

@@ -19,7 +19,8 @@ public record DiagnosticsReader(
     UserRegistry users,
     RatisTxLog log,
     Supplier<@Nullable Instant> clientCertificateExpiry,
-    LongSupplier scrapedMs) {
+    LongSupplier scrapedMs,
+    LongSupplier shardTimeMs) {
 
   /** Returns whether a full node evicts keys instead of refusing writes. */
   public static boolean evicts(Configuration configuration) {
@@ -43,6 +44,7 @@ public record DiagnosticsReader(
         .setArchiveIntervalMs(configuration.number("archive-interval-ms"))
         .setMetricsEnabled(configuration.number("metrics-port") != 0)
         .setScrapedUnixMs(scrapedMs.getAsLong())
+        .setShardTimeOffsetMs(shardTimeMs.getAsLong() - System.currentTimeMillis())
         .build();
   }
 }

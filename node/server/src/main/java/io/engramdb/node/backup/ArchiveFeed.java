@@ -278,6 +278,7 @@ public final class ArchiveFeed {
     looked = true;
     if (head != null) {
       hold.archived(head.lastIndex());
+      hold.covered(head.coveredLogTime());
       while (!moments.isEmpty() && moments.getFirst().index() <= head.lastIndex()) {
         archivedBytes = moments.removeFirst().bytes();
       }
@@ -473,7 +474,7 @@ public final class ArchiveFeed {
         before == null ? from - 1 : before.lastIndex(),
         base.runningChecksum(),
         base.records(),
-        base.timeMs());
+        base.logTime());
   }
 
   /** An archive is worth nothing without a state to begin with. */
@@ -510,7 +511,7 @@ public final class ArchiveFeed {
     switch (kind) {
       case DATA -> {
         int checksum = EffectCodec.runningChecksum(payload);
-        into.data(kind.code(), term, index, EffectCodec.timeMs(payload), checksum, payload);
+        into.data(kind.code(), term, index, EffectCodec.logTime(payload), checksum, payload);
       }
       case GENESIS -> into.other(kind.code(), term, index, payload);
       case LEASE_RENEWAL -> {

@@ -11,10 +11,10 @@ import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.snapshot.store.SnapshotSeries;
 import io.engramdb.snapshot.store.SnapshotStore;
 import io.engramdb.snapshot.store.StoredSnapshot;
+import io.engramdb.snapshot.time.LogTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +109,7 @@ public final class SnapshotDay {
   /** Begin of the window in which an own snapshot was asked for. */
   private long askedBeginMs = Long.MIN_VALUE;
 
+  private long tickMs;
   private long savesWhenAsked;
   private long nextTryMs = Long.MIN_VALUE;
   private long nextLookMs = Long.MIN_VALUE;
@@ -130,6 +131,16 @@ public final class SnapshotDay {
 
   /** Does what is due; may take as long as an upload. */
   public void tick(long nowMs) {
+    if (nowMs < tickMs - LogTime.TOLERANCE_MS) {
+      // The clock was set back, so the schedule lies in a future that has yet to come.
+      nextTryMs = Long.MIN_VALUE;
+      nextLookMs = Long.MIN_VALUE;
+      doneBeginMs = Long.MIN_VALUE;
+      askedBeginMs = Long.MIN_VALUE;
+      sinceMs = nowMs;
+      status = SnapshotStoreStatus.CONFIGURED;
+    }
+    tickMs = nowMs;
     try {
       LogArchive.History known = known(nowMs);
       if (known == null) {
@@ -182,7 +193,10 @@ public final class SnapshotDay {
     // After a restart there may be one of this window already; then its upload goes on. But what a
     // member that lags makes by itself in the window is a state from before it.
     boolean fresh =
-        newest != null && newest.createdMs() >= span.beginMs() && newest.timeMs() >= span.beginMs();
+        newest != null
+            && !isInFuture(newest.createdMs())
+            && newest.createdMs() >= span.beginMs()
+            && newest.timeMs() >= span.beginMs();
     boolean current = asked && newest != null && newest.index() == own.savedIndex();
     if (newest == null || !(fresh || current)) {
       ask(known, span, nowMs, own);
@@ -235,14 +249,25 @@ public final class SnapshotDay {
 
   private boolean isThere(SnapshotStore store, LogArchive.History known, SnapshotWindow.Span span)
       throws IOException {
-    List<StoredSnapshot> all = store.list(SnapshotSeries.AUTOMATIC.folder(known));
-    if (all.isEmpty()) {
+    long newestMs =
+        store.list(SnapshotSeries.AUTOMATIC.folder(known)).stream()
+            .mapToLong(each -> each.manifest().createdMs())
+            .filter(ms -> !isInFuture(ms))
+            .max()
+            .orElse(0);
+    if (newestMs == 0) {
       return false;
     }
-    long newestMs = all.getFirst().manifest().createdMs();
+    long verifiedMs = store.verifiedMs(known);
     // None is there that was not read back when it came.
-    status = status.seen(newestMs, Math.max(newestMs, store.verifiedMs(known)));
+    status =
+        status.seen(newestMs, isInFuture(verifiedMs) ? newestMs : Math.max(newestMs, verifiedMs));
     return newestMs >= span.beginMs();
+  }
+
+  /** Whether only a wrong clock can have written this time. */
+  private boolean isInFuture(long timeMs) {
+    return timeMs > tickMs + MAX_STAGGER_MS;
   }
 
   private void upload(SnapshotStore store, SnapshotManifest manifest, SnapshotManifest own)

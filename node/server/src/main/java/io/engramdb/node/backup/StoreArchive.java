@@ -1,6 +1,7 @@
 package io.engramdb.node.backup;
 
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.SteadyClock;
 import io.engramdb.node.checkpoint.ArchiveHold;
 import io.engramdb.node.checkpoint.SnapshotSettings;
 import io.engramdb.node.command.ArchiveStatus;
@@ -124,7 +125,7 @@ public final class StoreArchive implements AutoCloseable {
     if (present != null) {
       long tickMs = Math.min(MAX_TICK_MS, intervalMs / TICKS_PER_INTERVAL);
       thread.scheduleWithFixedDelay(
-          guard.apply(() -> present.tick(System.currentTimeMillis())),
+          guard.apply(() -> present.tick(SteadyClock.millis())),
           tickMs,
           tickMs,
           TimeUnit.MILLISECONDS);
@@ -154,7 +155,7 @@ public final class StoreArchive implements AutoCloseable {
       if (!commitTimeMark(MARK_MS)) {
         throw new IOException("this node has no quorum or is no longer the primary");
       }
-      present.flush(System.currentTimeMillis());
+      present.flush(SteadyClock.millis());
       done.complete(null);
     } catch (IOException | RuntimeException e) {
       Invariant.passOn(e);
@@ -236,7 +237,7 @@ public final class StoreArchive implements AutoCloseable {
     DurableShard own = durable;
     long acknowledged = shard.ask(own::appliedIndex);
     boolean delivered = await(() -> own.appliedInOrder() >= acknowledged, STOP_FLUSH_MS / 2);
-    long archived = present.flush(System.currentTimeMillis());
+    long archived = present.flush(SteadyClock.millis());
     if (!delivered && archived < acknowledged) {
       throw new IOException("the log has not delivered index " + acknowledged);
     }
@@ -244,7 +245,7 @@ public final class StoreArchive implements AutoCloseable {
   }
 
   public ArchiveStatus status() {
-    return feed == null ? ArchiveStatus.NONE : feed.status(System.currentTimeMillis());
+    return feed == null ? ArchiveStatus.NONE : feed.status(SteadyClock.millis());
   }
 
   @Override

@@ -98,7 +98,7 @@ public final class StoreDay implements AutoCloseable {
   }
 
   private long nowMs() {
-    return System.currentTimeMillis() + shiftMs;
+    return durable.shard().time().currentMs() + shiftMs;
   }
 
   static <T> T parsed(String directive, Supplier<T> parser) throws ConfigException {

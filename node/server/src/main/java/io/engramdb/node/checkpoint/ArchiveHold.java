@@ -28,6 +28,7 @@ public final class ArchiveHold extends RetentionPin {
   private volatile boolean letGo;
   private volatile boolean urgent;
   private volatile boolean failing;
+  private volatile long coveredLogTime;
   private boolean hurried;
   private long urgentIndex;
   private long urgentSinceMs;
@@ -137,6 +138,15 @@ public final class ArchiveHold extends RetentionPin {
 
   public void archived(long newIndex) {
     moveTo(newIndex);
+  }
+
+  /** Records up to which log time the archive claims to have every write. */
+  public void covered(long logTime) {
+    coveredLogTime = logTime;
+  }
+
+  public long coveredLogTime() {
+    return coveredLogTime;
   }
 
   /** Whether the log was cut last although it is not archived. */

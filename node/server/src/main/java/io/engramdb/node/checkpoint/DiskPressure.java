@@ -62,7 +62,7 @@ final class DiskPressure {
   }
 
   void reported(String member, LogSpaceReport report) {
-    reports.put(member, new Report(report, shard.nowMs() + REPORT_LIFE_MS));
+    reports.put(member, new Report(report, shard.time().steadyMs() + REPORT_LIFE_MS));
   }
 
   /**

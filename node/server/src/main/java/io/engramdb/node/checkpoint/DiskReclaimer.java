@@ -279,7 +279,7 @@ final class DiskReclaimer {
           "The disk has no room for a further snapshot: keeping one until the next is written");
       pressure.compactToNewest();
     } else {
-      backOff(shard.nowMs());
+      backOff(shard.time().steadyMs());
     }
   }
 

@@ -7,6 +7,7 @@ import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.snapshot.store.SnapshotManifest;
+import io.engramdb.snapshot.time.LogTime;
 import io.engramdb.txlog.api.LogPosition;
 import java.io.IOException;
 import java.util.List;
@@ -217,7 +218,7 @@ public final class ShardSnapshotter {
     savedSizeBytes = newestSizeBytes;
     pressure.snapshotLoaded(newestSizeBytes);
     savedChanges = shard.keyspaces().writes().total();
-    lastSavedMs = head.timeMs();
+    lastSavedMs = LogTime.ms(head.logTime());
   }
 
   /** Whether a snapshot runs or is about to begin. */
@@ -341,7 +342,7 @@ public final class ShardSnapshotter {
       return "A snapshot can't be made just now, the shard is " + state;
     }
     if (state == ShardState.LEADING) {
-      wantedUntilMs = shard.nowMs() + MOMENT_MS;
+      wantedUntilMs = shard.time().steadyMs() + MOMENT_MS;
       shard.beginTurn();
       shard.whenSent(this::beginWanted);
       return null;
@@ -399,7 +400,7 @@ public final class ShardSnapshotter {
     LogPosition heard = applied.get();
     LogPosition at = standing.inFlight() || own.index() > heard.index() ? own : heard;
     return new SnapshotHead(
-        born, at.term(), at.index(), standing.timeMs(), standing.records(), standing.checksum());
+        born, at.term(), at.index(), standing.logTime(), standing.records(), standing.checksum());
   }
 
   private SnapshotRun newRun(SnapshotHead head, @Nullable SlotSet slots) {
@@ -476,7 +477,7 @@ public final class ShardSnapshotter {
       return;
     }
     complete.end();
-    long nowMs = scheduler.wallMs();
+    long nowMs = shard.time().currentMs();
     settings.writer().execute(() -> publish(complete, nowMs));
   }
 
@@ -491,7 +492,7 @@ public final class ShardSnapshotter {
 
   private void noted(String why) {
     lastFailed = true;
-    failedMs = shard.nowMs();
+    failedMs = shard.time().steadyMs();
     LOG.warn("no snapshot: {}", why);
   }
 

@@ -313,7 +313,7 @@ final class SnapshotAnnouncer {
   }
 
   private void purge() {
-    nextPurgeMs = shard.nowMs() + PURGE_AGAIN_MS;
+    nextPurgeMs = shard.time().steadyMs() + PURGE_AGAIN_MS;
     long upTo = cutIndex;
     settings.writer().execute(() -> log.purge(upTo));
   }
@@ -349,6 +349,6 @@ final class SnapshotAnnouncer {
         HOLD_FACTOR * intervalBytes.getAsLong(),
         pressure.isShort(),
         pressure.isCritical(),
-        shard.nowMs());
+        shard.time().steadyMs());
   }
 }

@@ -422,11 +422,11 @@ public final class SnapshotExchange {
           "no member offers a snapshot at {} or later; {} answered",
           firstAvailable - 1,
           round.answers().keySet());
-      nextTryMs = shard.nowMs() + PAUSE_MS;
+      nextTryMs = shard.time().steadyMs() + PAUSE_MS;
       return;
     }
     if (!reclaimer.hasRoomFor(best.snapshot())) {
-      nextTryMs = shard.nowMs() + PAUSE_MS;
+      nextTryMs = shard.time().steadyMs() + PAUSE_MS;
       return;
     }
     fetch.start(
@@ -435,7 +435,7 @@ public final class SnapshotExchange {
         (got, why) -> {
           if (got == null) {
             refuse(best);
-            nextTryMs = shard.nowMs() + PAUSE_MS;
+            nextTryMs = shard.time().steadyMs() + PAUSE_MS;
           } else {
             nowKept(got);
             catchUp();
@@ -574,7 +574,8 @@ public final class SnapshotExchange {
     switch (message[0]) {
       case SnapshotMessage.ASK -> tell(from, SnapshotMessage.round(message));
       case SnapshotMessage.HAVE -> round.answered(from, SnapshotMessage.have(message));
-      case SnapshotMessage.READ -> sender.read(from, SnapshotMessage.place(message), shard.nowMs());
+      case SnapshotMessage.READ ->
+          sender.read(from, SnapshotMessage.place(message), shard.time().steadyMs());
       case SnapshotMessage.PIECE -> fetch.piece(from, SnapshotMessage.piece(message));
       case SnapshotMessage.GONE -> fetch.gone(from, SnapshotMessage.position(message));
       case SnapshotMessage.DONE -> sender.done(from, SnapshotMessage.position(message));

@@ -9,6 +9,7 @@ import io.engramdb.snapshot.rdb.RdbDigest;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.snapshot.store.SnapshotUpload;
+import io.engramdb.snapshot.time.LogTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -23,12 +24,12 @@ import java.util.UUID;
  * @param genesis identity of the history, and its lease duration
  * @param term of the newest log entry that the snapshot contains
  * @param index of that entry
- * @param timeMs shard time of the newest DATA record in it
+ * @param logTime shard time of the newest DATA record in it
  * @param records DATA records that made it
  * @param runningChecksum over them
  */
 public record SnapshotHead(
-    Genesis genesis, long term, long index, long timeMs, long records, int runningChecksum) {
+    Genesis genesis, long term, long index, long logTime, long records, int runningChecksum) {
 
   private static final String PREFIX = "engram-";
   private static final String SEED_SLOTS = "seed-slots";
@@ -40,7 +41,7 @@ public record SnapshotHead(
         new Genesis(manifest.incarnation(), manifest.leaseMs()),
         manifest.term(),
         manifest.index(),
-        manifest.timeMs(),
+        manifest.logTime(),
         manifest.records(),
         manifest.runningChecksum());
   }
@@ -57,7 +58,7 @@ public record SnapshotHead(
         genesis.incarnation(),
         term,
         index,
-        timeMs,
+        logTime,
         records,
         runningChecksum,
         genesis.leaseDurationMs(),
@@ -74,14 +75,14 @@ public record SnapshotHead(
     remark(to, "lease-ms", Long.toString(genesis.leaseDurationMs()));
     remark(to, "term", Long.toString(term));
     remark(to, "index", Long.toString(index));
-    sayTime(timeMs, to);
+    sayTime(logTime, to);
     remark(to, "records", Long.toString(records));
     remark(to, "running-checksum", Integer.toHexString(runningChecksum));
   }
 
   /** Says of which moment the keys are. */
-  public static void sayTime(long timeMs, RdbVisitor to) throws IOException {
-    remark(to, TIME, Long.toString(timeMs));
+  public static void sayTime(long logTime, RdbVisitor to) throws IOException {
+    remark(to, TIME, Long.toString(logTime));
   }
 
   /** Says which slots the shard has, if the log has said so. */
@@ -140,7 +141,7 @@ public record SnapshotHead(
     /** Shard time of the newest record in it; -1 if the file is none of ours. */
     long timeMs() {
       String digits = remarks.get(TIME);
-      return digits == null ? -1 : Long.parseLong(digits);
+      return digits == null ? -1 : LogTime.ms(Long.parseLong(digits));
     }
 
     /** The head, if the file was one of ours. */

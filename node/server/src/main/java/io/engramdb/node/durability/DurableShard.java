@@ -27,6 +27,7 @@ import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.snapshot.store.SnapshotManifest;
+import io.engramdb.snapshot.time.LogTime;
 import io.engramdb.txlog.api.LogPosition;
 import io.engramdb.txlog.api.LogStatus;
 import io.engramdb.txlog.api.RecordKind;
@@ -88,7 +89,7 @@ public final class DurableShard {
   private final List<Consumer<Boolean>> termListeners = new ArrayList<>();
 
   private @Nullable ArchiveHold archive;
-  private long timeWrittenMs;
+  private long writtenLogTime;
   private long heardBytes;
   private long handOverCount;
 
@@ -205,7 +206,7 @@ public final class DurableShard {
 
   private void restore(LoadedSnapshot loaded, List<SnapshotManifest> kept) {
     SnapshotHead head = loaded.head();
-    shard.restore(loaded.keyspaces(), head.runningChecksum(), head.timeMs(), head.records());
+    shard.restore(loaded.keyspaces(), head.runningChecksum(), head.logTime(), head.records());
     if (head.index() == ShardSeed.INDEX) {
       gate.seeded(head.genesis());
     } else {
@@ -220,6 +221,11 @@ public final class DurableShard {
     if (exchange != null) {
       exchange.restored(kept);
     }
+  }
+
+  /** Sets the check of promotions; before {@link #start}. */
+  public void checkPromotions(PromotionCheck check) {
+    gate.check = check;
   }
 
   /** The log is archived; before {@link #start}. */
@@ -701,6 +707,7 @@ public final class DurableShard {
     public void elected(long term, long electedNanos) {
       // The log reports only other leaders, so the previous one would outlast this term.
       leader = null;
+      writtenLogTime = 0;
       gate.elected(term, electedNanos);
     }
 
@@ -766,7 +773,7 @@ public final class DurableShard {
       if (exchange != null) {
         exchange.tick(nowMs);
       }
-      writeTime(nowMs);
+      writeTime();
       if (shard.state() == ShardState.LOADING) {
         followIfCaughtUp();
       } else if (isLoaded()) {
@@ -775,12 +782,16 @@ public final class DurableShard {
     }
 
     /** An archive that hears nothing for long could not tell silence from a lag. */
-    private void writeTime(long nowMs) {
+    private void writeTime() {
       ArchiveHold hold = archive;
       if (hold != null && shard.state() == ShardState.LEADING) {
-        long lastMs = Math.max(timeWrittenMs, shard.replay().lastStampMs());
-        if (nowMs - lastMs >= hold.markEveryMs()) {
-          timeWrittenMs = nowMs;
+        // An idle primary with a fast clock has left its time only in the archive.
+        if (hold.coveredLogTime() > shard.time().logTime() + LogTime.TOLERANCE_MS) {
+          shard.time().advanceEra(LogTime.era(hold.coveredLogTime()) + 1);
+        }
+        long now = shard.time().logTime();
+        if (now - Math.max(writtenLogTime, shard.replay().logTime()) >= hold.markEveryMs()) {
+          writtenLogTime = now;
           shard.submitTime();
         }
       }

@@ -39,6 +39,11 @@ final class LeadershipGate {
   /** How long a handing back may take before this node tries to lead after all. */
   private static final long HAND_BACK_TIMEOUT_MS = 1000;
 
+  private static final long MAX_CHECK_NANOS = 1000 * NANOS_PER_MS;
+  private static final long CHECK_AGAIN_NANOS = 10 * NANOS_PER_MS;
+
+  PromotionCheck check = PromotionCheck.NONE;
+
   private final Shard shard;
   private final TxLog log;
   private final ShardScheduler scheduler;
@@ -199,8 +204,7 @@ final class LeadershipGate {
       return;
     }
     shard.enter(ShardState.WAITING_OUT);
-    long waited = scheduler.nanoTime() - electedNanos;
-    long left = skipsWait ? 0 : shard.lease().waitOutNanos() - waited;
+    long left = waitNanos();
     if (left <= 0) {
       lead();
       return;
@@ -215,8 +219,17 @@ final class LeadershipGate {
         left / NANOS_PER_MS + 1);
   }
 
+  /** How long the promotion still waits, for older leases and then for its check. */
+  private long waitNanos() {
+    long waited = scheduler.nanoTime() - electedNanos;
+    long left = skipsWait ? 0 : shard.lease().waitOutNanos() - waited;
+    return left <= 0 && waited < MAX_CHECK_NANOS && check.delaysPromotion()
+        ? CHECK_AGAIN_NANOS
+        : left;
+  }
+
   private void advanceWait() {
-    long left = shard.lease().waitOutNanos() - (scheduler.nanoTime() - electedNanos);
+    long left = waitNanos();
     if (left > 0) {
       scheduler.schedule(this::leadIfWaited, left / NANOS_PER_MS + 1);
     } else {
@@ -242,6 +255,7 @@ final class LeadershipGate {
     stuckReported = false;
     LOG.info("primary of epoch {}", electedTerm);
     shard.lead(electedTerm, first);
+    check.promoted();
   }
 
   private void handBackIfNotLeading(long term) {

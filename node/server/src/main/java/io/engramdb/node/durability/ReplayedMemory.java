@@ -44,7 +44,7 @@ final class ReplayedMemory {
         return new ReplayedMemory(this, fresh, replay, firstIndex);
       }
       SnapshotHead head = base.head();
-      replay.restore(head.runningChecksum(), head.timeMs(), head.records());
+      replay.restore(head.runningChecksum(), head.logTime(), head.records());
       return new ReplayedMemory(this, fresh, replay, head.index() + 1);
     }
   }

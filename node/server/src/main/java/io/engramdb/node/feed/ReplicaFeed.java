@@ -447,7 +447,7 @@ public final class ReplicaFeed {
   }
 
   private boolean isYoung(SnapshotManifest snapshot) {
-    long ageMs = System.currentTimeMillis() - snapshot.createdMs();
+    long ageMs = Math.abs(System.currentTimeMillis() - snapshot.createdMs());
     return ageMs >= 0 && ageMs < YOUNG_MS && member.log().firstIndex() <= snapshot.index() + 1;
   }
 

@@ -10,6 +10,7 @@ import io.engramdb.node.security.AllowList;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.session.ReplicaReads;
 import io.engramdb.node.shard.Shard;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -48,7 +49,8 @@ final class AccessAssembly {
     return hosts;
   }
 
-  static void configureLogins(ShardContext context, UserRegistry users) {
+  static void configureLogins(ShardContext context, Shard shard, UserRegistry users) {
+    users.tokens().useClock(() -> Instant.ofEpochMilli(shard.time().currentMs()));
     Configuration configuration = context.configuration();
     Runnable configure =
         () ->

@@ -57,7 +57,8 @@ record AdminAssembly(ShardAdmin backend, ShardInvoker invoker) {
                 clients.users(),
                 storage.log(),
                 tls::certificateExpiry,
-                () -> context.metrics().node().scrapedMs),
+                () -> context.metrics().node().scrapedMs,
+                durable.shard().time()::currentMs),
             new MemberOperations(invoker, status, control, durable, storage.log()),
             new SlotOperations(
                 invoker,

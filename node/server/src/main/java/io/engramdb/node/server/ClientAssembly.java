@@ -33,7 +33,7 @@ record ClientAssembly(
     SessionRegistry sessions =
         new SessionRegistry(
             shard, context.scheduler(), new RespWriters(), AccessAssembly.greeting(context, users));
-    AccessAssembly.configureLogins(context, users);
+    AccessAssembly.configureLogins(context, shard, users);
     AccessAssembly.configureDurability(context, shard, users);
     context.metrics().sources().add(sessions.asyncMetrics());
     sessions.serveReplicaReads(AccessAssembly.replicaReads(context, shard, peers.barriers()));

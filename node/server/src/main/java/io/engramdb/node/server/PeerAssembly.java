@@ -1,6 +1,7 @@
 package io.engramdb.node.server;
 
 import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.clock.ClockMonitor;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.MemberSetting;
@@ -44,6 +45,7 @@ record PeerAssembly(
         MessageRouter.attach(
             log.messages(), new LaneFormat.Members(version(storage)), context.scheduler());
     durable.connect(memberMessages);
+    monitorClocks(context, storage, memberMessages);
     SilentMembers silent =
         new SilentMembers(
             log.messages(),
@@ -100,6 +102,22 @@ record PeerAssembly(
         progress,
         barriers,
         news);
+  }
+
+  private static void monitorClocks(
+      ShardContext context, StorageAssembly storage, MessageRouter router) {
+    Supplier<List<String>> voters =
+        () ->
+            storage.members().now().members().stream()
+                .filter(member -> member.role() != MemberSetting.Role.SNAPSHOTTER)
+                .map(MemberSetting::name)
+                .toList();
+    ClockMonitor monitor =
+        new ClockMonitor(
+            storage.shard(), context.scheduler(), router, context.settings().self().name(), voters);
+    storage.durable().checkPromotions(monitor);
+    context.tasks().add(monitor::poll);
+    context.metrics().sources().add(monitor.metrics());
   }
 
   private static Consumer<LogStatus> seatTakeover(ShardContext context, RatisTxLog log) {

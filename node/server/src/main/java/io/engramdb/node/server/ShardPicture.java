@@ -422,7 +422,7 @@ public final class ShardPicture implements ShardStatus {
             configuration.text("cluster-preferred-endpoint-type"),
             exchange.known(),
             slots(),
-            routes.route(news.others(), shard().keyspaces().slots(), shard().nowMs()));
+            routes.route(news.others(), shard().keyspaces().slots(), shard().time().steadyMs()));
     ClusterView present = view;
     if (present == null || !key.equals(viewKey)) {
       present = draw(key);

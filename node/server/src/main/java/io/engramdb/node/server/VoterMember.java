@@ -1,6 +1,7 @@
 package io.engramdb.node.server;
 
 import io.engramdb.node.admin.VoterAdmin;
+import io.engramdb.node.clock.ClockProbes;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.MemberSetting;
@@ -46,6 +47,7 @@ final class VoterMember implements MemberRuntime {
         new VoterDiskReporter(
             voter, settings.log().directory(), () -> configuration.number("log-disk-reserve"));
     keys = new VoterKeys(voter, settings.log().directory());
+    ClockProbes.answerOn(voter);
     statusFile = Path.of(configuration.text("dir"), "status.json");
   }
 

@@ -72,6 +72,7 @@ final class HistoryCommand implements Callable<Integer> {
       throw changes == 0 ? e : new IOException("the list is incomplete: " + e.getMessage(), e);
     }
     out.flush();
+    archive.clockSteps(period).forEach(step -> options.note("warning: the clock was set " + step));
     String earlier =
         period.followsGap()
             ? "; the archive has a gap before that, and --to lists what precedes it"

@@ -30,6 +30,7 @@ final class PastKeyOptions {
   @Mixin DirectoryOption directory = new DirectoryOption();
   @Mixin DataKeyOption dataKey = new DataKeyOption();
   @Mixin OutputOptions output = new OutputOptions();
+  @Mixin OccurrenceOption occurrence = new OccurrenceOption();
 
   @Parameters(
       index = "0",
@@ -119,7 +120,7 @@ final class PastKeyOptions {
     try (ShardArchives archives = ShardArchives.open(url, this::note)) {
       LineOutput out = LineOutput.standard();
       try {
-        return work.run(new ClusterArchive(archives, histories), out);
+        return work.run(new ClusterArchive(archives, histories, occurrence.value), out);
       } finally {
         out.flush();
       }

@@ -5,10 +5,12 @@ import io.engramdb.node.restore.RestoreRequest;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.restore.RestoreTarget;
 import io.engramdb.snapshot.store.RdbFolder;
+import io.engramdb.snapshot.time.Occurrence;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -53,6 +55,8 @@ final class RestoreOptions {
       })
   @Nullable String toTime;
 
+  @Mixin OccurrenceOption occurrence = new OccurrenceOption();
+
   @Option(
       names = "--to-position",
       paramLabel = "P",
@@ -87,6 +91,9 @@ final class RestoreOptions {
 
   /** Where from; empty if nothing is restored. Contradictions are wrong use. */
   List<StoreUrl> sources() {
+    require(
+        occurrence.value == Occurrence.ONLY || toTime != null || beforeCommand != null,
+        "--occurrence needs --to-time or --before-command");
     boolean more =
         dryRun
             || Stream.of(snapshot, toTime, toPosition, beforeCommand, history, keyPattern)
@@ -145,6 +152,12 @@ final class RestoreOptions {
 
   RestoreRequest request() {
     return new RestoreRequest(
-        sources(), snapshot, isMoment() ? target() : null, beforeCommand, history, keyPattern);
+        sources(),
+        snapshot,
+        isMoment() ? target() : null,
+        beforeCommand,
+        history,
+        keyPattern,
+        occurrence.value);
   }
 }

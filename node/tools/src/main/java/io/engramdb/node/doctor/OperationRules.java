@@ -5,19 +5,35 @@ import io.engramdb.node.admin.v1.Diagnostics;
 import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.orchestration.ObservedMember;
 import io.engramdb.node.orchestration.ObservedShard;
+import io.engramdb.snapshot.time.LogTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 
 /** Whether the members agree on time, build and users, and are being monitored. */
 final class OperationRules {
-  private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(5);
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMillis(LogTime.TOLERANCE_MS);
   private static final Duration MAX_SCRAPE_AGE = Duration.ofMinutes(5);
+  private static final String CLOCK_REMEDY =
+      "Run NTP on all machines: expiry and restore times follow a quorum of their clocks.";
 
   private OperationRules() {}
 
-  /** The duration of the observation is the error of this measurement. */
   static Finding clocks(Observation observation) {
+    long offsetMs =
+        observation
+            .answers()
+            .mapToLong(member -> Math.abs(member.getDiagnostics().getShardTimeOffsetMs()))
+            .max()
+            .orElse(0);
+    return offsetMs > MAX_CLOCK_SKEW.toMillis()
+        ? Finding.warn(
+            "clocks differ from the shard's time by " + offsetMs / 1000 + " s", CLOCK_REMEDY)
+        : machineClocks(observation);
+  }
+
+  /** The duration of the observation is the error of this measurement. */
+  private static Finding machineClocks(Observation observation) {
     LongSummaryStatistics clocks =
         observation
             .answers()
@@ -29,9 +45,7 @@ final class OperationRules {
     Duration spread = Duration.ofMillis(clocks.getMax() - clocks.getMin());
     Duration least = spread.minus(observation.duration());
     if (least.compareTo(MAX_CLOCK_SKEW) > 0) {
-      return Finding.warn(
-          "clocks differ by at least " + least.toSeconds() + " s",
-          "Run NTP on all machines: expiry and restore times follow the primary's clock.");
+      return Finding.warn("clocks differ by at least " + least.toSeconds() + " s", CLOCK_REMEDY);
     }
     return spread.plus(observation.duration()).compareTo(MAX_CLOCK_SKEW) > 0
         ? Finding.unknown(

@@ -2,8 +2,11 @@ package io.engramdb.node.history;
 
 import io.engramdb.node.restore.ShardArchives;
 import io.engramdb.snapshot.archive.ArchiveException;
+import io.engramdb.snapshot.archive.LogArchive;
+import io.engramdb.snapshot.restore.ArchiveClock;
 import io.engramdb.snapshot.restore.RestorePlanner;
 import io.engramdb.snapshot.restore.RestorePlanner.Coverage;
+import io.engramdb.snapshot.time.Occurrence;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,8 +29,16 @@ public final class ClusterArchive {
    *
    * @param fromMs 0 for the creation of the cluster
    * @param followsGap whether older changes were left out because of a gap in the archive
+   * @param fromUser whether a user named the start. Otherwise it means its first occurrence
+   * @param toUser whether a user named the end. Otherwise it means its last occurrence
    */
-  public record Period(long fromMs, long toMs, boolean followsGap) {}
+  public record Period(
+      long fromMs, long toMs, boolean followsGap, boolean fromUser, boolean toUser) {
+    /** Includes every occurrence of these times, if the clocks were set back. */
+    public Period widest() {
+      return new Period(fromMs, toMs, followsGap, false, false);
+    }
+  }
 
   /**
    * Lists the stores.
@@ -35,9 +46,15 @@ public final class ClusterArchive {
    * @param wantedHistories prefixes of ids that choose among the histories of a store
    */
   public ClusterArchive(ShardArchives archives, List<String> wantedHistories) throws IOException {
+    this(archives, wantedHistories, Occurrence.ONLY);
+  }
+
+  /** The same with a choice for times that a step of the clocks has made unclear. */
+  public ClusterArchive(ShardArchives archives, List<String> wantedHistories, Occurrence occurrence)
+      throws IOException {
     this.wantedHistories = wantedHistories;
     for (ShardArchives.Shard shard : archives.shards()) {
-      RestorePlanner planner = new RestorePlanner(shard.store(), null);
+      RestorePlanner planner = new RestorePlanner(shard.store(), null, occurrence);
       boolean archived = !shard.store().archive().histories().isEmpty();
       if (!archived && shard.removedMs() == NEVER) {
         throw new ArchiveException(
@@ -66,7 +83,7 @@ public final class ClusterArchive {
    *
    * @throws ArchiveException if the archive does not cover a given time
    */
-  public Period period(@Nullable Long fromMs, @Nullable Long toMs) throws ArchiveException {
+  public Period period(@Nullable Long fromMs, @Nullable Long toMs) throws IOException {
     long first = 0;
     long gapFree = 0;
     long last = NEVER;
@@ -89,19 +106,50 @@ public final class ClusterArchive {
     boolean followsGap = fromMs == null && gapFree > first && gapFree - 1 <= end;
     long start = fromMs != null ? fromMs : followsGap ? gapFree : first;
     // The state at a snapshot is known a millisecond before the first write after it.
-    if (end > last || start > end + 1) {
+    if ((end > last && !wasReachedBeforeStep(end)) || start > end + 1) {
       throw notCovered(end > last || fromMs == null ? end : start, first, last);
     }
     if (start < first) {
       throw notCovered(Math.min(start, end), first, last);
     }
-    return new Period(start, end, followsGap);
+    return new Period(start, end, followsGap, fromMs != null, toMs != null);
+  }
+
+  /** Whether every shard's clock has shown this time before it was set back. */
+  private boolean wasReachedBeforeStep(long ms) throws IOException {
+    List<ArchiveClock> clocks = clocks(null, ms);
+    boolean reached = !clocks.isEmpty();
+    for (ArchiveClock clock : clocks) {
+      reached &= clock.reaches(ms);
+    }
+    return reached;
+  }
+
+  /** Describes the archived steps of the clock, on the first shard that has any. */
+  public List<String> clockSteps(Period period) throws IOException {
+    return clocks(period.fromMs(), period.toMs()).stream()
+        .map(ArchiveClock::steps)
+        .filter(steps -> !steps.isEmpty())
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  private List<ArchiveClock> clocks(@Nullable Long fromMs, long toMs) throws IOException {
+    List<ArchiveClock> clocks = new ArrayList<>();
+    for (Listing listing : listings) {
+      Coverage coverage = choose(listing, fromMs, toMs);
+      if (coverage != null && listing.shard().removedMs() == NEVER) {
+        clocks.add(listing.planner().clock(coverage.history()));
+      }
+    }
+    return clocks;
   }
 
   /** Returns the empty period whose plans lead to the state at a time; null means the newest. */
-  public Period moment(@Nullable Long timeMs) throws ArchiveException {
+  public Period moment(@Nullable Long timeMs) throws IOException {
     long ms = timeMs != null ? timeMs : period(null, null).toMs();
-    return period(ms + 1, ms);
+    Period moment = period(ms + 1, ms);
+    return timeMs == null ? moment.widest() : moment;
   }
 
   private static ArchiveException notCovered(long timeMs, long firstMs, long lastMs) {
@@ -156,12 +204,28 @@ public final class ClusterArchive {
     for (Listing listing : listings) {
       Coverage coverage = choose(listing, period.fromMs(), period.toMs());
       if (coverage != null && listing.shard().removedMs() > period.fromMs()) {
-        logs.add(
-            new ShardLog(
-                listing.shard().store(),
-                listing.planner().period(coverage.history(), period.fromMs(), period.toMs())));
+        logs.add(log(listing, coverage.history(), period));
       }
     }
     return logs;
+  }
+
+  private static ShardLog log(Listing listing, LogArchive.History history, Period period)
+      throws IOException {
+    RestorePlanner planner = listing.planner();
+    ArchiveClock clock = planner.clock(history);
+    long to = period.toUser() ? clock.locate(period.toMs()) : clock.latest(period.toMs());
+    long from = to + 1;
+    if (period.fromMs() <= period.toMs()) {
+      from =
+          period.fromUser()
+              ? clock.locate(period.fromMs())
+              : planner.earliest(history, period.fromMs());
+    }
+    if (from > to + 1) {
+      throw new ArchiveException(
+          "the clock was set back, and showed the period's end before its start");
+    }
+    return new ShardLog(listing.shard().store(), planner.span(history, from, to), from);
   }
 }

@@ -38,7 +38,7 @@ public final class KeyHistory {
     List<ShardLog> logs = archive.logs(period);
     List<SlotTimeline> shards = new ArrayList<>();
     for (ShardLog log : logs) {
-      shards.add(new SlotTimeline(log, effects, period.fromMs(), logs.size() == 1));
+      shards.add(new SlotTimeline(log, effects, logs.size() == 1));
     }
     SlotTimeline owner =
         shards.stream()

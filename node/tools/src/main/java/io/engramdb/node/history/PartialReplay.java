@@ -77,7 +77,7 @@ final class PartialReplay {
         PartialSnapshot.loadStates(snapshot, state);
       }
       SnapshotManifest manifest = Objects.requireNonNull(log.plan().base()).manifest();
-      executor.restore(manifest.runningChecksum(), manifest.timeMs(), manifest.records());
+      executor.restore(manifest.runningChecksum(), manifest.logTime(), manifest.records());
     }
     ShardLog.Reader reader = log.reader();
     while (reader.readSegment(record -> executor.apply(record.term(), record.payload()))) {

@@ -19,7 +19,7 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /** The snapshot and the archived records of one shard that a plan selects. */
-record ShardLog(SnapshotStore store, RestorePlan plan) {
+record ShardLog(SnapshotStore store, RestorePlan plan, long fromLogTime) {
 
   /** Returns null if the log starts with the shard's creation. */
   LoadedSnapshot.@Nullable File snapshot() {

@@ -37,7 +37,7 @@ final class SlotTimeline {
 
   private final ShardLog.Reader log;
   private final KeyEffects effects;
-  private final long fromMs;
+  private final long fromLogTime;
   private final ShardSlots slots;
   private final EffectReader reader = new EffectReader();
   private final Deque<Step> steps = new ArrayDeque<>();
@@ -50,9 +50,9 @@ final class SlotTimeline {
    *
    * @param alone whether this is the only shard, which then need not have logged any slots
    */
-  SlotTimeline(ShardLog shard, KeyEffects effects, long fromMs, boolean alone) throws IOException {
+  SlotTimeline(ShardLog shard, KeyEffects effects, boolean alone) throws IOException {
     this.effects = effects;
-    this.fromMs = fromMs;
+    fromLogTime = shard.fromLogTime();
     log = shard.reader();
     slots = shard.initialSlots();
     boolean more = true;
@@ -102,7 +102,7 @@ final class SlotTimeline {
   }
 
   private void read(ArchivedRecord record) {
-    if (record.timeMs() >= fromMs) {
+    if (record.logTime() >= fromLogTime) {
       start();
     }
     for (List<Effect> batch : reader.read(record.term(), record.payload())) {

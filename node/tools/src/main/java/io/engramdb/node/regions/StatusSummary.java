@@ -6,6 +6,7 @@ import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.group.RegionState;
 import io.engramdb.node.region.membership.v1.LinkReport;
 import io.engramdb.node.region.membership.v1.ShardReport;
+import io.engramdb.snapshot.time.LogTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -92,6 +93,6 @@ final class StatusSummary {
 
   private static long ageMs(ClusterState state, Set<Integer> origins) {
     long markMs = state.lowestMarkMs(origins);
-    return markMs == 0 ? -1 : Math.max(0, state.latestClockMs() - markMs);
+    return markMs == 0 ? -1 : Math.max(0, LogTime.ms(state.latestClockMs()) - LogTime.ms(markMs));
   }
 }

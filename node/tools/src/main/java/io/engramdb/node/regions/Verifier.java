@@ -2,6 +2,7 @@ package io.engramdb.node.regions;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.region.group.Region;
+import io.engramdb.snapshot.time.LogTime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +66,7 @@ final class Verifier {
   }
 
   private List<RegionDigests> digests(SlotSet slots) throws IOException {
-    long horizonMs = Clusters.latestClockMs(members);
+    long horizonMs = LogTime.ms(Clusters.latestClockMs(members));
     List<RegionDigests> all = new ArrayList<>();
     members.forEach(member -> all.add(new RegionDigests(member, slots, horizonMs)));
     // The regions work at the same time, so that few writes fall between their exports.

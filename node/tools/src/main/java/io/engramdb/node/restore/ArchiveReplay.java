@@ -103,7 +103,7 @@ public final class ArchiveReplay {
   private void load(SnapshotStore store, StoredSnapshot base) throws IOException {
     SnapshotManifest manifest = base.manifest();
     LoadedSnapshot.load(manifest, to -> store.read(base, to), keyspaces, limits, maxSizeBytes);
-    replay.restore(manifest.runningChecksum(), manifest.timeMs(), manifest.records());
+    replay.restore(manifest.runningChecksum(), manifest.logTime(), manifest.records());
   }
 
   private void apply(RestorePlan plan, ArchivedRecord record) throws IOException {

@@ -70,14 +70,15 @@ public record Restore(RestoreRequest request, KeyRing keys) {
     long untilMs = target instanceof RestoreTarget.Time time ? time.ms() : Long.MAX_VALUE;
     if (source.stores().size() == 1) {
       SnapshotStore store = source.stores().getFirst();
-      RestorePlanner planner = new RestorePlanner(store, request.history());
+      RestorePlanner planner = new RestorePlanner(store, request.history(), request.occurrence());
       RestorePlan plan =
           command == null
               ? planner.plan(target)
               : planner.before(PointInTime.search(command), command, untilMs);
       return List.of(new ClusterPlanner.ShardPlan(store, plan));
     }
-    ClusterPlanner planner = new ClusterPlanner(source.stores(), source.removals(), notes);
+    ClusterPlanner planner =
+        new ClusterPlanner(source.stores(), source.removals(), request.occurrence(), notes);
     if (command != null) {
       return planner.before(PointInTime.search(command), command, untilMs);
     }

@@ -3,6 +3,7 @@ package io.engramdb.node.restore;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.objects.sealed.FileCipher;
 import io.engramdb.snapshot.restore.RestoreTarget;
+import io.engramdb.snapshot.time.Occurrence;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -24,7 +25,19 @@ public record RestoreRequest(
     @Nullable RestoreTarget target,
     @Nullable String beforeCommand,
     @Nullable String history,
-    @Nullable String keyPattern) {
+    @Nullable String keyPattern,
+    Occurrence occurrence) {
+
+  /** Refuses a time that occurred more than once. */
+  public RestoreRequest(
+      List<StoreUrl> urls,
+      @Nullable String snapshot,
+      @Nullable RestoreTarget target,
+      @Nullable String beforeCommand,
+      @Nullable String history,
+      @Nullable String keyPattern) {
+    this(urls, snapshot, target, beforeCommand, history, keyPattern, Occurrence.ONLY);
+  }
 
   /** Restores RDB files, or the newest snapshot of each shard. */
   public static RestoreRequest of(List<StoreUrl> urls) {
@@ -48,7 +61,8 @@ public record RestoreRequest(
       boolean needed = !candidate.equals(url) && FileCipher.anyEncrypted(Path.of(url.place()));
       keyed.add(needed ? candidate : url);
     }
-    return new RestoreRequest(keyed, snapshot, target, beforeCommand, history, keyPattern);
+    return new RestoreRequest(
+        keyed, snapshot, target, beforeCommand, history, keyPattern, occurrence);
   }
 
   private static RestoreRequest replay(StoreUrl store, RestoreTarget target) {

@@ -9,6 +9,7 @@ import io.engramdb.snapshot.restore.RestorePlanner;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.snapshot.store.SnapshotStore;
 import io.engramdb.snapshot.store.StoredSnapshot;
+import io.engramdb.snapshot.time.Occurrence;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -102,7 +103,7 @@ record RestoreSource(List<SnapshotStore> stores) implements AutoCloseable {
       }
       if (empty.contains(store)
           && !store.archive().histories().isEmpty()
-          && new RestorePlanner(store, null).wasEmptyAt(oldestMs)) {
+          && new RestorePlanner(store, null, Occurrence.LAST).wasEmptyAt(oldestMs)) {
         notes.accept(
             "warning: "
                 + store.description()

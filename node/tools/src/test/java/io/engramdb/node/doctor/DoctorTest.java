@@ -95,6 +95,7 @@ class DoctorTest {
   @Test
   void operation() {
     expectOfFacts(Check.CLOCKS, WARN, facts -> facts.setClockUnixMs(NOW - 7000));
+    expectOfFacts(Check.CLOCKS, WARN, facts -> facts.setShardTimeOffsetMs(-7000));
     expectOfFacts(Check.CLOCKS, UNKNOWN, facts -> facts.setClockUnixMs(NOW + 4500));
     expect(Check.VERSIONS, WARN, status -> status.setBuildId("other"));
     expect(Check.CATALOG, WARN, status -> status.getCatalogBuilder().addConflictUsers("app"));

@@ -25,7 +25,7 @@ class AsyncEndpointTest {
   @TempDir Path root;
 
   private static void awaitFeatureVersion(TestCluster cluster, int node) throws Exception {
-    cluster.await(node, "INFO catalog", "feature_version:2");
+    cluster.await(node, "INFO catalog", "feature_version:3");
   }
 
   private TestCluster threeNodes() throws Exception {

@@ -43,6 +43,7 @@ class LayeringTest {
           "org.slf4j.",
           "org.jspecify.",
           ROOT + "node.base",
+          ROOT + "snapshot.time",
           ROOT + "snapshot.objects.sealed");
 
   private static final List<String> FEATURE_MODULES =

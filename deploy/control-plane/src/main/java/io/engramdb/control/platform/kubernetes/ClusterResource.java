@@ -3,6 +3,7 @@ package io.engramdb.control.platform.kubernetes;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.base.SteadyClock;
 import io.engramdb.node.orchestration.Poll;
 import io.engramdb.operator.api.ClusterSpec;
 import io.engramdb.operator.api.EngramCluster;
@@ -75,9 +76,9 @@ record ClusterResource(KubernetesApi api, Names names) {
       merge(ClusterSpecs.noFields().putNull("deletion"));
       api.delete(EngramCluster.class, names.cluster());
     }
-    Instant deadline = Instant.now().plus(STOP_LIMIT);
+    Instant deadline = SteadyClock.instant().plus(STOP_LIMIT);
     while (find().isPresent() || hasPods()) {
-      if (Instant.now().isAfter(deadline)) {
+      if (SteadyClock.instant().isAfter(deadline)) {
         throw new AdminException(
             Reason.DEADLINE_EXCEEDED, description() + " or its pods are still terminating");
       }

@@ -2,6 +2,7 @@ package io.engramdb.control.platform.kubernetes;
 
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.base.SteadyClock;
 import io.engramdb.node.orchestration.Poll;
 import io.engramdb.node.orchestration.Progress;
 import io.engramdb.node.orchestration.Step;
@@ -44,7 +45,7 @@ record Conditions(ClusterResource resource, Progress progress) {
   void await(String type) {
     Set<String> steps = new HashSet<>();
     String reported = "";
-    Instant lastStep = Instant.now();
+    Instant lastStep = SteadyClock.instant();
     for (EngramCluster cluster = resource.get(); !holds(cluster, type); cluster = resource.get()) {
       Optional<Condition> condition = current(cluster, type);
       String reason = condition.map(Condition::getReason).orElse("");
@@ -56,8 +57,9 @@ record Conditions(ClusterResource resource, Progress progress) {
       }
       boolean working = reason.equals("Reconciling");
       if (working && steps.add(message)) {
-        lastStep = Instant.now();
-      } else if (Instant.now().isAfter(lastStep.plus(working ? STEP_LIMIT : OBSTACLE_LIMIT))) {
+        lastStep = SteadyClock.instant();
+      } else if (SteadyClock.instant()
+          .isAfter(lastStep.plus(working ? STEP_LIMIT : OBSTACLE_LIMIT))) {
         throw new AdminException(Reason.DEADLINE_EXCEEDED, message);
       }
       Poll.pause(POLL_INTERVAL);

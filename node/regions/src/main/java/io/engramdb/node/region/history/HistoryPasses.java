@@ -82,7 +82,7 @@ public final class HistoryPasses {
 
   private void startIfDue() {
     Spiller spiller = spiller();
-    schedule.observe(shard.nowMs(), spiller.waitingKeys(), spiller.deferredOperations());
+    schedule.observe(shard.time().steadyMs(), spiller.waitingKeys(), spiller.deferredOperations());
 
     RegionJournal journal = RegionJournal.of(shard);
     // The count falls as keys are overwritten, and must not rise with the next keys that wait.
@@ -90,10 +90,10 @@ public final class HistoryPasses {
     int sortBytes = shard.memory().budget().queueLimitBytes(MAX_SORT_BYTES);
     if (worker == null
         && shard.state() == ShardState.LEADING
-        && schedule.isDue(shard.nowMs())
+        && schedule.isDue(shard.time().steadyMs())
         // The other half is for a page of the log and the buffers of files.
         && memory.tryHold(2L * sortBytes)) {
-      Reread reread = spiller.reread(schedule.begin(shard.nowMs()));
+      Reread reread = spiller.reread(schedule.begin(shard.time().steadyMs()));
       HistoryPass pass = new HistoryPass(host, links.log(), reread, sortBytes);
       worker = Workers.SYSTEM.start("region-history", () -> run(pass, reread));
       if (stopped) {
@@ -125,14 +125,14 @@ public final class HistoryPasses {
     if (failure == null) {
       passes += reread.isEmpty() ? 0 : 1;
       noteLostKeys(reread.omittedKeys());
-      schedule.ended(shard.nowMs(), reread.foldedOperations() > 0);
+      schedule.ended(shard.time().steadyMs(), reread.foldedOperations() > 0);
     } else if (failure instanceof CommandError error && error.code().equals(LogReader.EXPIRED)) {
       failures++;
-      schedule.logIsGone(shard.nowMs(), reread.fromMs());
+      schedule.logIsGone(shard.time().logTime(), reread.fromMs());
     } else if (!(failure instanceof CancellationException)) {
       failures++;
       LOG.warn("Cannot merge late operations of other regions now: {}", failure.toString());
-      schedule.failed(shard.nowMs());
+      schedule.failed(shard.time().steadyMs());
     }
     if (!stopped) {
       startIfDue();

@@ -1,5 +1,7 @@
 package io.engramdb.node.region.history;
 
+import io.engramdb.snapshot.time.LogTime;
+
 /** Decides when the next pass over the log begins, and how far back it may read. */
 final class PassSchedule {
   /** A pass waits until no late operation has come for this long, since each may undo its work. */
@@ -71,7 +73,8 @@ final class PassSchedule {
 
   /** The keys that need this time must not hold up those that need only a later one. */
   void logIsGone(long nowMs, long fromMs) {
-    notBeforeMs = fromMs + Math.max(1, (nowMs - fromMs) / SEARCH_STEPS);
+    notBeforeMs =
+        fromMs + Math.max(1, Math.abs(LogTime.ms(nowMs) - LogTime.ms(fromMs)) / SEARCH_STEPS);
     searching = true;
   }
 }

@@ -30,7 +30,7 @@ final class SortedOperations {
     byte[] key = operation.key();
     ByteBuffer order = ByteBuffer.allocate(KEY_AT + key.length + STAMP_BYTES);
     order.putInt(operation.database()).putInt(key.length).put(key);
-    order.putLong(stamp.ms()).putInt(stamp.region()).putInt(stamp.counter());
+    order.putLong(stamp.logTime()).putInt(stamp.region()).putInt(stamp.counter());
     sort.add(new Item(order.array(), operation.body()));
   }
 

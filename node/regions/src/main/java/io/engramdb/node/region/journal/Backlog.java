@@ -12,14 +12,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The work that a primary's journals need: which are stale, and when each is due to settle.
  *
- * <p>None of this is replicated. After a promotion, a rebuild or a change of slots, a new
- * <em>generation</em> begins, and a scan enters every journal again, as stale.
+ * <p>None of this is replicated. After a promotion, a rebuild, a new era or a change of slots, a
+ * new <em>generation</em> begins, and a scan enters every journal again, as stale.
  */
 final class Backlog {
   private final Shard shard;
   private final JournalState state;
 
   private long epoch = -1;
+  private int era;
   private int reloads;
   private long slotsVersion;
   private SlotSet owned = SlotSet.NONE;
@@ -41,10 +42,12 @@ final class Backlog {
   int update() {
     ShardSlots slots = state.keyspaces.slots();
     if (epoch != shard.pipeline().epoch()
+        || era != shard.time().era()
         || reloads != state.reloads
         || (slotsVersion != slots.version() && haveChanged(slots))) {
       clear();
       epoch = shard.pipeline().epoch();
+      era = shard.time().era();
       reloads = state.reloads;
       owned = slots.visible();
       kept = slots.kept();
@@ -105,8 +108,8 @@ final class Backlog {
     if (journal.newest.isAfter(Stamp.ZERO) || journal.base != null) {
       long firstMs =
           journal.operationCount() > 0
-              ? journal.operations().getFirst().stamp().ms()
-              : journal.newest.ms();
+              ? journal.operations().getFirst().stamp().logTime()
+              : journal.newest.logTime();
       due.add(journal, firstMs);
     }
     // Without another region's mark nothing can have come late, or the slot is still being copied.

@@ -251,7 +251,7 @@ final class JournalRows {
 
   static byte[] encode(Stamp stamp) {
     return ByteBuffer.allocate(STAMP_BYTES)
-        .putLong(stamp.ms())
+        .putLong(stamp.logTime())
         .putInt(stamp.counter())
         .putInt(stamp.region())
         .array();

@@ -15,6 +15,7 @@ import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.journal.JournalEffects.Kind;
+import io.engramdb.snapshot.time.LogTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -60,13 +61,13 @@ final class JournalState implements KeyedState {
   }
 
   /** Issues an own stamp above all that the shard knows. */
-  Stamp nextStamp(long nowMs) {
-    if (nowMs > latest.ms()) {
-      latest = new Stamp(nowMs, 0, ownId);
+  Stamp nextStamp(long logTime) {
+    if (logTime > latest.logTime()) {
+      latest = new Stamp(logTime, 0, ownId);
     } else if (latest.region() == ownId && latest.counter() < Integer.MAX_VALUE) {
-      latest = new Stamp(latest.ms(), latest.counter() + 1, ownId);
+      latest = new Stamp(latest.logTime(), latest.counter() + 1, ownId);
     } else {
-      latest = new Stamp(latest.ms() + (latest.region() < ownId ? 0 : 1), 0, ownId);
+      latest = new Stamp(latest.logTime() + (latest.region() < ownId ? 0 : 1), 0, ownId);
     }
     return latest;
   }
@@ -76,7 +77,7 @@ final class JournalState implements KeyedState {
     if (latest.region() == ownId) {
       return latest;
     }
-    long ms = latest.region() < ownId ? latest.ms() - 1 : latest.ms();
+    long ms = latest.region() < ownId ? latest.logTime() - 1 : latest.logTime();
     return new Stamp(Math.max(0, ms), Integer.MAX_VALUE, ownId);
   }
 
@@ -186,20 +187,20 @@ final class JournalState implements KeyedState {
    *
    * @param removed whether the key goes next, and not just some fields
    */
-  void expire(Journal journal, long timeMs, boolean removed) {
+  void expire(Journal journal, long logTime, boolean removed) {
     if (journal.base == null) {
       Base captured = capture(journal, null, removed);
       journals.edit(journal);
       journal.base = captured;
     }
     cover(journal, null);
-    journal.newest = Stamp.max(journal.newest, expiryStamp(timeMs));
+    journal.newest = Stamp.max(journal.newest, expiryStamp(logTime));
     observe(journal.newest);
   }
 
   /** Precedes every operation that finds a key with this deadline expired. */
-  static Stamp expiryStamp(long timeMs) {
-    return new Stamp(timeMs, 0, 0);
+  static Stamp expiryStamp(long logTime) {
+    return new Stamp(logTime, 0, 0);
   }
 
   /** Closes a journal that is stable, and otherwise folds its stable operations. */
@@ -319,15 +320,15 @@ final class JournalState implements KeyedState {
   }
 
   @Override
-  public long latestMs() {
-    return latest.ms();
+  public long latestLogTime() {
+    return latest.logTime();
   }
 
   /** The mark tells the next owner where this shard's stamps end, also those of other slots. */
   @Override
   public void beforeRelease(SlotSet slots, long nowMs, EffectRecorder effects) {
     if (ownId != NO_REGION) {
-      Stamp mark = nextStamp(nowMs);
+      Stamp mark = nextStamp(LogTime.of(latest.era(), nowMs));
       raise(slots, mark);
       JournalEffects.writeMark(effects, slots, mark);
     }

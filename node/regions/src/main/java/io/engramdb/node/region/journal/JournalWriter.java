@@ -11,6 +11,7 @@ import io.engramdb.node.region.OperationSink;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.shard.KeyChangeListener;
 import io.engramdb.node.shard.Shard;
+import io.engramdb.snapshot.time.LogTime;
 import java.util.List;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +67,7 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
     Journal journal = open(database, key);
     if (!journal.covers(members)) {
       // The command may fail, and no operation would then make the journal due.
-      backlog.schedule(journal, shard.nowMs());
+      backlog.schedule(journal, shard.time().logTime());
       requireMemoryToCover(journal, members);
       cover(journal, members);
     }
@@ -93,7 +94,7 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
 
   @Override
   public Stamp nextStamp() {
-    return state.nextStamp(shard.nowMs());
+    return state.nextStamp(shard.time().logTime());
   }
 
   @Override
@@ -123,7 +124,7 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
   void accept(Journal journal, Operation operation, boolean runsOnLive) {
     log(operation);
     state.accept(journal, operation);
-    backlog.schedule(journal, operation.stamp().ms());
+    backlog.schedule(journal, operation.stamp().logTime());
     if (operation.isPut()) {
       journal.refresh = null;
       backlog.markFresh(journal);
@@ -153,7 +154,7 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
       long deadline = state.deadline(journal);
       long nowMs = shard.nowMs();
       long timeMs = deadline == Entry.NO_EXPIRY ? nowMs : Math.min(deadline, nowMs);
-      backlog.schedule(journal, timeMs);
+      backlog.schedule(journal, LogTime.of(shard.time().era(), timeMs));
       expire(journal, timeMs, removed);
     }
   }
@@ -184,8 +185,9 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
 
   /** See {@link JournalState#expire}. */
   void expire(Journal journal, long timeMs, boolean removed) {
-    state.expire(journal, timeMs, removed);
-    JournalEffects.writeExpiry(effects, journal, timeMs, removed);
+    long logTime = LogTime.of(shard.time().era(), timeMs);
+    state.expire(journal, logTime, removed);
+    JournalEffects.writeExpiry(effects, journal, logTime, removed);
     journal.differsAnywhere = true;
   }
 

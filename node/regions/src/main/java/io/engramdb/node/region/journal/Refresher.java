@@ -82,7 +82,7 @@ final class Refresher {
         left -= costOf(journal);
         begin(journal);
         advance(journal, journal.operationCount());
-        backlog.schedule(journal, journal.newest.ms());
+        backlog.schedule(journal, journal.newest.logTime());
       } else if (journal.stale) {
         backlog.awaitRefresh(journal);
       }

@@ -82,8 +82,17 @@ public final class RegionJournal {
     writer = new JournalWriter(shard, state, backlog, writes.effects());
     settler = new Settler(backlog, writer);
     refresher = new Refresher(shard, state, backlog, writer, writes);
-    remote = new RemoteOperations(state, writer, writes);
+    remote = new RemoteOperations(shard, state, writer, writes);
     spiller = new Spiller(shard, state, backlog, writer, writes, this::peers);
+    shard.time().beforeStep(this::endEra);
+  }
+
+  private void endEra(long stepMs) {
+    if (isOn()) {
+      updateGeneration();
+      EraEnd end = new EraEnd(shard, state, backlog, writer);
+      writes.batch(REFRESH, () -> end.confirmExpiries(peers, stepMs));
+    }
   }
 
   /** Returns the shard's only instance. */
@@ -192,7 +201,7 @@ public final class RegionJournal {
 
   /** No operation up to this stamp can arrive any more. It may rest on uncommitted marks. */
   public Stamp stableTime() {
-    Stamp stable = new Stamp(shard.nowMs(), 0, 0);
+    Stamp stable = new Stamp(shard.time().logTime(), 0, 0);
     for (int peer : peers) {
       stable = Stamp.min(stable, lowestMark(peer));
     }
@@ -270,6 +279,7 @@ public final class RegionJournal {
     if (origin == state.ownId || (mark.region() != origin && mark.isAfter(Stamp.ZERO))) {
       throw new IllegalArgumentException("the mark " + mark + " from region " + origin);
     }
+    shard.time().advanceEra(mark.era());
     if (!isReady()) {
       return Applied.NOT_READY;
     }
@@ -282,7 +292,7 @@ public final class RegionJournal {
     if (after.isAfter(lowest)) {
       return Applied.GAP;
     }
-    if (mark.ms() >= shard.nowMs()) {
+    if (mark.logTime() >= shard.time().logTime()) {
       return Applied.TOO_EARLY;
     }
     List<Operation> selected = remote.selectNew(origin, slots, operations, mark);
@@ -321,7 +331,7 @@ public final class RegionJournal {
             COPY,
             () -> {
               selected.forEach(writer::addRow);
-              writes.advanceClockPast(state.latestMs());
+              writes.advanceClockPast(state.latestLogTime());
             });
   }
 
@@ -376,7 +386,7 @@ public final class RegionJournal {
     updateGeneration();
     boolean isDue =
         writer.operationCount() != operationsAtHeartbeat
-            || shard.nowMs() - heartbeatMs >= IDLE_HEARTBEAT_MS;
+            || shard.time().steadyMs() - heartbeatMs >= IDLE_HEARTBEAT_MS;
     if (isDue && !backlog.owned().isEmpty()) {
       writes.batch(Provenance.METADATA, this::sendHeartbeat);
     }
@@ -384,9 +394,10 @@ public final class RegionJournal {
 
   private void sendHeartbeat() {
     Stamp stable = stableTime();
-    Objects.requireNonNull(recorder).publishGroups(stable.ms(), this::isStale);
+    Objects.requireNonNull(recorder)
+        .publishGroups(stable.era() == shard.time().era() ? stable.ms() : 0, this::isStale);
     writer.raise(backlog.owned(), writer.nextStamp());
-    heartbeatMs = shard.nowMs();
+    heartbeatMs = shard.time().steadyMs();
     operationsAtHeartbeat = writer.operationCount();
     int sentIn = generation;
     Set<Integer> sentWith = peers;
@@ -426,12 +437,12 @@ public final class RegionJournal {
     return backlog.isScanning()
         || backlog.hasAwaiting()
         || refresher.isRunning()
-        || backlog.due().hasDue(stableTime().ms());
+        || backlog.due().hasDue(stableTime().logTime());
   }
 
   private void work() {
     Stamp stable = stableTime();
-    writer.settle(backlog.scan(slice), Stamp.MAX);
+    writer.settle(backlog.scan(slice), Stamp.endOf(shard.time().era()));
     refresher.runSlice(slice, journal -> settler.settle(journal, stable));
     settler.settleDue(stable, slice);
   }

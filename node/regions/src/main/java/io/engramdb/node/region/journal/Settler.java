@@ -31,7 +31,7 @@ final class Settler {
   void settleDue(Stamp stable, long budget) {
     List<Journal> chosen = new ArrayList<>();
     long left = budget;
-    while (left > 0 && backlog.due().hasDue(stable.ms())) {
+    while (left > 0 && backlog.due().hasDue(stable.logTime())) {
       left -= 1 + choose(backlog.due().removeFirst(), stable, chosen);
     }
     chosen.sort(Comparator.comparingInt(journal -> journal.database));
@@ -41,7 +41,7 @@ final class Settler {
   /** Settles one journal as far as it can. Between two refreshes, that bounds its length. */
   void settle(Journal journal, Stamp stable) {
     List<Journal> chosen = new ArrayList<>();
-    backlog.schedule(journal, journal.newest.ms());
+    backlog.schedule(journal, journal.newest.logTime());
     choose(journal, stable, chosen);
     writer.settle(chosen, stable);
   }
@@ -62,10 +62,10 @@ final class Settler {
     if (count > MAX_FOLDED_OPERATIONS) {
       Stamp last = journal.operations().get(MAX_FOLDED_OPERATIONS - 1).stamp();
       writer.settle(List.of(journal), last);
-      backlog.schedule(journal, last.ms());
+      backlog.schedule(journal, last.logTime());
       return MAX_FOLDED_OPERATIONS;
     }
-    backlog.schedule(journal, journal.newest.ms());
+    backlog.schedule(journal, journal.newest.logTime());
     if (count >= MIN_FOLDED_OPERATIONS
         || (count > 0 && journal.operationBytes() >= MIN_FOLDED_BYTES)) {
       chosen.add(journal);

@@ -51,7 +51,7 @@ final class Spill {
 
   /** The time from which the log must be read to close the gap, or {@link #NOT_IN_LOG}. */
   long gapFromMs() {
-    return sinceMs == NOT_IN_LOG ? NOT_IN_LOG : Math.max(sinceMs, folded.ms());
+    return sinceMs == NOT_IN_LOG ? NOT_IN_LOG : Math.max(sinceMs, folded.logTime());
   }
 
   /** The time from which the log may yet be read, or {@link #NOT_IN_LOG}. */

@@ -113,7 +113,7 @@ final class SpillEffects {
       if (done < operations.size()) {
         spill.anchor = base.copy();
         spill.anchored = Stamp.max(spill.folded, safe);
-        spill.sinceMs = operations.get(done).stamp().ms();
+        spill.sinceMs = operations.get(done).stamp().logTime();
       }
     }
     base.fold(operations.subList(done, operations.size()), live, state.scratch(table));
@@ -142,7 +142,7 @@ final class SpillEffects {
    */
   static void leaveInLog(Journal journal, Stamp stamp) {
     Spill spill = requireNonNull(journal.spill);
-    spill.sinceMs = Math.min(spill.sinceMs, stamp.ms());
+    spill.sinceMs = Math.min(spill.sinceMs, stamp.logTime());
     Base anchor = spill.anchor;
     if (anchor != null && !stamp.isAfter(spill.folded)) {
       journal.base = anchor;

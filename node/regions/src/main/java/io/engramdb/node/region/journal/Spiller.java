@@ -122,10 +122,10 @@ public final class Spiller {
 
   /** Ignores the marks that are older than a time. */
   private Stamp lowestMark(int slot, long sinceMs) {
-    Stamp lowest = new Stamp(shard.nowMs(), 0, 0);
+    Stamp lowest = new Stamp(shard.time().logTime(), 0, 0);
     for (int peer : peers.get()) {
       Stamp mark = state.marks.at(peer, slot);
-      lowest = mark.ms() >= sinceMs ? Stamp.min(lowest, mark) : lowest;
+      lowest = mark.logTime() >= sinceMs ? Stamp.min(lowest, mark) : lowest;
     }
     return lowest;
   }
@@ -198,7 +198,7 @@ public final class Spiller {
     private final JournalTable.Scan scan = state.journals.scan();
     private final ArrayDeque<Journal> found = new ArrayDeque<>();
     private final SpillEffects effects = new SpillEffects(state, shard.commandTable());
-    private final long startMs = shard.nowMs();
+    private final long startMs = shard.time().logTime();
 
     /** A region that lags by less than the time between two sweeps holds back one allowance. */
     private final long presentSinceMs =

@@ -8,6 +8,7 @@ import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.journal.RegionJournal;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
+import io.engramdb.snapshot.time.LogTime;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -41,6 +42,9 @@ final class Applier {
   private final Map<SlotSet, Stamp> marks = new HashMap<>();
 
   private boolean scheduled;
+
+  /** The next segment comes from a clock that is far ahead. Read by the link's thread. */
+  volatile boolean waitsForClock;
 
   /** The applier stops when {@code end} completes, and fails it if the plan no longer holds. */
   Applier(
@@ -99,7 +103,7 @@ final class Applier {
     Stamp after = marks.getOrDefault(segment.slots(), Stamp.ZERO);
     if (segment.operations().isEmpty()
         && !plan.isRelay()
-        && mark.ms() - after.ms() < MARK_INTERVAL_MS) {
+        && mark.logTime() - after.logTime() < MARK_INTERVAL_MS) {
       return 0;
     }
     // Remote operations ignore maxmemory, but they must not end the process.
@@ -116,19 +120,22 @@ final class Applier {
         return RETRY_MS;
       }
       case TOO_EARLY -> {
-        return Math.clamp(mark.ms() - shard.nowMs() + 1, 1, MAX_WAIT_MS);
+        long aheadMs = mark.logTime() - shard.time().logTime();
+        waitsForClock = aheadMs > LogTime.TOLERANCE_MS;
+        return Math.clamp(aheadMs + 1, 1, MAX_WAIT_MS);
       }
     }
     return 0;
   }
 
   private void applied(Segment segment) {
+    waitsForClock = false;
     if (marks.size() >= MAX_REMEMBERED_MARKS) {
       marks.clear();
     }
     marks.put(segment.slots(), segment.mark());
     if (!segment.operations().isEmpty()) {
-      long lagMs = shard.nowMs() - segment.operations().getFirst().stamp().ms();
+      long lagMs = Math.max(0, shard.nowMs() - segment.operations().getFirst().stamp().ms());
       counters.applyLag.record(MILLISECONDS.toNanos(lagMs));
       status.operations.add(segment.operations().size());
     }

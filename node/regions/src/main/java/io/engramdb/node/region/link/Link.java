@@ -138,6 +138,7 @@ final class Link {
     Delivery delivery = head.delivery();
     head.skewMs().ifPresent(skewMs -> status.skewMs = skewMs);
     status.neededMs = Math.max(status.neededMs, delivery.getNeededMs());
+    host.scheduler().execute(() -> host.shard().time().advanceEra(delivery.getEra()));
     Runnable release = reserve(head.segmentBytes());
     List<Segment> segments;
     try {
@@ -161,7 +162,12 @@ final class Link {
   /** Waits for room for a page, and returns the task that gives it back. */
   private Runnable reserve(int pageBytes) throws IOException, InterruptedException {
     int permits = (int) Math.min((long) pageBytes + PAGE_OVERHEAD_BYTES, queueBytes);
-    room.acquire(permits);
+    while (!room.tryAcquire(permits, MAX_BACKOFF_MS, TimeUnit.MILLISECONDS)) {
+      if (applier.waitsForClock) {
+        // A correction of the peer's clock would stay unread behind the queued pages.
+        throw new IOException("its clock is far ahead of this region's");
+      }
+    }
     if (pageBytes <= 2L * queueBytes) {
       return () -> room.release(permits);
     }

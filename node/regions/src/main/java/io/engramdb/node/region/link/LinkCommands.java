@@ -186,6 +186,7 @@ final class LinkCommands implements CommandFamily {
               .setBehind(result.behind())
               .setTimeMs(host.scheduler().wallMs())
               .setNeededMs(neededMs.getAsLong())
+              .setEra(host.shard().time().era())
               .build()
               .toByteArray());
       reply.encoded(("$" + size + "\r\n").getBytes(US_ASCII));

@@ -1,5 +1,6 @@
 package io.engramdb.node.region.link;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.extension.ServerFeature;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,15 +14,17 @@ import org.jspecify.annotations.Nullable;
 public final class LinkTerms {
   private static final String UNSET = "unset";
 
+  /** Later versions run operations alike, so regions stay linked while they upgrade in turn. */
+  private static final FeatureVersion OPERATIONS_VERSION = FeatureVersion.EXTENSIONS;
+
   private LinkTerms() {}
 
   /** The terms of this node, by name. Shard thread only. */
   public static Map<String, String> of(ServerFeature.Host host) {
     Map<String, String> terms = new TreeMap<>();
     terms.put("cluster-enabled", host.clusterView() == null ? "no" : "yes");
-    terms.put(
-        "feature-version",
-        Integer.toString(host.shard().keyspaces().features().current().number()));
+    int version = host.shard().keyspaces().features().current().number();
+    terms.put("feature-version", Integer.toString(Math.min(version, OPERATIONS_VERSION.number())));
     terms.put("databases", Integer.toString(host.shard().keyspaces().count()));
     return terms;
   }

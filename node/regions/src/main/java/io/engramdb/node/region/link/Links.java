@@ -212,6 +212,6 @@ public final class Links {
   private long resumeMs(int origin) {
     Stamp mark = RegionJournal.of(shard).lowestMark(origin);
     Region region = group == null ? null : group.find(origin);
-    return mark.equals(Stamp.ZERO) && region != null ? region.sinceMs() : mark.ms();
+    return mark.equals(Stamp.ZERO) && region != null ? region.sinceMs() : mark.logTime();
   }
 }

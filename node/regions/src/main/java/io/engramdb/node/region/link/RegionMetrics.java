@@ -7,6 +7,7 @@ import io.engramdb.node.region.journal.JournalStats;
 import io.engramdb.node.region.journal.RegionJournal;
 import io.engramdb.node.shard.RegionHealth;
 import io.engramdb.node.shard.Shard;
+import io.engramdb.snapshot.time.LogTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,7 +39,10 @@ final class RegionMetrics implements MetricSource {
 
   void sample() {
     RegionJournal journal = RegionJournal.of(shard);
-    forecast.sample(shard.nowMs(), journal.stableTime().ms(), journal.stats().bytes());
+    forecast.sample(
+        shard.time().steadyMs(),
+        shard.time().toSteadyMs(journal.stableTime().ms()),
+        journal.stats().bytes());
   }
 
   /** The facts for the admin API; null outside a group. */
@@ -141,7 +145,7 @@ final class RegionMetrics implements MetricSource {
 
   /** A time that is still 0 counts from the registration of the region that it waits for. */
   private long ageMs(long timeMs, long sinceMs) {
-    return Math.max(0, shard.nowMs() - (timeMs == 0 ? sinceMs : timeMs));
+    return Math.max(0, shard.nowMs() - (timeMs == 0 ? LogTime.ms(sinceMs) : timeMs));
   }
 
   private long freeBytes() {

@@ -78,7 +78,8 @@ final class RegionRetention {
           RetentionReport.newBuilder()
               .setGroup(current.name())
               .addAllSlots(SlotCodec.bounds(slots))
-              .setNeededMs(ownNeededMs());
+              .setNeededMs(ownNeededMs())
+              .setEra(host.shard().time().era());
       peers.forEach((id, status) -> report.putPeers(id, status.neededMs));
       publish(report.build());
     }
@@ -90,12 +91,12 @@ final class RegionRetention {
   /** The stable time falls below the committed one when slots with older marks arrive. */
   private long ownNeededMs() {
     RegionJournal journal = RegionJournal.of(host.shard());
-    long timeMs = Math.min(journal.committedStableTime().ms(), journal.stableTime().ms());
+    long timeMs = Math.min(journal.committedStableTime().logTime(), journal.stableTime().logTime());
     for (LongSupplier hold : holds) {
       timeMs = Math.min(timeMs, hold.getAsLong());
     }
     // Without peers everything is stable, but a region may still join.
-    return Math.min(timeMs, host.shard().nowMs());
+    return Math.min(timeMs, host.shard().time().logTime());
   }
 
   private void publish(RetentionReport report) {
@@ -108,6 +109,7 @@ final class RegionRetention {
   private void add(RetentionReport report) {
     if (membership != null && membership.name().equals(report.getGroup())) {
       membership.times().add(report);
+      host.scheduler().execute(() -> host.shard().time().advanceEra(report.getEra()));
     }
   }
 
@@ -119,7 +121,7 @@ final class RegionRetention {
     }
     if (drainedVersion != slots.version()) {
       drainedVersion = slots.version();
-      drainedMs = host.shard().replay().lastStampMs();
+      drainedMs = host.shard().replay().logTime();
     }
     return keptFromMs <= drainedMs;
   }

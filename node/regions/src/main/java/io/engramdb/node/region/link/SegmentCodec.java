@@ -50,7 +50,7 @@ final class SegmentCodec {
           .addAllSlots(SlotCodec.bounds(slots))
           .setMark(
               StampData.newBuilder()
-                  .setMs(mark.ms())
+                  .setMs(mark.logTime())
                   .setCounter(mark.counter())
                   .setRegion(mark.region()))
           .setSize(body.size())

@@ -45,7 +45,7 @@ record ShardReporter(LocalShard local, CommitWatch commits, Links links, Supplie
         ShardReport.newBuilder()
             .setIncarnation(genesis.incarnation().toString())
             .setSlots(local.ownedSlots().toString())
-            .setClockMs(local.shard().nowMs())
+            .setClockMs(local.shard().time().logTime())
             .setKeys(local.keyspaces().keyCount())
             .setMovesSlots(slots.leaving() != null || slots.arriving() != null)
             .setFollowsSource(local.keyspaces().source().exists())
@@ -95,7 +95,7 @@ record ShardReporter(LocalShard local, CommitWatch commits, Links links, Supplie
               .setOrigin(origin)
               .setFirstSlot(first)
               .setLastSlot(last)
-              .setMs(mark.ms())
+              .setMs(mark.logTime())
               .setCounter(mark.counter()));
       first = last + 1;
     }

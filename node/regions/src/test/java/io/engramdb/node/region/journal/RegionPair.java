@@ -47,14 +47,19 @@ final class RegionPair {
 
   /** Delivers all that one region has written, repetitions included. */
   void send(RegionShard from, RegionShard to) {
+    assertEquals(RegionJournal.Applied.DONE, offer(from, to));
+  }
+
+  RegionJournal.Applied offer(RegionShard from, RegionShard to) {
     List<Operation> operations = ownOperations(from);
     from.primary.beginTurn();
-    Stamp mark = RegionShard.stateOf(from.primary.keyspaces()).nextStamp(from.primary.nowMs());
+    Stamp mark =
+        RegionShard.stateOf(from.primary.keyspaces()).nextStamp(from.primary.time().logTime());
     advance(1);
-    assertEquals(
-        RegionJournal.Applied.DONE,
-        to.journal.apply(mark.region(), SlotSet.ALL, Stamp.ZERO, operations, mark));
+    RegionJournal.Applied outcome =
+        to.journal.apply(mark.region(), SlotSet.ALL, Stamp.ZERO, operations, mark);
     to.commit();
+    return outcome;
   }
 
   /** Exchanges operations and marks until both regions agree and have no journal. */

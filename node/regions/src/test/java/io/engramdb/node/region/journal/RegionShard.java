@@ -94,7 +94,7 @@ final class RegionShard {
 
   private Keyspaces newKeyspaces() {
     Keyspaces keyspaces = Features.installed().attach(new Keyspaces(1, SlotHash::slotOf));
-    keyspaces.features().set(FeatureVersion.EXTENSIONS);
+    keyspaces.features().set(FeatureVersion.LATEST);
     if (flash) {
       // These shards also store every journal in parts.
       stateOf(keyspaces).journals.partBytes = 1;
@@ -203,8 +203,7 @@ final class RegionShard {
     primary.start(CommandSet.of(TABLE));
     journal = RegionJournal.of(primary);
     setUp.accept(journal);
-    primary.restore(
-        copyOfReplica(), replay.runningChecksum(), replay.lastStampMs(), records.size());
+    primary.restore(copyOfReplica(), replay.runningChecksum(), replay.logTime(), records.size());
     primary.enter(ShardState.CATCHING_UP);
     primary.enter(ShardState.WAITING_OUT);
     scheduler.setWallOffset(jumpMs);
@@ -259,7 +258,7 @@ final class RegionShard {
               walk,
               records.size(),
               replay.runningChecksum(),
-              replay.lastStampMs());
+              replay.logTime());
     } else if (snapshot.walk.step(2)) {
       replica = snapshot.keys;
       stateOf(replica).loadRows(snapshot.rows);
@@ -280,5 +279,11 @@ final class RegionShard {
         .filter(effect -> JournalEffects.kindOf(effect) == null)
         .map(Args::toString)
         .toList();
+  }
+
+  /** Sets the machine's clock, and has the shard follow as after a quorum's agreement. */
+  void setClock(long offsetMs) {
+    scheduler.setWallOffset(offsetMs);
+    primary.time().correct(scheduler.wallMs());
   }
 }

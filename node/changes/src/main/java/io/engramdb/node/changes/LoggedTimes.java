@@ -1,0 +1,30 @@
+package io.engramdb.node.changes;
+
+import io.engramdb.snapshot.time.Eras;
+import io.engramdb.snapshot.time.Occurrence;
+import java.io.IOException;
+
+/** Looks up the times of a log's records, to translate the time of START AT. It blocks. */
+record LoggedTimes(LogView view) implements Eras.Records {
+  static long locate(LogView view, long timeMs, long nowMs) throws IOException {
+    return Eras.read(new LoggedTimes(view), nowMs).locate(timeMs, Occurrence.ONLY);
+  }
+
+  @Override
+  public long lastBefore(long logTime) throws IOException {
+    return History.search(view, logTime).timeBefore;
+  }
+
+  @Override
+  public long firstFrom(long logTime) throws IOException {
+    try {
+      return History.search(view, logTime).timeFound;
+    } catch (Refusal refusal) {
+      if (!refusal.isMissing()) {
+        throw refusal;
+      }
+      // The search has passed the end of a removed shard's archive.
+      return Eras.NONE;
+    }
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Compares the clocks of a shard's members, and corrects the shard's time. Start with {@link
+ * io.engramdb.node.clock.ClockMonitor}; the design is in {@code node/TIME.md}.
+ */
+@NullMarked
+package io.engramdb.node.clock;
+
+import org.jspecify.annotations.NullMarked;

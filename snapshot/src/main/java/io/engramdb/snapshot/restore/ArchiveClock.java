@@ -1,0 +1,67 @@
+package io.engramdb.snapshot.restore;
+
+import io.engramdb.snapshot.archive.ArchiveException;
+import io.engramdb.snapshot.archive.SegmentHead;
+import io.engramdb.snapshot.time.Eras;
+import io.engramdb.snapshot.time.LogTime;
+import io.engramdb.snapshot.time.Occurrence;
+import io.engramdb.snapshot.time.UnclearTimeException;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Translates users' times for one archived history. Reads nothing unless the clock was stepped. */
+@NullMarked
+public final class ArchiveClock {
+  private final @Nullable Eras eras;
+  private final Occurrence occurrence;
+  private final long coveredLogTime;
+
+  ArchiveClock(ArchivedTimes times, SegmentHead last, Occurrence occurrence) throws IOException {
+    this.occurrence = occurrence;
+    coveredLogTime = last.coveredLogTime();
+    long nowMs = Math.max(last.coveredMs(), System.currentTimeMillis());
+    eras = LogTime.era(coveredLogTime) == 0 ? null : Eras.read(times, nowMs);
+  }
+
+  /**
+   * Returns the log time at which the shard's clock showed a time.
+   *
+   * @throws ArchiveException if that is unclear, and the user has not chosen
+   */
+  public long locate(long ms) throws IOException {
+    try {
+      return eras == null ? ms : eras.locate(ms, occurrence);
+    } catch (UnclearTimeException e) {
+      ArchiveException refusal =
+          new ArchiveException(e.getMessage() + "; choose with --occurrence first or last");
+      refusal.initCause(e);
+      throw refusal;
+    }
+  }
+
+  /** See {@link Eras#earliest}. */
+  public long earliest(long ms) {
+    return eras == null ? ms : eras.earliest(ms);
+  }
+
+  /** Returns the last log time at which the shard's clock showed or skipped a time. */
+  public long latest(long ms) throws IOException {
+    return eras == null ? ms : eras.locate(ms, Occurrence.LAST);
+  }
+
+  /** Whether every write up to this time is archived. */
+  public boolean reaches(long ms) throws IOException {
+    return locate(ms) <= coveredLogTime;
+  }
+
+  /** See {@link Eras#steps}. */
+  public List<String> steps() {
+    return eras == null ? List.of() : eras.steps();
+  }
+
+  long lowestMs(long fromLogTime) {
+    return eras == null ? fromLogTime : eras.lowestMs(fromLogTime);
+  }
+}
