@@ -57,6 +57,8 @@ build() {
     say "the build failed (see above); try: mvn -DskipTests -pl $module -am package"
     exit 3
   fi
+  # After a power cut, the stamp must not stand for jars that are empty.
+  find "$home"/{node,"$module"}/target -type f \( -name '*.jar' -o -name '*.so' \) -exec sync {} +
   # A source that changed while Maven ran is younger than the start of the build, so the stamp
   # carries that time.
   touch -r "$begun" "$home"/{node,"$module"}/target/engram-built
@@ -105,6 +107,7 @@ make_cache() {
     : >"$fresh"
   fi
   trap - INT TERM
+  sync "$fresh"
   mv "$fresh" "$cache"
   rm -rf "$fresh.config" "$work"
 }

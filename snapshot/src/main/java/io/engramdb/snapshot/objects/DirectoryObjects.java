@@ -32,6 +32,7 @@ public final class DirectoryObjects implements ObjectStore {
   private static final int BUFFER_SIZE_BYTES = 1 << 18;
 
   private final Path root;
+  private volatile boolean rootIsDurable;
 
   /** The store in this directory, which is made with the first object. */
   public DirectoryObjects(Path root) {
@@ -95,6 +96,10 @@ public final class DirectoryObjects implements ObjectStore {
   private void forceDirectories(Path lowest) throws IOException {
     for (Path each = lowest; !each.equals(root); each = each.getParent()) {
       DurableDirectories.sync(each.getParent());
+    }
+    if (!rootIsDurable) {
+      DurableFiles.syncPath(root);
+      rootIsDurable = true;
     }
   }
 

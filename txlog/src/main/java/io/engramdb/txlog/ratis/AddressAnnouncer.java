@@ -57,6 +57,7 @@ final class AddressAnnouncer {
         LOG.info("Member {} joined at {} and is now at {}", member.name(), original, current);
         if (member.name().equals(self.name())) {
           Files.write(marker, new byte[0]);
+          ChecksummedFile.force(marker.resolveSibling("."));
         }
       }
     }

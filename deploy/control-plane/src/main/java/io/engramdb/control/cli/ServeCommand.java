@@ -7,6 +7,7 @@ import io.engramdb.control.PlaneSettings;
 import io.engramdb.control.http.HttpServer;
 import io.engramdb.control.http.ServerCertificate;
 import io.engramdb.control.platform.kubernetes.KubernetesSettings;
+import io.engramdb.snapshot.objects.DurableFiles;
 import io.engramdb.snapshot.objects.StoreUrl;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -14,7 +15,9 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -109,6 +112,9 @@ final class ServeCommand implements Callable<Integer> {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logs) {
       logs.getLogger("org.eclipse.jetty").setLevel(Level.WARN);
       logs.getLogger("io.javalin").setLevel(Level.WARN);
+    }
+    for (Path file : Stream.of(certificate, key, nodeTypes).filter(Objects::nonNull).toList()) {
+      DurableFiles.syncPath(file);
     }
     ControlPlane plane = ControlPlane.open(settings, Clock.systemUTC());
     HttpServer server = new HttpServer(plane, new HttpServer.Listener(bind, port, tls));

@@ -2,6 +2,7 @@ package io.engramdb.control.snapshot;
 
 import io.engramdb.control.api.ApiException;
 import io.engramdb.control.store.PrivateFiles;
+import io.engramdb.snapshot.objects.DurableDirectories;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,6 +50,7 @@ public final class Uploads {
         out.write(chunk, 0, length);
       }
       out.getFD().sync();
+      DurableDirectories.sync(directory);
     } catch (IOException | RuntimeException e) {
       Files.deleteIfExists(file);
       throw e;

@@ -1,5 +1,6 @@
 package io.engramdb.control.store;
 
+import io.engramdb.snapshot.objects.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.sqlite.SQLiteErrorCode;
 
@@ -49,6 +51,7 @@ public final class Store implements AutoCloseable {
     if (Files.notExists(file)) {
       PrivateFiles.write(file, "");
     }
+    DurableFiles.syncPath(Objects.requireNonNull(file.toAbsolutePath().getParent()));
     return connect(file, Store::initialize);
   }
 

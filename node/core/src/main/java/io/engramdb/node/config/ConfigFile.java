@@ -2,6 +2,7 @@ package io.engramdb.node.config;
 
 import io.engramdb.node.base.TextLines;
 import io.engramdb.snapshot.objects.AtomicFiles;
+import io.engramdb.snapshot.objects.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -104,6 +105,7 @@ public final class ConfigFile {
         Directive directive = parse(file, i + 1, lines.get(i));
         if (directive != null && directive.name.equals("include")) {
           for (Path included : included(file.resolveSibling(directive.value(false)))) {
+            sync(included);
             if (!read(included, handler, errors, depth + 1)) {
               return false;
             }
@@ -135,6 +137,14 @@ public final class ConfigFile {
     }
     Collections.sort(files);
     return files;
+  }
+
+  private static void sync(Path file) throws ConfigException {
+    try {
+      DurableFiles.syncPath(file);
+    } catch (IOException failed) {
+      throw new ConfigException(String.valueOf(failed.getMessage()));
+    }
   }
 
   private static List<String> lines(Path file) throws ConfigException {

@@ -3,6 +3,7 @@ package io.engramdb.node.server;
 import io.engramdb.node.config.BundleFiles;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.HostFile;
+import io.engramdb.snapshot.objects.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -32,6 +33,7 @@ public final class HostMain {
         if (lock == null) {
           throw new IOException("another process runs " + file);
         }
+        DurableFiles.syncPath(file);
         onShutdown(host::stop);
         while (true) {
           host.poll();

@@ -73,6 +73,7 @@ final class HostedMember implements MemberExit {
     StartupSecurity.apply(configuration);
     HostNames.awaitOwn(configuration);
     FirstStart.awaitLog(configuration, this::hasEnded);
+    StartFiles files = StartFiles.sync(configuration);
     MemberRuntime member =
         settings.self().role() == MemberSetting.Role.LOG_VOTER
             ? new VoterMember(configuration, this)
@@ -83,6 +84,7 @@ final class HostedMember implements MemberExit {
     }
     while (!ended.await(MemberRuntime.MAINTENANCE_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
       member.maintain();
+      files.follow();
     }
   }
 

@@ -36,11 +36,14 @@ public final class NodeMain {
   private static int run(List<String> words, MemberSetting.Role role) {
     ProcessEnd.onUncaught();
     try {
-      MemberRuntime member = prepare(words, role);
+      Configuration configuration = ServerArguments.load(words, System.getenv());
+      MemberRuntime member = prepare(configuration, role);
+      StartFiles files = StartFiles.sync(configuration);
       Runtime.getRuntime().addShutdownHook(new Thread(member::stop, "shutdown"));
       member.start();
       while (true) {
         member.maintain();
+        files.follow();
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(MemberRuntime.MAINTENANCE_INTERVAL_MS));
       }
     } catch (ConfigException | IOException refused) {
@@ -49,9 +52,8 @@ public final class NodeMain {
     }
   }
 
-  private static MemberRuntime prepare(List<String> words, MemberSetting.Role role)
+  private static MemberRuntime prepare(Configuration configuration, MemberSetting.Role role)
       throws ConfigException, IOException {
-    Configuration configuration = ServerArguments.load(words, System.getenv());
     LogOutput.follow(configuration);
     StartupSecurity.apply(configuration);
     HostNames.awaitOwn(configuration);

@@ -1,5 +1,6 @@
 package io.engramdb.snapshot.objects.sealed;
 
+import io.engramdb.snapshot.objects.DurableFiles;
 import io.engramdb.snapshot.objects.StoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ public final class KeyFile {
   private volatile KeyRing listed;
   private volatile KeyRing known;
   private volatile @Nullable String failure;
+  private String syncedVersion = "";
 
   /** Reads the file, as {@link KeyRing#read} does. */
   public KeyFile(Path file, String option) throws StoreException {
@@ -33,7 +35,12 @@ public final class KeyFile {
   public synchronized KeyRing refresh() {
     if (rereadable) {
       try {
-        KeyRing read = KeyRing.read(file, option);
+        String version = DurableFiles.version(file);
+        KeyRing read = KeyRing.readWithoutSync(file, option);
+        if (!version.equals(syncedVersion) || !read.ids().equals(listed.ids())) {
+          KeyRing.sync(file, option);
+          syncedVersion = version;
+        }
         known = read.and(known);
         listed = read;
         failure = null;

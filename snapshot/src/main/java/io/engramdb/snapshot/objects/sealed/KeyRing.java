@@ -1,5 +1,6 @@
 package io.engramdb.snapshot.objects.sealed;
 
+import io.engramdb.snapshot.objects.DurableFiles;
 import io.engramdb.snapshot.objects.StoreException;
 import io.engramdb.snapshot.objects.StoreFault;
 import java.io.IOException;
@@ -42,11 +43,25 @@ public final class KeyRing {
   }
 
   /**
-   * Reads a file of at least one key.
+   * Reads a file of at least one key, and makes it durable before any data can depend on it.
    *
    * @param option the directive or option that names the file, for messages
    */
   public static KeyRing read(Path file, String option) throws StoreException {
+    KeyRing ring = readWithoutSync(file, option);
+    sync(file, option);
+    return ring;
+  }
+
+  static void sync(Path file, String option) throws StoreException {
+    try {
+      DurableFiles.syncPath(file);
+    } catch (IOException e) {
+      throw new StoreException(StoreFault.REFUSED, option + ": " + e.getMessage(), e);
+    }
+  }
+
+  static KeyRing readWithoutSync(Path file, String option) throws StoreException {
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {
       bytes = in.readNBytes(MAX_FILE_BYTES + 1);

@@ -106,6 +106,7 @@ public final class Installer {
           "install", "-D", "-m644", release.resolve("deploy/engram.needrestart.conf"), NEEDRESTART);
       SystemCommand.run("ln", "-sf", PROGRAM.resolve(LAUNCHER), COMMAND);
     }
+    SystemCommand.run("sync", "-f", SETTINGS);
     progress.message("Restarting the service " + NAME);
     SystemCommand.run("systemctl", "daemon-reload");
     SystemCommand.run("systemctl", "stop", NAME);

@@ -9,6 +9,7 @@ import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.snapshot.objects.AtomicFiles;
 import io.engramdb.snapshot.objects.DurableDirectories;
+import io.engramdb.snapshot.objects.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -190,15 +191,17 @@ public final class ClusterDirectory {
   }
 
   void setStopped(boolean stopped) {
-    if (stopped) {
-      // Empty, so that a cluster on a full disk can be stopped.
-      try {
+    try {
+      if (stopped) {
+        // Empty, so that a cluster on a full disk can be stopped.
         Files.write(root.resolve(STOPPED_FILE), new byte[0]);
-      } catch (IOException e) {
-        throw new AdminException(Reason.OPERATION_FAILED, "can't write in " + root, e);
+      } else {
+        delete(root.resolve(STOPPED_FILE));
       }
-    } else {
-      delete(root.resolve(STOPPED_FILE));
+      // Syncs the marker's directory, and a cluster file that was edited or copied by hand.
+      DurableFiles.syncPath(root.resolve(CLUSTER_FILE));
+    } catch (IOException e) {
+      throw new AdminException(Reason.OPERATION_FAILED, "can't write in " + root, e);
     }
   }
 
