@@ -15,6 +15,11 @@ fi
 [ "$module" != deploy/distribution ] || sources+=("$home"/deploy/kafka-connect/{pom.xml,src/main})
 cache=$home/node/target/engram.aot
 
+# scratch [-d]: as mktemp, also if the temporary directory is read-only.
+scratch() {
+  mktemp "$@" 2>/dev/null || { mkdir -p "$home/target" && mktemp "$@" "$home/target/tmp.XXXXXX"; }
+}
+
 # True when the jar is missing or a source is younger than the last build.
 needs_build() {
   local newest
@@ -33,8 +38,8 @@ build() {
     # Every jar there is on the class path, so none of an earlier build may remain.
     rm -f "$home"/{deploy/control-plane,"$module"}/target/{,lib/}*.jar
   fi
-  log=$(mktemp) || exit 3
-  begun=$(mktemp) || exit 3
+  log=$(scratch) || exit 3
+  begun=$(scratch) || exit 3
   prepare_build "$home"
   say "building (the first time takes a minute or more, libraries are downloaded) ..."
   (cd "$home" && exec mvn -q -Dmaven.test.skip=true -pl "$module" -am package) >"$log" 2>&1 9>&- </dev/null &
@@ -90,7 +95,7 @@ needs_cache() {
 
 make_cache() {
   local fresh=$cache.$$ work pid limit=(timeout 180)
-  work=$(mktemp -d) || return
+  work=$(scratch -d) || return
   say "preparing quick starts ..."
   select_flags rehearse
   command -v timeout >/dev/null || limit=(env) # macOS has none.

@@ -205,6 +205,20 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <!-- The launcher has SQLite load these in place, so /tmp need not be executable. -->
+            <id>native-libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>sqlite-jdbc</includeArtifactIds>
+              <includes>**/Linux/x86_64/*,**/Linux/aarch64/*</includes>
+              <outputDirectory>${project.build.directory}/sqlite</outputDirectory>
+              <markersDirectory>${project.build.directory}/sqlite</markersDirectory>
+            </configuration>
+          </execution>
+          <execution>
             <id>libraries</id>
             <phase>package</phase>
             <goals>

@@ -17,6 +17,7 @@ common_flags=(
   --add-exports=java.management/sun.management=ALL-UNNAMED
   --add-exports=java.base/jdk.internal.module=ALL-UNNAMED
   --sun-misc-unsafe-memory-access=allow
+  -Dfile.encoding=UTF-8 -Duser.language=en -Duser.country=US
   -Dengram.home="$home"
 )
 
@@ -107,11 +108,28 @@ add_heap_flags() {
   fi
 }
 
+# The log's patches write final fields of Ratis, which needs a permission from Java 26 on.
+add_version_flags() {
+  local program line
+  program=$(readlink -f "${java:-}") && [ -r "${program%/*/*}/release" ] || return 0
+  while read -r line; do
+    if [[ $line =~ ^JAVA_VERSION=\"([0-9]+) ]] && [ "${BASH_REMATCH[1]}" -ge 26 ]; then
+      flags+=(--enable-final-field-mutation=ALL-UNNAMED)
+    fi
+  done <"${program%/*/*}/release"
+}
+
+# Without an installed locale, as under cron or systemd, Java cannot open a path that is not ASCII.
+use_utf8_by_default() {
+  [ "$(locale charmap 2>/dev/null)" != ANSI_X3.4-1968 ] || export LC_ALL=C.UTF-8
+}
+
 # select_flags ARGUMENT...: sets $flags for a command line.
 select_flags() {
   # For tools that hold data of any size: a heap that may grow, and all compilers.
   local large_tool=(-XX:+UseSerialGC -XX:MaxRAMPercentage=50 -Dengram.tool=true)
   flags=("${common_flags[@]}" -Djava.library.path="${node_jar%/*}/lib/native")
+  add_version_flags
   case ${1:-} in
     node | log-voter | snapshotter | host)
       umask 077 # Data files are private to their owner.
@@ -156,6 +174,7 @@ launch() {
     *) main=io.engramdb.node.cli.EngramMain class_path=$node_jar ;;
   esac
   select_flags "$@"
+  use_utf8_by_default
   # shellcheck disable=SC2086 # ENGRAM_JAVA_OPTS holds several words
   exec "$java" "${flags[@]}" ${ENGRAM_JAVA_OPTS:-} -cp "$class_path" "$main" "$@"
 }

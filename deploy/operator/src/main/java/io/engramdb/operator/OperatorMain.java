@@ -1,7 +1,7 @@
 package io.engramdb.operator;
 
 import io.engramdb.node.net.HttpEndpoint;
-import io.engramdb.node.server.HostNames;
+import io.engramdb.node.server.ProcessDefaults;
 import io.engramdb.operator.controller.ClusterController;
 import io.engramdb.operator.controller.OperatorSettings;
 import io.engramdb.operator.task.DeleteBackupsCommand;
@@ -35,7 +35,7 @@ public final class OperatorMain implements Callable<Integer> {
   boolean help;
 
   public static void main(String[] arguments) {
-    HostNames.shortenCache();
+    ProcessDefaults.apply();
     System.exit(run(Stream.of(arguments).skip(1).toArray(String[]::new)));
   }
 

@@ -120,6 +120,7 @@ public final class DirectoryObjects implements ObjectStore {
           try (Stream<Path> files = Files.list(root)) {
             List<String> names =
                 files
+                    .filter(file -> !Volumes.isSystemEntry(file))
                     .limit(MAX_LISTED + 1)
                     .map(file -> name(file) + (Files.isDirectory(file) ? "/" : ""))
                     .sorted()
@@ -208,15 +209,9 @@ public final class DirectoryObjects implements ObjectStore {
         "list",
         root.toString(),
         () -> {
-          List<Path> found = new ArrayList<>();
-          try (Stream<Path> files = Files.walk(root)) {
-            for (Path file : (Iterable<Path>) files::iterator) {
-              if (Files.isRegularFile(file) && wanted.test(name(file))) {
-                found.add(file);
-                requireBounded(found.size());
-              }
-            }
-          }
+          List<Path> found =
+              Volumes.walk(root, file -> wanted.test(name(file)) && Files.isRegularFile(file));
+          requireBounded(found.size());
           return found;
         });
   }

@@ -4,6 +4,7 @@ import io.engramdb.snapshot.Invariant;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 
 /**
  * Writes an RDB file in one of the versions 9 to 14 of Redis, or 80 of Valkey: a visitor to which a
@@ -71,7 +72,7 @@ public class RdbWriter extends ValueWriter {
   public void header(RdbVersion source) throws IOException {
     Invariant.check(output.sizeBytes() == 0, "the header is not the first thing");
     byte[] header =
-        String.format(valkey ? "VALKEY%03d" : "REDIS%04d", version().number())
+        String.format(Locale.ROOT, valkey ? "VALKEY%03d" : "REDIS%04d", version().number())
             .getBytes(StandardCharsets.US_ASCII);
     Invariant.check(header.length == HEADER_SIZE_BYTES, "the header has another size");
     output.writeRaw(header, header.length);

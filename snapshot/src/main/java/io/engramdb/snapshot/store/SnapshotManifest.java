@@ -4,6 +4,7 @@ import io.engramdb.snapshot.time.LogTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.zip.CRC32C;
@@ -49,7 +50,7 @@ public record SnapshotManifest(
 
   /** Common beginning of the names of its files; in the order of positions. */
   public String name() {
-    return index < 0 ? "seed" : String.format("%019d-%d", index, term);
+    return index < 0 ? "seed" : String.format(Locale.ROOT, "%019d-%d", index, term);
   }
 
   /** The same as {@link #logTime}, in Unix milliseconds. */

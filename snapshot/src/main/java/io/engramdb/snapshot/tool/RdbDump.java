@@ -1,5 +1,6 @@
 package io.engramdb.snapshot.tool;
 
+import io.engramdb.snapshot.objects.TemporaryFiles;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.rdb.GzipInput;
 import io.engramdb.snapshot.rdb.ModulePolicy;
@@ -82,7 +83,7 @@ public final class RdbDump {
       return write(file, ring, order, modules, known, target);
     }
     // Sorting seeks in the file.
-    Path plain = Files.createTempFile("engram-dump", ".rdb");
+    Path plain = Files.createTempFile(TemporaryFiles.directory(), "engram-dump", ".rdb");
     try (InputStream in = new GzipInput(Files.newInputStream(file));
         OutputStream out = Files.newOutputStream(plain)) {
       in.transferTo(out);

@@ -3,6 +3,7 @@ package io.engramdb.snapshot.tool;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
+import java.util.Locale;
 
 /** Scores as C's {@code %.17g} writes them: 17 digits, enough for any double to come back. */
 final class ScoreText {
@@ -26,6 +27,6 @@ final class ScoreText {
     }
     String digits = rounded.stripTrailingZeros().unscaledValue().toString();
     String fraction = digits.length() > 1 ? "." + digits.substring(1) : "";
-    return sign + digits.charAt(0) + fraction + String.format("e%+03d", exponent);
+    return sign + digits.charAt(0) + fraction + String.format(Locale.ROOT, "e%+03d", exponent);
   }
 }

@@ -18,6 +18,10 @@ import org.apache.ratis.server.RaftServer;
  */
 final class GuardProbe {
   private static final long TIMEOUT_MS = 20_000;
+  private static final long ATTEMPT_MS = 5000;
+
+  /** An attempt that fails after this long may have met any timeout of the connection. */
+  private static final long SLOW_MS = 1000;
 
   private GuardProbe() {}
 
@@ -31,27 +35,36 @@ final class GuardProbe {
       throw new IOException("the append guard is not in the path: " + server.getRpcType());
     }
     long before = guard.refusedProbeCount();
-    long beginNs = System.nanoTime();
+    long leftMs = TIMEOUT_MS;
     while (true) {
-      long leftMs = TIMEOUT_MS - (System.nanoTime() - beginNs) / 1_000_000;
+      long beginNs = System.nanoTime();
       try {
-        rpc.appendToSelf(request(server, guard)).get(Math.max(0, leftMs), TimeUnit.MILLISECONDS);
+        rpc.appendToSelf(request(server, guard)).get(ATTEMPT_MS, TimeUnit.MILLISECONDS);
         throw new IOException("the append guard acknowledged an append of a past term");
       } catch (ExecutionException e) {
         if (guard.refusedProbeCount() > before) {
           return;
         }
         // A connection may break or, on a busy machine, come about too slowly.
-        if (leftMs <= 0 || !(e.getCause() instanceof ConnectException)) {
+        if (leftMs <= 0
+            || !(e.getCause() instanceof ConnectException || elapsedMs(beginNs) >= SLOW_MS)) {
           throw new IOException("the append guard is not in the path of appends", e.getCause());
         }
       } catch (TimeoutException e) {
-        throw new IOException("the append guard did not answer within " + TIMEOUT_MS + " ms", e);
+        if (leftMs <= 0) {
+          throw new IOException("the append guard did not answer within " + TIMEOUT_MS + " ms", e);
+        }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new IOException("interrupted while testing the append guard", e);
       }
+      // A pause of the process counts as one attempt, however long it lasts.
+      leftMs -= Math.clamp(elapsedMs(beginNs), 1, ATTEMPT_MS);
     }
+  }
+
+  private static long elapsedMs(long beginNs) {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNs);
   }
 
   private static AppendEntriesRequestProto request(RaftServer server, AppendGuard guard) {

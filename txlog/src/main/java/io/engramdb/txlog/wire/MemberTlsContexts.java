@@ -18,6 +18,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
@@ -97,7 +98,7 @@ record MemberTlsContexts(SslContext client, SslContext server, Instant expiry) {
       while (root.getCause() != null) {
         root = root.getCause();
       }
-      String message = String.valueOf(e.getMessage());
+      String message = Objects.requireNonNullElse(e.getMessage(), e.toString());
       throw new IOException(
           "TLS of the log does not work with "
               + server
@@ -128,6 +129,9 @@ record MemberTlsContexts(SslContext client, SslContext server, Instant expiry) {
     SslHandler accepting = incoming.newHandler(UnpooledByteBufAllocator.DEFAULT);
     SslHandler connecting =
         outgoing.newHandler(UnpooledByteBufAllocator.DEFAULT, self.host(), self.port());
+    // Nothing here waits for a network, so a timeout could only fail a process that is slow.
+    accepting.setHandshakeTimeoutMillis(0);
+    connecting.setHandshakeTimeoutMillis(0);
     EmbeddedChannel server = new EmbeddedChannel(accepting);
     EmbeddedChannel client = new EmbeddedChannel(connecting);
     try {

@@ -2,7 +2,7 @@ package io.engramdb.control.cli;
 
 import io.engramdb.control.event.Topics;
 import io.engramdb.control.worker.Failures;
-import io.engramdb.node.server.HostNames;
+import io.engramdb.node.server.ProcessDefaults;
 import java.io.IOException;
 import java.net.URI;
 import picocli.CommandLine;
@@ -21,7 +21,7 @@ public final class ControlMain {
   private ControlMain() {}
 
   public static void main(String[] arguments) {
-    HostNames.shortenCache();
+    ProcessDefaults.apply();
     System.exit(commandLine().execute(arguments));
   }
 

@@ -33,6 +33,9 @@ public final class CallerText {
           new Advice(
               ": run engram snapshot archive if the cluster is up, or restore with only --to-time",
               ": the latest Time that RestoreFrom can have is"),
+          new Advice(
+              "; to begin anew with other settings delete .*",
+              "; delete the cluster, and create it again"),
           new Advice("; run engram upgrade first", "; apply the service update first"),
           new Advice("; run engram up first", "; see the cluster's StatusReason"),
           new Advice("; if its disk is lost: engram replace \\S+", ""),

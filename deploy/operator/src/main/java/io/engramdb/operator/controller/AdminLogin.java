@@ -6,6 +6,7 @@ import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.orchestration.local.ClusterDirectory;
 import io.engramdb.operator.api.Names;
 import io.engramdb.operator.inventory.Inventory;
+import io.engramdb.snapshot.objects.TemporaryFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,10 @@ final class AdminLogin implements AutoCloseable {
     boolean tls = inventory.spec().tls().enabled();
     try {
       if (tls) {
-        Path file = authority == null ? Files.createTempFile("engram-ca-", ".crt") : authority;
+        Path file =
+            authority == null
+                ? Files.createTempFile(TemporaryFiles.directory(), "engram-ca-", ".crt")
+                : authority;
         authority = file;
         Files.writeString(file, secrets.text(inventory.tlsSecret(), Names.AUTHORITY_KEY));
       }

@@ -8,6 +8,7 @@ import io.engramdb.node.regions.RegionCluster;
 import io.engramdb.operator.api.Regions;
 import io.engramdb.operator.api.Regions.State;
 import io.engramdb.operator.inventory.Inventory;
+import io.engramdb.snapshot.objects.TemporaryFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ record RegionChange(Regions regions, List<RegionLogin> logins, Map<String, Strin
 
   /** Blocks for as long as a copy takes. */
   void run(Consumer<String> progress) throws IOException {
-    Path directory = Files.createTempDirectory("engram-regions-");
+    Path directory = Files.createTempDirectory(TemporaryFiles.directory(), "engram-regions-");
     try {
       List<RegionCluster> clusters = new ArrayList<>();
       for (RegionLogin login : logins) {

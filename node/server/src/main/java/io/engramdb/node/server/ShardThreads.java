@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
 
 /** The event loop and the background threads of one shard. Each starts with its first task. */
 record ShardThreads(
@@ -20,7 +21,20 @@ record ShardThreads(
   private static final long LOOP_SHUTDOWN_MS = 1000;
 
   static ShardThreads create() {
-    TransportChoice transport = TransportChoice.best();
+    TransportChoice best = TransportChoice.best();
+    try {
+      return create(best);
+    } catch (RuntimeException e) {
+      if (best != TransportChoice.IO_URING) {
+        throw e;
+      }
+      // Netty probes with a tiny ring. A real one may exceed the limit of locked memory.
+      LoggerFactory.getLogger(ShardThreads.class).warn("Cannot create an io_uring; using epoll", e);
+      return create(TransportChoice.EPOLL);
+    }
+  }
+
+  private static ShardThreads create(TransportChoice transport) {
     IoEventLoopGroup loop = transport.newLoop("shard");
     return new ShardThreads(
         transport,

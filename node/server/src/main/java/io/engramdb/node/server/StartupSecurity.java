@@ -2,6 +2,7 @@ package io.engramdb.node.server;
 
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.StorageNames;
+import io.engramdb.snapshot.objects.Volumes;
 import io.engramdb.txlog.ratis.LogRepair;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,9 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,9 +47,10 @@ final class StartupSecurity {
   }
 
   private static void makePrivate(Path directory, int depth) {
-    try (Stream<Path> tree = Files.walk(directory.toRealPath(), depth)) {
-      for (Iterator<Path> paths = tree.iterator(); paths.hasNext(); ) {
-        Path path = paths.next();
+    try {
+      Path root = directory.toRealPath();
+      for (Path path :
+          Volumes.walk(root, each -> each.getNameCount() - root.getNameCount() <= depth)) {
         if (!Files.isSymbolicLink(path)) {
           Set<PosixFilePermission> permissions = new HashSet<>(Files.getPosixFilePermissions(path));
           if (permissions.retainAll(OWNER)) {

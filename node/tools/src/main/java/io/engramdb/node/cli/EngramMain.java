@@ -2,7 +2,7 @@ package io.engramdb.node.cli;
 
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.importer.ImportFailedException;
-import io.engramdb.node.server.HostNames;
+import io.engramdb.node.server.ProcessDefaults;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +74,7 @@ public final class EngramMain implements Runnable {
 
   /** Runs a command and ends the process with its exit code. */
   public static void main(String[] arguments) {
-    HostNames.shortenCache();
+    ProcessDefaults.apply();
     String[] words = withoutRestore(arguments);
     CommandLine commandLine = commandLine(words.length == 0 ? "" : words[0]);
     System.exit(commandLine.execute(words));

@@ -9,6 +9,7 @@ import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.orchestration.local.MemberConfig;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.server.NodeMain;
+import io.engramdb.snapshot.objects.TemporaryFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -45,7 +46,7 @@ final class RehearseCommand implements Callable<Integer> {
   public Integer call() throws CliException, InterruptedException {
     try {
       CipherRehearsal.run();
-      Path root = Files.createTempDirectory("engram-rehearsal-");
+      Path root = Files.createTempDirectory(TemporaryFiles.directory(), "engram-rehearsal-");
       try {
         ClusterDirectory files = new ClusterDirectory(root);
         ClusterFile cluster = onFreePorts(ClusterPlan.create(SETTINGS));

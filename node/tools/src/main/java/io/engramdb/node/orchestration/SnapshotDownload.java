@@ -2,6 +2,7 @@ package io.engramdb.node.orchestration;
 
 import io.engramdb.node.admin.AdminClient;
 import io.engramdb.node.admin.v1.SnapshotChunk;
+import io.engramdb.snapshot.objects.TemporaryFiles;
 import io.engramdb.snapshot.objects.sealed.FileCipher;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.store.SnapshotManifest;
@@ -18,7 +19,7 @@ public final class SnapshotDownload {
 
   public static ClusterAccess.Backup publish(
       AdminClient client, long minIndex, SnapshotStore store, Duration timeout) throws IOException {
-    Path file = Files.createTempFile("engram-snapshot-", ".rdb");
+    Path file = Files.createTempFile(TemporaryFiles.directory(), "engram-snapshot-", ".rdb");
     file.toFile().deleteOnExit();
     try {
       KeyRing keys = store.stagingKeys();

@@ -12,6 +12,7 @@ import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.shard.CommandSearch;
 import io.engramdb.snapshot.archive.ArchivedRecord;
+import io.engramdb.snapshot.objects.TemporaryFiles;
 import io.engramdb.snapshot.objects.sealed.SealKey;
 import io.engramdb.snapshot.rdb.ReadWatcher;
 import io.engramdb.snapshot.restore.RecordSearch;
@@ -129,7 +130,7 @@ public final class PointInTime {
    */
   public static Rehearsal rehearse(SnapshotStore store, RestorePlan plan, StoredSnapshot to)
       throws IOException {
-    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+    Path temporary = TemporaryFiles.directory();
     try (ReplayScratch scratch = new ReplayScratch(plan, temporary)) {
       return rehearse(replay(scratch, Features.installed()), store, plan, to);
     } catch (ColdReadException e) {

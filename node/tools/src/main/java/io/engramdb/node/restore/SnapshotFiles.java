@@ -3,6 +3,7 @@ package io.engramdb.node.restore;
 import io.engramdb.snapshot.objects.Content;
 import io.engramdb.snapshot.objects.ObjectStore;
 import io.engramdb.snapshot.objects.StoreUrl;
+import io.engramdb.snapshot.objects.TemporaryFiles;
 import io.engramdb.snapshot.objects.sealed.FileCipher;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.rdb.RdbException;
@@ -54,7 +55,7 @@ public final class SnapshotFiles {
   }
 
   private static <T> T transfer(Transfer<T> transfer) throws IOException {
-    Path directory = Files.createTempDirectory("engram-snapshot");
+    Path directory = Files.createTempDirectory(TemporaryFiles.directory(), "engram-snapshot");
     Path file = directory.resolve("snapshot.rdb");
     try {
       return transfer.through(file);

@@ -1,5 +1,7 @@
 package io.engramdb.node.engine.value;
 
+import java.nio.charset.StandardCharsets;
+
 /**
  * 64-bit integers in ASCII, without a String. The strict form of Redis {@code string2ll}: an
  * optional minus, no plus, no spaces, no leading zeros, 64 bits.
@@ -9,7 +11,7 @@ public final class DecimalLong {
   /** Longest decimal form of a long, with its sign. */
   public static final int MAX_LONG_DIGITS = 20;
 
-  private static final byte[] MIN_LONG = "-9223372036854775808".getBytes();
+  private static final byte[] MIN_LONG = "-9223372036854775808".getBytes(StandardCharsets.US_ASCII);
 
   private DecimalLong() {}
 

@@ -14,6 +14,7 @@ import io.engramdb.node.orchestration.setup.CertificateAuthority;
 import io.engramdb.node.orchestration.setup.RandomIds;
 import io.engramdb.node.orchestration.setup.SettingRules;
 import io.engramdb.snapshot.objects.DurableDirectories;
+import io.engramdb.snapshot.objects.Volumes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,7 +127,11 @@ public record BundleDirectory(Path root) {
         require(
             entries.allMatch(
                 entry ->
-                    entry.getFileName().toString().matches("\\..*|hosts\\.json\\.(new|.+\\.tmp)")),
+                    Volumes.isSystemEntry(entry)
+                        || entry
+                            .getFileName()
+                            .toString()
+                            .matches("\\..*|hosts\\.json\\.(new|.+\\.tmp)")),
             root + " is not empty and holds no bundles; use another --dir");
       }
     }

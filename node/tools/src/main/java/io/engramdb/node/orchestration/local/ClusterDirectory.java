@@ -10,6 +10,7 @@ import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.snapshot.objects.AtomicFiles;
 import io.engramdb.snapshot.objects.DurableDirectories;
 import io.engramdb.snapshot.objects.DurableFiles;
+import io.engramdb.snapshot.objects.Volumes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -129,7 +130,9 @@ public final class ClusterDirectory {
     }
     try (Stream<Path> entries = Files.list(root)) {
       if (entries.anyMatch(
-          entry -> !entry.getFileName().toString().startsWith(DirectoryLock.COMMAND_FILE))) {
+          entry ->
+              !Volumes.isSystemEntry(entry)
+                  && !entry.getFileName().toString().startsWith(DirectoryLock.COMMAND_FILE))) {
         throw new AdminException(
             Reason.OPERATION_FAILED,
             root + " is not empty and holds no Engram cluster; give another directory with --dir");
