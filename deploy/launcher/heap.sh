@@ -14,25 +14,30 @@ size_mb() {
   esac
 }
 
-# memory_limit_mb ROOT: prints the lowest limit of this process's cgroup (v1 or v2) and its
-# ancestors. Fails if none is below the machine's memory. ROOT contains proc and sys.
+# memory_limit_mb ROOT [own]: prints the lowest limit of this process's cgroup (v1 or v2) and,
+# without "own", its ancestors. Fails if none is below the machine's memory. ROOT has proc and sys.
 memory_limit_mb() {
-  local machine_kb lowest_kb controllers group mount file bytes
+  local machine_kb lowest_kb controllers group top mount files file bytes
   [ -r "$1/proc/self/cgroup" ] && read -r _ machine_kb _ <"$1/proc/meminfo" || return
   lowest_kb=$machine_kb
   while IFS=: read -r _ controllers group; do
     case ,$controllers, in
-      ,,) mount=$1/sys/fs/cgroup file=memory.max ;;
-      *,memory,*) mount=$1/sys/fs/cgroup/memory file=memory.limit_in_bytes ;;
+      ,,) mount=$1/sys/fs/cgroup files=(memory.max memory.high) ;;
+      *,memory,*) mount=$1/sys/fs/cgroup/memory files=(memory.limit_in_bytes) ;;
       *) continue ;;
     esac
     # A container without a cgroup namespace sees the host's path, but its own group at the mount.
+    top=${group#/}
+    [ -d "$mount/${top%%/*}" ] || group=
     group=$group/
     while [[ $group = /* ]]; do
       group=${group%/*}
-      if read -r bytes 2>/dev/null <"$mount$group/$file" && [ "$bytes" != max ]; then
-        lowest_kb=$((bytes / 1024 < lowest_kb ? bytes / 1024 : lowest_kb))
-      fi
+      for file in "${files[@]}"; do
+        if read -r bytes 2>/dev/null <"$mount$group/$file" && [ "$bytes" != max ]; then
+          lowest_kb=$((bytes / 1024 < lowest_kb ? bytes / 1024 : lowest_kb))
+        fi
+      done
+      [ "${2:-}" != own ] || break
     done
   done <"$1/proc/self/cgroup"
   [ "$lowest_kb" -lt "$machine_kb" ] && echo $((lowest_kb / 1024))
@@ -56,5 +61,10 @@ automatic_heap() {
     echo "engram: the memory limit is $limit MB, but a server needs at least 384 MB" >&2
     return 64
   fi
-  echo "$(heap_for_limit_mb "$limit" "${2:-node}")m"
+  if [ "$(memory_limit_mb "$1" own)" = "$limit" ]; then
+    echo "$(heap_for_limit_mb "$limit" "${2:-node}")m"
+  else
+    # Other processes share an ancestor's limit, as they share a machine.
+    echo "$((limit / 4 > 128 ? limit / 4 : 128))m"
+  fi
 }

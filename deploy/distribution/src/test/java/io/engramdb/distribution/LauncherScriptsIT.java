@@ -31,7 +31,9 @@ class LauncherScriptsIT {
   @CsvSource({
     "0::/,               memory.max,                       1073741824,          652m",
     "0::/a/b,            a/b/memory.max,                   402653184,           128m",
-    "0::/a/b,            a/memory.max,                     4294967296,          3571m",
+    "0::/a/b,            a/memory.max,                     4294967296,          1024m",
+    "0::/a/b,            a/b/memory.high,                  4294967296,          3571m",
+    "4:memory:/a/b,      memory/a/memory.limit_in_bytes,   4294967296,          1024m",
     "0::/,               memory.max,                       max,                 ''",
     "0::/,               memory.max,                       17179869184,         ''",
     "4:memory:/a:b c,    memory/a:b c/memory.limit_in_bytes, 1073741824,        652m",
@@ -48,6 +50,17 @@ class LauncherScriptsIT {
 
     assertEquals(heap, result.out().strip());
     assertEquals("", result.err());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25.0.1, false", "26, true", "31.0.2, true"})
+  void laterJavaVersionsMayWriteFinalFields(String version, boolean permitted) throws IOException {
+    write("bin/java", "");
+    write("release", "JAVA_VERSION=\"" + version + "\"");
+    String script =
+        "home=. node_jar=$0/node.jar java=$0/bin/java; . deploy/launcher/jvm.sh; select_flags node;"
+            + " echo \"${flags[*]}\"";
+    assertEquals(permitted, bash(script).orFail().out().contains("final-field-mutation"));
   }
 
   @Test

@@ -128,8 +128,8 @@ public final class WireListener implements AutoCloseable {
   }
 
   private void accepted(Channel channel) {
-    if (withoutHello.size() >= MAX_CONNECTIONS) {
-      refused(channel, "there are " + MAX_CONNECTIONS + " connections without a hello already");
+    if (withoutHello.size() >= Math.min(MAX_CONNECTIONS, OpenFiles.shareOfReserve(8))) {
+      refused(channel, "there are " + withoutHello.size() + " connections without a hello already");
       channel.close();
       return;
     }

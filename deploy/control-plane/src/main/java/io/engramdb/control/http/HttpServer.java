@@ -6,6 +6,7 @@ import io.engramdb.control.ControlPlane;
 import io.engramdb.control.api.ApiException;
 import io.engramdb.control.auth.SignatureVerifier;
 import io.engramdb.control.console.ConsoleRoutes;
+import io.engramdb.txlog.wire.OpenFiles;
 import io.javalin.Javalin;
 import io.javalin.http.Context;
 import io.javalin.util.JavalinException;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /** The one port of the API and the console. */
 public final class HttpServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
-  private static final int MAX_CONNECTIONS = 1024;
+  private static final int MAX_CONNECTIONS = Math.min(1024, OpenFiles.clientLimit() / 2);
 
   /** Where to listen. Port 0 selects a free one. The server closes the certificate. */
   public record Listener(String host, int port, @Nullable ServerCertificate tls) {}

@@ -23,6 +23,9 @@ public final class NativeBudget {
   /** A heap that nearly fills the memory limit must not disable scripts or connections. */
   private static final long MIN_POOL_BYTES = 64L << 20;
 
+  /** The kernel holds about as much for a stalled socket as its direct buffers do. */
+  private static final int SOCKET_COPIES = 2;
+
   private final long heapBytes;
   private final long flashBytes;
   private final long poolBytes;
@@ -46,11 +49,11 @@ public final class NativeBudget {
 
   /** Lua may exceed its limit by half during one operation, which must fit too. */
   long luaLimitBytes(long socketBytes) {
-    return Math.min(heapBytes / 2, leftBy(socketBytes) / 3 * 2);
+    return Math.min(heapBytes / 2, leftBy(SOCKET_COPIES * socketBytes) / 3 * 2);
   }
 
   long socketLimitBytes(long luaBytes) {
-    return Math.min(heapBytes / 3, leftBy(luaBytes));
+    return Math.min(heapBytes / 3, leftBy(luaBytes) / SOCKET_COPIES);
   }
 
   private long leftBy(long otherBytes) {

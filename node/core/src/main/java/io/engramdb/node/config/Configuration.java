@@ -149,6 +149,15 @@ public final class Configuration {
     }
   }
 
+  /** Lowers a value of the start to what the machine allows, and returns whether it was higher. */
+  public boolean lowerAtStart(String name, long max) {
+    boolean higher = number(name) > max;
+    if (higher) {
+      initialize(require(name), Long.toString(max));
+    }
+    return higher;
+  }
+
   /** Whether CONFIG SET has changed this parameter since the start. */
   boolean changedAtRunTime(Parameter parameter) {
     return changed.contains(parameter);

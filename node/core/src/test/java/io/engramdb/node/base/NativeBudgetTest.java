@@ -24,14 +24,14 @@ class NativeBudgetTest {
   void luaAndSocketsTakeWhatTheOtherLeaves() {
     MemoryBudget budget = new MemoryBudget(4096 * MB, false, 480 * MB);
     assertEquals(240 * MB, budget.currentLuaLimitBytes());
-    assertEquals(360 * MB, budget.socketLimitBytes());
+    assertEquals(180 * MB, budget.socketLimitBytes());
 
-    budget.charge(Use.SOCKETS, 300 * MB);
+    budget.charge(Use.SOCKETS, 150 * MB);
     assertEquals(120 * MB, budget.currentLuaLimitBytes());
     assertEquals(240 * MB, budget.luaLimitBytes());
 
     budget.charge(Use.LUA, 200 * MB);
-    assertEquals(280 * MB, budget.socketLimitBytes());
+    assertEquals(140 * MB, budget.socketLimitBytes());
   }
 
   @Test
@@ -47,7 +47,7 @@ class NativeBudgetTest {
     MemoryBudget budget = new MemoryBudget(1024 * MB, true, share);
     assertEquals(32 * MB, budget.flashBytes());
     assertEquals(32 * MB, budget.luaLimitBytes());
-    assertEquals(48 * MB, budget.socketLimitBytes());
+    assertEquals(24 * MB, budget.socketLimitBytes());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.engramdb.node.net;
 
 import io.engramdb.node.command.ReplyPages;
+import io.engramdb.txlog.wire.OpenFiles;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
@@ -92,6 +93,16 @@ public final class LinkDialer {
         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, ReplyOutput.CHANNEL_BYTES)
         .handler(
             new ChannelInboundHandlerAdapter() {
+              @Override
+              public void channelRegistered(ChannelHandlerContext registered) {
+                if (OpenFiles.isInReserve(registered.channel())) {
+                  link.failed("this node has too many open files");
+                  registered.close();
+                } else {
+                  KernelBuffers.boundLink(registered.channel());
+                }
+              }
+
               // A link belongs to one channel, so it joins only the one that has connected.
               @Override
               public void channelActive(ChannelHandlerContext active) {

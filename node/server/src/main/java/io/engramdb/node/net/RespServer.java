@@ -4,6 +4,7 @@ import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.metrics.NodeMetrics;
+import io.engramdb.txlog.wire.OpenFiles;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -246,7 +247,7 @@ public final class RespServer {
     if (!admits(channel)) {
       return NOT_ALLOWED;
     }
-    if (isFull() && !reserve.isOpen()) {
+    if ((isFull() && !reserve.isOpen()) || OpenFiles.isInReserve(channel)) {
       return TOO_MANY;
     }
     boolean refused = isLocalOnly() && !SocketAddresses.isLocal(channel);

@@ -1,5 +1,6 @@
 package io.engramdb.node.net;
 
+import io.engramdb.txlog.wire.OpenFiles;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelOption;
@@ -46,6 +47,16 @@ public enum TransportChoice {
 
   /** Linux refuses a longer time, which would close every new connection. */
   private static final int MAX_KEEPALIVE_SECONDS = 32_767;
+
+  /** Below this limit of open files, a burst of new connections could exceed the reserve. */
+  private static final int FILES_FOR_BURSTS = 16_384;
+
+  static {
+    if (OpenFiles.limit() < FILES_FOR_BURSTS) {
+      // The kernel would accept connections faster than a busy shard can refuse them.
+      System.setProperty("io.netty.iouring.acceptMultiShotEnabled", "false");
+    }
+  }
 
   /** The best one that works here. */
   public static TransportChoice best() {

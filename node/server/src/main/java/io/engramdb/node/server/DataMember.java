@@ -9,6 +9,7 @@ import io.engramdb.node.encryption.DataKeys;
 import io.engramdb.node.net.HttpEndpoint;
 import io.engramdb.node.net.HttpEndpoint.Page;
 import io.engramdb.node.net.IoThreads;
+import io.engramdb.txlog.wire.OpenFiles;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,6 +50,12 @@ final class DataMember implements MemberRuntime {
     this.exit = exit;
     int processors = Runtime.getRuntime().availableProcessors() / node.shares();
     configuration.initializeDefault("io-threads", IoThreads.defaultCount(processors));
+    if (configuration.lowerAtStart("maxclients", OpenFiles.clientLimit())) {
+      LOG.warn(
+          "Lowered maxclients to {}, because the process may open only {} files. Raise ulimit -n",
+          OpenFiles.clientLimit(),
+          OpenFiles.limit());
+    }
     shutdown = new MemberShutdown(this::shard, this::closeMonitoring, exit);
     tls = new ClientTls(configuration);
     admin =

@@ -1,5 +1,6 @@
 package io.engramdb.node.tier;
 
+import io.engramdb.txlog.wire.OpenFiles;
 import java.util.concurrent.ThreadLocalRandom;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -77,6 +78,7 @@ final class RocksOptions implements AutoCloseable {
         // Steady writeback keeps the log's fsync short on a shared disk.
         .setBytesPerSync(1 << 20)
         .setAllowFAllocate(false)
+        .setMaxOpenFiles(maxOpenFiles(settings))
         .setMaxManifestFileSize(4 << 20)
         .setStatsDumpPeriodSec(0)
         .setStatsPersistPeriodSec(0)
@@ -115,5 +117,11 @@ final class RocksOptions implements AutoCloseable {
     database.close();
     filter.close();
     cache.close();
+  }
+
+  /** Keeping all files open is faster, but must not take the descriptors of the log. */
+  private static int maxOpenFiles(FlashSettings settings) {
+    int share = OpenFiles.shareOfReserve(4);
+    return settings.fileLimitBytes() / settings.fileBytes() <= share ? -1 : share;
   }
 }
