@@ -35,6 +35,7 @@ public final class WireTls implements AutoCloseable {
           Thread.ofPlatform().name("log-tls-files").daemon().factory());
   private volatile TxLogConfig.Tls settings;
   private volatile MemberTlsContexts contexts;
+  private PemPair loadedPair;
   private List<ByteBuffer> loadedFiles;
   private String lastError = "";
 
@@ -44,6 +45,8 @@ public final class WireTls implements AutoCloseable {
     this.settings = settings;
     loadedFiles = contents(settings);
     contexts = MemberTlsContexts.load(settings, self);
+    loadedPair = PemPair.read(settings.certificate(), settings.key());
+    loadedPair.remember();
   }
 
   /** Checks the files for changes until closed. */
@@ -75,7 +78,12 @@ public final class WireTls implements AutoCloseable {
 
   private void load(TxLogConfig.Tls next) throws IOException {
     List<ByteBuffer> files = contents(next);
+    PemPair pair = PemPair.read(next.certificate(), next.key());
+    // A handshake ignores the dates of a certificate that is its own authority.
+    pair.requireFitToReplace(loadedPair);
     contexts = MemberTlsContexts.load(next, self);
+    pair.remember();
+    loadedPair = pair;
     settings = next;
     loadedFiles = files;
     lastError = "";

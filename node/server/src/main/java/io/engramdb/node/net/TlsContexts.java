@@ -1,5 +1,6 @@
 package io.engramdb.node.net;
 
+import io.engramdb.txlog.wire.PemPair;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
@@ -51,7 +52,7 @@ public final class TlsContexts implements AutoCloseable {
           new ArrayBlockingQueue<>(MAX_WAITING_STEPS),
           new DefaultThreadFactory("tls-handshake", true));
 
-  private record Loaded(SslContext context, Instant expiry) {}
+  private record Loaded(SslContext context, Instant expiry, PemPair pair) {}
 
   private final ApplicationProtocolConfig protocols;
   private volatile Loaded current;
@@ -74,7 +75,8 @@ public final class TlsContexts implements AutoCloseable {
     handshakes.allowCoreThreadTimeOut(true);
     this.settings = settings;
     this.fileStamps = stamps(settings);
-    this.current = load(settings);
+    this.current =
+        load(settings, PemPair.read(settings.certificate(), settings.key()).orLastValid());
   }
 
   /**
@@ -84,7 +86,7 @@ public final class TlsContexts implements AutoCloseable {
    */
   public synchronized void configure(TlsSettings newSettings) throws IOException {
     List<Object> newStamps = stamps(newSettings);
-    current = load(newSettings);
+    current = replacement(newSettings);
     settings = newSettings;
     fileStamps = newStamps;
     LOG.info("TLS: new connections use {}", newSettings);
@@ -100,7 +102,7 @@ public final class TlsContexts implements AutoCloseable {
     // Even if they are bad: they are tried once and not each time the watcher looks.
     fileStamps = newStamps;
     try {
-      current = load(settings);
+      current = replacement(settings);
       LOG.info("TLS: files read again, {}", settings);
       return true;
     } catch (IOException e) {
@@ -149,9 +151,18 @@ public final class TlsContexts implements AutoCloseable {
     handshakes.shutdown();
   }
 
-  private Loaded load(TlsSettings settings) throws IOException {
+  private Loaded replacement(TlsSettings next) throws IOException {
+    PemPair pair = PemPair.read(next.certificate(), next.key());
+    pair.requireFitToReplace(current.pair());
+    return load(next, pair);
+  }
+
+  private Loaded load(TlsSettings settings, PemPair pair) throws IOException {
+    if (!pair.isValidNow()) {
+      LOG.warn("TLS: {}", pair.validity());
+    }
     try {
-      Instant expiry = TlsSelfCheck.check(context(settings, ClientAuth.NONE), settings);
+      Instant expiry = TlsSelfCheck.check(context(settings, pair, ClientAuth.NONE), settings);
       ClientAuth clients =
           switch (settings.clientCertificate()) {
             case NO -> ClientAuth.NONE;
@@ -161,10 +172,9 @@ public final class TlsContexts implements AutoCloseable {
       if (clients != ClientAuth.NONE && settings.authorities() == null) {
         throw new IOException("client certificates can't be checked without a CA file");
       }
-      return new Loaded(context(settings, clients), expiry);
-    } catch (IllegalArgumentException e) {
-      throw new IOException(causes(e), e);
-    } catch (SSLException e) {
+      pair.remember();
+      return new Loaded(context(settings, pair, clients), expiry, pair);
+    } catch (IllegalArgumentException | SSLException e) {
       throw new IOException("TLS does not work with " + settings + ": " + causes(e), e);
     }
   }
@@ -177,10 +187,10 @@ public final class TlsContexts implements AutoCloseable {
     return text.toString();
   }
 
-  private SslContext context(TlsSettings settings, ClientAuth clients) throws SSLException {
+  private SslContext context(TlsSettings settings, PemPair pair, ClientAuth clients)
+      throws SSLException {
     SslContextBuilder builder =
-        SslContextBuilder.forServer(
-                settings.certificate().toFile(), settings.key().toFile(), settings.keyPassword())
+        SslContextBuilder.forServer(pair.certificate(), pair.key(), settings.keyPassword())
             .sslProvider(SslProvider.JDK)
             .clientAuth(clients)
             .applicationProtocolConfig(protocols)
@@ -211,6 +221,16 @@ public final class TlsContexts implements AutoCloseable {
         all.add("unreadable");
       }
     }
+    all.add(isValidNow(settings));
     return all;
+  }
+
+  /** A certificate that was installed early is taken when its time comes. */
+  private static boolean isValidNow(TlsSettings settings) {
+    try {
+      return PemPair.read(settings.certificate(), settings.key()).isValidNow();
+    } catch (IOException reportedByTheReload) {
+      return false;
+    }
   }
 }

@@ -4,6 +4,7 @@ import io.engramdb.node.config.Configuration;
 import io.engramdb.node.net.LinkDialer;
 import io.engramdb.node.net.TlsSettings;
 import io.engramdb.txlog.api.TlsOptions;
+import io.engramdb.txlog.wire.PemPair;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -48,12 +49,14 @@ final class LinkTls implements LinkDialer.Tls {
             MemberTlsSettings.client(configuration),
             new TlsOptions.Credentials(
                 settings.certificate(), settings.key(), settings.keyPassword()));
+    PemPair pair = PemPair.read(own.certificate(), own.key()).orLastValid();
     SslContextBuilder builder =
         SslContextBuilder.forClient()
             .sslProvider(SslProvider.JDK)
             .endpointIdentificationAlgorithm("HTTPS")
             .protocols(settings.protocols())
-            .keyManager(own.certificate().toFile(), own.key().toFile(), own.keyPassword());
+            .keyManager(pair.certificate(), pair.key(), own.keyPassword());
+    pair.remember();
     String members = configuration.text("tls-cluster-ca-cert-file");
     Path authority = members.isEmpty() ? settings.authorities() : Path.of(members);
     if (authority != null) {

@@ -8,12 +8,13 @@ import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionAccess;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.ServerAddress;
+import io.engramdb.txlog.wire.PemPair;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.ByteArrayInputStream;
-import java.io.File;
 import java.io.IOException;
+import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -59,10 +60,11 @@ public record PeerDialer(Configuration configuration) {
     String key = textOrNull(prefix + "key-file");
     try {
       if (certificate != null) {
-        builder.keyManager(
-            new File(certificate),
-            new File(key == null ? certificate : key),
-            textOrNull(prefix + "key-file-pass"));
+        PemPair pair =
+            PemPair.read(Path.of(certificate), Path.of(key == null ? certificate : key))
+                .orLastValid();
+        builder.keyManager(pair.certificate(), pair.key(), textOrNull(prefix + "key-file-pass"));
+        pair.remember();
       }
       if (!access.authority().isEmpty()) {
         builder.trustManager(new ByteArrayInputStream(access.authority().getBytes(UTF_8)));
