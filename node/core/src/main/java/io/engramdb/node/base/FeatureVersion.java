@@ -76,4 +76,9 @@ public enum FeatureVersion {
   public boolean supportsClockSteps() {
     return isAtLeast(CLOCK_STEPS);
   }
+
+  /** Whether a restarted node can take its endpoint and Sentinel ports back from a standby. */
+  public boolean supportsStandbyPorts() {
+    return isAtLeast(CLOCK_STEPS);
+  }
 }

@@ -19,6 +19,8 @@ final class AccessParameters {
 
   static void declare(ConfigTable.Builder t) {
     t.integer("shared-port", 0, 0, 65_535).atStart();
+    t.integer("shared-endpoint-port", 0, 0, 65_535).atStart();
+    t.integer("shared-sentinel-port", 0, 0, 65_535).atStart();
     t.integer("sentinel-port", 0, 0, 65_535).atStart();
     t.integer("sentinel-announce-port", 0, 0, 65_535);
     t.row("sentinel-master-name", new MasterName(), "mymaster");

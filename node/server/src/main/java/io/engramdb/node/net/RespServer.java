@@ -132,10 +132,12 @@ public final class RespServer {
       @Nullable TlsContexts tls,
       boolean tlsOptional,
       boolean reusePort,
+      @Nullable SessionFactory sessions,
       Consumer<Channel> accepted)
       throws IOException {
     ServerBootstrap bootstrap =
-        tcpBootstrap(backlog, tls, tlsOptional, parts.sessions(), accepted)
+        tcpBootstrap(
+                backlog, tls, tlsOptional, sessions == null ? parts.sessions() : sessions, accepted)
             .option(parts.transport().reusePort(), reusePort);
     return opened(bootstrap, address);
   }

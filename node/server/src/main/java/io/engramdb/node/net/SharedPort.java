@@ -54,6 +54,8 @@ public final class SharedPort implements AutoCloseable {
 
   private final ChannelGroup standbyClients =
       new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+  private @Nullable SessionFactory sessions;
+  private boolean anyNodeServes;
   private @Nullable ListeningSocket socket;
   private volatile boolean wasPreferred;
   private long occupiedNanos;
@@ -79,6 +81,17 @@ public final class SharedPort implements AutoCloseable {
     censusNanos = nowNanos;
     nextJoinNanos = nowNanos;
     fineNanos = nowNanos;
+  }
+
+  /**
+   * Marks a port whose clients need no particular node, so that a standby keeps them.
+   *
+   * @param factory null for ordinary sessions
+   */
+  public SharedPort servedByAnyNode(@Nullable SessionFactory factory) {
+    sessions = factory;
+    anyNodeServes = true;
+    return this;
   }
 
   /** Opens or closes this node's socket. Call it many times a second. */
@@ -123,14 +136,15 @@ public final class SharedPort implements AutoCloseable {
 
   private void listen(long nowNanos) throws IOException {
     standbyClients.clear();
-    socket = server.bindShared(address, backlog, tls, tlsOptional, shared, this::accepted);
+    socket =
+        server.bindShared(address, backlog, tls, tlsOptional, shared, sessions, this::accepted);
     nextJoinNanos = nowNanos;
     report(null, nowNanos);
   }
 
   /** Runs on the event loop. */
   private void accepted(Channel client) {
-    if (!wasPreferred) {
+    if (!wasPreferred && !anyNodeServes) {
       standbyClients.add(client);
     }
   }
@@ -138,7 +152,10 @@ public final class SharedPort implements AutoCloseable {
   private void review(Standing standing, long nowNanos) throws IOException {
     boolean preferred = standing.rank() == Rank.PREFERRED;
     if (!shared
-        || nowNanos - censusNanos < (preferred ? PREFERRED_CENSUS_NANOS : STANDBY_CENSUS_NANOS)) {
+        || nowNanos - censusNanos
+            < (preferred || (anyNodeServes && standing.rank() == Rank.STANDBY)
+                ? PREFERRED_CENSUS_NANOS
+                : STANDBY_CENSUS_NANOS)) {
       return;
     }
     censusNanos = nowNanos;

@@ -82,9 +82,13 @@ final class AccessAssembly {
   /** Prepares the state of each new connection. */
   static Consumer<ClientState> greeting(ShardContext context, UserRegistry users) {
     String sentinelSuffix = ":" + context.configuration().number("sentinel-port");
+    String sharedSuffix = ":" + context.configuration().number("shared-sentinel-port");
     boolean enabled = hasSentinelPort(context);
     return client -> {
-      client.onSentinelPort = enabled && client.localAddress.endsWith(sentinelSuffix);
+      client.onSentinelPort =
+          enabled
+              && (client.localAddress.endsWith(sentinelSuffix)
+                  || (!sharedSuffix.equals(":0") && client.localAddress.endsWith(sharedSuffix)));
       users.greet(client);
     };
   }

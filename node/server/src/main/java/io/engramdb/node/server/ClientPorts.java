@@ -154,7 +154,7 @@ final class ClientPorts implements AutoCloseable {
         }
       }
       for (long port : List.of(sentinelPort, endpointPort)) {
-        if (port != 0) {
+        if (port != 0 && !SharedPortService.isShared(configuration, port)) {
           addresses.add(
               new Address(host, (int) port, configuration.number("tls-port") != 0, optional));
         }

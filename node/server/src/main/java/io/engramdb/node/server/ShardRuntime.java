@@ -110,8 +110,10 @@ final class ShardRuntime {
             context.tasks(),
             status,
             storage.log()::isCurrent,
+            storage.shard().keyspaces().features(),
             server,
-            tls);
+            tls,
+            endpoint);
     monitoring =
         MonitoringAssembly.create(
             context, storage, peers, status, commands.services(), server, tls);

@@ -1,10 +1,12 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.base.FeatureGate;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterView;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.net.BindAddress;
 import io.engramdb.node.net.RespServer;
+import io.engramdb.node.net.SessionFactory;
 import io.engramdb.node.net.SharedPort;
 import io.engramdb.node.net.SharedPort.Rank;
 import io.engramdb.node.net.SharedPort.Standing;
@@ -18,25 +20,55 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves {@code shared-port} on each {@code bind} address, according to the node's state. */
+/** Serves the ports that the data nodes of one machine share, according to the node's state. */
 @NullMarked
 final class SharedPortService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SharedPortService.class);
 
-  /** Bounds how long the port refuses connections after its only listener has died. */
+  /** Bounds how long a port refuses connections after its only listener has died. */
   private static final long INTERVAL_MS = 25;
+
+  private static final List<String> PORT_DIRECTIVES =
+      List.of(
+          "port",
+          "tls-port",
+          "sentinel-port",
+          "endpoint-port",
+          "shared-port",
+          "shared-endpoint-port",
+          "shared-sentinel-port");
+
+  private enum Kind {
+    CLIENTS("port"),
+    ENDPOINT("endpoint-port"),
+    SENTINEL("sentinel-port");
+
+    final String own;
+    final String shared;
+
+    Kind(String own) {
+      this.own = own;
+      shared = "shared-" + own;
+    }
+  }
+
+  private record Listener(Kind kind, SharedPort port) {}
 
   private final Configuration configuration;
   private final RespServer server;
   private final ClientTls tls;
-  private final int port;
+  private final @Nullable SessionFactory endpoint;
+  private final FeatureGate features;
+  private final List<Kind> kinds;
+
   private List<String> bind = List.of();
-  private volatile List<SharedPort> ports = List.of();
+  private volatile List<Listener> listeners = List.of();
   private boolean knewAllSlots;
   private volatile Standing standing;
   private volatile @Nullable ScheduledExecutorService thread;
@@ -46,16 +78,29 @@ final class SharedPortService implements AutoCloseable {
       PeriodicTasks tasks,
       ShardPicture status,
       BooleanSupplier logIsCurrent,
+      FeatureGate features,
       RespServer server,
-      ClientTls tls) {
+      ClientTls tls,
+      @Nullable SessionFactory endpoint) {
     this.configuration = configuration;
     this.server = server;
     this.tls = tls;
-    port = status.self().holdsData() ? (int) configuration.number("shared-port") : 0;
+    this.endpoint = endpoint;
+    this.features = features;
+    kinds =
+        Stream.of(Kind.values())
+            .filter(kind -> status.self().holdsData() && configuration.number(kind.shared) != 0)
+            .toList();
     standing = new Standing(Rank.LOADING, ownPorts());
-    if (port != 0) {
+    if (!kinds.isEmpty()) {
       tasks.add(() -> standing = standing(status, logIsCurrent));
     }
+  }
+
+  /** Whether other nodes stand in for this node's endpoint or Sentinel port. */
+  static boolean isShared(Configuration configuration, long port) {
+    return port == configuration.number(Kind.ENDPOINT.shared)
+        || port == configuration.number(Kind.SENTINEL.shared);
   }
 
   private Set<Integer> ownPorts() {
@@ -81,13 +126,11 @@ final class SharedPortService implements AutoCloseable {
   }
 
   void start() throws IOException {
-    if (port == 0) {
+    if (kinds.isEmpty()) {
       return;
     }
-    for (String other : List.of("port", "tls-port", "sentinel-port", "endpoint-port")) {
-      if (configuration.number(other) == port) {
-        throw new IOException("shared-port must differ from " + other);
-      }
+    for (Kind kind : kinds) {
+      check(kind);
     }
     TlsContexts contexts =
         configuration.number("tls-port") != 0 || tlsIsOptional() ? tls.contexts() : null;
@@ -98,6 +141,19 @@ final class SharedPortService implements AutoCloseable {
     var _ =
         started.scheduleWithFixedDelay(
             () -> update(contexts), 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private void check(Kind kind) throws IOException {
+    if (kind != Kind.CLIENTS && configuration.number(kind.own) == 0) {
+      throw new IOException(kind.shared + " needs " + kind.own);
+    }
+    for (String other : PORT_DIRECTIVES) {
+      boolean mayEqual =
+          other.equals(kind.shared) || (kind != Kind.CLIENTS && other.equals(kind.own));
+      if (!mayEqual && configuration.number(other) == configuration.number(kind.shared)) {
+        throw new IOException(kind.shared + " must differ from " + other);
+      }
+    }
   }
 
   private boolean tlsIsOptional() {
@@ -111,24 +167,53 @@ final class SharedPortService implements AutoCloseable {
         bind = configured;
         rebind(contexts);
       }
-      ports.forEach(each -> each.update(standing, System.nanoTime()));
+      listeners.forEach(this::follow);
     } catch (RuntimeException e) {
       // The executor would silently end the schedule.
-      LOG.warn("Cannot update shared-port", e);
+      LOG.warn("Cannot update the shared ports", e);
     }
   }
 
+  private void follow(Listener listener) {
+    Kind kind = listener.kind();
+    Standing now = standing;
+    if (kind != Kind.CLIENTS) {
+      boolean isOwn = configuration.number(kind.own) == configuration.number(kind.shared);
+      if (!isOwn && !features.current().supportsStandbyPorts()) {
+        return;
+      }
+      if (now.rank() != Rank.LOADING) {
+        now = new Standing(isOwn ? Rank.PREFERRED : Rank.STANDBY, now.nodePorts());
+      }
+    }
+    listener.port().update(now, System.nanoTime());
+  }
+
   private void rebind(@Nullable TlsContexts contexts) {
-    ports.forEach(SharedPort::close);
-    int backlog = (int) configuration.number("tcp-backlog");
-    ports =
+    closeListeners();
+    listeners =
         BindAddress.of(bind).stream()
-            .map(each -> new InetSocketAddress(each.host(), port))
-            .map(
-                address ->
-                    new SharedPort(
-                        server, address, backlog, contexts, tlsIsOptional(), System.nanoTime()))
+            .flatMap(
+                each ->
+                    kinds.stream()
+                        .map(kind -> new Listener(kind, port(kind, each.host(), contexts))))
             .toList();
+  }
+
+  private SharedPort port(Kind kind, String host, @Nullable TlsContexts contexts) {
+    InetSocketAddress address =
+        new InetSocketAddress(host, (int) configuration.number(kind.shared));
+    int backlog = (int) configuration.number("tcp-backlog");
+    if (kind == Kind.CLIENTS) {
+      return new SharedPort(server, address, backlog, contexts, tlsIsOptional(), System.nanoTime());
+    }
+    return new SharedPort(
+            server, address, backlog, tlsIsOptional() ? null : contexts, false, System.nanoTime())
+        .servedByAnyNode(kind == Kind.ENDPOINT ? endpoint : null);
+  }
+
+  private void closeListeners() {
+    listeners.forEach(listener -> listener.port().close());
   }
 
   /** Stops listening. Not for the shard's thread. */
@@ -137,7 +222,7 @@ final class SharedPortService implements AutoCloseable {
     ScheduledExecutorService started = thread;
     if (started != null) {
       started.close();
-      ports.forEach(SharedPort::close);
+      closeListeners();
     }
   }
 }

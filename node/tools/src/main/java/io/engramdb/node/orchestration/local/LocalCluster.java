@@ -180,7 +180,10 @@ public final class LocalCluster {
   private Started startMembers(WaitLimit limit) {
     files.setStopped(false);
     ClusterFile cluster = files.read();
-    Ports.requireFree(cluster, new Processes(files, cluster, progress).stopped(), List.of());
+    List<ClusterMember> stopped = new Processes(files, cluster, progress).stopped();
+    boolean anyRuns = stopped.size() < cluster.members().size();
+    Ports.requireFree(
+        cluster, stopped, anyRuns ? Ports.withStandbys(cluster.settings()) : List.of());
     if (cluster.settings().sharedPort() != 0 && processes().running().isEmpty()) {
       Ports.requireFreeSharedPort(cluster.settings());
     }

@@ -42,6 +42,8 @@ public final class ManagedDirectives {
           "log-create",
           "log-join",
           "log-bootstrap",
+          "shared-endpoint-port",
+          "shared-sentinel-port",
           "admin-port" ->
           "engram up chooses it for each member";
       default -> null;

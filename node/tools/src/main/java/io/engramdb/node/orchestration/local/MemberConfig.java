@@ -112,8 +112,8 @@ public final class MemberConfig {
     lines.set("cluster-enabled", settings.clusterEnabled() ? "yes" : "no");
     lines.set("metrics-bind", settings.host());
     lines.set("metrics-port", cluster.metricsPort(member));
-    lines.optionalPort("endpoint-port", cluster.endpointPort(member));
-    lines.optionalPort("sentinel-port", cluster.sentinelPort(member));
+    portOfRange("endpoint-port", cluster.endpointPort(member), settings.endpointPort());
+    portOfRange("sentinel-port", cluster.sentinelPort(member), settings.sentinelPort());
     if (member.sharesProcess() && member.holdsData()) {
       lines.set("primary-spreading", "yes");
     }
@@ -126,6 +126,13 @@ public final class MemberConfig {
     }
     // Last, so that they override the defaults above.
     lines.setAll(cluster.directives(cluster.shardOf(member)));
+  }
+
+  /** The first port of a range is the published one, so every node stands by for it. */
+  private void portOfRange(String directive, int own, int first) {
+    if (own != 0) {
+      lines.set(directive, own).set("shared-" + directive, first);
+    }
   }
 
   /** How much memory the data of a node may take. */

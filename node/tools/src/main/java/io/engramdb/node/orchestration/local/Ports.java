@@ -54,6 +54,11 @@ final class Ports {
                     Reason.INVALID_ARGUMENT, "there is no free port for a new member"));
   }
 
+  /** The ports that another node serves while their own is stopped. */
+  static List<Integer> withStandbys(ClusterSettings settings) {
+    return List.of(settings.endpointPort(), settings.sentinelPort());
+  }
+
   static boolean isFree(String host, int port) {
     return refusal(host, port).isEmpty();
   }
