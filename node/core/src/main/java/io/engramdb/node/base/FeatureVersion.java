@@ -81,4 +81,9 @@ public enum FeatureVersion {
   public boolean supportsStandbyPorts() {
     return isAtLeast(CLOCK_STEPS);
   }
+
+  /** Whether peers read messages that are encrypted with a key of their own. */
+  public boolean supportsMessageKeys() {
+    return isAtLeast(CLOCK_STEPS);
+  }
 }

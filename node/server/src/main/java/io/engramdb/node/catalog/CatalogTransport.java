@@ -1,10 +1,12 @@
 package io.engramdb.node.catalog;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.peer.ClusterCipher;
 import io.engramdb.txlog.api.MemberMessages;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,7 @@ public final class CatalogTransport {
   private final MemberMessages cluster;
   private final @Nullable ClusterCipher cipher;
   private final boolean crossesShards;
+  private final Supplier<FeatureVersion> version;
 
   /**
    * Creates the transport of one node.
@@ -27,7 +30,12 @@ public final class CatalogTransport {
    * @param trustedLane whether the cluster lane is as hard to reach as a shard's log
    */
   public CatalogTransport(
-      MemberMessages members, MemberMessages cluster, String secret, boolean trustedLane) {
+      MemberMessages members,
+      MemberMessages cluster,
+      String secret,
+      boolean trustedLane,
+      Supplier<FeatureVersion> version) {
+    this.version = version;
     this.members = members;
     this.cluster = cluster;
     cipher = secret.isEmpty() ? null : new ClusterCipher(secret);
@@ -63,10 +71,11 @@ public final class CatalogTransport {
     return crossesShards ? read(frame, cipher) : null;
   }
 
-  private static byte[] frame(CatalogMessage message, @Nullable ClusterCipher cipher) {
+  private byte[] frame(CatalogMessage message, @Nullable ClusterCipher cipher) {
     Fields.Writer out = new Fields.Writer();
     message.write(out);
-    byte[] body = cipher == null ? out.bytes() : cipher.encrypt(out.bytes());
+    byte[] body =
+        cipher == null ? out.bytes() : cipher.encrypt(new byte[0], out.bytes(), version.get());
     return ByteBuffer.allocate(1 + body.length).put(TYPE).put(body).array();
   }
 

@@ -96,7 +96,7 @@ public sealed interface LaneFormat {
       Envelope addressed = header.setSender(ownAddress.get()).build();
       return cipher == null
           ? Envelopes.encode(tag, addressed, payload)
-          : cipher.encrypt(tag, Envelopes.encode(new byte[0], addressed, payload));
+          : cipher.encrypt(tag, Envelopes.encode(new byte[0], addressed, payload), version.get());
     }
 
     @Override

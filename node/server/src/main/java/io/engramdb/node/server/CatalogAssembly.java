@@ -50,7 +50,8 @@ final class CatalogAssembly {
             storage.log().messages(),
             storage.log().cluster(),
             ClusterTrust.secret(configuration),
-            ClusterTrust.isLaneTrusted(configuration));
+            ClusterTrust.isLaneTrusted(configuration),
+            storage.shard().keyspaces().features()::current);
     Shard shard = storage.shard();
     SlotSet initialSlots =
         context.clusterEnabled()

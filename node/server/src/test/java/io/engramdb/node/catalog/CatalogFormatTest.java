@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.catalog.CatalogMessage.Update;
 import io.engramdb.node.engine.UserRules;
 import io.engramdb.txlog.api.MemberMessages;
@@ -93,7 +94,7 @@ class CatalogFormatTest {
   }
 
   private CatalogTransport transport(String secret, boolean trusted) {
-    return new CatalogTransport(lane, lane, secret, trusted);
+    return new CatalogTransport(lane, lane, secret, trusted, () -> FeatureVersion.CATALOG);
   }
 
   private byte[] frameOf(CatalogTransport transport) {

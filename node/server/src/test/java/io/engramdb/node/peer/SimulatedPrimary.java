@@ -2,6 +2,7 @@ package io.engramdb.node.peer;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.catalog.CatalogService;
@@ -86,7 +87,7 @@ final class SimulatedPrimary implements CatalogTopology {
             users,
             CONFIGURATION,
             this,
-            new CatalogTransport(network, network, "", true));
+            new CatalogTransport(network, network, "", true, () -> FeatureVersion.LATEST));
     shard.start(CommandSet.of(table));
     shard.enter(ShardState.CATCHING_UP);
     shard.enter(ShardState.WAITING_OUT);
