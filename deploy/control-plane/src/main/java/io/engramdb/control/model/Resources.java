@@ -64,6 +64,11 @@ public record Resources(
     return regionalClusters().find(cluster.name()).filter(member -> !member.hasLeft());
   }
 
+  public Optional<MultiRegionCluster> multiRegionOf(Cluster cluster) {
+    return membershipOf(cluster)
+        .flatMap(member -> multiRegionClusters().find(member.multiRegionCluster()));
+  }
+
   public List<RegionalCluster> regionsOf(String multiRegionCluster) {
     return regionalClusters().all().stream()
         .filter(each -> !each.hasLeft() && each.multiRegionCluster().equals(multiRegionCluster))

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A snapshot of all shards.
  *
  * @param cluster the cluster as it was then
+ * @param multiRegion the Multi-Region cluster to which it belonged then
  * @param store a URL: the cluster's backup store if automated, else a store of its own
  * @param parts empty until the snapshot is complete
  * @param task what the controller has yet to finish
@@ -22,6 +23,7 @@ public record Snapshot(
     boolean automated,
     Instant createTime,
     Cluster cluster,
+    @Nullable MultiRegionCluster multiRegion,
     @Nullable String kmsKeyId,
     String store,
     List<Part> parts,
@@ -74,18 +76,22 @@ public record Snapshot(
   }
 
   public Snapshot begin(Task next) {
-    return new Snapshot(name, automated, createTime, cluster, kmsKeyId, store, parts, next, null);
+    return new Snapshot(
+        name, automated, createTime, cluster, multiRegion, kmsKeyId, store, parts, next, null);
   }
 
   public Snapshot complete(List<Part> stored) {
-    return new Snapshot(name, automated, createTime, cluster, kmsKeyId, store, stored, null, null);
+    return new Snapshot(
+        name, automated, createTime, cluster, multiRegion, kmsKeyId, store, stored, null, null);
   }
 
   public Snapshot fail(String reason) {
-    return new Snapshot(name, automated, createTime, cluster, kmsKeyId, store, parts, null, reason);
+    return new Snapshot(
+        name, automated, createTime, cluster, multiRegion, kmsKeyId, store, parts, null, reason);
   }
 
   public Snapshot delayed(@Nullable String reason) {
-    return new Snapshot(name, automated, createTime, cluster, kmsKeyId, store, parts, task, reason);
+    return new Snapshot(
+        name, automated, createTime, cluster, multiRegion, kmsKeyId, store, parts, task, reason);
   }
 }

@@ -121,6 +121,7 @@ public final class DailySnapshots {
                     true,
                     time,
                     cluster,
+                    resources.multiRegionOf(cluster).orElse(null),
                     cluster.site().kmsKeyId(),
                     cluster.site().backupStore(),
                     parts,

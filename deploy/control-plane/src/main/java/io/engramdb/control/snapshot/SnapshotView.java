@@ -1,6 +1,7 @@
 package io.engramdb.control.snapshot;
 
 import io.engramdb.control.model.Cluster;
+import io.engramdb.control.model.MultiRegionCluster;
 import io.engramdb.control.model.Snapshot;
 import io.engramdb.control.model.SubnetGroup;
 import io.engramdb.control.platform.Topology;
@@ -47,6 +48,8 @@ record SnapshotView(
       @Nullable String aclName,
       @Nullable String kmsKeyId,
       List<Map<String, String>> securityGroups,
+      @Nullable String multiRegionClusterName,
+      @Nullable String multiRegionParameterGroupName,
       int numShards,
       @Nullable List<Shard> shards) {}
 
@@ -69,6 +72,7 @@ record SnapshotView(
           new Shard(
               Topology.shardName(shards.size()), new Layout(null, shape.replicas()), null, null));
     }
+    MultiRegionCluster multiRegion = snapshot.multiRegion();
     Configuration configuration =
         new Configuration(
             cluster.name(),
@@ -87,6 +91,8 @@ record SnapshotView(
             options.acl(),
             cluster.site().kmsKeyId(),
             cluster.securityGroups().stream().map(id -> Map.of("SecurityGroupId", id)).toList(),
+            multiRegion == null ? null : multiRegion.name(),
+            multiRegion == null ? null : multiRegion.parameterGroup(),
             shards.size(),
             withShards ? shards : null);
     return new SnapshotView(
