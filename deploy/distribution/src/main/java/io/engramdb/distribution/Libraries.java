@@ -28,6 +28,16 @@ final class Libraries {
   private static final Pattern LEGAL =
       Pattern.compile("(?i)(?!.*\\.class$).*(licen[cs]e|notice).*");
 
+  /**
+   * Ratis bundles its own gRPC and Netty. With Engram's transport it needs only utilities and
+   * buffers.
+   */
+  private static final Pattern UNUSED_BY_RATIS =
+      Pattern.compile(
+          "org/apache/ratis/thirdparty/io/(grpc|netty/(?!util/|buffer/)).+"
+              + "|META-INF/(maven|native-image)/io.netty/(?!netty-common|netty-buffer).+"
+              + "|META-INF/(native/.+|services/.+grpc.+|io.netty.versions.properties)");
+
   private final Path app;
   private final Path natives;
   private final Path licenses;
@@ -78,7 +88,7 @@ final class Libraries {
     try (ZipFile zip = ZipFile.builder().setPath(jar).setIgnoreLocalFileHeader(true).get()) {
       List<ZipArchiveEntry> entries = Collections.list(zip.getEntries());
       for (ZipArchiveEntry entry : entries) {
-        if (isNative(entry) && fitsPlatform(zip, entry)) {
+        if (isNative(entry) && isUsed(jar, entry) && fitsPlatform(zip, entry)) {
           extract(zip, entry, natives.resolve(Path.of(entry.getName()).getFileName()));
         } else if (!entry.isDirectory() && LEGAL.matcher(entry.getName()).matches()) {
           extract(
@@ -93,9 +103,14 @@ final class Libraries {
       }
       try (ZipArchiveOutputStream out =
           new ZipArchiveOutputStream(new BufferedOutputStream(Files.newOutputStream(target)))) {
-        zip.copyRawEntries(out, entry -> !isNative(entry));
+        zip.copyRawEntries(out, entry -> !isNative(entry) && isUsed(jar, entry));
       }
     }
+  }
+
+  private static boolean isUsed(Path jar, ZipArchiveEntry entry) {
+    return !(PathUtils.getBaseName(jar).startsWith("ratis-thirdparty")
+        && UNUSED_BY_RATIS.matcher(entry.getName()).matches());
   }
 
   private static boolean isNative(ZipArchiveEntry entry) {
