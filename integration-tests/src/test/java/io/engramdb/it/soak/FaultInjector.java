@@ -60,6 +60,8 @@ final class FaultInjector {
       case PARTIAL_PARTITION -> survive(() -> network.dropBothWays(primary, replica));
       case DELAY -> delay();
       case CLOCK_JUMP -> jumpClock();
+      case ALL_CLOCKS_FAST -> shiftAllClocks(random.nextInt(3, 12));
+      case ALL_CLOCKS_SLOW -> shiftAllClocks(-random.nextInt(3, 12));
       case DISK_WRITE_ERROR -> {
         victim.disk().failWrites(oneOf(List.of(Disk.EIO, Disk.ENOSPC)));
         survive(victim::awaitExit);
@@ -218,6 +220,19 @@ final class FaultInjector {
             Optional.of(victim.clockOffsetSeconds())
                 .filter(offset -> Math.abs(offset - seconds) <= 1));
     survive(() -> isolate(primary));
+  }
+
+  /** The correction may coincide with a failover, and the other regions may be right all along. */
+  private void shiftAllClocks(long hours) throws IOException {
+    ClockCorrection clocks =
+        new ClockCorrection(
+            testbed, oneOf(List.of(testbed.members(), Host.inRegion(0, testbed.members()))));
+    clocks.setClocks(Duration.ofHours(hours).toSeconds());
+    survive(() -> {});
+    if (random.nextBoolean()) {
+      victim.kill();
+    }
+    clocks.setClocks(0);
   }
 
   /** The node restarts with readable sectors that are not on disk, and then the power fails. */

@@ -26,6 +26,9 @@ final class Host {
   static final int CLIENT_PORT = 6379;
   static final int ENDPOINT_PORT = 6380;
 
+  /** On the host's disk, relative to the node's working directory. */
+  static final String SETTINGS = "disk/etc/engram";
+
   private static final int FIRST_NUMBER = Network.CLIENTS + 1;
   private static final int LOG_PORT = 16379;
 
@@ -58,14 +61,15 @@ final class Host {
 
   /** Starts a new member, which creates the log or joins it. */
   void start(List<Host> members, boolean joins) throws IOException {
-    Files.writeString(directory.resolve("engram.conf"), configuration(members, joins));
+    install("engram.conf", configuration(members, joins));
+    installKeys();
     List<String> command =
         List.of(
             "nsenter",
             "--net=/run/netns/" + Network.namespace(number),
             Settings.launcher().toString(),
             "node",
-            "engram.conf");
+            SETTINGS + "/engram.conf");
     launcher.command(new ArrayList<>(command));
     if (!joins) {
       launcher.command().addAll(List.of("--log-create", "yes"));
@@ -73,6 +77,22 @@ final class Host {
     process = launcher.start();
     launcher.command(command);
     exitExpected = false;
+  }
+
+  /** Copies the cluster's key file to this host, if there is one. */
+  void installKeys() throws IOException {
+    Path keys = directory.resolveSibling(KeyRotation.FILE);
+    if (Files.exists(keys)) {
+      install(KeyRotation.FILE, Files.readString(keys));
+    }
+  }
+
+  /** Replaces a file as a shell does, without a sync. */
+  private void install(String name, String text) throws IOException {
+    Path next =
+        Files.writeString(
+            Files.createDirectories(directory.resolve(SETTINGS)).resolve("next"), text);
+    Files.move(next, next.resolveSibling(name), StandardCopyOption.ATOMIC_MOVE);
   }
 
   /** Erases a removed member. The next member on this host has another name. */
@@ -135,6 +155,9 @@ final class Host {
                     CLIENT_PORT,
                     ENDPOINT_PORT));
     text.append(directives);
+    if (region() == 0) {
+      text.append(Backups.directives(directory.getParent(), shard()));
+    }
     members.forEach(member -> text.append(member.memberLine()));
     for (int i = 0; i < PER_SHARD && region() == 0; i++) {
       String peer = Network.address(FIRST_NUMBER + (1 - shard()) * PER_SHARD + i);

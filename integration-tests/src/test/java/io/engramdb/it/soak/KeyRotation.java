@@ -14,16 +14,18 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class KeyRotation {
+  static final String FILE = "data.key";
+
   private final DataKeyFile file;
   private String finishedKey = "";
   private int rotations;
 
   KeyRotation(Path directory) throws IOException {
-    file = DataKeyFile.create(directory.resolve("data.key").toAbsolutePath());
+    file = DataKeyFile.create(directory.resolve(FILE).toAbsolutePath());
   }
 
   String directive() {
-    return "data-key-file \"" + file.path() + "\"\n";
+    return "data-key-file " + Host.SETTINGS + "/" + FILE + "\n";
   }
 
   /** Starts the next rotation if the last one has finished. All nodes must be up. */
@@ -34,6 +36,15 @@ final class KeyRotation {
       finishedKey = key.get();
       file.dropOldKeys();
       file.addKey();
+      for (Host host : testbed.members()) {
+        host.installKeys();
+      }
+      // A node can sync only a file that it has seen.
+      for (Host host : testbed.members()) {
+        testbed.until(
+            host + " uses the new key",
+            () -> !host.field("encryption", "encryption_active_key").equals(finishedKey));
+      }
     }
   }
 

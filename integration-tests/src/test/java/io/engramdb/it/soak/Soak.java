@@ -111,6 +111,9 @@ final class Soak {
     List<Operation> history = load.finish();
     System.out.println(report.addRound(fault, history));
     check(round, history);
+    if (fault == Fault.ALL_CLOCKS_FAST || fault == Fault.ALL_CLOCKS_SLOW) {
+      ClockCorrection.check(testbed);
+    }
   }
 
   private void check(int round, List<Operation> history) throws IOException {

@@ -29,12 +29,14 @@ final class Testbed {
   private static final int SLOWDOWN_WITH_REGIONS = 10;
 
   private final int slowdown;
+  private final Backups backups;
   private final Network network = new Network();
   private final List<Host> hosts = new ArrayList<>();
   private final List<Host> members = new ArrayList<>();
 
   Testbed(Path directory, int regions, String javaOptions, String directives) throws IOException {
     slowdown = regions > 1 ? SLOWDOWN_WITH_REGIONS : 1;
+    backups = new Backups(directory);
     network.attach(Network.CLIENTS);
     for (int i = 0; i < 2 * Host.PER_SHARD; i++) {
       hosts.add(new Host(i, directory, network, javaOptions, directives));
@@ -70,6 +72,10 @@ final class Testbed {
   /** Paces a client. */
   void pause(Duration interval) {
     Await.pause(slowdown * interval.toNanos());
+  }
+
+  Backups backups() {
+    return backups;
   }
 
   Network network() {
