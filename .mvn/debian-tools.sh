@@ -21,6 +21,7 @@ debian_download() {
 #clear APT::Update;
 #clear APT::Default-Release;
 #clear APT::Architectures;
+APT::Architecture "${debian_architecture:-$(dpkg --print-architecture)}";
 Acquire::Languages "none";
 Dir::Cache "$work" { Archives "$work/archives"; };
 Dir::State "$work" { Lists "$work/lists"; status "$work/status"; };

@@ -17,7 +17,7 @@ PARTS: dict[str, list[str]] = {
     "scenarios-s-z": [*CLUSTER, "integration-tests", "[!A-R]*"],
     "clients": [*CLUSTER, "client-compat"],
     "control-plane": [*CLUSTER, "deploy"],
-    **{part: [*LONG, part] for part in ("flash", "kafka", "install", "kubernetes")},
+    **{part: [*LONG, part] for part in ("flash", "kafka", "arm64", "install", "kubernetes")},
     "upstream": [UPSTREAM],
     "upstream-cluster": [UPSTREAM, "--cluster-mode"],
     "upstream-endpoint": [UPSTREAM, "--endpoint", "--storage", "/dev/shm", "--timeout", "900"],
@@ -36,7 +36,7 @@ PARTS: dict[str, list[str]] = {
     "soak-regions": [SOAK, "--minutes", "20", "--regions"],
 }
 
-SCENARIOS = ["default", "scenarios-*", "pressure*", "flash", "install"]
+SCENARIOS = ["default", "scenarios-*", "pressure*", "flash", "arm64", "install"]
 DEPLOYMENTS = ["default", "control-plane", "install", "kubernetes"]
 JUNIT = [*SCENARIOS, *DEPLOYMENTS, "modules", "clients", "kafka"]
 HARNESS = "integration-tests/src/test/java/io/engramdb/it"

@@ -136,6 +136,7 @@ missing_packages() {
   { has redis-cli && has redis-benchmark; } || echo redis-tools
   has openssl || echo openssl
   has tclsh || echo tcl
+  has ss || echo iproute2
   has patch || echo patch
   has xz || echo xz-utils
   type -P kill >/dev/null || echo procps

@@ -27,7 +27,7 @@ UNIT = Tier("unit", "!cluster & !long & !specimen")
 CLUSTER = Tier("cluster", "cluster & !long")
 SMOKE = Tier("cluster", "cluster & smoke & !long")
 REST = Tier("cluster", "cluster & !smoke & !long")
-TAGGED_PARTS = ["flash", "kafka", "install", "kubernetes"]
+TAGGED_PARTS = ["flash", "kafka", "arm64", "install", "kubernetes"]
 LONG_PARTS = {
     "all": Tier("long", "long"),
     "cluster": Tier("long", " & !".join(["long", *TAGGED_PARTS])),

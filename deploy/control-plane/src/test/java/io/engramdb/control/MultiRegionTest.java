@@ -81,6 +81,21 @@ class MultiRegionTest {
   }
 
   @Test
+  void aSnapshotNamesTheGroupOfItsCluster() {
+    create("saved", "");
+    join("saved", "saved-eu", "eu-west-1", "");
+    settle("saved-eu");
+    JsonNode configuration =
+        plane
+            .call("CreateSnapshot", "{ClusterName:'saved-eu', SnapshotName:'saved'}")
+            .at("/Snapshot/ClusterConfiguration");
+    assertEquals("engram-saved", configuration.get("MultiRegionClusterName").asText());
+    assertEquals(
+        describe("saved").get("MultiRegionParameterGroupName"),
+        configuration.get("MultiRegionParameterGroupName"));
+  }
+
+  @Test
   void invalidSettingsAreRefused() {
     create("taken", "");
     refusedCreation("MultiRegionClusterAlreadyExistsFault", "TAKEN", "");

@@ -41,13 +41,53 @@ class ManualIT {
       }
       """;
 
+  private static final String HABITS =
+      """
+      export LOCPATH='%s' LANG=ar_EG.UTF-8 TZ=Pacific/Chatham
+      [ "$(locale charmap)" = UTF-8 ]
+      findmnt -no OPTIONS /tmp | grep noexec >/dev/null
+      ulimit -n 1024
+      umask 077
+      mkdir 'my projects'
+      cp -a "$(dirname "$(readlink engram)")/.." 'my projects/engram home'
+      cd 'my projects'
+      ln -s 'engram home/bin/engram' engram
+      """;
+
+  private static final String AFTER_TUTORIAL =
+      """
+      mkdir -p volume/lost+found
+      chmod 0 volume/lost+found
+      openssl rand -hex 32 >key
+      ./engram up --dir secret --single-node --data-key-file key --snapshot-store "file:$PWD/volume"
+      redis-cli -p 7000 info encryption
+      until_it_prints http:// ./engram serve --dir plane
+      """;
+
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
   @Test
   void tutorial() throws IOException {
-    String output = run(commandsOf("docs/tutorial.md"));
+    assertTutorial(run(commandsOf("docs/tutorial.md")));
+  }
 
+  @Test
+  void tutorialOnAnUnusualHost() throws IOException {
+    Path locales = Files.createDirectory(directory.resolve("locales"));
+    Artifacts.run("localedef", "-i", "ar_EG", "-f", "UTF-8", locales + "/ar_EG.UTF-8");
+    String commands = HABITS.formatted(locales) + commandsOf("docs/tutorial.md") + AFTER_TUTORIAL;
+    // The installation stays executable on a mount of its own.
+    String mounts =
+        "mount --rbind /tmp /tmp; mount --bind \"${1%/*}\" \"${1%/*}\"; mount -o"
+            + " remount,bind,noexec /tmp;";
+    String output = run(commands, mounts);
+
+    assertTutorial(output);
+    assertPrints(output, "^encryption_state:on", "http://127.0.0.1:8600");
+  }
+
+  private static void assertTutorial(String output) {
     assertPrints(
         output,
         "^OK\nhello\nhello$",
@@ -91,6 +131,10 @@ class ManualIT {
   }
 
   private String run(String commands) throws IOException {
+    return run(commands, "");
+  }
+
+  private String run(String commands, String mounts) throws IOException {
     BareAccount user = new BareAccount(directory);
     Path installation = Artifacts.unpackTarball(directory);
     user.run("ln", "-s", installation.resolve("bin/engram").toString(), "engram");
@@ -105,7 +149,7 @@ class ManualIT {
                 "--kill-child",
                 "sh",
                 "-ec",
-                "ip link set lo up; \"$0\" \"$1\"",
+                mounts + "ip link set lo up; \"$0\" \"$1\"",
                 user.wrap(Path.of("bash")).toString(),
                 script.toString())
             .orFail()

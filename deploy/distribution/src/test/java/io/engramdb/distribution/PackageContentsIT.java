@@ -46,6 +46,10 @@ class PackageContentsIT {
       try (JarFile file = new JarFile(jar.toFile())) {
         assertFalse(
             file.stream().anyMatch(entry -> entry.getName().endsWith(".so")), jar::toString);
+        assertFalse(
+            file.stream()
+                .anyMatch(entry -> entry.getName().contains("thirdparty/io/netty/handler")),
+            jar::toString);
       }
     }
     for (Path library : FileTrees.files(root.resolve("app/lib/native"))) {

@@ -45,6 +45,7 @@ class PressureScenario {
       LIMIT_MB == 0 ? Settings.size("pressureHeapMb", 256) : MemoryGroups.heapMb(LIMIT_MB);
   private static final int VALUE_LIMIT = (int) Math.min(512 << 20, ((long) HEAP_MB << 20) / 6);
   private static final Duration MIXED_LOAD = Duration.ofSeconds(12);
+  private static final Duration MAX_OUTAGE = Duration.ofSeconds(10);
   private static final Duration HUNG = Duration.ofSeconds(55);
 
   /** A former primary or a restarted node loads its data, in a time that follows their size. */
@@ -96,8 +97,16 @@ class PressureScenario {
     int round = 0;
     boolean last = false;
     while (!last) {
-      String filled = fill(commands());
-      mixedLoad();
+      String filled;
+      try (PrimaryWatch watch = new PrimaryWatch(cluster)) {
+        filled = fill(commands());
+        mixedLoad();
+        awaitPrimary();
+        Duration outage = watch.longestOutage();
+        outcomes.merge("longest outage in ms", outage.toMillis(), Math::max);
+        assertTrue(
+            outage.compareTo(MAX_OUTAGE) <= 0, "no primary for " + outage + " with " + filled);
+      }
       String digest = awaitAgreement();
       if (groups != null) {
         groups.assertNoKill();
@@ -205,7 +214,6 @@ class PressureScenario {
     outcomes.merge(outcome, 1L, Long::sum);
   }
 
-  /** If each node in turn was deposed during a write, one of them must reload first. */
   private void awaitPrimary() {
     Await.value("a node is the primary", RELOAD, cluster::findPrimary);
   }

@@ -31,12 +31,19 @@ final class TestCertificates {
 
   final Identity authority;
   private long serial = 1;
+  private Instant notBefore = Instant.now().minus(Duration.ofDays(1));
 
   TestCertificates() throws Exception {
     KeyPair keys = keys();
     authority =
         new Identity(
             sign("CN=authority", keys, "CN=authority", keys.getPrivate()), keys.getPrivate());
+  }
+
+  /** The following certificates are valid for a month from this time. */
+  TestCertificates from(Instant start) {
+    notBefore = start;
+    return this;
   }
 
   Identity issue(String name) throws Exception {
@@ -53,13 +60,12 @@ final class TestCertificates {
 
   private X509Certificate sign(String subject, KeyPair keys, String issuer, PrivateKey issuerKey)
       throws Exception {
-    Instant now = Instant.now();
     JcaX509v3CertificateBuilder builder =
         new JcaX509v3CertificateBuilder(
             new X500Name(issuer),
             BigInteger.valueOf(serial++),
-            Date.from(now.minus(Duration.ofDays(1))),
-            Date.from(now.plus(Duration.ofDays(30))),
+            Date.from(notBefore),
+            Date.from(notBefore.plus(Duration.ofDays(31))),
             new X500Name(subject),
             keys.getPublic());
     builder.addExtension(

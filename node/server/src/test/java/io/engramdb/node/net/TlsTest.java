@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
@@ -227,6 +229,28 @@ class TlsTest {
         // A refused connection may also end like this.
       }
       assertEquals("CN=first", nameSeen(local.port));
+    }
+  }
+
+  @Test
+  void aCertificateIsTakenOnlyWhileItIsValid() throws Exception {
+    try (TlsContexts tls = new TlsContexts(settings(ClientCertificate.NO));
+        LocalServer local = serve(tls)) {
+      for (int days : List.of(-60, 1)) {
+        install(certificates.from(Instant.now().plus(Duration.ofDays(days))).issue("invalid"));
+        assertFalse(tls.reload());
+        assertThrows(IOException.class, () -> tls.configure(settings(ClientCertificate.NO)));
+        assertEquals("CN=first", nameSeen(local.port));
+        try (TlsContexts laterPort = new TlsContexts(settings(ClientCertificate.NO))) {
+          assertEquals(tls.expiry(), laterPort.expiry());
+        }
+      }
+
+      Instant firstExpiry = tls.expiry();
+      install(certificates.from(Instant.now().plusSeconds(2)).issue("early"));
+      tls.watch(50);
+      Eventually.holds("the certificate becomes valid", () -> tls.expiry().isAfter(firstExpiry));
+      assertEquals("CN=early", nameSeen(local.port));
     }
   }
 }

@@ -1,0 +1,43 @@
+package io.engramdb.it.scenario;
+
+import io.engramdb.it.harness.Await;
+import io.engramdb.it.harness.Cluster;
+import io.engramdb.it.harness.Worker;
+import java.time.Duration;
+import java.util.List;
+
+/** Measures the longest period in which no node of a shard answers as its primary. */
+final class PrimaryWatch implements AutoCloseable {
+  private final Worker probes;
+  private long seenNs = System.nanoTime();
+  private long longestNs;
+
+  /** Each node has its own probe, so that a paused one does not hide the primary. */
+  PrimaryWatch(Cluster cluster) {
+    List<Integer> ports = cluster.dataPorts();
+    probes =
+        Worker.start(
+            "primary-watch",
+            ports.size(),
+            i -> {
+              if (cluster.isPrimary(ports.get(i))) {
+                seen();
+              }
+              Await.passes(Duration.ofMillis(100));
+            });
+  }
+
+  private synchronized void seen() {
+    longestNs = longestOutage().toNanos();
+    seenNs = System.nanoTime();
+  }
+
+  synchronized Duration longestOutage() {
+    return Duration.ofNanos(Math.max(longestNs, System.nanoTime() - seenNs));
+  }
+
+  @Override
+  public void close() {
+    probes.close();
+  }
+}
