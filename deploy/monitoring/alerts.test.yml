@@ -469,6 +469,18 @@ tests:
           - {labels: '{alertname="EngramRegionLinkDown", engram_cluster="shop", peer="2"}', value: 1}
           - {labels: '{alertname="EngramRegionLinkLost", engram_cluster="shop", peer="3"}', value: 1}
 
+  - name: a member's clock is wrong; one that is corrected at once does not count
+    interval: 1m
+    input_series:
+      - {series: 'up{engram_cluster="shop", instance="a"}', values: 1x30}
+      - {series: 'engram_clock_skew_seconds{engram_cluster="shop", instance="a"}', values: 3600x30}
+      - {series: 'engram_clock_skew_seconds{engram_cluster="blog", instance="b"}', values: 3600 0.2x29}
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="EngramClockSkew", engram_cluster="shop"}', value: 1}
+
   - name: a link lags and a clock is behind; catching up does not count
     interval: 1m
     input_series:

@@ -264,6 +264,15 @@ groups:
           summary: "{{ $labels.instance }} of {{ $labels.engram_cluster }} uses over 90 % of maxclients."
           runbook: docs/monitoring.md#engramconnectionshigh
 
+      - alert: EngramClockSkew
+        expr: |
+          max by (engram_cluster) (engram_clock_skew_seconds) > 5
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A clock of {{ $labels.engram_cluster }} is more than 5 seconds off."
+          runbook: docs/monitoring.md#engramclockskew
+
   - name: engram-regions
     rules:
       - alert: EngramRegionLinkDown

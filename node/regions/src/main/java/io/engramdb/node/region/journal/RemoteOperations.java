@@ -5,19 +5,22 @@ import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.shard.InternalWrites;
+import io.engramdb.node.shard.Shard;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the operations of other regions on a primary, each exactly once. */
 final class RemoteOperations {
+  private final Shard shard;
   private final JournalState state;
   private final JournalWriter writer;
   private final InternalWrites writes;
   private long applied;
   private long late;
 
-  RemoteOperations(JournalState state, JournalWriter writer, InternalWrites writes) {
+  RemoteOperations(Shard shard, JournalState state, JournalWriter writer, InternalWrites writes) {
+    this.shard = shard;
     this.state = state;
     this.writer = writer;
     this.writes = writes;
@@ -78,13 +81,17 @@ final class RemoteOperations {
       late++;
       return;
     }
-    List<byte[]> members = operation.members();
+    // After a step back, an operation may find a key expired that is still alive here.
+    boolean isAhead = !operation.isPut() && operation.stamp().ms() > shard.nowMs();
+    List<byte[]> members = isAhead ? null : operation.members();
     if (!operation.isPut()) {
       writer.cover(journal, members);
     }
     boolean wasStale = journal.stale && !operation.isPut();
     boolean runsOnLive =
-        !journal.isLate(operation.stamp()) || commutes(journal, operation.stamp(), members);
+        !isAhead
+            && (!journal.isLate(operation.stamp())
+                || commutes(journal, operation.stamp(), members));
     writer.accept(journal, operation, runsOnLive);
     if (runsOnLive) {
       run(operation);
@@ -106,6 +113,7 @@ final class RemoteOperations {
 
   /** An operation that fails here does nothing, as in every other region. */
   private void run(Operation operation) {
-    writes.run(operation.database(), operation.command(), operation.stamp().ms());
+    writes.run(
+        operation.database(), operation.command(), Math.min(operation.stamp().ms(), shard.nowMs()));
   }
 }
