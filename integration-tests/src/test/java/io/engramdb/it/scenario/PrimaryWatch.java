@@ -2,7 +2,10 @@ package io.engramdb.it.scenario;
 
 import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Cluster;
+import io.engramdb.it.harness.Reply;
+import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Worker;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
@@ -20,11 +23,21 @@ final class PrimaryWatch implements AutoCloseable {
             "primary-watch",
             ports.size(),
             i -> {
-              if (cluster.isPrimary(ports.get(i))) {
+              if (isPrimary(cluster, ports.get(i))) {
                 seen();
               }
               Await.passes(Duration.ofMillis(100));
             });
+  }
+
+  /** Waits for the answer, because a primary that runs other clients' commands gives it late. */
+  private static boolean isPrimary(Cluster cluster, int port) {
+    try (RespClient client = cluster.connect(port, Duration.ofSeconds(15))) {
+      Reply role = client.call("ROLE");
+      return !role.isError() && role.items().getFirst().text().equals("master");
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   private synchronized void seen() {

@@ -214,6 +214,9 @@ public final class CommandMemory {
   }
 
   private void check(long bytes, boolean midway) {
+    if (!midway && budget.pauseGuard().refuses(demandBytes)) {
+      throw refuse(Exceeded.permanently());
+    }
     largestBytes = Math.max(largestBytes, bytes);
     long wanted = midway ? bytes - budget.overdraftBytes() : bytes;
     if ((midway || mayReclaim) && reservedBytes + wanted <= budget.workingBytes()) {

@@ -114,6 +114,7 @@ public final class MemoryBudget {
   private final boolean dense;
   private final long capacityBytes;
   private final NativeBudget outside;
+  private final PauseGuard pauseGuard;
   private final Map<Use, Account> accounts = new EnumMap<>(Use.class);
   private final List<LongConsumer> reclaimers = new ArrayList<>();
   private final List<LongConsumer> clientReclaimers = new ArrayList<>();
@@ -139,6 +140,7 @@ public final class MemoryBudget {
   public MemoryBudget(long heapBytes, boolean hasFlashTier, long nativeBytes) {
     this.heapBytes = heapBytes;
     outside = new NativeBudget(heapBytes, hasFlashTier, nativeBytes);
+    pauseGuard = new PauseGuard(heapBytes, () -> usedBytes(Use.DATA));
     dense = isDense(heapBytes, hasFlashTier);
     capacityBytes = heapBytes - Math.min(FIXED_RESERVE_BYTES + heapBytes / 16, heapBytes / 8 * 3);
     USES.forEach(use -> accounts.put(use, new Account()));
@@ -245,6 +247,10 @@ public final class MemoryBudget {
   /** The bound of an internal queue: its usual size, or less on a small heap. */
   public int queueLimitBytes(int usualBytes) {
     return (int) Math.min(usualBytes, heapBytes / 32);
+  }
+
+  public PauseGuard pauseGuard() {
+    return pauseGuard;
   }
 
   // --- ledger

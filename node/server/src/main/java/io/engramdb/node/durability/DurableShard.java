@@ -491,6 +491,7 @@ public final class DurableShard {
   /** Sets which replicas a transfer without a target chooses only as a last resort. */
   public void avoidAsSuccessor(Predicate<String> lagging) {
     handOver.avoid(lagging);
+    gate.lagging = lagging;
   }
 
   /** How many hand-overs this node has begun. */

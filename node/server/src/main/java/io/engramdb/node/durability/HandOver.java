@@ -113,9 +113,7 @@ final class HandOver {
   /** A busy replica has the whole log too, but could not serve. */
   private @Nullable String chooseSuccessor() {
     List<String> all = candidates.get();
-    String prompt =
-        Successor.furthest(log.status(), all.stream().filter(lagging.negate()).toList());
-    return prompt != null ? prompt : Successor.furthest(log.status(), all);
+    return Successor.readiest(log.status(), all, lagging);
   }
 
   void avoid(Predicate<String> laggingReplicas) {

@@ -9,6 +9,7 @@ import io.engramdb.txlog.api.TxLog;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +44,9 @@ final class LeadershipGate {
   private static final long CHECK_AGAIN_NANOS = 10 * NANOS_PER_MS;
 
   PromotionCheck check = PromotionCheck.NONE;
+
+  /** The members to which an election is handed back only as a last resort. */
+  Predicate<String> lagging = _ -> false;
 
   private final Shard shard;
   private final TxLog log;
@@ -298,7 +302,7 @@ final class LeadershipGate {
     handBacks++;
     LOG.info("elected in term {} but {}: handing leadership over", term, why);
     transferTerm = term;
-    String target = Successor.furthest(log.status(), settings.otherDataMembers().get());
+    String target = Successor.readiest(log.status(), settings.otherDataMembers().get(), lagging);
     log.transferLeadership(target, HAND_BACK_TIMEOUT_MS)
         .whenComplete((unused, failure) -> scheduler.execute(() -> handBackEnded(term)));
     return true;

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -96,6 +97,15 @@ public final class ReplicaProgress {
     return replica != null
         && replica.reportedIndex < replica.queriedIndex
         && scheduler.nanoTime() - replica.unansweredSinceNs >= LAGGING_NS;
+  }
+
+  /** Whether some data replicas are up, but none has served reads since this node was elected. */
+  public boolean areAllLoading(Predicate<String> isUp) {
+    List<String> running = dataReplicas.get().stream().filter(isUp).toList();
+    return !running.isEmpty()
+        && running.stream()
+            .map(replicas::get)
+            .allMatch(each -> each == null || each.reportedIndex < 0);
   }
 
   /** Makes {@link #confirm} query every replica again. */

@@ -97,12 +97,12 @@ final class InputBudget {
 
   /** Whether a buffer of that cost would fit if no other client used memory. */
   boolean couldFit(long costBytes) {
-    return costBytes <= budget.requestLimitBytes();
+    return costBytes <= budget.requestLimitBytes() && !budget.pauseGuard().refuses(costBytes);
   }
 
   /** Shrinks the data until a buffer of that cost {@link #couldFit}; false if that cannot work. */
   boolean makeRoom(long costBytes) {
-    return makeRoom(costBytes, 0);
+    return !budget.pauseGuard().refuses(costBytes) && makeRoom(costBytes, 0);
   }
 
   private boolean makeRoom(long shareBytes, long availableBytes) {

@@ -1,6 +1,7 @@
 package io.engramdb.node.server;
 
 import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.base.PauseGuard;
 import io.engramdb.node.clock.ClockMonitor;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
@@ -19,6 +20,7 @@ import io.engramdb.txlog.api.LogStatus;
 import io.engramdb.txlog.ratis.RatisTxLog;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -77,6 +79,7 @@ record PeerAssembly(
             () -> durable.shard().state().showsData() ? durable.appliedIndex() : -1);
     context.tasks().add(() -> progress.refresh(sampler.newest()));
     durable.avoidAsSuccessor(progress::isLagging);
+    guardLastCopy(context, storage, progress, silent);
     RollbackFailover.install(durable, context.scheduler(), progress, members::otherDataMembers);
     ClusterNews news =
         new ClusterNews(
@@ -102,6 +105,16 @@ record PeerAssembly(
         progress,
         barriers,
         news);
+  }
+
+  private static void guardLastCopy(
+      ShardContext context,
+      StorageAssembly storage,
+      ReplicaProgress progress,
+      SilentMembers silent) {
+    Predicate<String> isUp = member -> !silent.names(true, null).contains(member);
+    PauseGuard guard = context.budget().pauseGuard();
+    guard.activateWhile(() -> storage.shard().state().leads() && progress.areAllLoading(isUp));
   }
 
   private static void monitorClocks(
