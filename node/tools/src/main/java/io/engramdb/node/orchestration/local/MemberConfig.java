@@ -25,9 +25,15 @@ public final class MemberConfig {
   private final ClusterDirectory directory;
   private final ClusterFile cluster;
   private final ClusterMember member;
+  private final boolean forEarlierBuild;
   private final MemberDirectives lines = new MemberDirectives("Made by engram up.");
 
-  private MemberConfig(ClusterDirectory directory, ClusterFile cluster, ClusterMember member) {
+  private MemberConfig(
+      ClusterDirectory directory,
+      ClusterFile cluster,
+      ClusterMember member,
+      boolean forEarlierBuild) {
+    this.forEarlierBuild = forEarlierBuild;
     this.directory = directory;
     this.cluster = cluster;
     this.member = member;
@@ -38,12 +44,22 @@ public final class MemberConfig {
    * it.
    */
   public static void write(ClusterDirectory directory, ClusterFile cluster, ClusterMember member) {
+    write(directory, cluster, member, false);
+  }
+
+  /** The running process of an earlier build refuses directives that it does not know. */
+  static void write(
+      ClusterDirectory directory,
+      ClusterFile cluster,
+      ClusterMember member,
+      boolean forEarlierBuild) {
     Path file = directory.configFile(member);
     try {
       if (cluster.settings().tls()) {
         createSecret(directory);
       }
-      MemberConfigFile.write(file, new MemberConfig(directory, cluster, member).text());
+      MemberConfigFile.write(
+          file, new MemberConfig(directory, cluster, member, forEarlierBuild).text());
     } catch (IOException e) {
       throw new AdminException(Reason.OPERATION_FAILED, "can't write " + file, e);
     }
@@ -131,7 +147,10 @@ public final class MemberConfig {
   /** The first port of a range is the published one, so every node stands by for it. */
   private void portOfRange(String directive, int own, int first) {
     if (own != 0) {
-      lines.set(directive, own).set("shared-" + directive, first);
+      lines.set(directive, own);
+      if (!forEarlierBuild) {
+        lines.set("shared-" + directive, first);
+      }
     }
   }
 

@@ -174,7 +174,7 @@ record Processes(ClusterDirectory files, ClusterFile cluster, Progress progress)
     if (cluster.settings().dataKeyFile() != null) {
       members.forEach(member -> EarlierMessages.redact(files, member));
     }
-    members.forEach(member -> MemberConfig.write(files, cluster, member));
+    members.forEach(member -> MemberConfig.write(files, cluster, member, runsOtherBuild(member)));
     members.stream().filter(ClusterMember::sharesProcess).forEach(this::requestStart);
     String buildFlag = BUILD_FLAG + Launcher.build();
     String releaseFlag = Launcher.release().flag();
@@ -208,6 +208,13 @@ record Processes(ClusterDirectory files, ClusterFile cluster, Progress progress)
                   member.role(),
                   process.pid()));
     }
+  }
+
+  private boolean runsOtherBuild(ClusterMember member) {
+    return process(member)
+        .find()
+        .filter(process -> MemberProcess.lacksFlag(process, BUILD_FLAG + Launcher.build()))
+        .isPresent();
   }
 
   private Set<String> hostNames() {
