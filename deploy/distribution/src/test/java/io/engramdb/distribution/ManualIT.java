@@ -43,7 +43,7 @@ class ManualIT {
 
   private static final String HABITS =
       """
-      export LOCPATH='%s' LANG=ar_EG.UTF-8 TZ=Pacific/Chatham
+      export LANG=ar_EG.UTF-8 TZ=Pacific/Chatham
       [ "$(locale charmap)" = UTF-8 ]
       findmnt -no OPTIONS /tmp | grep noexec >/dev/null
       ulimit -n 1024
@@ -76,7 +76,13 @@ class ManualIT {
   void tutorialOnAnUnusualHost() throws IOException {
     Path locales = Files.createDirectory(directory.resolve("locales"));
     Artifacts.run("localedef", "-i", "ar_EG", "-f", "UTF-8", locales + "/ar_EG.UTF-8");
-    String commands = HABITS.formatted(locales) + commandsOf("docs/tutorial.md") + AFTER_TUTORIAL;
+    String commands =
+        "export LOCPATH='"
+            + locales
+            + "'\n"
+            + HABITS
+            + commandsOf("docs/tutorial.md")
+            + AFTER_TUTORIAL;
     // The installation stays executable on a mount of its own.
     String mounts =
         "mount --rbind /tmp /tmp; mount --bind \"${1%/*}\" \"${1%/*}\"; mount -o"

@@ -64,4 +64,21 @@ public final class ArchiveClock {
   long lowestMs(long fromLogTime) {
     return eras == null ? fromLogTime : eras.lowestMs(fromLogTime);
   }
+
+  long correctedMs(long logTime) {
+    return eras == null ? logTime : eras.correctedMs(logTime);
+  }
+
+  /**
+   * Whether another shard was gone when this clock showed a time.
+   *
+   * @param removed that shard's clock, which has missed the steps after its removal
+   */
+  public boolean isAfterRemoval(long ms, long removedMs, ArchiveClock removed) throws IOException {
+    if (eras == null) {
+      return removedMs <= ms;
+    }
+    boolean wasRepeat = removed.earliest(removedMs) < removed.latest(removedMs);
+    return eras.locate(removedMs, wasRepeat ? Occurrence.LAST : Occurrence.FIRST) <= locate(ms);
+  }
 }

@@ -47,9 +47,34 @@ final class ArchivedTimes implements Eras.Records {
     return Objects.requireNonNullElse(around(logTime).ceiling(logTime), Eras.NONE);
   }
 
+  @Override
+  public long termAt(long logTime) throws IOException {
+    long[] term = {Eras.NONE};
+    archive
+        .read(bisect(logTime, new TreeSet<>()).name())
+        .read(
+            record -> {
+              if (term[0] == Eras.NONE && record.logTime() == logTime) {
+                term[0] = record.term();
+              }
+            });
+    return term[0];
+  }
+
   /** Returns some times, which include the two nearest ones. */
   private NavigableSet<Long> around(long logTime) throws IOException {
     NavigableSet<Long> times = new TreeSet<>(snapshotTimes);
+    SegmentHead head = bisect(logTime, times);
+    times.add(head.firstLogTime());
+    times.add(head.lastLogTime());
+    if (head.firstLogTime() < logTime && logTime <= head.lastLogTime()) {
+      archive.read(head.name()).read(record -> times.add(record.logTime()));
+    }
+    return times;
+  }
+
+  /** Finds the first segment that reaches the time, and adds the ends of those that it passes. */
+  private SegmentHead bisect(long logTime, NavigableSet<Long> times) throws IOException {
     int low = 0;
     int high = places.size() - 1;
     while (low < high) {
@@ -62,12 +87,6 @@ final class ArchivedTimes implements Eras.Records {
         high = middle;
       }
     }
-    SegmentHead head = heads.of(places.get(low));
-    times.add(head.firstLogTime());
-    times.add(head.lastLogTime());
-    if (head.firstLogTime() < logTime && logTime <= head.lastLogTime()) {
-      archive.read(head.name()).read(record -> times.add(record.logTime()));
-    }
-    return times;
+    return heads.of(places.get(low));
   }
 }

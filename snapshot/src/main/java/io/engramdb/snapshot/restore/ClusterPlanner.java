@@ -122,11 +122,12 @@ public final class ClusterPlanner {
   public List<ShardPlan> before(RecordSearch search, String command, long untilMs)
       throws IOException {
     List<Execution> executions = lastExecutions(search, command, untilMs);
+    requireChosenOccurrence(executions.getFirst().match(), command);
     boolean broadcast = BROADCAST.contains(command.toUpperCase(Locale.ROOT));
     long momentMs = executions.getFirst().timeMs();
     for (Execution each : executions) {
       if (broadcast && isSameBroadcast(each.timeMs(), momentMs)) {
-        momentMs = each.timeMs();
+        momentMs = Math.min(momentMs, each.timeMs());
       }
     }
     notes.accept(
@@ -182,14 +183,25 @@ public final class ClusterPlanner {
       throw new ArchiveException(
           "no %s on any shard until %s".formatted(command, Instant.ofEpochMilli(endMs)));
     }
-    found.sort(Comparator.comparingLong(Execution::timeMs).reversed());
+    found.sort(Comparator.comparingLong((Execution each) -> each.match().correctedMs()).reversed());
     return found;
+  }
+
+  /** The other shards are restored by time, which must mean the same moment. */
+  private void requireChosenOccurrence(RestorePlanner.Match match, String command)
+      throws IOException {
+    if (shards.size() > 1
+        && match.clock().correctedMs(match.clock().locate(match.timeMs())) != match.correctedMs()) {
+      throw new ArchiveException(
+          "the last %s ran at another occurrence of %s; change --occurrence"
+              .formatted(command, Instant.ofEpochMilli(match.timeMs())));
+    }
   }
 
   private boolean isSameBroadcast(long earlierMs, long laterMs) throws IOException {
     long gapMs = laterMs - earlierMs;
     if (gapMs <= BROADCAST_GAP_MS) {
-      return true;
+      return gapMs >= -BROADCAST_GAP_MS;
     }
     if (gapMs > IDLE_BROADCAST_GAP_MS) {
       return false;
@@ -235,9 +247,17 @@ public final class ClusterPlanner {
     return plans;
   }
 
-  private boolean wasRemoved(RestorePlanner shard, long ms) {
+  private boolean wasRemoved(RestorePlanner shard, long ms) throws IOException {
     Long removed = removedMs.get(shard);
-    return removed != null && removed <= ms;
+    if (removed == null) {
+      return false;
+    }
+    for (RestorePlanner other : shards.keySet()) {
+      if (!removedMs.containsKey(other) && !other.clock().steps().isEmpty()) {
+        return other.clock().isAfterRemoval(ms, removed, shard.clock());
+      }
+    }
+    return removed <= ms;
   }
 
   /** The archive of a removed shard is complete although it ends early. */

@@ -12,6 +12,7 @@ import io.engramdb.snapshot.time.Occurrence;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -232,7 +233,15 @@ public final class RestorePlanner {
   }
 
   /** The first index and the time of an atomic batch that a search found. */
-  record Match(long index, long timeMs) {}
+  record Match(long index, long logTime, ArchiveClock clock) {
+    long timeMs() {
+      return LogTime.ms(logTime);
+    }
+
+    long correctedMs() {
+      return clock.correctedMs(logTime);
+    }
+  }
 
   /** The last match until a time; the log before {@code sinceMs} need not be searched. */
   @Nullable Match lastMatch(RecordSearch search, String what, long sinceMs, long untilMs)
@@ -274,6 +283,12 @@ public final class RestorePlanner {
   /** Every write acknowledged before this time is archived. */
   long coveredMs() throws IOException {
     return lines().stream().mapToLong(line -> line.last().coveredMs()).max().orElseThrow();
+  }
+
+  /** The clock of the history that reaches furthest. */
+  ArchiveClock clock() throws IOException {
+    return Collections.max(lines(), Comparator.comparingLong(line -> line.last().coveredMs()))
+        .clock();
   }
 
   String description() {
@@ -321,7 +336,7 @@ public final class RestorePlanner {
               record -> {
                 if (record.index() >= from && record.index() <= to && isUntil(record, untilMs)) {
                   long at = search.look(record);
-                  found[0] = at >= 0 ? new Match(at, record.timeMs()) : found[0];
+                  found[0] = at >= 0 ? new Match(at, record.logTime(), line.clock()) : found[0];
                 }
               });
     }

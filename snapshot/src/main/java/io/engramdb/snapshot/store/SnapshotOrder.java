@@ -16,8 +16,8 @@ final class SnapshotOrder {
 
   static void sortNewestFirst(List<StoredSnapshot> snapshots) {
     snapshots.sort(
-        Comparator.comparing((StoredSnapshot each) -> each.manifest().index())
-            .thenComparing(each -> each.manifest().createdMs())
+        Comparator.comparingLong((StoredSnapshot each) -> each.manifest().index())
+            .thenComparingLong(each -> each.manifest().createdMs())
             .thenComparing(StoredSnapshot::path)
             .reversed());
     Map<LogArchive.History, Long> laterMs = new HashMap<>();
@@ -26,6 +26,7 @@ final class SnapshotOrder {
       latestPossibleMs.put(
           each.path(), laterMs.merge(each.history(), each.manifest().createdMs(), Math::min));
     }
-    snapshots.sort(Comparator.comparing(each -> -latestPossibleMs.getOrDefault(each.path(), 0L)));
+    snapshots.sort(
+        Comparator.comparingLong(each -> -latestPossibleMs.getOrDefault(each.path(), 0L)));
   }
 }

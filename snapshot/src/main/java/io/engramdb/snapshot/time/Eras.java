@@ -20,6 +20,9 @@ public final class Eras {
     long lastBefore(long logTime) throws IOException;
 
     long firstFrom(long logTime) throws IOException;
+
+    /** The term of the first record with this time. */
+    long termAt(long logTime) throws IOException;
   }
 
   /** Excludes {@code endMs}, at which the next era begins if the clock did not move. */
@@ -101,6 +104,18 @@ public final class Eras {
         .reduce(LogTime.ms(fromLogTime), Math::min);
   }
 
+  /** Returns what the present clock would have shown at a log time. This orders several logs. */
+  public long correctedMs(long logTime) {
+    return LogTime.ms(logTime) + stepsSinceMs(LogTime.era(logTime));
+  }
+
+  private long stepsSinceMs(int era) {
+    return IntStream.range(0, eras.size() - 1)
+        .filter(i -> eras.get(i).number() >= era)
+        .mapToLong(this::stepMs)
+        .sum();
+  }
+
   /** Describes each step of the clock, oldest first. */
   public List<String> steps() {
     return stepsFrom(0);
@@ -124,21 +139,29 @@ public final class Eras {
 
   /**
    * Whether the clock jumped over the time, at the end of an era or within it. A start with a fast
-   * clock logs no step. It leaves a silence that is at least as long as the later correction.
+   * clock logs no step. It leaves a new term, after a silence that is at least as long as the later
+   * correction.
    */
   private boolean wasSkipped(int index, long ms) throws IOException {
     Era era = eras.get(index);
     if (ms >= era.endMs()) {
       return index + 1 < eras.size() && ms < eras.get(index + 1).beginMs();
     }
-    long aheadMs = -IntStream.range(index, eras.size() - 1).mapToLong(this::stepMs).sum();
+    // Logged steps forward explain their part of the correction.
+    long aheadMs = -Math.max(stepsSinceMs(era.number()), stepsSinceMs(0));
     if (aheadMs <= LogTime.TOLERANCE_MS || (index > 0 && ms < era.beginMs())) {
       return false;
     }
     long after = LogTime.of(era.number(), ms) + 1;
     long next = records.firstFrom(after);
-    long silenceMs = next - records.lastBefore(after);
-    return silenceMs >= Math.max(aheadMs - LogTime.TOLERANCE_MS, MIN_JUMP_MS)
-        && ms >= LogTime.ms(next) - aheadMs;
+    long previous = records.lastBefore(after);
+    return next - previous >= Math.max(aheadMs - LogTime.TOLERANCE_MS, MIN_JUMP_MS)
+        && ms >= LogTime.ms(next) - aheadMs
+        && (previous == NONE || mayHaveRestarted(previous, next));
+  }
+
+  private boolean mayHaveRestarted(long fromLogTime, long toLogTime) throws IOException {
+    long term = records.termAt(fromLogTime);
+    return term == NONE || term != records.termAt(toLogTime);
   }
 }

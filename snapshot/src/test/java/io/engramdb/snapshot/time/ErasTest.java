@@ -16,7 +16,12 @@ class ErasTest {
   private static final long HOUR = 3_600_000;
   private static final long DAY = Instant.parse("2026-06-01T00:00:00Z").toEpochMilli();
 
-  private record Log(NavigableSet<Long> times) implements Eras.Records {
+  private record Log(NavigableSet<Long> times, boolean restarts) implements Eras.Records {
+    @Override
+    public long termAt(long logTime) {
+      return restarts ? times.headSet(logTime).size() + 1 : 1;
+    }
+
     @Override
     public long lastBefore(long logTime) {
       return Objects.requireNonNullElse(times.lower(logTime), Eras.NONE);
@@ -33,7 +38,7 @@ class ErasTest {
   }
 
   private static Eras eras(double nowHour, Long... times) throws IOException {
-    return Eras.read(new Log(new TreeSet<>(List.of(times))), at(0, nowHour));
+    return Eras.read(new Log(new TreeSet<>(List.of(times)), true), at(0, nowHour));
   }
 
   private static void assertOnlyIn(int era, Eras eras, double hour) throws IOException {
@@ -91,5 +96,24 @@ class ErasTest {
     Eras eras = eras(13, at(0, 9), at(0, 10), at(4, 10));
     assertOnlyIn(4, eras, 10);
     assertEquals(List.of(), eras.steps());
+  }
+
+  @Test
+  void anIdlePeriodOfOnePrimaryIsNoJump() throws IOException {
+    Log log = new Log(new TreeSet<>(List.of(at(0, 10), at(0, 12), at(1, 11))), false);
+    assertUnclear("more than once", Eras.read(log, at(0, 13)), 11.5);
+  }
+
+  @Test
+  void anIdlePeriodAfterALoggedJumpIsNoSecondOne() throws IOException {
+    assertUnclear("more than once", eras(13, at(0, 9), at(1, 10), at(1, 12), at(2, 11)), 11.5);
+  }
+
+  @Test
+  void correctedTimesFollowTheOrderOfTheLog() throws IOException {
+    Eras eras = eras(13, at(0, 9), at(0, 10), at(1, 18), at(1, 19), at(2, 11));
+    assertEquals(at(0, 9.5), eras.correctedMs(at(0, 9.5)));
+    assertEquals(at(0, 10.5), eras.correctedMs(at(1, 18.5)));
+    assertEquals(at(0, 12), eras.correctedMs(at(2, 12)));
   }
 }

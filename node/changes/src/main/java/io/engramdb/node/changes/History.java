@@ -28,6 +28,7 @@ final class History {
   static final class Search {
     long timeBefore = Eras.NONE;
     long timeFound = Eras.NONE;
+    long termFound;
     boolean reachesBack;
     @Nullable Position found;
   }
@@ -50,7 +51,7 @@ final class History {
             : indexBefore(view, logTime);
     Search search = new Search();
     TxLog.ReplayConsumer consumer =
-        (_, index, kind, payload) -> {
+        (term, index, kind, payload) -> {
           if (kind == RecordKind.GENESIS) {
             search.reachesBack = !Genesis.decode(payload).seeded();
           } else if (kind == RecordKind.DATA && search.found == null) {
@@ -59,6 +60,7 @@ final class History {
               search.timeBefore = EffectCodec.logTime(payload);
             } else if (RecordBatches.beginsBatch(payload)) {
               search.found = Position.before(index);
+              search.termFound = term;
               search.timeFound = EffectCodec.logTime(payload);
             }
           }

@@ -1,6 +1,7 @@
 package io.engramdb.node.changes;
 
 import io.engramdb.snapshot.time.Eras;
+import io.engramdb.snapshot.time.LogTime;
 import io.engramdb.snapshot.time.Occurrence;
 import java.io.IOException;
 
@@ -26,5 +27,15 @@ record LoggedTimes(LogView view) implements Eras.Records {
       // The search has passed the end of a removed shard's archive.
       return Eras.NONE;
     }
+  }
+
+  @Override
+  public long termAt(long logTime) throws IOException {
+    return History.search(view, logTime).termFound;
+  }
+
+  /** Whether the clock was stepped before the first record, so that its times may be repeats. */
+  boolean lacksEarlierEras() throws IOException {
+    return LogTime.era(firstFrom(1)) > 0;
   }
 }

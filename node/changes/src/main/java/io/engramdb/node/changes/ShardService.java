@@ -382,16 +382,22 @@ final class ShardService implements AutoCloseable {
         case TAKES -> History.takes(request, part, view, memory::batch);
         case SEEK -> {
           // Clients name a Unix time, and other features a log time.
-          long logTime =
-              outputs == null
-                  ? LoggedTimes.locate(view, request.getTimeMs(), host.shard().time().currentMs())
-                  : request.getTimeMs();
+          long logTime = outputs == null ? locate(view) : request.getTimeMs();
           Position found = History.seek(view, logTime);
           Part placed = part.placed(view.incarnation(), found, part.slots());
           yield ShardReply.newBuilder().setPart(placed.toData()).build();
         }
         default -> throw Refusal.retry("its node runs an older release");
       };
+    }
+
+    private long locate(LogView view) throws IOException {
+      if (request.getSource() != Source.ARCHIVE
+          && archives.isConfigured()
+          && new LoggedTimes(view).lacksEarlierEras()) {
+        throw Refusal.missing(view.log().firstIndex());
+      }
+      return LoggedTimes.locate(view, request.getTimeMs(), host.shard().time().currentMs());
     }
 
     ShardReply snapshot(

@@ -23,6 +23,9 @@ public final class AccessRecord {
   /** How far an access may lie in the future, after a change of the primary's clock. */
   private static final int MAX_SKEW_TICKS = 3600 * TICKS_PER_SECOND;
 
+  /** A count does not decay after the clock was set back by up to this much. */
+  private static final int MAX_STEP_MINUTES = 2 * 24 * 60;
+
   /** The directive {@code maxmemory-policy}. */
   public EvictionPolicy policy = EvictionPolicy.NOEVICTION;
 
@@ -88,6 +91,9 @@ public final class AccessRecord {
     }
     int then = bits >>> COUNT_BITS & MINUTE_MASK;
     int passed = (int) (nowMs / MS_PER_MINUTE) - then & MINUTE_MASK;
+    if (passed > MINUTE_MASK - MAX_STEP_MINUTES) {
+      return count;
+    }
     return Math.max(0, count - passed / decayMinutes);
   }
 
@@ -104,6 +110,10 @@ public final class AccessRecord {
 
   /** The larger, the sooner the key goes. */
   long worthlessness(int bits, long nowMs) {
-    return policy.countsAccesses() ? MAX_COUNT - count(bits, nowMs) : idleTime(bits, nowMs);
+    if (policy.countsAccesses()) {
+      return MAX_COUNT - count(bits, nowMs);
+    }
+    // An access in the future came before the clock was set back, so it is not the newest.
+    return Math.max(idleTime(bits, nowMs), (long) (bits - clock(nowMs)));
   }
 }

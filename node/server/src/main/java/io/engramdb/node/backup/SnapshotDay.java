@@ -259,9 +259,9 @@ public final class SnapshotDay {
       return false;
     }
     long verifiedMs = store.verifiedMs(known);
+    boolean isFromWrongClock = verifiedMs > System.currentTimeMillis() + MAX_STAGGER_MS;
     // None is there that was not read back when it came.
-    status =
-        status.seen(newestMs, isInFuture(verifiedMs) ? newestMs : Math.max(newestMs, verifiedMs));
+    status = status.seen(newestMs, isFromWrongClock ? newestMs : Math.max(newestMs, verifiedMs));
     return newestMs >= span.beginMs();
   }
 

@@ -203,11 +203,29 @@ public final class ClusterArchive {
     List<ShardLog> logs = new ArrayList<>();
     for (Listing listing : listings) {
       Coverage coverage = choose(listing, period.fromMs(), period.toMs());
-      if (coverage != null && listing.shard().removedMs() > period.fromMs()) {
+      if (coverage != null && existedFrom(listing, coverage, period)) {
         logs.add(log(listing, coverage.history(), period));
       }
     }
     return logs;
+  }
+
+  private boolean existedFrom(Listing listing, Coverage coverage, Period period)
+      throws IOException {
+    long removedMs = listing.shard().removedMs();
+    if (removedMs != NEVER && period.fromUser()) {
+      for (Listing other : listings) {
+        Coverage chosen = choose(other, period.fromMs(), period.toMs());
+        if (chosen != null && other.shard().removedMs() == NEVER) {
+          ArchiveClock removed = listing.planner().clock(coverage.history());
+          return !other
+              .planner()
+              .clock(chosen.history())
+              .isAfterRemoval(period.fromMs(), removedMs, removed);
+        }
+      }
+    }
+    return removedMs > period.fromMs();
   }
 
   private static ShardLog log(Listing listing, LogArchive.History history, Period period)

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.region.Operation;
+import io.engramdb.node.region.journal.FinalExpiries.Expiry;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.snapshot.time.LogTime;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -43,34 +43,33 @@ final class EraEnd {
     for (int i = 0; i < state.keyspaces.count() && !shard.limits().dataStill; i++) {
       state.keyspaces.database(i).expireDue(Integer.MAX_VALUE);
     }
-    List<Journal> expired = new ArrayList<>();
+    List<Expiry> expiries = writer.finalExpiries.removeAll();
+    expiries.removeIf(expiry -> expiry.ms < shard.nowMs() - 2 * MAX_LAG_MS);
     state.journals.forEach(
         journal -> {
-          if (endsWithExpiry(journal)
-              && mayBeDropped(journal, peers, stepMs)
-              && backlog.owned().contains(journal.slot)) {
-            expired.add(journal);
+          if (journal.endsWithExpiry()) {
+            expiries.add(new Expiry(journal));
           }
         });
-    for (Journal journal : expired) {
-      Args lookup = Args.of(PEXPIREAT, journal.key, LONG_AGO, ONLY_IF_LATER);
-      backlog.enter(journal);
-      writer.cover(journal, null);
-      writer.accept(journal, Operation.of(writer.nextStamp(), journal.database, lookup), false);
+    for (Expiry expiry : expiries) {
+      if (backlog.owned().contains(expiry.slot) && mayBeDropped(expiry, peers, stepMs)) {
+        confirm(writer.open(expiry.database, expiry.key));
+      }
     }
   }
 
-  /** A peer drops a key only after the clocks of all regions have passed its deadline. */
-  private boolean mayBeDropped(Journal journal, Set<Integer> peers, long stepMs) {
-    long slowestMs =
-        peers.stream().mapToLong(peer -> state.marks.at(peer, journal.slot).ms()).min().orElse(0);
-    boolean peersAgree = shard.nowMs() <= slowestMs + MAX_LAG_MS;
-    boolean peersAreFast = slowestMs > shard.nowMs() + stepMs + LogTime.TOLERANCE_MS;
-    return (peersAgree || peersAreFast) && journal.newest.ms() <= slowestMs + MAX_LAG_MS;
+  private void confirm(Journal journal) {
+    Args lookup = Args.of(PEXPIREAT, journal.key, LONG_AGO, ONLY_IF_LATER);
+    writer.cover(journal, null);
+    writer.accept(journal, Operation.of(writer.nextStamp(), journal.database, lookup), false);
   }
 
-  private static boolean endsWithExpiry(Journal journal) {
-    return journal.base != null
-        && journal.newest.equals(JournalState.expiryStamp(journal.newest.logTime()));
+  /** A peer drops a key only after the clocks of all regions have passed its deadline. */
+  private boolean mayBeDropped(Expiry expiry, Set<Integer> peers, long stepMs) {
+    long slowestMs =
+        peers.stream().mapToLong(peer -> state.marks.at(peer, expiry.slot).ms()).min().orElse(0);
+    boolean peersAgree = shard.nowMs() <= slowestMs + MAX_LAG_MS;
+    boolean peersAreFast = slowestMs > shard.nowMs() + stepMs + LogTime.TOLERANCE_MS;
+    return (peersAgree || peersAreFast) && expiry.ms <= slowestMs + MAX_LAG_MS;
   }
 }

@@ -122,6 +122,10 @@ final class Journal extends DictNode {
     return spill != null && spill.hasGap();
   }
 
+  boolean endsWithExpiry() {
+    return base != null && newest.equals(JournalState.expiryStamp(newest.logTime()));
+  }
+
   boolean isLate(Stamp stamp) {
     return newest.isAfter(stamp);
   }

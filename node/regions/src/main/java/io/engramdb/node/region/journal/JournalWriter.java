@@ -25,6 +25,7 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
   private final JournalState state;
   private final Backlog backlog;
   private final EffectRecorder effects;
+  final FinalExpiries finalExpiries = new FinalExpiries();
   private long operationCount;
   @Nullable IntConsumer observer;
   private long deferredCount;
@@ -201,6 +202,9 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
       }
     }
     for (Journal journal : journals) {
+      if (!journal.newest.isAfter(stable) && journal.endsWithExpiry()) {
+        finalExpiries.add(journal);
+      }
       state.settle(journal, stable, shard.commandTable());
       journal.differsAnywhere |= journal.stale;
     }

@@ -97,7 +97,7 @@ class ClockJumpTest {
             "GET K",
             "HSETEX hK PX 250 FIELDS 1 f v",
             "HINCRBY hK f 1");
-    for (int seed = 0; seed < 200; seed++) {
+    for (int seed = 0; seed < 640; seed++) {
       Random random = new Random(seed);
       RegionPair pair = new RegionPair();
       pair.converge();
