@@ -37,7 +37,17 @@ JAVAC_FLAGS = [
     for access, packages in JAVAC_PACKAGES.items()
     for package in packages
 ]
-ERROR_PRONE = "-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true"
+# The result of new code must not depend on the host's locale, charset or time zone.
+HOST_CHECKS = [
+    "DefaultLocale",
+    "DefaultCharset",
+    "StringCaseLocaleUsage",
+    "JavaTimeDefaultTimeZone",
+]
+ERROR_PRONE = " ".join(
+    ["-Xplugin:ErrorProne", "-XepOpt:NullAway:OnlyNullMarked=true"]
+    + [f"-Xep:{check}:ERROR" for check in HOST_CHECKS]
+)
 MAIN_CHECKS = f"{ERROR_PRONE} -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR"
 TEST_CHECKS = f"{ERROR_PRONE} -Xep:NullAway:OFF -Xep:RequireExplicitNullMarking:OFF"
 

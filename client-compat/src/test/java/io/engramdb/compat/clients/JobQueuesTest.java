@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -62,7 +63,8 @@ class JobQueuesTest {
         List<String> queued =
             programs.await(name, "queued", jobs -> jobs.size() > before.get(name) + MORE_JOBS);
         programs.await(name, "finished", jobs -> jobs.containsAll(queued));
-        System.out.printf("%s finished all %d acknowledged jobs%n", name, queued.size());
+        System.out.printf(
+            Locale.ROOT, "%s finished all %d acknowledged jobs%n", name, queued.size());
       }
     }
   }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,14 +87,21 @@ class ImageIT {
   @Test
   void membersFindEachOtherByDnsAndHandOverOnSigterm() throws IOException {
     StringBuilder shard = new StringBuilder("node --log-create yes");
-    shard.append(" --cluster-id c%039d --shard-id c%039d".formatted(8, 9));
+    shard.append(String.format(Locale.ROOT, " --cluster-id c%039d --shard-id c%039d", 8, 9));
     shard.append(" --election-timeout-min-ms 1000 --election-timeout-max-ms 2000");
     for (int i = 0; i < 3; i++) {
-      shard.append(" --shard-member n%1$d zone=z%1$d role=data node-id=a%1$039d".formatted(i));
-      shard.append(" log=n%1$d.engram.test:1700%1$d client=n%1$d.engram.test:700%1$d".formatted(i));
+      shard.append(
+          String.format(
+              Locale.ROOT, " --shard-member n%1$d zone=z%1$d role=data node-id=a%1$039d", i));
+      shard.append(
+          String.format(
+              Locale.ROOT, " log=n%1$d.engram.test:1700%1$d client=n%1$d.engram.test:700%1$d", i));
     }
     for (int i = 0; i < 3; i++) {
-      start(512, (shard + " --node-name n%1$d --port 700%1$d".formatted(i)).split(" ", -1));
+      start(
+          512,
+          (shard + String.format(Locale.ROOT, " --node-name n%1$d --port 700%1$d", i))
+              .split(" ", -1));
     }
     for (ImageContainer member : containers) {
       member.awaitLog(READY);

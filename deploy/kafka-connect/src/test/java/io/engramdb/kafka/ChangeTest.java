@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -32,13 +33,14 @@ class ChangeTest {
     return Change.of(event(keys, command), range, SlotRange.split(2)).stream()
         .map(
             change ->
-                "%d %s %s"
-                    .formatted(
-                        change.partition(),
-                        change.key() == null ? change.slots() : Nodes.text(change.key()),
-                        change.command() == null
-                            ? "-"
-                            : change.command().stream().map(Nodes::text).toList()))
+                String.format(
+                    Locale.ROOT,
+                    "%d %s %s",
+                    change.partition(),
+                    change.key() == null ? change.slots() : Nodes.text(change.key()),
+                    change.command() == null
+                        ? "-"
+                        : change.command().stream().map(Nodes::text).toList()))
         .toList();
   }
 

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -58,51 +59,59 @@ final class KafkaServers implements AutoCloseable {
   }
 
   private String brokerSettings() {
-    return """
-    process.roles=broker,controller
-    node.id=1
-    listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
-    controller.quorum.voters=1@127.0.0.1:%2$d
-    controller.listener.names=CONTROLLER
-    log.dirs=%3$s
-    num.partitions=3
-    offsets.topic.num.partitions=1
-    offsets.topic.replication.factor=1
-    transaction.state.log.num.partitions=1
-    transaction.state.log.replication.factor=1
-    transaction.state.log.min.isr=1
-    transaction.abort.timed.out.transaction.cleanup.interval.ms=1000
-    group.initial.rebalance.delay.ms=0
-    group.min.session.timeout.ms=1000
-    log.cleaner.dedupe.buffer.size=2097152
-    """
-        .formatted(port, port + 1, directory.resolve("data"));
+    return String.format(
+        Locale.ROOT,
+        """
+        process.roles=broker,controller
+        node.id=1
+        listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
+        controller.quorum.voters=1@127.0.0.1:%2$d
+        controller.listener.names=CONTROLLER
+        log.dirs=%3$s
+        num.partitions=3
+        offsets.topic.num.partitions=1
+        offsets.topic.replication.factor=1
+        transaction.state.log.num.partitions=1
+        transaction.state.log.replication.factor=1
+        transaction.state.log.min.isr=1
+        transaction.abort.timed.out.transaction.cleanup.interval.ms=1000
+        group.initial.rebalance.delay.ms=0
+        group.min.session.timeout.ms=1000
+        log.cleaner.dedupe.buffer.size=2097152
+        """,
+        port,
+        port + 1,
+        directory.resolve("data"));
   }
 
   private String workerSettings() {
-    return """
-    bootstrap.servers=127.0.0.1:%d
-    listeners=http://127.0.0.1:%d
-    plugin.path=%s
-    plugin.discovery=service_load
-    group.id=connect
-    exactly.once.source.support=enabled
-    key.converter=org.apache.kafka.connect.converters.ByteArrayConverter
-    value.converter=org.apache.kafka.connect.json.JsonConverter
-    value.converter.schemas.enable=false
-    config.storage.topic=configs
-    config.storage.replication.factor=1
-    offset.storage.topic=offsets
-    offset.storage.replication.factor=1
-    offset.storage.partitions=1
-    status.storage.topic=statuses
-    status.storage.replication.factor=1
-    status.storage.partitions=1
-    session.timeout.ms=6000
-    heartbeat.interval.ms=1000
-    scheduled.rebalance.max.delay.ms=0
-    """
-        .formatted(port, port + 2, Settings.target().resolve("plugin"));
+    return String.format(
+        Locale.ROOT,
+        """
+        bootstrap.servers=127.0.0.1:%d
+        listeners=http://127.0.0.1:%d
+        plugin.path=%s
+        plugin.discovery=service_load
+        group.id=connect
+        exactly.once.source.support=enabled
+        key.converter=org.apache.kafka.connect.converters.ByteArrayConverter
+        value.converter=org.apache.kafka.connect.json.JsonConverter
+        value.converter.schemas.enable=false
+        config.storage.topic=configs
+        config.storage.replication.factor=1
+        offset.storage.topic=offsets
+        offset.storage.replication.factor=1
+        offset.storage.partitions=1
+        status.storage.topic=statuses
+        status.storage.replication.factor=1
+        status.storage.partitions=1
+        session.timeout.ms=6000
+        heartbeat.interval.ms=1000
+        scheduled.rebalance.max.delay.ms=0
+        """,
+        port,
+        port + 2,
+        Settings.target().resolve("plugin"));
   }
 
   private String resolveClassPath() throws IOException {

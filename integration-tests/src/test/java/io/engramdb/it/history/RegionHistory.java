@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -98,15 +99,22 @@ public final class RegionHistory {
     for (Map.Entry<String, Long> receipt : state.receipts().entrySet()) {
       if (receipt.getValue() != 1) {
         throw new AssertionError(
-            "the increment by %s ran %d times".formatted(receipt.getKey(), receipt.getValue()));
+            String.format(
+                Locale.ROOT,
+                "the increment by %s ran %d times",
+                receipt.getKey(),
+                receipt.getValue()));
       }
       sum += Long.parseLong(receipt.getKey());
     }
     for (long counter : state.counters()) {
       if (counter != sum) {
         throw new AssertionError(
-            "the counters are %s, but their increments add up to %d"
-                .formatted(state.counters(), sum));
+            String.format(
+                Locale.ROOT,
+                "the counters are %s, but their increments add up to %d",
+                state.counters(),
+                sum));
       }
     }
   }
@@ -170,8 +178,12 @@ public final class RegionHistory {
   private static void requireNone(String fault, Set<String> examples) {
     if (!examples.isEmpty()) {
       throw new AssertionError(
-          "%d %s: %s"
-              .formatted(examples.size(), fault, examples.stream().sorted().limit(10).toList()));
+          String.format(
+              Locale.ROOT,
+              "%d %s: %s",
+              examples.size(),
+              fault,
+              examples.stream().sorted().limit(10).toList()));
     }
   }
 }

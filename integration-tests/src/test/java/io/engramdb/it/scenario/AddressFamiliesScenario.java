@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -172,37 +173,39 @@ class AddressFamiliesScenario {
   private void start(Layout layout, int member) throws IOException {
     StringBuilder text =
         new StringBuilder(
-            """
-            node-name n%1$d
-            dir %2$s
-            cluster-id %3$s
-            shard-id %4$s
-            log-bootstrap yes
-            cluster-enabled yes
-            protected-mode no
-            bind %5$s
-            metrics-bind %5$s
-            admin-bind %5$s
-            metrics-port 9121
-            endpoint-port 6380
-            sentinel-port 26379
-            sentinel-master-name shop
-            client-allow-list 192.0.2.0/24
-            """
-                .formatted(
-                    member,
-                    root.resolve("n" + member),
-                    "1".repeat(40),
-                    "2".repeat(40),
-                    layout.host(member)));
+            String.format(
+                Locale.ROOT,
+                """
+                node-name n%1$d
+                dir %2$s
+                cluster-id %3$s
+                shard-id %4$s
+                log-bootstrap yes
+                cluster-enabled yes
+                protected-mode no
+                bind %5$s
+                metrics-bind %5$s
+                admin-bind %5$s
+                metrics-port 9121
+                endpoint-port 6380
+                sentinel-port 26379
+                sentinel-master-name shop
+                client-allow-list 192.0.2.0/24
+                """,
+                member,
+                root.resolve("n" + member),
+                "1".repeat(40),
+                "2".repeat(40),
+                layout.host(member)));
     for (int each : MEMBERS) {
       text.append(
-          "shard-member n%1$d zone=z%1$d role=data log=%2$s client=%3$s node-id=%4$s%n"
-              .formatted(
-                  each,
-                  layout.address(each, 16379),
-                  layout.address(each, 6379),
-                  String.valueOf(each + 2).repeat(40)));
+          String.format(
+              Locale.ROOT,
+              "shard-member n%1$d zone=z%1$d role=data log=%2$s client=%3$s node-id=%4$s%n",
+              each,
+              layout.address(each, 16379),
+              layout.address(each, 6379),
+              String.valueOf(each + 2).repeat(40)));
     }
     Path file = Files.writeString(root.resolve(member + ".conf"), text);
     ProcessBuilder server =

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
@@ -119,6 +120,7 @@ class CacheChurnScenario {
       }
       NodeInfo info = NodeInfo.of(admin);
       System.out.printf(
+          Locale.ROOT,
           "%s: %d pipelines, %d MB sent, slowest %d ms, %d MB of data%n",
           policy,
           pipelines.sumThenReset(),

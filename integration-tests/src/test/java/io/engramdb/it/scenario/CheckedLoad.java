@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
@@ -83,7 +84,9 @@ public final class CheckedLoad implements AutoCloseable {
     long value = reply.isNil() ? 0 : reply.number();
     assertTrue(
         least[key] <= value && value <= most[key],
-        () -> "counter %d is %d, not %d to %d".formatted(key, value, least[key], most[key]));
+        () ->
+            String.format(
+                Locale.ROOT, "counter %d is %d, not %d to %d", key, value, least[key], most[key]));
     least[key] = value;
   }
 
@@ -113,8 +116,10 @@ public final class CheckedLoad implements AutoCloseable {
     worker.stop();
     verify(endpoint, ports);
     System.out.printf(
+        Locale.ROOT,
         "%d of %d writes acknowledged, none lost%n",
-        acknowledged.get(), IntStream.of(rounds).sum());
+        acknowledged.get(),
+        IntStream.of(rounds).sum());
   }
 
   /** After the load has ended, compares any cluster with its last state. */

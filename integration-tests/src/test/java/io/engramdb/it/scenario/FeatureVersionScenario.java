@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
@@ -176,8 +177,12 @@ class FeatureVersionScenario {
     List<String> lines = new ArrayList<>(call(primary(1).port(), "ENGRAM", "CONFIG").texts());
     lines.addAll(
         List.of(
-            "shard-member late log=127.0.0.1:%d client=127.0.0.1:%d node-id=%s"
-                .formatted(port + 1, port, "f".repeat(40)),
+            String.format(
+                Locale.ROOT,
+                "shard-member late log=127.0.0.1:%d client=127.0.0.1:%d node-id=%s",
+                port + 1,
+                port,
+                "f".repeat(40)),
             "node-name late",
             "bind 127.0.0.1",
             "port " + port,

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -143,7 +144,8 @@ class FlashCapacityScenario {
               .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) >> 10)
               .findAny()
               .orElseThrow();
-      System.out.printf("%s peak resident set: %d of %d MB%n", Instant.now(), peakMb, BUDGET_MB);
+      System.out.printf(
+          Locale.ROOT, "%s peak resident set: %d of %d MB%n", Instant.now(), peakMb, BUDGET_MB);
       assertTrue(peakMb <= BUDGET_MB, peakMb + " MB are resident");
       assertTrue(
           Files.readString(process.resolve("maps")).contains("/lib/native/librocksdbjni"),

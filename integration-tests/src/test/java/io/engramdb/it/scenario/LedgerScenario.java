@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -228,8 +229,11 @@ class LedgerScenario {
   /** Returns the number of calls that it took. */
   private int fill(int valueBytes, String arguments) throws IOException {
     String script =
-        "local v = ('v'):rep(%d) for n = ARGV[1] + 1, ARGV[2] + 0 do redis.call(%s) end"
-            .formatted(valueBytes, arguments);
+        String.format(
+            Locale.ROOT,
+            "local v = ('v'):rep(%d) for n = ARGV[1] + 1, ARGV[2] + 0 do redis.call(%s) end",
+            valueBytes,
+            arguments);
     int calls = 0;
     while (NodeInfo.of(admin).number("used_memory") < DATA_BYTES) {
       int end = calls + Math.clamp(4 * MB / valueBytes, 1, 20_000);
@@ -256,8 +260,13 @@ class LedgerScenario {
     long heap = with.heapBytes() - without.heapBytes();
     long outside = without.outsideBytes();
     String figures =
-        "%s: ledger %d KB, heap %d KB; %d KB remain outside the ledger"
-            .formatted(state, ledger >> 10, heap >> 10, outside >> 10);
+        String.format(
+            Locale.ROOT,
+            "%s: ledger %d KB, heap %d KB; %d KB remain outside the ledger",
+            state,
+            ledger >> 10,
+            heap >> 10,
+            outside >> 10);
     System.out.println(figures);
     // The ledger includes the unused ends of regions, up to a third; the collector's figure does
     // not.

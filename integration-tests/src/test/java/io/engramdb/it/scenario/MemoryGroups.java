@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -38,14 +39,17 @@ final class MemoryGroups implements AutoCloseable {
     // The launcher's shell runs this first, so the JVM's first page is charged to the group.
     Files.writeString(
         script,
-        """
-        if grep -qzx node /proc/$$/cmdline; then
-          group='%s'/$$
-          mkdir "$group" && echo %dM >"$group/memory.limit_in_bytes" &&
-            echo $$ >"$group/cgroup.procs" || exit 70
-        fi
-        """
-            .formatted(parent, limitMb));
+        String.format(
+            Locale.ROOT,
+            """
+            if grep -qzx node /proc/$$/cmdline; then
+              group='%s'/$$
+              mkdir "$group" && echo %dM >"$group/memory.limit_in_bytes" &&
+                echo $$ >"$group/cgroup.procs" || exit 70
+            fi
+            """,
+            parent,
+            limitMb));
   }
 
   /** The heap that {@code ENGRAM_HEAP=auto} chooses for a limit. */
@@ -68,7 +72,7 @@ final class MemoryGroups implements AutoCloseable {
       assertEquals(0, field(group.resolve("memory.oom_control"), "oom_kill"), group::toString);
       residentMb = Math.max(residentMb, field(group.resolve("memory.stat"), "rss") >> 20);
     }
-    System.out.printf("the largest node has %d of %d MB%n", residentMb, limitMb);
+    System.out.printf(Locale.ROOT, "the largest node has %d of %d MB%n", residentMb, limitMb);
   }
 
   private static long field(Path file, String name) throws IOException {

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -117,7 +118,7 @@ class PressureScenario {
         cluster.startMissing(RELOAD);
         assertEquals(digest, awaitAgreement(), "after a restart");
       }
-      System.out.printf("seed %d, round %d, %s: %s%n", seed, round, filled, outcomes);
+      System.out.printf(Locale.ROOT, "seed %d, round %d, %s: %s%n", seed, round, filled, outcomes);
     }
     assertTrue(outcomes.containsKey("ok") && outcomes.containsKey("OOM"), outcomes::toString);
   }

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -168,11 +169,12 @@ class RegionsScenario {
       us.up("--single-node --shards 2 --heap 256m --tls");
       ask(eu.endpoint(), "SET old 1");
       String remote =
-          " --cluster us=127.0.0.1:%d --user ops --cacert us=%s --password-file %s"
-              .formatted(
-                  us.port(),
-                  temp.resolve("us/tls/ca.crt"),
-                  Files.writeString(temp.resolve("password"), "sesame\n"));
+          String.format(
+              Locale.ROOT,
+              " --cluster us=127.0.0.1:%d --user ops --cacert us=%s --password-file %s",
+              us.port(),
+              temp.resolve("us/tls/ca.crt"),
+              Files.writeString(temp.resolve("password"), "sesame\n"));
       eu.engram("region add --dir eu=" + temp.resolve("eu") + remote).orFail();
       assertEquals("1", ask(us.endpoint(), "GET old").text());
       ask(us.endpoint(), "INCR old");

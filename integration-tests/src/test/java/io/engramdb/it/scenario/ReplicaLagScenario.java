@@ -10,6 +10,7 @@ import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -61,8 +62,11 @@ class ReplicaLagScenario {
         Await.passes(INTERVAL.multipliedBy(++batches).minusNanos(System.nanoTime() - startNs));
       }
       System.out.printf(
+          Locale.ROOT,
           "%d MB in %d ms, longest batch %d ms%n",
-          2 * batches, (System.nanoTime() - startNs) / 1_000_000, longestNs / 1_000_000);
+          2 * batches,
+          (System.nanoTime() - startNs) / 1_000_000,
+          longestNs / 1_000_000);
       assertTrue(batches > 32, "the writes exceed what a replica may hold in its heap");
       writer.call("SET", "version", "old").orFail();
       for (int replica : cluster.othersThan(primary)) {

@@ -16,6 +16,7 @@ import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -94,6 +95,7 @@ class RollbackScenario {
       assertNothingAborted(cluster, other.port());
       cluster.awaitHealthy();
       System.out.printf(
+          Locale.ROOT,
           "%d keys, %s: writes resumed after %d ms, the rebuild ended after %d ms%n",
           BATCHES * KEYS_PER_BATCH,
           limit.name(),

@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
@@ -77,7 +78,8 @@ class SharedProcessScenario {
               .map(cluster::process)
               .mapToLong(NodeProcess::residentBytes)
               .sum();
-      System.out.printf("%d shards in three processes: %d MB resident%n", shards, bytes >> 20);
+      System.out.printf(
+          Locale.ROOT, "%d shards in three processes: %d MB resident%n", shards, bytes >> 20);
       return bytes;
     }
   }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -41,17 +42,22 @@ class StallScenario {
   @BeforeEach
   void start() throws IOException {
     StringBuilder common =
-        new StringBuilder("cluster-id c%039d\nshard-id 5%039d\n".formatted(1, 2));
+        new StringBuilder(String.format(Locale.ROOT, "cluster-id c%039d\nshard-id 5%039d\n", 1, 2));
     common.append("bind 127.0.0.1\ncluster-enabled yes\nenable-debug-command yes\n");
     common.append("election-timeout-min-ms 1000\nelection-timeout-max-ms 2000\n");
     common.append("watchdog-timeout-ms 5000\n");
     for (int port : ports) {
-      common.append("shard-member n%1$d zone=z%1$d role=data node-id=%1$040d".formatted(port));
-      common.append(" client=127.0.0.1:%d log=127.0.0.1:%d\n".formatted(port, port + 10_000));
+      common.append(
+          String.format(
+              Locale.ROOT, "shard-member n%1$d zone=z%1$d role=data node-id=%1$040d", port));
+      common.append(
+          String.format(
+              Locale.ROOT, " client=127.0.0.1:%d log=127.0.0.1:%d\n", port, port + 10_000));
     }
     for (int port : ports) {
       Path home = Files.createDirectory(directory.resolve("n" + port));
-      String own = "node-name n%d\nport %d\ndir \"%s\"\n".formatted(port, port, home);
+      String own =
+          String.format(Locale.ROOT, "node-name n%d\nport %d\ndir \"%s\"\n", port, port, home);
       Path file = Files.writeString(home.resolve("engram.conf"), common + own);
       ProcessBuilder node =
           new ProcessBuilder(Settings.launcher() + "", "node", file + "", "--log-create", "yes");

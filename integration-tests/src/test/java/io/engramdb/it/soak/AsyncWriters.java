@@ -8,6 +8,7 @@ import io.engramdb.it.history.AsyncRun;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -90,6 +91,7 @@ final class AsyncWriters implements SideLoad {
 
   @Override
   public void print() {
-    System.out.printf("async writes: %d, of which %d were lost as allowed%n", acknowledged, lost);
+    System.out.printf(
+        Locale.ROOT, "async writes: %d, of which %d were lost as allowed%n", acknowledged, lost);
   }
 }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +82,7 @@ final class ChangeReader implements SideLoad {
 
   @Override
   public void print() {
-    System.out.printf("change events: %s; expired cursors: %d%n", mirror.causes(), expiries);
+    System.out.printf(
+        Locale.ROOT, "change events: %s; expired cursors: %d%n", mirror.causes(), expiries);
   }
 }

@@ -1,6 +1,7 @@
 package io.engramdb.it.soak;
 
 import io.engramdb.it.harness.Command;
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -24,7 +25,8 @@ final class CpuShare {
 
   /** Linux keeps the value for each thread, and a new thread inherits it. */
   private static void setNiceness(Process node, int niceness) {
-    String script = "cd /proc/%d/task && renice %d -p *".formatted(node.pid(), niceness);
+    String script =
+        String.format(Locale.ROOT, "cd /proc/%d/task && renice %d -p *", node.pid(), niceness);
     Command.run(Testbed.RECOVERY_LIMIT, "sh", "-c", script);
   }
 }

@@ -6,6 +6,7 @@ import io.engramdb.it.harness.Worker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -114,8 +115,14 @@ final class DocumentClients implements SideLoad {
     long most = sent.get(document);
     if (value < least || value > most) {
       throw new AssertionError(
-          "%s shows %d in %s, not %d to %d"
-              .formatted(source, value, KEYS.get(document), least, most));
+          String.format(
+              Locale.ROOT,
+              "%s shows %d in %s, not %d to %d",
+              source,
+              value,
+              KEYS.get(document),
+              least,
+              most));
     }
     observed.accumulateAndGet(document, value, Math::max);
   }
@@ -150,6 +157,7 @@ final class DocumentClients implements SideLoad {
 
   @Override
   public void print() {
-    System.out.printf("JSON increments: %s; searches: %d%n", acknowledged, searches.get());
+    System.out.printf(
+        Locale.ROOT, "JSON increments: %s; searches: %d%n", acknowledged, searches.get());
   }
 }

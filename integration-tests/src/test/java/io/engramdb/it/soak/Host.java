@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 
@@ -130,30 +131,31 @@ final class Host {
   private String configuration(List<Host> members, boolean joins) {
     StringBuilder text =
         new StringBuilder(
-            """
-            node-name %s
-            dir disk/%<s/data
-            log-join %s
-            cluster-id %s
-            shard-id %s
-            cluster-slots %s
-            bind %s
-            port %d
-            endpoint-port %d
-            cluster-enabled yes
-            protected-mode no
-            enable-debug-command yes
-            snapshot-log-size 8mb
-            """
-                .formatted(
-                    this,
-                    joins ? "yes" : "no",
-                    Character.toString('c' + region()).repeat(40),
-                    Integer.toString(shard() + 1).repeat(40),
-                    shard() == 1 ? "\"\"" : "0-16383",
-                    Network.address(number),
-                    CLIENT_PORT,
-                    ENDPOINT_PORT));
+            String.format(
+                Locale.ROOT,
+                """
+                node-name %s
+                dir disk/%<s/data
+                log-join %s
+                cluster-id %s
+                shard-id %s
+                cluster-slots %s
+                bind %s
+                port %d
+                endpoint-port %d
+                cluster-enabled yes
+                protected-mode no
+                enable-debug-command yes
+                snapshot-log-size 8mb
+                """,
+                this,
+                joins ? "yes" : "no",
+                Character.toString('c' + region()).repeat(40),
+                Integer.toString(shard() + 1).repeat(40),
+                shard() == 1 ? "\"\"" : "0-16383",
+                Network.address(number),
+                CLIENT_PORT,
+                ENDPOINT_PORT));
     text.append(directives);
     if (region() == 0) {
       text.append(Backups.directives(directory.getParent(), shard()));
@@ -161,15 +163,24 @@ final class Host {
     members.forEach(member -> text.append(member.memberLine()));
     for (int i = 0; i < PER_SHARD && region() == 0; i++) {
       String peer = Network.address(FIRST_NUMBER + (1 - shard()) * PER_SHARD + i);
-      text.append("cluster-peers %s:%d%n".formatted(peer, LOG_PORT));
+      text.append(String.format(Locale.ROOT, "cluster-peers %s:%d%n", peer, LOG_PORT));
     }
     return text.toString();
   }
 
   private String memberLine() {
     String address = Network.address(number);
-    return "shard-member %s zone=zone-%d role=data log=%s:%d client=%s:%d node-id=%020d%020d%n"
-        .formatted(this, number, address, LOG_PORT, address, CLIENT_PORT, number, generation);
+    return String.format(
+        Locale.ROOT,
+        "shard-member %s zone=zone-%d role=data log=%s:%d client=%s:%d node-id=%020d%020d%n",
+        this,
+        number,
+        address,
+        LOG_PORT,
+        address,
+        CLIENT_PORT,
+        number,
+        generation);
   }
 
   int shard() {
@@ -220,7 +231,9 @@ final class Host {
 
   /** Shifts the wall clock within two seconds. The monotonic clock is unaffected. */
   void setClockOffset(long seconds) throws IOException {
-    Path next = Files.writeString(directory.resolve("clock.next"), "%+d%n".formatted(seconds));
+    Path next =
+        Files.writeString(
+            directory.resolve("clock.next"), String.format(Locale.ROOT, "%+d%n", seconds));
     Files.move(next, directory.resolve("clock"), StandardCopyOption.ATOMIC_MOVE);
   }
 

@@ -4,6 +4,7 @@ import io.engramdb.it.harness.DataKeyFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -50,7 +51,7 @@ final class KeyRotation {
 
   void finish(Testbed testbed) {
     testbed.await("the last key rotation finishes", () -> newlyFinishedKey(testbed));
-    System.out.printf("%d key rotations finished between the faults%n", rotations);
+    System.out.printf(Locale.ROOT, "%d key rotations finished between the faults%n", rotations);
   }
 
   private Optional<String> newlyFinishedKey(Testbed testbed) throws IOException {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -54,7 +55,7 @@ final class RegionRounds implements SideLoad {
     if (round > 0) {
       long agreementMs = Duration.ofNanos(System.nanoTime() - startNs).toMillis();
       longestAgreementMs = Math.max(longestAgreementMs, agreementMs);
-      System.out.printf("%52s the regions agree after %d ms%n", "", agreementMs);
+      System.out.printf(Locale.ROOT, "%52s the regions agree after %d ms%n", "", agreementMs);
       for (RegionKeys keys : current) {
         keys.history().totals().forEach((name, count) -> totals.merge(name, count, Long::sum));
       }
@@ -67,6 +68,6 @@ final class RegionRounds implements SideLoad {
   @Override
   public void print() {
     System.out.printf("in all regions: %s%n", totals);
-    System.out.printf("longest time until they agreed: %d ms%n", longestAgreementMs);
+    System.out.printf(Locale.ROOT, "longest time until they agreed: %d ms%n", longestAgreementMs);
   }
 }

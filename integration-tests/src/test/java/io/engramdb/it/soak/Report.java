@@ -5,6 +5,7 @@ import io.engramdb.it.history.Operation;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** The totals of a soak test. */
@@ -23,7 +24,7 @@ final class Report {
     operations += history.size();
     unknownWrites += history.stream().filter(op -> !op.isKnown()).count();
     staleReads += HistoryMetrics.staleReads(history);
-    return "%5d operations, outage %5d ms".formatted(history.size(), outageMs);
+    return String.format(Locale.ROOT, "%5d operations, outage %5d ms", history.size(), outageMs);
   }
 
   void addReads(Map<Route, Long> counts) {
@@ -41,6 +42,7 @@ final class Report {
         (fault, outages) -> {
           List<Long> sorted = outages.stream().sorted().toList();
           System.out.printf(
+              Locale.ROOT,
               "%-26s %5d %13d ms %13d ms%n",
               SoakOptions.label(fault),
               sorted.size(),
@@ -49,11 +51,18 @@ final class Report {
         });
     long longestMs = outagesMs.values().stream().flatMap(List::stream).reduce(0L, Math::max);
     System.out.printf(
-        "%noperations checked: %d (%d of unknown outcome)%n", operations, unknownWrites);
+        Locale.ROOT,
+        "%noperations checked: %d (%d of unknown outcome)%n",
+        operations,
+        unknownWrites);
     reads.forEach(
-        (route, count) -> System.out.printf("%s reads: %d%n", SoakOptions.label(route), count));
+        (route, count) ->
+            System.out.printf(Locale.ROOT, "%s reads: %d%n", SoakOptions.label(route), count));
     System.out.printf(
+        Locale.ROOT,
         "lost writes: %d%nstale reads: %d%nlongest outage: %d ms%n",
-        lostWrites, staleReads, longestMs);
+        lostWrites,
+        staleReads,
+        longestMs);
   }
 }

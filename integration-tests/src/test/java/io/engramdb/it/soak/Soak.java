@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +76,7 @@ final class Soak {
         resident += Long.parseLong(host.field("flash", "tier_memory_items"));
       }
     }
-    System.out.printf("%d values are on flash, %d in memory%n", cold, resident);
+    System.out.printf(Locale.ROOT, "%d values are on flash, %d in memory%n", cold, resident);
     if (cold <= resident) {
       throw new AssertionError("the values did not move to flash");
     }
@@ -98,8 +99,11 @@ final class Soak {
 
   private void runRound(int round, Fault fault, Random random) throws IOException {
     System.out.printf(
+        Locale.ROOT,
         "%s %4d %-26s",
-        Instant.now().truncatedTo(ChronoUnit.SECONDS), round, SoakOptions.label(fault));
+        Instant.now().truncatedTo(ChronoUnit.SECONDS),
+        round,
+        SoakOptions.label(fault));
     Load load = begin(round, random);
     if (rotation != null) {
       rotation.advance(testbed);

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 
 /** The entry point of {@code integration-tests/soak}, which provides the private namespaces. */
 public final class SoakMain {
@@ -41,7 +42,8 @@ public final class SoakMain {
       return COULD_NOT_RUN;
     }
     Path directory = Files.createTempDirectory(Settings.target(), "seed-" + options.seed() + "-");
-    System.out.printf("seed %d; the nodes' logs are in %s%n", options.seed(), directory);
+    System.out.printf(
+        Locale.ROOT, "seed %d; the nodes' logs are in %s%n", options.seed(), directory);
     KeyRotation rotation = options.encryption() ? new KeyRotation(directory) : null;
     int regions = options.regions() ? Regions.NAMES.size() : 1;
     LinkCertificate certificate =

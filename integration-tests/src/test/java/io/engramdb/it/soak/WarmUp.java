@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -44,7 +45,7 @@ final class WarmUp {
       long before = compilerNanos(nodes);
       round.run(number);
       share = (double) (compilerNanos(nodes) - before) / (System.nanoTime() - roundStartNs);
-      System.out.printf("warm-up: the compilers use %.2f CPUs%n", share);
+      System.out.printf(Locale.ROOT, "warm-up: the compilers use %.2f CPUs%n", share);
     }
     for (Host node : nodes) {
       if (!Files.readString(procDirectory(node).resolve("maps")).contains("engram.aot")) {

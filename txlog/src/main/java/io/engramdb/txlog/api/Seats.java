@@ -1,6 +1,7 @@
 package io.engramdb.txlog.api;
 
 import java.security.SecureRandom;
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -18,7 +19,7 @@ public final class Seats {
 
   /** Returns a member name with a random generation. */
   public static String newMember(String seat) {
-    return "%s.%08x".formatted(seat, RANDOM.nextInt());
+    return String.format(Locale.ROOT, "%s.%08x", seat, RANDOM.nextInt());
   }
 
   /** Returns the seat of a member, or its name if that has no generation. */

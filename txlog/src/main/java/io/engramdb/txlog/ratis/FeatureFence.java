@@ -4,6 +4,7 @@ import io.engramdb.txlog.api.Member;
 import io.engramdb.txlog.api.MemberDirectoryException.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 import org.jspecify.annotations.NullMarked;
@@ -42,8 +43,11 @@ final class FeatureFence {
       throw MemberDirectory.refused(
           Reason.NEWER_FEATURE_VERSION,
           directory,
-          "has feature version %d, but this build supports only %d; use a newer build"
-              .formatted(stored, supported));
+          String.format(
+              Locale.ROOT,
+              "has feature version %d, but this build supports only %d; use a newer build",
+              stored,
+              supported));
     }
     markerFile = file;
     require(stored);
@@ -81,7 +85,10 @@ final class FeatureFence {
   String refusal(Member newcomer, long version) {
     return version >= required || newcomer.role() == Member.Role.LOG_VOTER
         ? ""
-        : "%s cannot join: the shard has feature version %d, which needs a newer build of Engram"
-            .formatted(newcomer.name(), required);
+        : String.format(
+            Locale.ROOT,
+            "%s cannot join: the shard has feature version %d, which needs a newer build of Engram",
+            newcomer.name(),
+            required);
   }
 }

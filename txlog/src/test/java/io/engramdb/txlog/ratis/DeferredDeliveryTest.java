@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
@@ -131,7 +132,7 @@ class DeferredDeliveryTest {
     for (int round = 0; round < 30; round++) {
       int count = 1 + random.nextInt(120);
       for (int i = 0; i < count; i++) {
-        last = cluster.propose(leader, "%0300d".formatted(written++));
+        last = cluster.propose(leader, String.format(Locale.ROOT, "%0300d", written++));
       }
       cluster.awaitCommitted(leader, last);
       room(follower).drainPermits();

@@ -18,8 +18,11 @@ public final class Names {
   public static String name(String field, String value, int maxLength) {
     require(
         value.length() <= maxLength && NAME.matcher(value).matches(),
-        "%s must start with a letter and have at most %d letters, digits and hyphens."
-            .formatted(field, maxLength));
+        String.format(
+            Locale.ROOT,
+            "%s must start with a letter and have at most %d letters, digits and hyphens.",
+            field,
+            maxLength));
     return value;
   }
 

@@ -12,6 +12,7 @@ import io.engramdb.control.store.HashChain.Link;
 import io.engramdb.control.store.Store;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +97,11 @@ public final class ChainVerifier {
           report(
               Kind.PRUNED_WHILE_DAMAGED,
               link.sequence(),
-              "entry %d pruned damaged entries: %s".formatted(link.sequence(), damage.asText()));
+              String.format(
+                  Locale.ROOT,
+                  "entry %d pruned damaged entries: %s",
+                  link.sequence(),
+                  damage.asText()));
         }
       }
       long last = batch.getLast().sequence();
@@ -108,7 +113,10 @@ public final class ChainVerifier {
     entries++;
     long at = link.sequence();
     if (at <= start.sequence()) {
-      report(Kind.INSERTED, at, "entry %d was inserted before the start of the log".formatted(at));
+      report(
+          Kind.INSERTED,
+          at,
+          String.format(Locale.ROOT, "entry %d was inserted before the start of the log", at));
       return;
     }
     if (at > previous.sequence() + 1) {
@@ -122,19 +130,28 @@ public final class ChainVerifier {
         report(
             Kind.MOVED,
             at,
-            "entry %d stands in place %d: entries were reordered, inserted or removed"
-                .formatted(claimed, at));
+            String.format(
+                Locale.ROOT,
+                "entry %d stands in place %d: entries were reordered, inserted or removed",
+                claimed,
+                at));
       }
     } else if (at > end.head().sequence()) {
-      report(Kind.INSERTED, at, "entry %d was inserted after the recorded head".formatted(at));
+      report(
+          Kind.INSERTED,
+          at,
+          String.format(Locale.ROOT, "entry %d was inserted after the recorded head", at));
     } else if (!link.matchesHash()) {
-      report(Kind.CHANGED, at, "entry %d was changed or inserted".formatted(at));
+      report(Kind.CHANGED, at, String.format(Locale.ROOT, "entry %d was changed or inserted", at));
     } else if (previousIsSound && !link.previous().equals(previous.hash())) {
       report(
           Kind.UNLINKED,
           at - 1,
-          "entry %d is not the predecessor of entry %d: one of them was replaced or inserted"
-              .formatted(at - 1, at));
+          String.format(
+              Locale.ROOT,
+              "entry %d is not the predecessor of entry %d: one of them was replaced or inserted",
+              at - 1,
+              at));
     }
     shift = claimed - at;
     previousIsSound = problemCount == problemsBefore && shift == 0;
@@ -149,7 +166,10 @@ public final class ChainVerifier {
       report(
           Kind.CHANGED,
           previous.sequence(),
-          "entry %d was changed: it is not the recorded head".formatted(previous.sequence()));
+          String.format(
+              Locale.ROOT,
+              "entry %d was changed: it is not the recorded head",
+              previous.sequence()));
     }
   }
 
@@ -167,7 +187,10 @@ public final class ChainVerifier {
     } else {
       cause = "has another hash: it or an earlier entry was rewritten, or this is another log";
     }
-    report(Kind.UNEXPECTED_HEAD, at, "the expected head, entry %d, %s".formatted(at, cause));
+    report(
+        Kind.UNEXPECTED_HEAD,
+        at,
+        String.format(Locale.ROOT, "the expected head, entry %d, %s", at, cause));
   }
 
   private void reportRemoved(long last, String where) {
@@ -176,8 +199,8 @@ public final class ChainVerifier {
         Kind.REMOVED,
         first,
         first == last
-            ? "entry %d was removed%s".formatted(first, where)
-            : "entries %d to %d were removed%s".formatted(first, last, where));
+            ? String.format(Locale.ROOT, "entry %d was removed%s", first, where)
+            : String.format(Locale.ROOT, "entries %d to %d were removed%s", first, last, where));
     previousIsSound = false;
   }
 

@@ -8,6 +8,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -91,8 +92,12 @@ public final class SignatureVerifier {
       if (Duration.between(SigV4.TIME.parse(time, Instant::from), now).abs().compareTo(MAX_SKEW)
           > 0) {
         throw invalid(
-            "Signature expired: %s is more than %d minutes from the server's time, %s."
-                .formatted(time, MAX_SKEW.toMinutes(), now));
+            String.format(
+                Locale.ROOT,
+                "Signature expired: %s is more than %d minutes from the server's time, %s.",
+                time,
+                MAX_SKEW.toMinutes(),
+                now));
       }
     } catch (DateTimeException e) {
       throw incomplete("X-Amz-Date is missing or malformed.");

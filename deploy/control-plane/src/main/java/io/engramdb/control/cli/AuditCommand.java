@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -109,13 +110,12 @@ final class AuditCommand {
         lines.add("and " + (result.problemCount() - lines.size()) + " more problems");
       }
       lines.add(
-          "The audit log is %s. Entries: %d%s."
-              .formatted(
-                  result.intact() ? "intact" : "NOT intact",
-                  result.entries(),
-                  result.prunedThrough() == 0
-                      ? ""
-                      : ", after " + result.prunedThrough() + " pruned"));
+          String.format(
+              Locale.ROOT,
+              "The audit log is %s. Entries: %d%s.",
+              result.intact() ? "intact" : "NOT intact",
+              result.entries(),
+              result.prunedThrough() == 0 ? "" : ", after " + result.prunedThrough() + " pruned"));
       lines.add("Head: " + result.head());
       return String.join("\n", lines);
     }

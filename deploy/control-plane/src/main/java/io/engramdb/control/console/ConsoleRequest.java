@@ -5,6 +5,7 @@ import io.engramdb.control.api.ApiException;
 import io.engramdb.control.api.Json;
 import java.io.IOException;
 import java.util.Base64;
+import java.util.Locale;
 
 /** The JSON body of a request that the console handles itself. */
 record ConsoleRequest(JsonNode json) {
@@ -30,7 +31,8 @@ record ConsoleRequest(JsonNode json) {
         || number.asLong() < least
         || number.asLong() > greatest) {
       throw ApiException.invalid(
-          "%s must be a whole number from %d to %d.".formatted(member, least, greatest));
+          String.format(
+              Locale.ROOT, "%s must be a whole number from %d to %d.", member, least, greatest));
     }
     return number.asLong();
   }

@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -35,17 +36,19 @@ final class HistoryFile implements AutoCloseable {
 
   /** In this order of the key, a sample rewrites few pages, and expiry deletes a range. */
   private static final String SCHEMA =
-      """
-      PRAGMA auto_vacuum = FULL;
-      PRAGMA journal_mode = WAL;
-      PRAGMA synchronous = NORMAL;
-      PRAGMA journal_size_limit = 4194304;
-      CREATE TABLE IF NOT EXISTS points (
-        cluster TEXT, step INTEGER, time INTEGER, series TEXT, metrics BLOB NOT NULL,
-        PRIMARY KEY (cluster, step, time, series)) WITHOUT ROWID;
-      PRAGMA user_version = %d
-      """
-          .formatted(FORMAT_VERSION);
+      String.format(
+          Locale.ROOT,
+          """
+          PRAGMA auto_vacuum = FULL;
+          PRAGMA journal_mode = WAL;
+          PRAGMA synchronous = NORMAL;
+          PRAGMA journal_size_limit = 4194304;
+          CREATE TABLE IF NOT EXISTS points (
+            cluster TEXT, step INTEGER, time INTEGER, series TEXT, metrics BLOB NOT NULL,
+            PRIMARY KEY (cluster, step, time, series)) WITHOUT ROWID;
+          PRAGMA user_version = %d
+          """,
+          FORMAT_VERSION);
 
   private interface Work<T> {
     T run(Connection sql) throws SQLException;
@@ -199,8 +202,11 @@ final class HistoryFile implements AutoCloseable {
       int version = sql.executeQuery("PRAGMA user_version").getInt(1);
       if (version > FORMAT_VERSION) {
         throw new SQLException(
-            "it has format version %d, and this build reads up to %d"
-                .formatted(version, FORMAT_VERSION));
+            String.format(
+                Locale.ROOT,
+                "it has format version %d, and this build reads up to %d",
+                version,
+                FORMAT_VERSION));
       }
       sql.executeUpdate(SCHEMA);
     }

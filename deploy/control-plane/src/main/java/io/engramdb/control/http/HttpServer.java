@@ -11,6 +11,7 @@ import io.javalin.Javalin;
 import io.javalin.http.Context;
 import io.javalin.util.JavalinException;
 import java.io.IOException;
+import java.util.Locale;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
@@ -60,11 +61,12 @@ public final class HttpServer implements AutoCloseable {
         cause = cause.getCause();
       }
       throw new IOException(
-          "cannot listen on %s port %d: %s"
-              .formatted(
-                  listener.host(),
-                  listener.port(),
-                  requireNonNullElse(cause.getMessage(), "unknown address")),
+          String.format(
+              Locale.ROOT,
+              "cannot listen on %s port %d: %s",
+              listener.host(),
+              listener.port(),
+              requireNonNullElse(cause.getMessage(), "unknown address")),
           e);
     }
   }

@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.sqlite.SQLiteErrorCode;
@@ -65,8 +66,10 @@ public final class Store implements AutoCloseable {
         (_, sql, version) -> {
           if (version < FORMAT_VERSION) {
             throw new SQLException(
-                "it has format version %d; start engram serve once to migrate it"
-                    .formatted(version));
+                String.format(
+                    Locale.ROOT,
+                    "it has format version %d; start engram serve once to migrate it",
+                    version));
           }
           sql.execute("PRAGMA query_only = ON");
         });
@@ -97,8 +100,11 @@ public final class Store implements AutoCloseable {
     int version = sql.executeQuery("PRAGMA user_version").getInt(1);
     if (version > FORMAT_VERSION) {
       throw new SQLException(
-          "it has format version %d, and this build reads up to %d"
-              .formatted(version, FORMAT_VERSION));
+          String.format(
+              Locale.ROOT,
+              "it has format version %d, and this build reads up to %d",
+              version,
+              FORMAT_VERSION));
     }
     return version;
   }

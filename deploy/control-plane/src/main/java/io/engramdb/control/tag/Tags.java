@@ -106,8 +106,11 @@ public final class Tags {
           !tag.key().isEmpty()
               && tag.key().codePoints().count() <= MAX_KEY_CHARS
               && value.codePoints().count() <= MAX_VALUE_CHARS,
-          "A tag's key has 1 to %d characters and its value at most %d."
-              .formatted(MAX_KEY_CHARS, MAX_VALUE_CHARS));
+          String.format(
+              Locale.ROOT,
+              "A tag's key has 1 to %d characters and its value at most %d.",
+              MAX_KEY_CHARS,
+              MAX_VALUE_CHARS));
       tags.put(tag.key(), value);
     }
     if (tags.size() > MAX_TAGS) {

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
@@ -194,7 +195,8 @@ class ControlPlaneIT {
 
   @Test
   void restoresFromEverySource() throws IOException {
-    DateTimeFormatter minute = DateTimeFormatter.ofPattern("HH:mm").withZone(ZoneOffset.UTC);
+    DateTimeFormatter minute =
+        DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
     plane.create("origin", "");
     plane.awaitCluster("origin", "available");
     assertEquals("0.0.0.0/0 ::/0", allowedRanges("origin"));

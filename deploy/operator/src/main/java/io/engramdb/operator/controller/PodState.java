@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -131,14 +132,15 @@ record PodState(@Nullable Pod pod) {
         + exit(container.getName())
             .map(
                 exit ->
-                    "exit code %d (%s) %s"
-                        .formatted(
-                            exit.getExitCode(),
-                            exit.getReason(),
-                            requireNonNullElse(exit.getMessage(), "")
-                                .strip()
-                                .lines()
-                                .reduce("", (_, last) -> last)))
+                    String.format(
+                        Locale.ROOT,
+                        "exit code %d (%s) %s",
+                        exit.getExitCode(),
+                        exit.getReason(),
+                        requireNonNullElse(exit.getMessage(), "")
+                            .strip()
+                            .lines()
+                            .reduce("", (_, last) -> last)))
             .orElse(requireNonNullElse(waiting.getMessage(), ""));
   }
 }

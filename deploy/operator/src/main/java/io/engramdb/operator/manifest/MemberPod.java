@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -46,8 +47,11 @@ public record MemberPod(Inventory inventory, MemberEntry member) {
   public static final String PREPARE = "prepare";
 
   private static final String GUARD =
-      "test -e %s/log/identity || { echo 'The volume has no log.'; exit %d; }; exec \"$@\""
-          .formatted(MemberConfiguration.DIRECTORY, NO_LOG_EXIT_CODE);
+      String.format(
+          Locale.ROOT,
+          "test -e %s/log/identity || { echo 'The volume has no log.'; exit %d; }; exec \"$@\"",
+          MemberConfiguration.DIRECTORY,
+          NO_LOG_EXIT_CODE);
 
   public PodTemplateSpec template() {
     PodDraft draft =

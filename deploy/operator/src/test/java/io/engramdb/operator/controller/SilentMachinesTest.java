@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -64,11 +65,13 @@ class SilentMachinesTest {
   private Workload workload(MemberEntry member) {
     Pod pod =
         SampleClusters.parse(
-            """
-            metadata: {uid: u%1$d}, spec: {},
-            status: {podIP: 127.0.0.%1$d, conditions: [{type: Ready, status: 'True'}]}
-            """
-                .formatted(member.number()),
+            String.format(
+                Locale.ROOT,
+                """
+                metadata: {uid: u%1$d}, spec: {},
+                status: {podIP: 127.0.0.%1$d, conditions: [{type: Ready, status: 'True'}]}
+                """,
+                member.number()),
             Pod.class);
     return new Workload(cluster, member, null, new PodState(pod), null);
   }

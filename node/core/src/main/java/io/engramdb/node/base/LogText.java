@@ -1,5 +1,7 @@
 package io.engramdb.node.base;
 
+import java.util.Locale;
+
 /** Shortens, quotes and escapes a client's text, so that it cannot forge a line of the log. */
 public final class LogText {
   private static final int MAX_BYTES = 200;
@@ -26,7 +28,7 @@ public final class LogText {
       if (next >= ' ' && next <= '~' && next != delimiter && next != '\\') {
         text.append((char) next);
       } else {
-        text.append("\\x%02x".formatted(next));
+        text.append(String.format(Locale.ROOT, "\\x%02x", next));
       }
     }
     return text.toString();

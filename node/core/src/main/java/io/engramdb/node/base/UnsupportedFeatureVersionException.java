@@ -1,6 +1,7 @@
 package io.engramdb.node.base;
 
 import java.io.IOException;
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
 /** Data was written under a newer feature version than this build supports. It is not damaged. */
@@ -10,7 +11,10 @@ public final class UnsupportedFeatureVersionException extends IOException {
 
   UnsupportedFeatureVersionException(int number) {
     super(
-        "the data has feature version %d, but this build supports only %d; use a newer build"
-            .formatted(number, FeatureVersion.LATEST.number()));
+        String.format(
+            Locale.ROOT,
+            "the data has feature version %d, but this build supports only %d; use a newer build",
+            number,
+            FeatureVersion.LATEST.number()));
   }
 }

@@ -6,6 +6,7 @@ import io.engramdb.node.engine.value.ModuleValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.StringJoiner;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
@@ -109,15 +110,16 @@ final class BloomValue extends ModuleValue {
       checksum.update(filter.bitmap);
       Shape shape = filter.shape;
       json.add(
-          ("{\"capacity\":%s,\"items\":%s,\"error\":%s,\"hashes\":%s,"
-                  + "\"bytes\":%s,\"crc32\":\"%08x\"}")
-              .formatted(
-                  shape.capacity(),
-                  filter.items,
-                  shape.error(),
-                  shape.hashes(),
-                  filter.bitmap.length,
-                  checksum.getValue()));
+          String.format(
+              Locale.ROOT,
+              "{\"capacity\":%s,\"items\":%s,\"error\":%s,\"hashes\":%s,"
+                  + "\"bytes\":%s,\"crc32\":\"%08x\"}",
+              shape.capacity(),
+              filter.items,
+              shape.error(),
+              shape.hashes(),
+              filter.bitmap.length,
+              checksum.getValue()));
     }
     return json.toString().getBytes(StandardCharsets.US_ASCII);
   }

@@ -5,6 +5,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.engine.value.ValueLimits;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the size limits of a key, and requests the memory of filters before they exist. */
@@ -21,8 +22,12 @@ record FilterMemory(ValueLimits limits) {
       bitmapBytes += shape.bytes();
       if (bitmapBytes > limit) {
         throw CommandError.err(
-            "the filter would take %d bytes, above the limit of %d (bf.bloom-memory-usage-limit)"
-                .formatted(bitmapBytes, limit));
+            String.format(
+                Locale.ROOT,
+                "the filter would take %d bytes, above the limit of %d"
+                    + " (bf.bloom-memory-usage-limit)",
+                bitmapBytes,
+                limit));
       }
       heapBytes += Filter.heapBytes(shape);
     }

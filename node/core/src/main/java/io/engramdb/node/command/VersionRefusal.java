@@ -1,6 +1,7 @@
 package io.engramdb.node.command;
 
 import io.engramdb.node.base.FeatureVersion;
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
 /** The error for anything that the feature version in force does not allow yet. */
@@ -10,8 +11,12 @@ public final class VersionRefusal {
 
   public static CommandError of(String subject, FeatureVersion required, FeatureVersion current) {
     return CommandError.err(
-        ("%s needs feature version %d, but the version in force is %d."
-                + " It becomes available when all members have been upgraded")
-            .formatted(subject, required.number(), current.number()));
+        String.format(
+            Locale.ROOT,
+            "%s needs feature version %d, but the version in force is %d."
+                + " It becomes available when all members have been upgraded",
+            subject,
+            required.number(),
+            current.number()));
   }
 }

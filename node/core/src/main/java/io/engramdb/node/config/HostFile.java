@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -53,8 +54,12 @@ public record HostFile(int shards, List<Path> members) {
     }
     if (members.size() > shards.getFirst()) {
       throw new ConfigException(
-          "%s: %d members are listed, but 'shards' is %d"
-              .formatted(file, members.size(), shards.getFirst()));
+          String.format(
+              Locale.ROOT,
+              "%s: %d members are listed, but 'shards' is %d",
+              file,
+              members.size(),
+              shards.getFirst()));
     }
     return new HostFile(shards.getFirst(), List.copyOf(members));
   }

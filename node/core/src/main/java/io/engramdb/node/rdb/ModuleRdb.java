@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.ListIterator;
+import java.util.Locale;
 import java.util.function.LongConsumer;
 
 /** Converts between module values and their RDB items. Stateless. */
@@ -55,8 +56,11 @@ final class ModuleRdb {
   }
 
   private static String cannotRead(ModuleData data) {
-    return "a value of module \"%s\" (its encoding %d) can't be read"
-        .formatted(data.module(), data.encodingVersion());
+    return String.format(
+        Locale.ROOT,
+        "a value of module \"%s\" (its encoding %d) can't be read",
+        data.module(),
+        data.encodingVersion());
   }
 
   private record Output(List<Item> items) implements ModuleOutput {

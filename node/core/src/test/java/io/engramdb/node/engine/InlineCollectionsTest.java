@@ -19,6 +19,7 @@ import io.engramdb.node.engine.value.ValueLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
@@ -171,7 +172,10 @@ class InlineCollectionsTest {
       // About half of the elements are present, which is near the limit.
       int bytesEach = number % 4 == 0 ? 64 : 32;
       String element =
-          "x%026d".formatted(random.nextInt(2 * InlineEncoder.MAX_CONTENT_BYTES / bytesEach + 4));
+          String.format(
+              Locale.ROOT,
+              "x%026d",
+              random.nextInt(2 * InlineEncoder.MAX_CONTENT_BYTES / bytesEach + 4));
       Entry entry = find(key);
       boolean wasInline = entry.isInlineCollection();
       database.edit(entry);

@@ -3,6 +3,7 @@ package io.engramdb.node.scripts;
 import io.engramdb.node.engine.value.ValueLimits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 
@@ -303,8 +304,11 @@ public final class RandomRequests {
 
   private String library() {
     int number = random.nextInt(3);
-    return "#!lua name=lib%d\nredis.register_function('f%d', function(keys, args)"
-            .formatted(number, random.nextInt(3))
+    return String.format(
+            Locale.ROOT,
+            "#!lua name=lib%d\nredis.register_function('f%d', function(keys, args)",
+            number,
+            random.nextInt(3))
         + " redis.call('incr', 'count') return redis.call('append', keys[1], args[1]) end)";
   }
 

@@ -11,6 +11,7 @@ import io.engramdb.snapshot.time.LogTime;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -65,7 +66,8 @@ class OperationTest {
     String header = "04000102030405ac0207";
     for (String name : List.of("flushall", "config", "eval", "rename", "migrate", "future")) {
       byte[] word = Args.of(name).copy(0);
-      String hex = header + "%02x".formatted(word.length) + HexFormat.of().formatHex(word);
+      String hex =
+          header + String.format(Locale.ROOT, "%02x", word.length) + HexFormat.of().formatHex(word);
       IllegalArgumentException refusal =
           assertThrows(
               IllegalArgumentException.class,

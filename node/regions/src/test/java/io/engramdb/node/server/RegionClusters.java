@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -68,7 +69,11 @@ final class RegionClusters implements AutoCloseable {
       String password =
           each.id == own.id
               ? ""
-              : "secret-%d-%d-".formatted(Math.min(each.id, own.id), Math.max(each.id, own.id));
+              : String.format(
+                  Locale.ROOT,
+                  "secret-%d-%d-",
+                  Math.min(each.id, own.id),
+                  Math.max(each.id, own.id));
       regions.add(
           new Region(
               each.id,

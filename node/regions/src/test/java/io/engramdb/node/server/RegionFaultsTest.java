@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -177,8 +178,13 @@ class RegionFaultsTest {
       try {
         String replies =
             cluster.ask(
-                "MULTI; INCR {%d}n; SADD {%d}ids %d-%d; EXEC"
-                    .formatted(i, i, cluster.id, sequence));
+                String.format(
+                    Locale.ROOT,
+                    "MULTI; INCR {%d}n; SADD {%d}ids %d-%d; EXEC",
+                    i,
+                    i,
+                    cluster.id,
+                    sequence));
         if (replies.endsWith("|:1|")) {
           acknowledged.incrementAndGet(i);
         }

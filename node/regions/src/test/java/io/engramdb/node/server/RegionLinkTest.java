@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
@@ -118,8 +119,10 @@ class RegionLinkTest {
     assertRefused(
         "databases is 16 in region-1, but 4 in region-2", hello().putTerms("databases", "4"));
     assertRefused(
-        "feature-version is %d in region-1, but 99 in region-2"
-            .formatted(FeatureVersion.EXTENSIONS.number()),
+        String.format(
+            Locale.ROOT,
+            "feature-version is %d in region-1, but 99 in region-2",
+            FeatureVersion.EXTENSIONS.number()),
         hello().putTerms("feature-version", "99"));
     assertRefused("new is unset in region-1, but 1 in region-2", hello().putTerms("new", "1"));
   }

@@ -17,6 +17,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
@@ -69,7 +70,9 @@ class SearchCommandsTest {
   void aPipelineStaysInOrderAndSeesItsWritesAfterAHalfClose() throws IOException {
     StringBuilder expected = new StringBuilder();
     for (int i = 0; i < 30; i++) {
-      client.send("HSET d:n%d t new\r\nFT.SEARCH i new LIMIT 0 0\r\nPING\r\n".formatted(i));
+      client.send(
+          String.format(
+              Locale.ROOT, "HSET d:n%d t new\r\nFT.SEARCH i new LIMIT 0 0\r\nPING\r\n", i));
       expected.append(":1\r\n*1\r\n:").append(i + 1).append("\r\n+PONG\r\n");
     }
     client.send("CLIENT REPLY SKIP\r\n" + CAT + "\r\nFT.SEARCH i * LIMIT 0 0\r\n");

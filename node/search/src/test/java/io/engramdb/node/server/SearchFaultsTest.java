@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionService;
@@ -185,7 +186,7 @@ class SearchFaultsTest {
     while (running.get()) {
       int end = acknowledged.get();
       int first = Math.max(0, end - WINDOW);
-      String range = "@n:[%d (%d]".formatted(first, end);
+      String range = String.format(Locale.ROOT, "@n:[%d (%d]", first, end);
       String reply =
           client.read(
               words("FT.SEARCH", "log", range, "NOCONTENT", "SORTBY", "n", "LIMIT", 0, 2 * WINDOW));

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
@@ -65,7 +66,7 @@ class SearchShardsTest {
     check(client, "FT.CREATE i PREFIX 1 d: SCHEMA g TAG n NUMERIC", "+OK|");
     List<String> writes =
         IntStream.range(0, DOCUMENTS)
-            .mapToObj(n -> "HSET d:%d n %d g t%d".formatted(n, n, n % 3))
+            .mapToObj(n -> String.format(Locale.ROOT, "HSET d:%d n %d g t%d", n, n, n % 3))
             .toList();
     check(client, String.join("; ", writes), ":2|".repeat(DOCUMENTS));
   }

@@ -11,6 +11,7 @@ import io.engramdb.txlog.api.MemberMessages;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -162,7 +163,8 @@ public final class MessageRouter implements MemberMessages.Receiver {
     for (byte tag : tags) {
       boolean reserved = tag == Envelopes.TAG || tag == LegacyMessages.PROGRESS_REPORT;
       if (reserved || byTag.putIfAbsent(tag, route) != null) {
-        throw new IllegalArgumentException("the message tag 0x%02x is taken".formatted(tag));
+        throw new IllegalArgumentException(
+            String.format(Locale.ROOT, "the message tag 0x%02x is taken", tag));
       }
     }
   }

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -68,8 +69,11 @@ public final class SentinelPort {
         if (args.length(i) > MAX_CHANNEL_BYTES
             || context.client().subscriptions.count() + i > MAX_SUBSCRIPTIONS) {
           throw CommandError.err(
-              "The Sentinel port allows %d subscriptions of up to %d bytes"
-                  .formatted(MAX_SUBSCRIPTIONS, MAX_CHANNEL_BYTES));
+              String.format(
+                  Locale.ROOT,
+                  "The Sentinel port allows %d subscriptions of up to %d bytes",
+                  MAX_SUBSCRIPTIONS,
+                  MAX_CHANNEL_BYTES));
         }
       }
       subscribe.execute(context, args, reply);
@@ -117,27 +121,30 @@ public final class SentinelPort {
   private static String sentinelSection(SentinelView view) {
     SentinelView.Instance master = view.master();
     String text =
-        """
-        # Sentinel
-        sentinel_masters:%d
-        sentinel_tilt:0
-        sentinel_tilt_since_seconds:-1
-        sentinel_running_scripts:0
-        sentinel_scripts_queue_length:0
-        sentinel_simulate_failure_flags:0
-        """
-            .formatted(master == null ? 0 : 1);
+        String.format(
+            Locale.ROOT,
+            """
+            # Sentinel
+            sentinel_masters:%d
+            sentinel_tilt:0
+            sentinel_tilt_since_seconds:-1
+            sentinel_running_scripts:0
+            sentinel_scripts_queue_length:0
+            sentinel_simulate_failure_flags:0
+            """,
+            master == null ? 0 : 1);
     if (master == null) {
       return text;
     }
     return text
-        + "master0:name=%s,status=%s,address=%s:%d,slaves=%d,sentinels=%d\n"
-            .formatted(
-                view.name(),
-                master.up() ? "ok" : "odown",
-                master.address().host(),
-                master.address().port(),
-                view.replicas().size(),
-                view.sentinels(true).size() + 1);
+        + String.format(
+            Locale.ROOT,
+            "master0:name=%s,status=%s,address=%s:%d,slaves=%d,sentinels=%d\n",
+            view.name(),
+            master.up() ? "ok" : "odown",
+            master.address().host(),
+            master.address().port(),
+            view.replicas().size(),
+            view.sentinels(true).size() + 1);
   }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.Security;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
@@ -53,8 +54,11 @@ public final class HostNames {
     for (boolean first = true; !resolves(host); first = false) {
       if (System.nanoTime() - startNs >= TimeUnit.MILLISECONDS.toNanos(limitMs)) {
         throw new UnknownHostException(
-            "this member's host name %s did not resolve within %d ms (host-name-wait-ms)"
-                .formatted(host, limitMs));
+            String.format(
+                Locale.ROOT,
+                "this member's host name %s did not resolve within %d ms (host-name-wait-ms)",
+                host,
+                limitMs));
       }
       if (first) {
         // Not a static field: shortenCache() must not initialize logging.

@@ -8,6 +8,7 @@ import io.engramdb.node.feature.Features;
 import io.engramdb.node.spreading.ProcessHealth;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -75,8 +76,12 @@ final class NodeRuntime {
     long neededBytes = settings.self().keepsSnapshots() ? MIN_SHARE_BYTES : MIN_VOTER_SHARE_BYTES;
     if (shareBytes < neededBytes) {
       throw new ConfigException(
-          "each of %d shards gets only %d MB of the heap; set ENGRAM_HEAP to %dm or more"
-              .formatted(shares, shareBytes >> 20, (neededBytes >> 20) * shares));
+          String.format(
+              Locale.ROOT,
+              "each of %d shards gets only %d MB of the heap; set ENGRAM_HEAP to %dm or more",
+              shares,
+              shareBytes >> 20,
+              (neededBytes >> 20) * shares));
     }
     // The log's file lock belongs to the process: a second attempt would even release it.
     Path directory = settings.log().directory().toFile().getCanonicalFile().toPath();

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,24 +98,25 @@ final class VoterMember implements MemberRuntime {
     Instant expiry = voter.certificateExpiry();
     String leader = status.leader() == null ? "null" : '"' + status.leader() + '"';
     String text =
-        ("{\"pid\":%d,\"writtenMs\":%d,\"term\":%d,\"leader\":%s,\"leading\":%b,"
+        String.format(
+            Locale.ROOT,
+            "{\"pid\":%d,\"writtenMs\":%d,\"term\":%d,\"leader\":%s,\"leading\":%b,"
                 + "\"commitIndex\":%d,\"flushedIndex\":%d,\"firstIndex\":%d,\"logBytes\":%d,"
                 + "\"handOvers\":%d,\"recovering\":%b,\"certificateExpiryMs\":%d,"
-                + "\"ready\":%b}%n")
-            .formatted(
-                ProcessHandle.current().pid(),
-                System.currentTimeMillis(),
-                status.term(),
-                leader,
-                status.leading(),
-                status.commitIndex(),
-                status.flushedIndex(),
-                status.firstIndex(),
-                status.sizeBytes(),
-                voter.handOverCount(),
-                voter.isRecovering(),
-                expiry == null ? null : expiry.toEpochMilli(),
-                voter.state().isReady());
+                + "\"ready\":%b}%n",
+            ProcessHandle.current().pid(),
+            System.currentTimeMillis(),
+            status.term(),
+            leader,
+            status.leading(),
+            status.commitIndex(),
+            status.flushedIndex(),
+            status.firstIndex(),
+            status.sizeBytes(),
+            voter.handOverCount(),
+            voter.isRecovering(),
+            expiry == null ? null : expiry.toEpochMilli(),
+            voter.state().isReady());
     AtomicFiles.replaceWithoutSync(statusFile, text.getBytes(StandardCharsets.UTF_8));
   }
 

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -234,13 +235,14 @@ final class CommandMemoryCheck implements AutoCloseable {
 
     private void fault(String variant, String what, Measurement measured) {
       faults.add(
-          "%s (%s) %s: allocated %d KB, requested %d KB"
-              .formatted(
-                  sample.template(),
-                  variant,
-                  what,
-                  measured.allocated() >> 10,
-                  measured.requested() >> 10));
+          String.format(
+              Locale.ROOT,
+              "%s (%s) %s: allocated %d KB, requested %d KB",
+              sample.template(),
+              variant,
+              what,
+              measured.allocated() >> 10,
+              measured.requested() >> 10));
     }
   }
 }

@@ -25,6 +25,7 @@ import io.engramdb.node.shard.ShardState;
 import io.engramdb.node.sim.ManualScheduler;
 import io.engramdb.txlog.api.ClusterMessages;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -52,7 +53,7 @@ final class SimulatedPrimary implements CatalogTopology {
             .mapToObj(
                 i ->
                     new ClusterNode(
-                        "%040d".formatted(number * NODES + i),
+                        String.format(Locale.ROOT, "%040d", number * NODES + i),
                         host(number, i),
                         "",
                         6379,
@@ -61,7 +62,14 @@ final class SimulatedPrimary implements CatalogTopology {
                         true))
             .toList();
     descriptor =
-        new ShardDescriptor("%040d".formatted(number), slots, nodes, nodes.getFirst(), true, 1, 1);
+        new ShardDescriptor(
+            String.format(Locale.ROOT, "%040d", number),
+            slots,
+            nodes,
+            nodes.getFirst(),
+            true,
+            1,
+            1);
     news = new ClusterNews(network, logsOf(0), scheduler::nanoTime);
 
     CommandTable.Builder builder = new CommandTable.Builder();
@@ -95,7 +103,7 @@ final class SimulatedPrimary implements CatalogTopology {
   }
 
   private static String host(int shard, int node) {
-    return "10.%d.%d.%d".formatted(node, shard / 256, shard % 256);
+    return String.format(Locale.ROOT, "10.%d.%d.%d", node, shard / 256, shard % 256);
   }
 
   private static List<String> logsOf(int shard) {

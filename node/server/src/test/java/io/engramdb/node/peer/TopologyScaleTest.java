@@ -9,6 +9,7 @@ import io.engramdb.node.command.CatalogChange;
 import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.ClientState;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -80,14 +81,15 @@ class TopologyScaleTest {
 
   private void report(String phase, long maxMessages) {
     String line =
-        "%d shards, %s: %d topology and %d catalog messages, %d bytes, largest so far %d"
-            .formatted(
-                shards.size(),
-                phase,
-                network.topologyMessages,
-                network.catalogMessages,
-                network.bytes,
-                network.largestBytes);
+        String.format(
+            Locale.ROOT,
+            "%d shards, %s: %d topology and %d catalog messages, %d bytes, largest so far %d",
+            shards.size(),
+            phase,
+            network.topologyMessages,
+            network.catalogMessages,
+            network.bytes,
+            network.largestBytes);
     System.out.println(line);
     assertTrue(network.topologyMessages + network.catalogMessages <= maxMessages, line);
     network.topologyMessages = 0;

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.jspecify.annotations.NullMarked;
@@ -89,8 +90,10 @@ class FeatureVersionTest {
     byte[] later = "feature version 99, which needs a newer build of Engram".getBytes(ISO_8859_1);
     LoadedSnapshot.File file = to -> to.aux("engram-feature-version".getBytes(ISO_8859_1), later);
     assertEquals(
-        "the data has feature version 99, but this build supports only %d; use a newer build"
-            .formatted(LATEST),
+        String.format(
+            Locale.ROOT,
+            "the data has feature version 99, but this build supports only %d; use a newer build",
+            LATEST),
         assertThrows(UnsupportedFeatureVersionException.class, () -> load(manifest, file))
             .getMessage());
   }

@@ -11,6 +11,7 @@ import io.engramdb.node.net.RespSocket;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -120,13 +121,13 @@ class JsonDurabilityTest {
         check(
             client,
             "JSON.ARRAPPEND b . 1; JSON.ARRTRIM {b}large . 1 -1",
-            ":%d|:%d|".formatted(count, LARGE - count));
+            String.format(Locale.ROOT, ":%d|:%d|", count, LARGE - count));
       } while (!move.isDone());
       assertTrue(move.get());
       check(
           cluster.direct(1),
           "JSON.ARRLEN b; JSON.ARRLEN {b}large; PERSIST {b}large",
-          ":%d|:%d|:1|".formatted(count, LARGE - count));
+          String.format(Locale.ROOT, ":%d|:%d|:1|", count, LARGE - count));
     }
   }
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
@@ -74,8 +75,12 @@ class LoadProgressTest {
   private static void fill(LoneNode node, String prefix) throws IOException {
     for (int first = 0; first < KEYS; first += 1000) {
       String script =
-          "for i=%d,%d do redis.call('hset','%s'..i,'a',i,'b',i) end return 1"
-              .formatted(first, first + 999, prefix);
+          String.format(
+              Locale.ROOT,
+              "for i=%d,%d do redis.call('hset','%s'..i,'a',i,'b',i) end return 1",
+              first,
+              first + 999,
+              prefix);
       assertEquals(":1|", node.client.ask("EVAL \"" + script + "\" 0"));
     }
   }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
 
@@ -51,9 +52,15 @@ final class MemberArguments {
                 "shard-id " + id(shard.getFirst())));
     for (int i : shard) {
       lines.add(
-          "shard-member n%d log=%s:%d client=%s:%d node-id=%s"
-              .formatted(
-                  i, logHosts.get(i), logPorts[i], clientHosts.apply(i), clientPorts[i], id(i)));
+          String.format(
+              Locale.ROOT,
+              "shard-member n%d log=%s:%d client=%s:%d node-id=%s",
+              i,
+              logHosts.get(i),
+              logPorts[i],
+              clientHosts.apply(i),
+              clientPorts[i],
+              id(i)));
     }
     lines.addAll(List.of(directives));
     Path directory = Files.createDirectories(root.resolve("n" + node));

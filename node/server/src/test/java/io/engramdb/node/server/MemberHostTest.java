@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -121,8 +122,13 @@ class MemberHostTest {
             "dir \"" + root.resolve(name) + "\"",
             "cluster-id " + name.repeat(40),
             "shard-id " + name.repeat(40),
-            "shard-member %s zone=a role=data log=127.0.0.1:%d client=127.0.0.1:%d node-id=%s"
-                .formatted(name, logPort, port, name.repeat(40))));
+            String.format(
+                Locale.ROOT,
+                "shard-member %s zone=a role=data log=127.0.0.1:%d client=127.0.0.1:%d node-id=%s",
+                name,
+                logPort,
+                port,
+                name.repeat(40))));
     HostFile.requestStart(file(name), List.of("--log-create", "yes"));
   }
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
@@ -165,8 +166,11 @@ class SentinelTest {
       Eventually.holds(event, () -> byPattern.reply().endsWith(event));
       Eventually.holds(event, () -> byName.reply().endsWith(event));
       String demoted =
-          "|slave 127.0.0.1:%1$d 127.0.0.1 %1$d @ mymaster 127.0.0.1 %2$d|"
-              .formatted(primary.port, replica.port);
+          String.format(
+              Locale.ROOT,
+              "|slave 127.0.0.1:%1$d 127.0.0.1 %1$d @ mymaster 127.0.0.1 %2$d|",
+              primary.port,
+              replica.port);
       Eventually.holds(demoted, () -> byPattern.reply().endsWith(demoted));
       Eventually.holds(demoted, () -> byEventPattern.reply().endsWith(demoted));
       assertHas("|+switch-master|", application.reply());

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -119,8 +120,13 @@ class SlotMoveTest {
   }
 
   private static String load(String library, String function, int result) {
-    return "FUNCTION LOAD REPLACE \"#!lua name=%s\\nredis.register_function('%s', function() return %d end)\""
-        .formatted(library, function, result);
+    return String.format(
+        Locale.ROOT,
+        "FUNCTION LOAD REPLACE \"#!lua name=%s\\n"
+            + "redis.register_function('%s', function() return %d end)\"",
+        library,
+        function,
+        result);
   }
 
   private static void assertContains(String part, String reply) {
@@ -264,7 +270,11 @@ class SlotMoveTest {
     int slot = SlotImports.slot(key);
     RespSocket importer = target.connect();
     importer.send(
-        "CLUSTER MIGRATION IMPORT %d %d\r\nCLIENT PAUSE 60000 WRITE\r\n".formatted(slot, slot));
+        String.format(
+            Locale.ROOT,
+            "CLUSTER MIGRATION IMPORT %d %d\r\nCLIENT PAUSE 60000 WRITE\r\n",
+            slot,
+            slot));
     String id = importer.reply().substring(4, 44);
     assertEquals("+OK|", importer.reply());
     source.await("CLIENT LIST", "flags=S");
@@ -388,7 +398,12 @@ class SlotMoveTest {
 
   private void repeat(String key, int times, String arguments) throws IOException {
     source.run(
-        "EVAL \"for i = 1, %d do redis.call(%s) end\" 1 %s".formatted(times, arguments, key));
+        String.format(
+            Locale.ROOT,
+            "EVAL \"for i = 1, %d do redis.call(%s) end\" 1 %s",
+            times,
+            arguments,
+            key));
   }
 
   private void fillStream(String key, int entries, int valueBytes) throws IOException {

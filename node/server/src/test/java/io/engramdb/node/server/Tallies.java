@@ -8,6 +8,7 @@ import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
 /** Helps tests to use the example feature on real members. */
@@ -38,8 +39,13 @@ final class Tallies {
 
   static String restore(RespSocket client, String key, String payload) throws IOException {
     client.send(
-        "*4\r\n$7\r\nRESTORE\r\n$%d\r\n%s\r\n$1\r\n0\r\n$%d\r\n%s\r\n"
-            .formatted(key.length(), key, payload.length(), payload));
+        String.format(
+            Locale.ROOT,
+            "*4\r\n$7\r\nRESTORE\r\n$%d\r\n%s\r\n$1\r\n0\r\n$%d\r\n%s\r\n",
+            key.length(),
+            key,
+            payload.length(),
+            payload));
     return client.reply();
   }
 

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
@@ -107,8 +108,15 @@ public final class TestNode implements MemberExit {
   }
 
   private String memberLine() {
-    return "shard-member %s zone=%s role=%s log=127.0.0.1:%d client=127.0.0.1:%d node-id=%040d"
-        .formatted(name, name, role, logPort, listedPort, port);
+    return String.format(
+        Locale.ROOT,
+        "shard-member %s zone=%s role=%s log=127.0.0.1:%d client=127.0.0.1:%d node-id=%040d",
+        name,
+        name,
+        role,
+        logPort,
+        listedPort,
+        port);
   }
 
   public void stop() {

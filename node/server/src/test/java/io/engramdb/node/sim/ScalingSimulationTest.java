@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.classfile.ClassTransform;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -48,7 +49,8 @@ class ScalingSimulationTest {
       result.violations().stream().findFirst().ifPresent(first -> failures.put(seed, first));
       changes += result.changes();
     }
-    System.out.printf("simulation: %d seeds, %d changes of %s%n", seeds.length, changes, kind);
+    System.out.printf(
+        Locale.ROOT, "simulation: %d seeds, %d changes of %s%n", seeds.length, changes, kind);
     assertEquals(Map.of(), failures, "violations by seed");
     assertTrue(only != null || changes >= count, "too few changes completed");
   }

@@ -78,13 +78,14 @@ final class HistoryCommand implements Callable<Integer> {
             ? "; the archive has a gap before that, and --to lists what precedes it"
             : from == null && period.fromMs() != 0 ? "; earlier ones are not in the archive" : "";
     options.note(
-        "%d %s from %s to %s%s"
-            .formatted(
-                changes,
-                changes == 1 ? "change" : "changes",
-                ClusterArchive.start(period.fromMs()),
-                Instant.ofEpochMilli(period.toMs()),
-                earlier));
+        String.format(
+            Locale.ROOT,
+            "%d %s from %s to %s%s",
+            changes,
+            changes == 1 ? "change" : "changes",
+            ClusterArchive.start(period.fromMs()),
+            Instant.ofEpochMilli(period.toMs()),
+            earlier));
   }
 
   private void print(KeyHistory.Change change, LineOutput out) throws IOException {

@@ -4,6 +4,7 @@ import io.engramdb.node.restore.OfflineLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 
@@ -67,13 +68,23 @@ record LogFindings(
     }
     StringBuilder text =
         new StringBuilder(
-            "A repair loses entries %d to %d. Unreadable entries: %d. Writes in the others: %d."
-                .formatted(
-                    kept + 1, kept + log.lostEntries(), log.unreadableEntries(), lostWriteCount));
+            String.format(
+                Locale.ROOT,
+                "A repair loses entries %d to %d. Unreadable entries: %d. Writes in the others:"
+                    + " %d.",
+                kept + 1,
+                kept + log.lostEntries(),
+                log.unreadableEntries(),
+                lostWriteCount));
     for (OfflineLog.LostWrite write : lostWrites) {
       text.append(
-          "\n  entry %d  %s  db %d  %s"
-              .formatted(write.index(), write.time(), write.database(), write.command()));
+          String.format(
+              Locale.ROOT,
+              "\n  entry %d  %s  db %d  %s",
+              write.index(),
+              write.time(),
+              write.database(),
+              write.command()));
     }
     if (lostWriteCount > lostWrites.size()) {
       text.append("\n  and ")

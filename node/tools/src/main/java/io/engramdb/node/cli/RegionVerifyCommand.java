@@ -5,6 +5,7 @@ import io.engramdb.node.regions.RegionAdmin;
 import io.engramdb.node.regions.Verification;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
@@ -58,8 +59,12 @@ final class RegionVerifyCommand implements Callable<Integer> {
       print(
           found,
           "incomplete",
-          "INCOMPLETE: %d slots are equal in %s; not compared because of writes in flight: %s"
-              .formatted(found.equalSlots(), regions, found.slotsInFlight()));
+          String.format(
+              Locale.ROOT,
+              "INCOMPLETE: %d slots are equal in %s; not compared because of writes in flight: %s",
+              found.equalSlots(),
+              regions,
+              found.slotsInFlight()));
       return ExitCode.UNVERIFIED;
     }
     print(found, "equal", "EQUAL: all " + found.equalSlots() + " slots agree in " + regions);

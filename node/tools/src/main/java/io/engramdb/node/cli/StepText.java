@@ -1,6 +1,7 @@
 package io.engramdb.node.cli;
 
 import io.engramdb.node.orchestration.Step;
+import java.util.Locale;
 
 /** A step as the command line prints it. */
 record StepText(String name, String description) {
@@ -10,6 +11,7 @@ record StepText(String name, String description) {
   }
 
   static String line(Step step, int done, int total) {
-    return "[%d/%d] %s: %s".formatted(done + 1, total, step.name(), step.description());
+    return String.format(
+        Locale.ROOT, "[%d/%d] %s: %s", done + 1, total, step.name(), step.description());
   }
 }

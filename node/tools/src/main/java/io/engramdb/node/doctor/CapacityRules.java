@@ -5,6 +5,7 @@ import io.engramdb.node.admin.v1.FlashStatus;
 import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.orchestration.ObservedShard;
+import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Set;
 
@@ -71,7 +72,11 @@ final class CapacityRules {
     }
     return heaps.getMax() > heaps.getMin() * HEAP_TOLERANCE
         ? Finding.warn(
-            "heaps range from %d to %d MB".formatted(heaps.getMin() >> 20, heaps.getMax() >> 20),
+            String.format(
+                Locale.ROOT,
+                "heaps range from %d to %d MB",
+                heaps.getMin() >> 20,
+                heaps.getMax() >> 20),
             "Give its data nodes and snapshotters the same heap.")
         : Finding.PASS;
   }

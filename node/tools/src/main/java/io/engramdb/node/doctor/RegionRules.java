@@ -5,6 +5,7 @@ import io.engramdb.node.admin.v1.RegionStatus;
 import io.engramdb.node.orchestration.ObservedShard;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Locale;
 
 /** Whether a region receives the writes of its peers. The limits are those of the alerts. */
 final class RegionRules {
@@ -50,12 +51,12 @@ final class RegionRules {
     long skewMs = Math.abs(link.getClockSkewMs());
     if (skewMs > MAX_CLOCK_SKEW.toMillis()) {
       return Finding.warn(
-          "the clock of %s differs by %d ms".formatted(link.getPeer(), skewMs),
+          String.format(Locale.ROOT, "the clock of %s differs by %d ms", link.getPeer(), skewMs),
           "Run NTP in all regions: a write applies only after the local clock has passed it.");
     }
     return link.getLagMs() > MAX_LAG.toMillis()
         ? Finding.warn(
-            "is %d s behind %s".formatted(link.getLagMs() / 1000, link.getPeer()),
+            String.format(Locale.ROOT, "is %d s behind %s", link.getLagMs() / 1000, link.getPeer()),
             "Wait if a region has just returned. Otherwise check bandwidth, CPU and memory.")
         : Finding.PASS;
   }

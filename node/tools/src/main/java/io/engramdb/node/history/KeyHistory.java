@@ -70,7 +70,10 @@ public final class KeyHistory {
 
   static ArchiveException missingShard(int slot) {
     return new ArchiveException(
-        "the archive of a shard that owned the key's slot, %d, is missing;".formatted(slot)
+        String.format(
+                Locale.ROOT,
+                "the archive of a shard that owned the key's slot, %d, is missing;",
+                slot)
             + " name the store of the whole cluster");
   }
 }

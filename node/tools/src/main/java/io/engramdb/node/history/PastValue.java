@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The value that a key had at a time. */
@@ -54,8 +55,11 @@ public final class PastValue {
     ReplicationSource source = state.source();
     if (source.isLoading()) {
       throw new IOException(
-          "the cluster was copying %s:%d then; choose a time before or after that"
-              .formatted(source.host(), source.port()));
+          String.format(
+              Locale.ROOT,
+              "the cluster was copying %s:%d then; choose a time before or after that",
+              source.host(),
+              source.port()));
     }
     Entry entry = database < state.count() ? state.database(database).inspect(key) : null;
     if (entry == null) {

@@ -7,6 +7,7 @@ import io.engramdb.node.base.DataCapacity;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -54,13 +55,15 @@ public final class Preview {
     boolean inTotal = !fits(volume.totalBytes(), capacity.totalBytes());
     throw new AdminException(
         Reason.FAILED_PRECONDITION,
-        "the data would not fit: %s would hold %d MB%s, more than %d%% of its limit of %d MB"
-                .formatted(
-                    shard,
-                    (inTotal ? volume.totalBytes() : volume.residentBytes()) >> 20,
-                    inTotal ? "" : " in memory",
-                    MAX_FILL_PERCENT,
-                    (inTotal ? capacity.totalBytes() : capacity.memoryBytes()) >> 20)
+        String.format(
+                Locale.ROOT,
+                "the data would not fit: %s would hold %d MB%s, more than %d%% of its limit of %d"
+                    + " MB",
+                shard,
+                (inTotal ? volume.totalBytes() : volume.residentBytes()) >> 20,
+                inTotal ? "" : " in memory",
+                MAX_FILL_PERCENT,
+                (inTotal ? capacity.totalBytes() : capacity.memoryBytes()) >> 20)
             + "; choose more shards or more memory"
             + (inTotal && capacity.flashBytes() > 0 ? " or flash" : ""));
   }

@@ -3,6 +3,7 @@ package io.engramdb.node.orchestration;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -58,8 +59,12 @@ public final class Rebalance {
     SlotPlan.Move move = moves.getFirst();
     List<Integer> numbers = List.copyOf(cluster.numbers().values());
     progress.accept(
-        "slots %s from shard-%d to shard-%d"
-            .formatted(move.slots(), numbers.get(move.from()), numbers.get(move.to())));
+        String.format(
+            Locale.ROOT,
+            "slots %s from shard-%d to shard-%d",
+            move.slots(),
+            numbers.get(move.from()),
+            numbers.get(move.to())));
     connection.importSlots(primaries.get(move.to()), move.slots(), timeout);
     return true;
   }

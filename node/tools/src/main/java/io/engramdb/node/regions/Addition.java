@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -108,8 +109,12 @@ final class Addition {
       }
       if (!cluster.isMember() && !cluster.equals(first) && cluster.state().keys() > 0) {
         throw new IOException(
-            "%s holds %d keys. Only the first region may have data; join with an empty cluster"
-                    .formatted(cluster, cluster.state().keys())
+            String.format(
+                    Locale.ROOT,
+                    "%s holds %d keys. Only the first region may have data; join with an empty"
+                        + " cluster",
+                    cluster,
+                    cluster.state().keys())
                 + " and use 'engram import'");
       }
       if (!cluster.isMember() || !cluster.cluster().linkAddresses().isEmpty()) {

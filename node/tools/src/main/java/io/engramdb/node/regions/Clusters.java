@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -152,8 +153,12 @@ final class Clusters implements AutoCloseable {
   IOException stalled(String what, List<String> problems) {
     String reasons = problems.isEmpty() ? "" : ": " + String.join("; ", problems);
     return new IOException(
-        "%s after %d s without progress%s. Repeat the command to continue"
-            .formatted(what, limit.toSeconds(), reasons));
+        String.format(
+            Locale.ROOT,
+            "%s after %d s without progress%s. Repeat the command to continue",
+            what,
+            limit.toSeconds(),
+            reasons));
   }
 
   @Override

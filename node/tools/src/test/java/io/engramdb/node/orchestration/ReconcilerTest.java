@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -274,8 +275,13 @@ class ReconcilerTest {
         .forEach(size -> assertEquals(SlotSet.COUNT / (double) to, size.doubleValue(), 1));
     assertTrue(moves < 500);
     System.out.printf(
+        Locale.ROOT,
         "%d to %d shards: %d steps, %d moves of %d slots%n",
-        from, to, steps.size(), moves, moved.size());
+        from,
+        to,
+        steps.size(),
+        moves,
+        moved.size());
   }
 
   @Test

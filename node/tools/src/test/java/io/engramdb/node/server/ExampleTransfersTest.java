@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
@@ -77,15 +78,19 @@ class ExampleTransfersTest {
       do {
         count++;
         check(
-            client, "TALLY.ADD {b}large 0 1; TALLY.ADD b 0 1", ":%d|:%d|".formatted(count, count));
+            client,
+            "TALLY.ADD {b}large 0 1; TALLY.ADD b 0 1",
+            String.format(Locale.ROOT, ":%d|:%d|", count, count));
       } while (!move.isDone());
       assertTrue(move.get());
       check(
           cluster.direct(1),
-          "TALLY.GET {b}large %d; TALLY.GET {b}large 0; TALLY.GET b 0; PERSIST {b}large"
-                  .formatted(LARGE)
+          String.format(
+                  Locale.ROOT,
+                  "TALLY.GET {b}large %d; TALLY.GET {b}large 0; TALLY.GET b 0; PERSIST {b}large",
+                  LARGE)
               + "; TALLY.UNIT; TALLY.NOTE b",
-          ":9|:%d|:%d|:1|$4|cars|$6|bridge|".formatted(count, count));
+          String.format(Locale.ROOT, ":9|:%d|:%d|:1|$4|cars|$6|bridge|", count, count));
     }
   }
 

@@ -7,6 +7,7 @@ import io.engramdb.node.rdb.StockRedis;
 import io.engramdb.node.rdb.TextClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,7 @@ class FlashImportTest {
   private static void write(StockRedis source, RandomWriter writer) throws IOException {
     writer.write(COMMANDS);
     for (int key = 0; key < LARGE_KEYS; key++) {
-      source.call("APPEND", "large" + key, "%08d".formatted(key).repeat(2048));
+      source.call("APPEND", "large" + key, String.format(Locale.ROOT, "%08d", key).repeat(2048));
     }
   }
 

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -88,9 +89,11 @@ class LongOutageTest {
   }
 
   private void report(String event, List<Node> nodes) throws IOException {
-    System.out.printf("%d s: %s%n", (System.currentTimeMillis() - startMs) / 1000, event);
+    System.out.printf(
+        Locale.ROOT, "%d s: %s%n", (System.currentTimeMillis() - startMs) / 1000, event);
     for (Node node : nodes) {
       System.out.printf(
+          Locale.ROOT,
           "  region %d: journals %d bytes (peak since the return %d), stable %d s ago,"
               + " %d keys wait, %d passes merged %d operations%n",
           node.id,

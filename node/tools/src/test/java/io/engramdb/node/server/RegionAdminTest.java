@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -144,8 +145,17 @@ class RegionAdminTest {
           String replies =
               Pipelines.pipeline(
                   client,
-                  "INCR n%d; HINCRBY h%d f%d 1; RPUSH l%d %d; LTRIM l%d -5 -1; SET t%d v PX 200"
-                      .formatted(key, key, random.nextInt(500), key, round, key, key));
+                  String.format(
+                      Locale.ROOT,
+                      "INCR n%d; HINCRBY h%d f%d 1; RPUSH l%d %d; LTRIM l%d -5 -1; SET t%d v PX"
+                          + " 200",
+                      key,
+                      key,
+                      random.nextInt(500),
+                      key,
+                      round,
+                      key,
+                      key));
           assertFalse(replies.contains("-"), replies);
         }
       }

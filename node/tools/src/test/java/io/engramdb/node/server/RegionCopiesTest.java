@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -91,7 +92,9 @@ class RegionCopiesTest {
     Random random = new Random(firstMs);
     List<List<String>> commands = List.of(new ArrayList<>(), new ArrayList<>());
     for (int ms = firstMs; ms < firstMs + count; ms++) {
-      commands.get(random.nextInt(2)).add("XADD %s %d-1 f%d %d".formatted(key, ms, ms % 3, ms));
+      commands
+          .get(random.nextInt(2))
+          .add(String.format(Locale.ROOT, "XADD %s %d-1 f%d %d", key, ms, ms % 3, ms));
     }
     commands.get(0).add("XREADGROUP GROUP g c STREAMS " + key + " >");
     one.direct(0, String.join("; ", commands.get(0)));

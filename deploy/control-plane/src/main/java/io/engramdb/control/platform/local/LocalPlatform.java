@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Gives each cluster a directory, as {@code engram up} does. */
@@ -55,12 +56,14 @@ public final class LocalPlatform implements Platform {
     if (nodeBytes > memory / shape.dataNodes()) {
       throw new ApiException(
           "InsufficientClusterCapacityFault",
-          "%d x %s needs %d MiB, and this machine has %d MiB. See node-types.conf for the sizes."
-              .formatted(
-                  shape.dataNodes(),
-                  shape.nodeType(),
-                  shape.dataNodes() * (nodeBytes >> 20),
-                  memory >> 20));
+          String.format(
+              Locale.ROOT,
+              "%d x %s needs %d MiB, and this machine has %d MiB. See node-types.conf for the"
+                  + " sizes.",
+              shape.dataNodes(),
+              shape.nodeType(),
+              shape.dataNodes() * (nodeBytes >> 20),
+              memory >> 20));
     }
     ports.requireRoom(cluster);
   }

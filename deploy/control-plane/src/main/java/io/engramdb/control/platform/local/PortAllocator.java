@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,8 +68,11 @@ final class PortAllocator {
         "Port is out of range.");
     require(
         isFree(clients),
-        "The cluster needs ports %d to %d, and one is in use. Omit Port to get free ones."
-            .formatted(clients.first(), clients.last()));
+        String.format(
+            Locale.ROOT,
+            "The cluster needs ports %d to %d, and one is in use. Omit Port to get free ones.",
+            clients.first(),
+            clients.last()));
     taken.add(clients);
     return Cluster.Address.onOneHost(
         host,
@@ -88,8 +92,12 @@ final class PortAllocator {
                       && Range.of(other).anyMatch(range::overlaps));
       require(
           owners.isEmpty(),
-          "The cluster needs ports %d to %d, which overlap those of %s."
-              .formatted(range.first(), range.last(), String.join(", ", owners)));
+          String.format(
+              Locale.ROOT,
+              "The cluster needs ports %d to %d, which overlap those of %s.",
+              range.first(),
+              range.last(),
+              String.join(", ", owners)));
     }
   }
 

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -59,9 +60,12 @@ record KubeControlPlane(Workspace workspace, PodNetwork network) {
         "--audit-policy-file=" + workspace.write("audit.yaml", AUDIT_POLICY),
         "--audit-log-path=" + workspace.log("audit"));
     workspace.write(
-        "gateway.kubeconfig", KUBECONFIG.formatted(Kubernetes.NAMESPACE, PORT, trusted, token));
+        "gateway.kubeconfig",
+        String.format(Locale.ROOT, KUBECONFIG, Kubernetes.NAMESPACE, PORT, trusted, token));
     return workspace.write(
-        "kubeconfig", KUBECONFIG.formatted(Kubernetes.NAMESPACE, forwardedPort, trusted, token));
+        "kubeconfig",
+        String.format(
+            Locale.ROOT, KUBECONFIG, Kubernetes.NAMESPACE, forwardedPort, trusted, token));
   }
 
   void startControllers() throws IOException {

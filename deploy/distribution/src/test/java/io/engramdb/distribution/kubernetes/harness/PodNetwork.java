@@ -11,6 +11,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,7 +50,7 @@ final class PodNetwork implements AutoCloseable {
   /** No address is used twice. */
   Sandbox newSandbox() {
     int number = sandboxes.getAndIncrement();
-    String address = "10.77.%d.%d".formatted(1 + number / 250, 1 + number % 250);
+    String address = String.format(Locale.ROOT, "10.77.%d.%d", 1 + number / 250, 1 + number % 250);
     return new Sandbox(address, network.add(address));
   }
 

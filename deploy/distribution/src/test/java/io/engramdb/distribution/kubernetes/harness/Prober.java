@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Probe;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Instant;
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -65,8 +66,12 @@ final class Prober {
       }
       socket.setSoTimeout(action.getTimeoutSeconds() * 1000);
       String request =
-          "GET %s HTTP/1.1\r\nHost: %s:%d\r\nConnection: close\r\n\r\n"
-              .formatted(http.getPath(), address, port);
+          String.format(
+              Locale.ROOT,
+              "GET %s HTTP/1.1\r\nHost: %s:%d\r\nConnection: close\r\n\r\n",
+              http.getPath(),
+              address,
+              port);
       socket.getOutputStream().write(request.getBytes(UTF_8));
       return new String(socket.getInputStream().readAllBytes(), UTF_8)
           .matches("(?s)HTTP/1\\.. [23].*");

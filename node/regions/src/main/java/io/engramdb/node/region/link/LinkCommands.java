@@ -27,6 +27,7 @@ import io.engramdb.node.region.link.v1.Hello;
 import io.engramdb.node.security.ReadableKeys;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -133,12 +134,17 @@ final class LinkCommands implements CommandFamily {
       return "%s is in the group %s, not in %s".formatted(name, group.id(), hello.getGroup());
     }
     if (group.ownId() != hello.getSource()) {
-      return "this address belongs to %s (id %d), not to the region with the id %d"
-          .formatted(name, group.ownId(), hello.getSource());
+      return String.format(
+          Locale.ROOT,
+          "this address belongs to %s (id %d), not to the region with the id %d",
+          name,
+          group.ownId(),
+          hello.getSource());
     }
     Region reader = group.find(hello.getReader());
     if (reader == null || !group.serves(reader.id())) {
-      return "%s has no peer with the id %d, or is removing it".formatted(name, hello.getReader());
+      return String.format(
+          Locale.ROOT, "%s has no peer with the id %d, or is removing it", name, hello.getReader());
     }
     return LinkTerms.mismatch(name, LinkTerms.of(host), reader.name(), hello.getTermsMap());
   }

@@ -18,6 +18,7 @@ import io.engramdb.node.shard.OperationRunner;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -38,9 +39,13 @@ final class Data {
           }
           keys.put(
               new String(entry.key(), ISO_8859_1),
-              "%s %s %d %d"
-                  .formatted(
-                      value.type(), DatasetDigest.of(value, false), deadlines[0], deadlines[1]));
+              String.format(
+                  Locale.ROOT,
+                  "%s %s %d %d",
+                  value.type(),
+                  DatasetDigest.of(value, false),
+                  deadlines[0],
+                  deadlines[1]));
         });
     return keys;
   }

@@ -224,8 +224,11 @@ final class AggregationParser {
     wordBytes += word.length();
     if (++words > MAX_ARGUMENTS || wordBytes > MAX_STEP_BYTES) {
       throw SearchErrors.of(
-          "Aggregation steps have more than %d arguments or %d bytes"
-              .formatted(MAX_ARGUMENTS, MAX_STEP_BYTES));
+          String.format(
+              Locale.ROOT,
+              "Aggregation steps have more than %d arguments or %d bytes",
+              MAX_ARGUMENTS,
+              MAX_STEP_BYTES));
     }
     return word;
   }

@@ -9,6 +9,7 @@ import io.engramdb.node.search.definitions.ImportedIndex.Arguments;
 import io.engramdb.snapshot.rdb.ModuleItems;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Reads the index definitions of valkey-search from its AUX record: sections in Protocol Buffers,
@@ -117,8 +118,11 @@ final class ValkeySearchRdb {
       }
     } catch (UnknownLayout lost) {
       sink.warn(
-          "skipped the remaining indexes of valkey-search (encoding %d): %s"
-              .formatted(encoding, lost.getMessage()));
+          String.format(
+              Locale.ROOT,
+              "skipped the remaining indexes of valkey-search (encoding %d): %s",
+              encoding,
+              lost.getMessage()));
     }
   }
 

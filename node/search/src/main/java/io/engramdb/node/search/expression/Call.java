@@ -5,6 +5,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.search.model.SearchErrors;
 import io.engramdb.node.search.model.Value;
 import java.util.List;
+import java.util.Locale;
 
 /** One call of a function, with its evaluated arguments. */
 record Call(String function, List<Value> arguments, RowBudget budget) {
@@ -56,7 +57,11 @@ record Call(String function, List<Value> arguments, RowBudget budget) {
 
   private CommandError wrongType(int position, String expected) {
     return SearchErrors.of(
-        "Invalid type for argument %d in function '%s'. Expected %s"
-            .formatted(position, function, expected));
+        String.format(
+            Locale.ROOT,
+            "Invalid type for argument %d in function '%s'. Expected %s",
+            position,
+            function,
+            expected));
   }
 }

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -62,7 +63,7 @@ final class GraphFiles {
   }
 
   private Path fileOf(long id) {
-    return directory.resolve("%016x.graph".formatted(id));
+    return directory.resolve(String.format(Locale.ROOT, "%016x.graph", id));
   }
 
   /**

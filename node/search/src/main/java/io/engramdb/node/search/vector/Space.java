@@ -6,6 +6,7 @@ import io.engramdb.node.search.model.FieldType.ElementType;
 import io.engramdb.node.search.model.FieldType.Metric;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,8 +81,11 @@ final class Space {
       throws InvalidVectorException {
     if (blob.length != blobBytes) {
       throw new InvalidVectorException(
-          "vector blob size (%d) does not match index's expected size (%d)"
-              .formatted(blob.length, blobBytes));
+          String.format(
+              Locale.ROOT,
+              "vector blob size (%d) does not match index's expected size (%d)",
+              blob.length,
+              blobBytes));
     }
     double squares = kernels.dot(elementType, blob, blob, dimensions);
     if (!Double.isFinite(squares)) {

@@ -15,6 +15,7 @@ import io.engramdb.node.search.model.Selection;
 import io.engramdb.node.search.results.ReplyShape;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -42,7 +43,13 @@ class AggregationTest {
     var random = new Random(36);
     for (int i = 0; i < documents; i++) {
       shards.hash(
-          "k%d n %s g %d t t%d".formatted(i, random.nextInt(400) / 10.0, i % 3, random.nextInt(9)));
+          String.format(
+              Locale.ROOT,
+              "k%d n %s g %d t t%d",
+              i,
+              random.nextInt(400) / 10.0,
+              i % 3,
+              random.nextInt(9)));
     }
     return shards;
   }

@@ -115,8 +115,13 @@ public final class RandomSearches {
       nearest = new SampleSearch.Nearest(pick(VECTORS), vector(), pick(List.of(1, 3, 10, 5000)));
       vectors.put("near", nearest.vector());
       query =
-          "(%s)=>[KNN %d @%s $near AS %s]"
-              .formatted(query, nearest.k(), nearest.field(), SampleSearch.DISTANCE);
+          String.format(
+              Locale.ROOT,
+              "(%s)=>[KNN %d @%s $near AS %s]",
+              query,
+              nearest.k(),
+              nearest.field(),
+              SampleSearch.DISTANCE);
     }
     String name = nearest != null && random.nextBoolean() ? SampleSearch.DISTANCE : pick(SORTED);
     Selection.SortBy sortBy =

@@ -78,7 +78,13 @@ final class RandomText {
     int slop = random.nextInt(3);
     boolean inOrder = random.nextBoolean();
     return new Clause(
-        "(@body:%s @body:%s)=>{$slop: %d; $inorder: %b}".formatted(first, second, slop, inOrder),
+        String.format(
+            Locale.ROOT,
+            "(@body:%s @body:%s)=>{$slop: %d; $inorder: %b}",
+            first,
+            second,
+            slop,
+            inOrder),
         document -> {
           List<String> words = words(document, "body");
           return follows(words, first, second, slop)

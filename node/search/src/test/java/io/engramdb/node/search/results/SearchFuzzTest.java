@@ -16,6 +16,7 @@ import io.engramdb.node.search.model.SearchErrors;
 import io.engramdb.node.search.query.QueryDefaults;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
@@ -143,9 +144,12 @@ class SearchFuzzTest {
     for (int i = 0; i < TEXTS.length; i++) {
       shards.putJson(
           "k" + i,
-          ("{'t':['%1$s','war'],'u':'%1$s','g':['red','%1$s'],'n':[%2$d,13],'p':'13,5%2$d',"
-                  + "'e':'%1$s','v':[%2$d,1],'f':[1,%2$d]}")
-              .formatted(TEXTS[i], i));
+          String.format(
+              Locale.ROOT,
+              "{'t':['%1$s','war'],'u':'%1$s','g':['red','%1$s'],'n':[%2$d,13],'p':'13,5%2$d',"
+                  + "'e':'%1$s','v':[%2$d,1],'f':[1,%2$d]}",
+              TEXTS[i],
+              i));
     }
     shards.putJson("sparse", "{'t':'cat','n':null}");
     return shards;

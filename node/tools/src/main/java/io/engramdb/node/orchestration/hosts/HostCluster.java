@@ -11,6 +11,7 @@ import io.engramdb.node.orchestration.setup.SettingRules;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -71,8 +72,11 @@ public record HostCluster(
     List<String> zones = zonesOf(next);
     require(
         zones.size() >= MIN_ZONES && zones.size() <= MAX_ZONES,
-        "list hosts in %d to %d zones, for example: db1=a db2=b db3=c"
-            .formatted(MIN_ZONES, MAX_ZONES));
+        String.format(
+            Locale.ROOT,
+            "list hosts in %d to %d zones, for example: db1=a db2=b db3=c",
+            MIN_ZONES,
+            MAX_ZONES));
     require(hosts.isEmpty() || zones.equals(zones()), "the zones must stay " + zones());
     for (int shard = hosts.isEmpty() ? 0 : settings.shards(); shard < changed.shards(); shard++) {
       for (String zone : zones) {

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Refuses a bundle that does not suit this machine, before the installer changes anything. */
@@ -42,8 +43,12 @@ final class InstallCheck {
     long memory = HeapSize.machineBytes();
     require(
         memory == 0 || heap < memory,
-        "the bundle needs a heap of %d MB, but this machine has %d MB; lower engram bundle --heap"
-            .formatted(heap >> 20, memory >> 20));
+        String.format(
+            Locale.ROOT,
+            "the bundle needs a heap of %d MB, but this machine has %d MB; lower engram bundle"
+                + " --heap",
+            heap >> 20,
+            memory >> 20));
     require(Files.notExists(data.resolve("log")), data + " holds a member that was set up by hand");
     for (Configuration member : members) {
       String key = member.text(DataKeyRules.DIRECTIVE);

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -153,8 +154,13 @@ public final class LocalRegions {
       if (region.number() > count) {
         throw new AdminException(
             Reason.FAILED_PRECONDITION,
-            "%s has %s, so --regions %d is too few; leave the flag out, or use engram region remove"
-                .formatted(root(), region.name(), count));
+            String.format(
+                Locale.ROOT,
+                "%s has %s, so --regions %d is too few; leave the flag out, or use engram region"
+                    + " remove",
+                root(),
+                region.name(),
+                count));
       }
     }
     return upTo(count).filter(region -> !known.contains(region)).toList();
@@ -230,8 +236,12 @@ public final class LocalRegions {
       LocalRegion owner = owners.computeIfAbsent(port, _ -> region);
       require(
           owner.equals(region),
-          "port %d also belongs to %s; the ports of regions are %d apart"
-              .formatted(port, owner.name(), RegionSettings.PORT_DISTANCE));
+          String.format(
+              Locale.ROOT,
+              "port %d also belongs to %s; the ports of regions are %d apart",
+              port,
+              owner.name(),
+              RegionSettings.PORT_DISTANCE));
     }
   }
 

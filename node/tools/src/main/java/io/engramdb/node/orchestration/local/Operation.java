@@ -2,6 +2,7 @@ package io.engramdb.node.orchestration.local;
 
 import io.engramdb.node.orchestration.Goal;
 import io.engramdb.node.orchestration.Placement;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +43,12 @@ record Operation(boolean scale, boolean rebalance, @Nullable String build) {
       return "upgrade";
     }
     return scale
-        ? "scale --shards %d --replicas %d --heap %s"
-            .formatted(settings.shards(), settings.replicas(), settings.heap())
+        ? String.format(
+            Locale.ROOT,
+            "scale --shards %d --replicas %d --heap %s",
+            settings.shards(),
+            settings.replicas(),
+            settings.heap())
         : null;
   }
 }

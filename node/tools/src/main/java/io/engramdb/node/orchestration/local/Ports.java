@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -77,9 +78,13 @@ final class Ports {
         if (refusal.isPresent() || Collections.frequency(all, port) > 1 || port == shared) {
           throw new AdminException(
               Reason.FAILED_PRECONDITION,
-              "port %d of %s, which %s needs, can't be used: %s; free it or choose other ports"
-                  .formatted(
-                      port, member.host(), member.name(), refusal.orElse("two ranges overlap")));
+              String.format(
+                  Locale.ROOT,
+                  "port %d of %s, which %s needs, can't be used: %s; free it or choose other ports",
+                  port,
+                  member.host(),
+                  member.name(),
+                  refusal.orElse("two ranges overlap")));
         }
       }
     }
@@ -92,8 +97,12 @@ final class Ports {
     if (refusal.isPresent()) {
       throw new AdminException(
           Reason.FAILED_PRECONDITION,
-          "port %d of %s, which the data nodes share, can't be used: %s; free it"
-              .formatted(port, settings.host(), refusal.get()));
+          String.format(
+              Locale.ROOT,
+              "port %d of %s, which the data nodes share, can't be used: %s; free it",
+              port,
+              settings.host(),
+              refusal.get()));
     }
   }
 

@@ -22,6 +22,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -199,14 +200,15 @@ record Processes(ClusterDirectory files, ClusterFile cluster, Progress progress)
                               jvmFlags,
                               member.sharesProcess() ? List.of() : logFlags(member)));
       progress.message(
-          "%-8s zone %s  %s  %-9s starting, process %d"
-              .formatted(
-                  member.name(),
-                  member.zone(),
-                  new HostPort(
-                      member.host(), member.keepsSnapshots() ? member.port() : member.logPort()),
-                  member.role(),
-                  process.pid()));
+          String.format(
+              Locale.ROOT,
+              "%-8s zone %s  %s  %-9s starting, process %d",
+              member.name(),
+              member.zone(),
+              new HostPort(
+                  member.host(), member.keepsSnapshots() ? member.port() : member.logPort()),
+              member.role(),
+              process.pid()));
     }
   }
 

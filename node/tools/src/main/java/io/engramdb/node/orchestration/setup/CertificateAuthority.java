@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Date;
+import java.util.Locale;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.BasicConstraints;
@@ -66,7 +67,9 @@ public final class CertificateAuthority {
   public static CertificateAuthority create(Instant now) {
     // The number distinguishes the authorities of several clusters in a trust store.
     X500Principal name =
-        new X500Principal("CN=Engram local authority %08x,O=Engram".formatted(RANDOM.nextInt()));
+        new X500Principal(
+            String.format(
+                Locale.ROOT, "CN=Engram local authority %08x,O=Engram", RANDOM.nextInt()));
     return attempt(() -> selfSigned(name, newKeys(), now));
   }
 
