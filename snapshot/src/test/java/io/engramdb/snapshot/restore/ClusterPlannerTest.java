@@ -9,10 +9,14 @@ import io.engramdb.snapshot.archive.ArchivedRecord;
 import io.engramdb.snapshot.archive.SegmentBuilder;
 import io.engramdb.snapshot.objects.DirectoryObjects;
 import io.engramdb.snapshot.store.SnapshotStore;
+import io.engramdb.snapshot.time.LogTime;
+import io.engramdb.snapshot.time.Occurrence;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -28,6 +32,9 @@ class ClusterPlannerTest {
   @TempDir Path temp;
   private final List<SnapshotStore> stores = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
+
+  private final Map<SnapshotStore, Long> removals = new HashMap<>();
+  private Occurrence occurrence = Occurrence.ONLY;
 
   private void shard(long coveredMs, long... timesMs) throws IOException {
     SnapshotStore store =
@@ -49,7 +56,7 @@ class ClusterPlannerTest {
   }
 
   private ClusterPlanner planner() throws IOException {
-    return new ClusterPlanner(stores, notes::add);
+    return new ClusterPlanner(stores, removals, occurrence, notes::add);
   }
 
   private static List<Long> lastWrites(List<ClusterPlanner.ShardPlan> plans) {
@@ -125,5 +132,32 @@ class ClusterPlannerTest {
     assertEquals(List.of(100L), lastWrites(planner().at(200)));
     assertThrows(ArchiveException.class, () -> planner().at(50));
     assertThrows(ArchiveException.class, () -> before("flushall", 4000));
+  }
+
+  private static long stepped(long ms) {
+    return LogTime.of(1, ms);
+  }
+
+  @Test
+  void theLastExecutionIsTheOneAfterAStepBack() throws IOException {
+    shard(stepped(END_MS), 100, -80_000, 90_000, stepped(10_000), stepped(15_000));
+    shard(stepped(END_MS), 150, 90_000, stepped(10_000), stepped(16_000), -stepped(20_000));
+    assertThrows(ArchiveException.class, this::beforeFlush);
+    occurrence = Occurrence.FIRST;
+    assertThrows(ArchiveException.class, this::beforeFlush);
+    occurrence = Occurrence.LAST;
+    assertEquals(List.of(15_000L, 16_000L), beforeFlush());
+  }
+
+  @Test
+  void aRemovalKeepsItsPlaceBeforeOrAfterAStepBack() throws IOException {
+    shard(stepped(END_MS), 100, 90_000, stepped(10_000));
+    shard(80_000, 200);
+    shard(stepped(20_000), 300, 90_000, stepped(10_001));
+    removals.putAll(Map.of(stores.get(1), 80_000L, stores.get(2), 20_000L));
+    occurrence = Occurrence.FIRST;
+    assertEquals(List.of(100L, 200L, 300L), lastWrites(planner().at(50_000)));
+    occurrence = Occurrence.LAST;
+    assertEquals(List.of(10_000L), lastWrites(planner().at(50_000)));
   }
 }

@@ -67,6 +67,8 @@ public final class ServerCommands implements CommandFamily {
   /** What TIME answered last. */
   private long lastTimeMicros;
 
+  private long lastTimeMs;
+
   // The client and its request for which TIME last read the clock.
   private long timeClientId = -1;
   private long timeRequest;
@@ -167,6 +169,11 @@ public final class ServerCommands implements CommandFamily {
     long micros = context.nowMs() * 1000 + services.control().turnNanos() / 1000;
     var client = context.client();
     if (!context.inScript() || client.id != timeClientId || client.commandCount != timeRequest) {
+      if (lastTimeMs > context.nowMs()) {
+        // The shard's clock was set back.
+        lastTimeMicros = 0;
+      }
+      lastTimeMs = context.nowMs();
       lastTimeMicros = Math.max(micros, lastTimeMicros + 1);
       timeClientId = client.id;
       timeRequest = client.commandCount;
