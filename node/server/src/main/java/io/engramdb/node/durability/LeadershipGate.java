@@ -40,6 +40,7 @@ final class LeadershipGate {
   /** How long a handing back may take before this node tries to lead after all. */
   private static final long HAND_BACK_TIMEOUT_MS = 1000;
 
+  private static final long LATE_TICK_MS = 300;
   private static final long MAX_CHECK_NANOS = 1000 * NANOS_PER_MS;
   private static final long CHECK_AGAIN_NANOS = 10 * NANOS_PER_MS;
 
@@ -77,6 +78,10 @@ final class LeadershipGate {
   private long releasedIndex = -2;
   private final ClockSkew clock = new ClockSkew();
   private boolean stuckReported;
+  private long tickNanos;
+
+  /** The submission time of the overdue record that has been given one more tick. */
+  private long excusedNanos;
 
   LeadershipGate(
       Shard shard,
@@ -391,6 +396,8 @@ final class LeadershipGate {
   // --- watchdog
 
   void tick() {
+    long sinceTickMs = (scheduler.nanoTime() - tickNanos) / NANOS_PER_MS;
+    tickNanos = scheduler.nanoTime();
     if (!shard.state().leads()) {
       handBackIfReplayIsStalled();
       return;
@@ -398,6 +405,11 @@ final class LeadershipGate {
     long oldest = shard.pipeline().oldestSubmittedNanos();
     long ageMs = oldest == 0 ? 0 : (scheduler.nanoTime() - oldest) / NANOS_PER_MS;
     if (ageMs <= settings.watchdogMs()) {
+      return;
+    }
+    if (sinceTickMs > LATE_TICK_MS && oldest != excusedNanos) {
+      // A slow command or a pause has held up this thread, and perhaps the notice of the commit.
+      excusedNanos = oldest;
       return;
     }
     if (settings.soleVoter().getAsBoolean()) {
