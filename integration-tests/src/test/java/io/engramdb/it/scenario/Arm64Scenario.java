@@ -114,14 +114,14 @@ class Arm64Scenario {
             options.with(
                 "--restore",
                 store,
-                "--flash-size=64mb",
+                "--flash-size=256m",
                 "--set=flash-spill-all=yes",
                 "--election-timeout-ms=3000"))) {
       Path output = temp.resolve("output");
       NodeProcess node = restartOnArm64(copy, output);
       try (RespClient client =
           Await.value("the node serves", LIMIT, () -> connect(copy, node, output))) {
-        assertTrue(client.call("INFO", "server").text().contains("aarch64"));
+        assertTrue(Files.readString(Path.of("/proc/" + node.pid() + "/maps")).contains("aarch64"));
         assertEquals(String.join("\n", expected), String.join("\n", replies(client)));
         assertEquals("OK", client.call("SET", "cold", "x".repeat(100_000)).text());
         assertFalse(client.call("INFO", "flash").text().contains("tier_flash_items:0"));
