@@ -130,6 +130,10 @@ final class CommandRoom {
     if (refusal.excessDataBytes() > 0) {
       return resolve(new Shortage(0, 0, refusal.excessDataBytes(), mayWait, keys), args, client);
     }
+    if (refusal.missingBytes() == Long.MAX_VALUE) {
+      // No eviction helps against a fixed limit.
+      return Next.GIVE_UP;
+    }
     long heldBytes = heldBytes(spec, args, client);
     long neededBytes = budget.availableBytes() + refusal.missingBytes();
     long limitBytes =
