@@ -79,9 +79,7 @@ class Arm64Scenario {
           script(
               "local t = {[10] = 1, [-3] = 2, x = 3} local s = '' for k, v in pairs(t) do s = s .."
                   + " k .. v end return s"),
-          script(
-              "local zero = #ARGV return {tostring(-zero), tostring(zero * -1), tostring(1 /"
-                  + " zero)}"),
+          script("return tostring(1 / #ARGV)"),
           script("return {pcall(redis.call, 'INCR', 'string')}"));
 
   private static List<String> script(String text) {
@@ -123,6 +121,8 @@ class Arm64Scenario {
           Await.value("the node serves", LIMIT, () -> connect(copy, node, output))) {
         assertTrue(Files.readString(Path.of("/proc/" + node.pid() + "/maps")).contains("aarch64"));
         assertEquals(String.join("\n", expected), String.join("\n", replies(client)));
+        // LuaJIT has integers on ARM64, and they lack a negative zero.
+        assertEquals("0", client.call("EVAL", "return tostring(-#ARGV)", "0").text());
         assertEquals("OK", client.call("SET", "cold", "x".repeat(100_000)).text());
         assertFalse(client.call("INFO", "flash").text().contains("tier_flash_items:0"));
         assertEquals("x".repeat(100_000), client.call("GET", "cold").text());
