@@ -74,6 +74,8 @@ final class Admission implements AutoCloseable {
   }
 
   void begin(ElectionPause pause) {
+    // Ratis drops a transfer's election that arrives before the next watch has ended the pause.
+    rpc.gate().onAskedToLead(() -> endsPause(pause));
     // One task schedules both, because the watch may end the executor at once.
     thread.execute(
         () -> {
@@ -83,10 +85,15 @@ final class Admission implements AutoCloseable {
   }
 
   private void watch(ElectionPause pause) {
-    boolean member = MemberGate.find(rpc.gate().members(), self.name()) != null;
-    if (pause.set(!member) && member) {
+    if (endsPause(pause)) {
+      rpc.gate().onAskedToLead(() -> {});
       thread.shutdownNow();
     }
+  }
+
+  private synchronized boolean endsPause(ElectionPause pause) {
+    boolean member = MemberGate.find(rpc.gate().members(), self.name()) != null;
+    return pause.set(!member) && member;
   }
 
   private void ask() {

@@ -131,6 +131,7 @@ final class ControlInbox implements FrameListener, AutoCloseable {
         case WireMessage.START_ELECTION -> {
           var request = WireMessage.parse(StartLeaderElectionRequestProto.parser(), body);
           if (checkFrom(from, request.getServerRequest())) {
+            gate.askedToLead();
             reply(
                 from,
                 WireMessage.START_ELECTION_REPLY,

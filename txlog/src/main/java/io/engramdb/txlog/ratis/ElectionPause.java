@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Keeps a joining member from standing for election. The others count its vote as soon as they have
  * the new membership, which may be before it has that entry itself. If the leader failed then,
  * Ratis would let the member stand, find it missing from its own membership, and close its log. One
- * thread.
+ * thread at a time.
  */
 @NullMarked
 final class ElectionPause {

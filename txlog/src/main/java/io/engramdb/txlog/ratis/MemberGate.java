@@ -53,6 +53,8 @@ final class MemberGate {
   private volatile FeatureFence fence = new FeatureFence();
   private volatile Consumer<String> onReplaced = why -> {};
 
+  private volatile Runnable onAskedToLead = () -> {};
+
   private record Newcomer(Member member, long featureVersion, long heardNs) {}
 
   /** What was read from a membership of Ratis, which never changes. */
@@ -83,6 +85,15 @@ final class MemberGate {
 
   FeatureFence fence() {
     return fence;
+  }
+
+  /** Sets what runs before the election of a leadership transfer to this member. */
+  void onAskedToLead(Runnable listener) {
+    onAskedToLead = listener;
+  }
+
+  void askedToLead() {
+    onAskedToLead.run();
   }
 
   /** Who hears that this member was replaced. */
