@@ -302,7 +302,11 @@ public final class Cluster implements AutoCloseable {
   }
 
   public boolean isPrimary(int port) {
-    try (RespClient client = connect(port, PROBE_LIMIT)) {
+    return isPrimary(port, PROBE_LIMIT);
+  }
+
+  public boolean isPrimary(int port, Duration limit) {
+    try (RespClient client = connect(port, limit)) {
       Reply role = client.call("ROLE");
       return !role.isError() && role.items().getFirst().text().equals("master");
     } catch (IOException e) {

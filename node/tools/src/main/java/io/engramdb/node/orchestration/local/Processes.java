@@ -105,7 +105,7 @@ record Processes(ClusterDirectory files, ClusterFile cluster, Progress progress)
   /** Returns the release of a process that a restart with the installed build would downgrade. */
   Optional<Release> newerRelease() {
     return running().values().stream()
-        .filter(process -> MemberProcess.lacksFlag(process, BUILD_FLAG + Launcher.build()))
+        .filter(Processes::isOtherBuild)
         .flatMap(process -> Release.of(MemberProcess.arguments(process)).stream())
         .filter(release -> release.isNewerThan(Launcher.release()))
         .findFirst();
@@ -213,10 +213,11 @@ record Processes(ClusterDirectory files, ClusterFile cluster, Progress progress)
   }
 
   private boolean runsOtherBuild(ClusterMember member) {
-    return process(member)
-        .find()
-        .filter(process -> MemberProcess.lacksFlag(process, BUILD_FLAG + Launcher.build()))
-        .isPresent();
+    return process(member).find().filter(Processes::isOtherBuild).isPresent();
+  }
+
+  private static boolean isOtherBuild(ProcessHandle process) {
+    return MemberProcess.lacksFlag(process, BUILD_FLAG + Launcher.build());
   }
 
   private Set<String> hostNames() {
