@@ -86,4 +86,9 @@ public enum FeatureVersion {
   public boolean supportsMessageKeys() {
     return isAtLeast(CLOCK_STEPS);
   }
+
+  /** Whether a region may log and send the operations that release 0.3 does not know. */
+  public boolean supportsExtendedOperations() {
+    return isAtLeast(CLOCK_STEPS);
+  }
 }

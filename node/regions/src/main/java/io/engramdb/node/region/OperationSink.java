@@ -1,5 +1,6 @@
 package io.engramdb.node.region;
 
+import io.engramdb.node.base.FeatureVersion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,9 @@ public interface OperationSink {
    * @param members as {@link Operation#members}
    */
   void beforeChange(int database, byte[] key, @Nullable List<byte[]> members);
+
+  /** The feature version that all regions support, which limits the kinds of operations. */
+  FeatureVersion groupVersion();
 
   /** Returns a stamp above all earlier ones, with the time at which the command runs. */
   Stamp nextStamp();

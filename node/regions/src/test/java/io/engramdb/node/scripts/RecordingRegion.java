@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.KeyspaceValidator;
@@ -59,6 +60,11 @@ final class RecordingRegion implements OperationSink {
 
   private static String text(byte[] word) {
     return new String(word, ISO_8859_1);
+  }
+
+  @Override
+  public FeatureVersion groupVersion() {
+    return FeatureVersion.LATEST;
   }
 
   @Override

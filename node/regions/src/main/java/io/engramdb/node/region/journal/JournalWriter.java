@@ -1,5 +1,6 @@
 package io.engramdb.node.region.journal;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.EffectRecorder;
@@ -91,6 +92,11 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
       state.cover(journal, members);
       JournalEffects.writeBase(effects, journal, members);
     }
+  }
+
+  @Override
+  public FeatureVersion groupVersion() {
+    return state.keyspaces.features().current();
   }
 
   @Override
