@@ -128,6 +128,9 @@ public final class Keyspace {
       keys.cold.noteRead(entry);
     }
     accessed(entry);
+    if (owner.accessListener() instanceof AccessListener listener && owner.tracksAccess()) {
+      listener.read(index, entry);
+    }
     return entry;
   }
 

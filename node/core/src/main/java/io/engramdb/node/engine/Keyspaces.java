@@ -74,6 +74,8 @@ public final class Keyspaces {
   private long maxBytes;
   private long derivedBytes;
   private @Nullable ColdTier tier;
+  private @Nullable OverflowStore overflow;
+  private @Nullable AccessListener accessListener;
   private @Nullable DenseHeap denseHeap;
 
   /** How often keys went that nobody had named: a database was emptied, a key evicted. */
@@ -138,6 +140,25 @@ public final class Keyspaces {
   /** Null without a flash tier. */
   public @Nullable ColdTier tier() {
     return tier;
+  }
+
+  /** Lets replicated states keep on disk what memory cannot hold. */
+  public void enableOverflow(OverflowStore store) {
+    overflow = store;
+  }
+
+  /** Null outside a running member. */
+  public @Nullable OverflowStore overflow() {
+    return overflow;
+  }
+
+  /** Sets the only listener for the accesses that eviction takes into account; null removes it. */
+  public void onAccess(@Nullable AccessListener listener) {
+    accessListener = listener;
+  }
+
+  @Nullable AccessListener accessListener() {
+    return accessListener;
   }
 
   /** Slot of a key, 0–16383. */
@@ -319,7 +340,7 @@ public final class Keyspaces {
     return !isMemoryLimited() || usedBytes() - movableBytes + bytes <= maxBytes;
   }
 
-  long maxBytes() {
+  public long maxBytes() {
     return maxBytes;
   }
 

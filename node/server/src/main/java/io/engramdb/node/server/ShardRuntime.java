@@ -186,6 +186,7 @@ final class ShardRuntime {
     peers.sampler().close();
     storage.durable().close();
     context.stopTasks().forEach(Runnable::run);
+    storage.overflow().close();
     flash.close();
   }
 

@@ -13,11 +13,13 @@ import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.encryption.EncryptedLog;
 import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.OverflowStore;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.membership.ShardMembership;
 import io.engramdb.node.metrics.NodeMetrics;
 import io.engramdb.node.monitoring.DiskWatch;
 import io.engramdb.node.shard.Shard;
+import io.engramdb.node.tier.RocksOverflowStore;
 import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.txlog.api.TxLogConfig;
 import io.engramdb.txlog.ratis.RatisTxLog;
@@ -41,8 +43,10 @@ record StorageAssembly(
     ValueLimits valueLimits,
     SnapshotSettings snapshots,
     DurableShard durable,
-    DiskWatch diskWatch) {
+    DiskWatch diskWatch,
+    RocksOverflowStore overflow) {
   private static final int CLUSTER_DATABASES = 1;
+  private static final String OVERFLOW_DIRECTORY = "overflow";
 
   static StorageAssembly create(ShardContext context, FlashTier flash, Runnable requestRestart)
       throws IOException {
@@ -64,12 +68,20 @@ record StorageAssembly(
             context.threads().snapshotReader(),
             () -> configuration.number("snapshot-fetch-rate"),
             requestRestart);
-    Supplier<Keyspaces> keyspaces = () -> flash.attach(emptyKeyspaces(context));
     DiskWatch diskWatch =
         new DiskWatch(
             settings.log().directory(),
             snapshotDirectory(settings.log()),
             () -> configuration.number("log-disk-reserve"));
+    RocksOverflowStore overflow =
+        new RocksOverflowStore(
+            settings.log().directory().resolveSibling(OVERFLOW_DIRECTORY),
+            context.budget(),
+            !configuration.text("data-key-file").isEmpty(),
+            // Clients' writes stop at the reserve, and what they have caused must still fit.
+            () -> diskWatch.freeBytes() > diskWatch.reserveBytes() / 2,
+            requestRestart);
+    Supplier<Keyspaces> keyspaces = () -> flash.attach(emptyKeyspaces(context, overflow));
     SnapshotSettings snapshots = snapshotSettings(context, keyspaces, limits, peers, diskWatch);
     EncryptedLog records = new EncryptedLog(log, context.dataKeys());
     DurableShard durable =
@@ -86,7 +98,8 @@ record StorageAssembly(
                 snapshots,
                 failure -> fail(context, failure, requestRestart),
                 context.budget()));
-    return new StorageAssembly(log, records, members, limits, snapshots, durable, diskWatch);
+    return new StorageAssembly(
+        log, records, members, limits, snapshots, durable, diskWatch, overflow);
   }
 
   /** The flash tier is disposable, so a restart of the shard repairs it. */
@@ -112,12 +125,13 @@ record StorageAssembly(
     return durable.shard();
   }
 
-  private static Keyspaces emptyKeyspaces(ShardContext context) {
+  private static Keyspaces emptyKeyspaces(ShardContext context, OverflowStore overflow) {
     Keyspaces empty =
         context.clusterEnabled()
             ? new Keyspaces(CLUSTER_DATABASES, SlotHash::slotOf)
             : new Keyspaces((int) context.configuration().number("databases"), null);
     empty.fitInto(context.budget());
+    empty.enableOverflow(overflow);
     return context.features().attach(empty);
   }
 
