@@ -516,6 +516,18 @@ tests:
         exp_samples:
           - {labels: '{alertname="EngramRegionMemoryFilling", engram_cluster="shop", instance="a"}', value: 1}
 
+  - name: writes of other regions wait for memory; a short wait does not count
+    interval: 1m
+    input_series:
+      - {series: 'up{engram_cluster="shop", instance="a"}', values: 1x70}
+      - {series: 'engram_regions_awaits_memory{engram_cluster="shop", instance="a"}', values: 1x70}
+      - {series: 'engram_regions_awaits_memory{engram_cluster="shop", instance="b"}', values: 0x4 1 0x60}
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="EngramRegionWritesAwaitMemory", engram_cluster="shop", instance="a"}', value: 1}
+
   - name: keys wait for a log that is gone; a later pass that finds it ends the wait
     interval: 1m
     input_series:

@@ -334,6 +334,15 @@ groups:
           summary: "At the current rate, journals fill the memory of {{ $labels.instance }} of {{ $labels.engram_cluster }} within 4 hours."
           runbook: docs/monitoring.md#engramregionmemoryfilling
 
+      - alert: EngramRegionWritesAwaitMemory
+        expr: |
+          max by (engram_cluster, instance) (engram_regions_awaits_memory) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} of {{ $labels.engram_cluster }} has no memory for the writes of other regions."
+          runbook: docs/monitoring.md#engramregionwritesawaitmemory
+
   - name: engram-monitoring
     rules:
       - alert: EngramNoTargets

@@ -87,6 +87,11 @@ public enum FeatureVersion {
     return isAtLeast(CLOCK_STEPS);
   }
 
+  /** Whether members move journals to disk, and replay held PUTs and the peers' versions. */
+  public boolean supportsPagedJournals() {
+    return isAtLeast(CLOCK_STEPS);
+  }
+
   /** Whether a region may log and send the operations that release 0.3 does not know. */
   public boolean supportsExtendedOperations() {
     return isAtLeast(CLOCK_STEPS);

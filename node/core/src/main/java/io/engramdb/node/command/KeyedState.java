@@ -44,6 +44,15 @@ public interface KeyedState extends ReplicatedState {
     void abandon();
   }
 
+  /** Replaces a state with the rows of a snapshot, which need not fit into memory together. */
+  interface Loader {
+    /** May run on another thread than the one that loads the keys. */
+    void add(byte[] row);
+
+    /** Follows the last row and the last key. */
+    void finish();
+  }
+
   static List<KeyedState> allOf(Keyspaces keyspaces) {
     return keyspaces.states().all().stream()
         .filter(KeyedState.class::isInstance)
@@ -78,6 +87,8 @@ public interface KeyedState extends ReplicatedState {
 
   /** Lets a primary log what the next owner of these slots must know. */
   void beforeRelease(SlotSet slots, long nowMs, EffectRecorder effects);
+
+  Loader beginLoad();
 
   /**
    * Begins a walk, and ends an earlier one.

@@ -8,12 +8,13 @@ import io.engramdb.node.engine.UnknownStateException;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -31,7 +32,7 @@ public final class SavedStates {
   private static final String ORIGINAL_PREFIX = "engram-";
 
   private final Map<String, List<byte[]>> rowsByState = new LinkedHashMap<>();
-  private final Set<String> ignored = new HashSet<>();
+  private final Map<String, Consumer<byte[]>> receivers = new HashMap<>();
 
   /** Saves the selected states. The result does not follow their later changes. */
   public static SavedStates of(ReplicatedStates states, Predicate<ReplicatedState> selected) {
@@ -62,7 +63,12 @@ public final class SavedStates {
 
   /** From now on, {@link #add} drops the rows of these states. */
   public void ignore(List<? extends ReplicatedState> states) {
-    states.forEach(state -> ignored.add(state.name()));
+    states.forEach(state -> divert(state, _ -> {}));
+  }
+
+  /** From now on, {@link #add} passes the rows of this state on, and does not collect them. */
+  public void divert(ReplicatedState state, Consumer<byte[]> receiver) {
+    receivers.put(state.name(), receiver);
   }
 
   /** Collects an AUX field of a file; returns false if it is no row of a state. */
@@ -76,7 +82,10 @@ public final class SavedStates {
     if (prefix.equals(ORIGINAL_PREFIX) && !ORIGINAL.contains(name)) {
       return false;
     }
-    if (!ignored.contains(name)) {
+    Consumer<byte[]> receiver = receivers.get(name);
+    if (receiver != null) {
+      receiver.accept(row);
+    } else {
       addRow(name, row);
     }
     return true;
@@ -91,12 +100,17 @@ public final class SavedStates {
     state.loadRows(Objects.requireNonNullElseGet(rowsByState.remove(state.name()), ArrayList::new));
   }
 
-  /** Moves all collected rows into their states, or none if a state is unknown. */
+  /**
+   * Moves all collected rows into their states, or none if a state is unknown. Diverted states stay
+   * as they are.
+   */
   public void moveInto(ReplicatedStates states) throws UnknownStateException {
     for (String name : rowsByState.keySet()) {
       require(states, name);
     }
-    states.all().forEach(this::moveInto);
+    states.all().stream()
+        .filter(state -> !receivers.containsKey(state.name()))
+        .forEach(this::moveInto);
   }
 
   /** Drops the rows that a restore does not bring back, and merges the others. */

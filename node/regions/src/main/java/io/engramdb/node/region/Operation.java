@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * STRING:   varint deadline (0 for none), the string
  * VALUE:    varint deadline, a DUMP payload
  * COMMAND:  the command's name and its arguments without the key, each as varint length and bytes
+ * EXPIRY:   varint time, up to which the key and its fields expire
  * </pre>
  *
  * <p>A new kind, or a new command in {@link OperationCommand}, needs a new feature version.
@@ -31,10 +32,13 @@ public final class Operation {
   private static final byte STRING = 2;
   private static final byte VALUE = 3;
   private static final byte COMMAND = 4;
+  private static final byte EXPIRY = 5;
 
   private static final byte[] DEL = "del".getBytes(US_ASCII);
   private static final byte[] SET = "set".getBytes(US_ASCII);
   private static final byte[] PXAT = "PXAT".getBytes(US_ASCII);
+  private static final byte[] LONG_AGO = "1".getBytes(US_ASCII);
+  private static final byte[] IF_LATER = "GT".getBytes(US_ASCII);
   private static final byte[] RESTORE = "restore".getBytes(US_ASCII);
   private static final byte[] REPLACE = "REPLACE".getBytes(US_ASCII);
   private static final byte[] ABSTTL = "ABSTTL".getBytes(US_ASCII);
@@ -86,6 +90,13 @@ public final class Operation {
     return new Operation(stamp, database, key, out.body(), null);
   }
 
+  /** Removes what has expired at a time that may precede the stamp, and changes nothing else. */
+  public static Operation expiry(Stamp stamp, int database, byte[] key, long timeMs) {
+    BodyWriter out = new BodyWriter(EXPIRY, stamp, BodyWriter.sizeOf(timeMs));
+    out.varint(timeMs);
+    return new Operation(stamp, database, key, out.body(), OperationCommand.PEXPIREAT);
+  }
+
   /**
    * A request on a single key.
    *
@@ -130,6 +141,10 @@ public final class Operation {
     switch (kindOf(body)) {
       case DELETE -> in.requireEnd();
       case STRING, VALUE -> in.varint();
+      case EXPIRY -> {
+        in.varint();
+        command = OperationCommand.PEXPIREAT;
+      }
       case COMMAND -> {
         int length = in.length();
         command = OperationCommand.require(body, in.skip(length), length);
@@ -155,6 +170,16 @@ public final class Operation {
     return stamp;
   }
 
+  /** The Unix time at which {@link #command} runs. */
+  public long timeMs() {
+    if (kindOf(body) != EXPIRY) {
+      return stamp.ms();
+    }
+    BodyReader in = new BodyReader(body, 0, body.length);
+    in.stamp();
+    return in.varint();
+  }
+
   public int database() {
     return database;
   }
@@ -172,6 +197,31 @@ public final class Operation {
   /** Whether it replaces the key, so that no older operation matters. */
   public boolean isPut() {
     return command == null;
+  }
+
+  /** Whether it is the PUT of an absent key. */
+  public boolean isDelete() {
+    return kindOf(body) == DELETE;
+  }
+
+  /** Whether it may give a field of a hash a deadline. */
+  public boolean mayExpireFields() {
+    return command == null
+        ? kindOf(body) == VALUE
+        : switch (command) {
+          case HEXPIRE, HPEXPIRE, HEXPIREAT, HPEXPIREAT, HGETEX, HSETEX -> true;
+          default -> false;
+        };
+  }
+
+  /** Whether it only says that its key was read. It has no journal and runs no command. */
+  public boolean isAccessHint() {
+    return command == OperationCommand.TOUCH;
+  }
+
+  /** Whether its result depends on its place among the key's other operations. */
+  public boolean needsJournal() {
+    return !isGroupUpdate() && !isAccessHint();
   }
 
   /**
@@ -198,7 +248,9 @@ public final class Operation {
   public Args command() {
     BodyReader in = new BodyReader(body, 0, body.length);
     in.stamp();
-    if (command != null) {
+    if (kindOf(body) == EXPIRY) {
+      return Args.of(OperationCommand.PEXPIREAT.nameBytes(), key, LONG_AGO, IF_LATER);
+    } else if (command != null) {
       return request(in, command.keyWord());
     } else if (kindOf(body) == DELETE) {
       return Args.of(DEL, key);

@@ -37,6 +37,8 @@ public enum OperationCommand {
   PEXPIREAT(Members.NONE),
   PERSIST(Members.NONE),
   GETEX,
+  /** As {@code TOUCH key frequency}; see {@link Operation#isAccessHint}. */
+  TOUCH,
 
   HSET(Members.PAIRS),
   HMSET(Members.PAIRS),

@@ -50,6 +50,13 @@ public record Stamp(long logTime, int counter, int region) implements Comparable
         : Integer.compare(counter, other.counter);
   }
 
+  /** The first stamp after this one. */
+  public Stamp next() {
+    return counter < Integer.MAX_VALUE
+        ? new Stamp(logTime, counter + 1, region)
+        : new Stamp(logTime, 0, region + 1);
+  }
+
   public boolean isAfter(Stamp other) {
     return compareTo(other) > 0;
   }

@@ -1,5 +1,6 @@
 package io.engramdb.node.checkpoint;
 
+import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.engine.KeyspaceObserver;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ValueLimits;
@@ -12,6 +13,7 @@ import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.txlog.api.LogPosition;
 import java.io.IOException;
+import java.util.List;
 
 /** A snapshot in memory, and where the log goes on. Belongs to whoever takes it. */
 public record LoadedSnapshot(SnapshotHead head, Keyspaces keyspaces) {
@@ -22,7 +24,8 @@ public record LoadedSnapshot(SnapshotHead head, Keyspaces keyspaces) {
   }
 
   /**
-   * Loads a snapshot and compares what was loaded with its manifest.
+   * Loads a snapshot for a tool, and compares what was loaded with its manifest. Keyed states are
+   * left out: they may be larger than memory, and no restore brings them back.
    *
    * @param into where the keys go, empty; it has no keys if this fails
    * @param maxSizeBytes estimated bytes that they may take
@@ -31,17 +34,27 @@ public record LoadedSnapshot(SnapshotHead head, Keyspaces keyspaces) {
       SnapshotManifest manifest, File file, Keyspaces into, ValueLimits limits, long maxSizeBytes)
       throws IOException {
     return load(
-        manifest, file, into, new RdbToKeyspace(into, limits, maxSizeBytes), RdbPipe.Source::read);
+        manifest,
+        file,
+        into,
+        new RdbToKeyspace(into, limits, maxSizeBytes),
+        List.of(),
+        RdbPipe.Source::read);
   }
 
   /**
-   * As {@link #load}, without a size limit. A second thread parses the file and computes its
-   * digest.
+   * As {@link #load}, with keyed states and without a size limit. A second thread parses the file
+   * and computes its digest.
    */
   static LoadedSnapshot loadInParallel(
       SnapshotManifest manifest, File file, Keyspaces into, ValueLimits limits) throws IOException {
     return load(
-        manifest, file, into, new RdbToKeyspace(into, limits, Long.MAX_VALUE), RdbPipe::run);
+        manifest,
+        file,
+        into,
+        new RdbToKeyspace(into, limits, Long.MAX_VALUE),
+        KeyedState.allOf(into),
+        RdbPipe::run);
   }
 
   private interface Transport {
@@ -53,12 +66,15 @@ public record LoadedSnapshot(SnapshotHead head, Keyspaces keyspaces) {
       File file,
       Keyspaces into,
       RdbToKeyspace loader,
+      List<KeyedState> keyedStates,
       Transport transport)
       throws IOException {
     try {
       into.observe(KeyspaceObserver.NONE);
       RdbDigest digest = new RdbDigest();
       SnapshotHead.Reader remarks = new SnapshotHead.Reader();
+      remarks.states().ignore(KeyedState.allOf(into));
+      KeyedLoad keyed = new KeyedLoad(keyedStates, remarks.states());
       loader.expectKeys(manifest.keys());
       transport.run(to -> file.read(new RdbTee(to, digest, remarks::aux).withSizeHints()), loader);
       loader.end();
@@ -71,11 +87,13 @@ public record LoadedSnapshot(SnapshotHead head, Keyspaces keyspaces) {
       }
       // After the checks, so that damage is never reported as an unknown state.
       remarks.states().moveInto(into.states());
+      keyed.finish();
       into.features().set(remarks.featureVersion());
       return new LoadedSnapshot(head, into);
     } catch (IOException | RuntimeException failure) {
       // The collector would free their memory, but not their records on flash.
       into.resetKeys();
+      keyedStates.forEach(KeyedState::reset);
       throw failure;
     }
   }

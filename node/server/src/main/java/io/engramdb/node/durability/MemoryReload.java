@@ -41,7 +41,7 @@ final class MemoryReload {
     } catch (IOException | RuntimeException failure) {
       LOG.error("memory could not be made anew from the disk, it stays as it was", failure);
       if (fresh != null) {
-        fresh.keyspaces().resetKeys();
+        fresh.keyspaces().reset();
       }
       return Reload.FAILED;
     }

@@ -7,6 +7,7 @@ import io.engramdb.node.checkpoint.LoadedSnapshot;
 import io.engramdb.node.checkpoint.SnapshotHead;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.GlobPattern;
+import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.engine.KeyspaceObserver;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.ReplicatedState;
@@ -41,6 +42,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +75,8 @@ public final class ArchiveReplay {
     this.limits = limits;
     this.maxSizeBytes = maxSizeBytes;
     replay = new ReplayExecutor(table, keyspaces);
+    List<KeyedState> keyed = KeyedState.allOf(keyspaces);
+    replay.filter(effect -> KeyedState.ownerOf(effect, keyed) == null ? effect : null);
   }
 
   /** Carries a plan out. */

@@ -29,6 +29,7 @@ final class Backlog {
   private int generation;
   private JournalTable.Scan scan;
   private SettleQueue due = new SettleQueue();
+  private SettleQueue unacknowledged = new SettleQueue();
   private ArrayDeque<Journal> stale = new ArrayDeque<>();
   private long staleCount;
 
@@ -66,6 +67,7 @@ final class Backlog {
     epoch = -1;
     scan = state.journals.scan();
     due = new SettleQueue();
+    unacknowledged = new SettleQueue();
     stale = new ArrayDeque<>();
     staleCount = 0;
   }
@@ -76,6 +78,15 @@ final class Backlog {
 
   SettleQueue due() {
     return due;
+  }
+
+  /** The journals whose stable expiry waits for {@link PeerProgress#acknowledgedTime}. */
+  SettleQueue unacknowledged() {
+    return unacknowledged;
+  }
+
+  int generation() {
+    return generation;
   }
 
   boolean isScanning() {
@@ -93,7 +104,15 @@ final class Backlog {
 
   /** Enters a journal into this generation. Call it before any other use of the journal. */
   void enter(Journal journal) {
+    boolean needsQueues = journal.needsQueues;
+    journal.needsQueues = false;
     if (journal.generation == generation) {
+      if (needsQueues) {
+        schedule(journal, firstTimeOf(journal));
+        if (journal.stale && !journal.awaitsRoom) {
+          awaitRefresh(journal);
+        }
+      }
       return;
     }
     journal.generation = generation;
@@ -101,16 +120,13 @@ final class Backlog {
     journal.differsAnywhere = false;
     journal.awaitsRefresh = false;
     journal.refresh = null;
-    SettleQueue.forget(journal);
+    journal.awaitsRoom = false;
+    SettleQueue.remove(journal);
     if (!owned.contains(journal.slot)) {
       return;
     }
     if (journal.newest.isAfter(Stamp.ZERO) || journal.base != null) {
-      long firstMs =
-          journal.operationCount() > 0
-              ? journal.operations().getFirst().stamp().logTime()
-              : journal.newest.logTime();
-      due.add(journal, firstMs);
+      due.add(journal, firstTimeOf(journal));
     }
     // Without another region's mark nothing can have come late, or the slot is still being copied.
     if (journal.base != null && state.marks.hasOtherThan(state.ownId, journal.slot)) {
@@ -118,6 +134,12 @@ final class Backlog {
       markStale(journal);
       awaitRefresh(journal);
     }
+  }
+
+  private static long firstTimeOf(Journal journal) {
+    return journal.operationCount() > 0
+        ? journal.operations().getFirst().stamp().logTime()
+        : journal.newest.logTime();
   }
 
   /** Makes the journal due at this time or earlier, if this shard is to settle it. */
@@ -144,10 +166,12 @@ final class Backlog {
   void markStale(Journal journal) {
     staleCount += journal.stale ? 0 : 1;
     journal.stale = true;
+    journal.awaitsRoom = false;
   }
 
   void markFresh(Journal journal) {
     staleCount -= journal.stale ? 1 : 0;
+    journal.awaitsRoom = false;
     journal.stale = false;
     journal.differsAnywhere = false;
   }

@@ -4,6 +4,7 @@ import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.engine.dict.DictNode;
+import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Journal extends DictNode {
   /** The object and its share of the table. */
-  private static final int OBJECT_BYTES = 136;
+  private static final int OBJECT_BYTES = 168;
 
   /** An operation, its stamp and its place in the list, without its arrays. */
   private static final int OPERATION_BYTES = 56;
@@ -51,9 +52,17 @@ final class Journal extends DictNode {
   // For JournalTable.
   long chargedBytes;
   long chargedOperationBytes;
-  boolean exempt;
   int savedByWalk;
+
+  /** It is no longer in the table: it has settled, or moved to disk. */
   boolean closed;
+
+  // For JournalPager.
+  @Nullable UseOrder useOrder;
+  @Nullable Journal usedBefore;
+  @Nullable Journal usedAfter;
+  long usedAt;
+  boolean wasPaged;
 
   // For the primary's Backlog, and valid only in its generation.
   int generation;
@@ -63,6 +72,14 @@ final class Journal extends DictNode {
 
   /** The operations in the journal are not the only possible cause of that difference. */
   boolean differsAnywhere;
+
+  /** It is stale because its result is {@link #heldBytes} larger than the live value. */
+  boolean awaitsRoom;
+
+  long heldBytes;
+
+  /** It has come from disk, where it was in none of the backlog's queues. */
+  boolean needsQueues;
 
   boolean awaitsRefresh;
   @Nullable Refresh refresh;
@@ -124,6 +141,18 @@ final class Journal extends DictNode {
 
   boolean endsWithExpiry() {
     return base != null && newest.equals(JournalState.expiryStamp(newest.logTime()));
+  }
+
+  /** Whether it ends with an expiry, and its key may have held fields that expire. */
+  boolean endsWithFieldExpiry() {
+    return base != null
+        && endsWithExpiry()
+        && ((base.value() instanceof HashValue hash && !Members.areIndependent(hash))
+            || operations().stream().anyMatch(Operation::mayExpireFields));
+  }
+
+  boolean endsWithKeyExpiry() {
+    return endsWithExpiry() && !endsWithFieldExpiry();
   }
 
   boolean isLate(Stamp stamp) {
@@ -201,6 +230,14 @@ final class Journal extends DictNode {
     } else {
       sorted.subList(0, count).clear();
     }
+  }
+
+  /** Releases the content of a journal that has moved to disk, since queues may still hold it. */
+  void discard() {
+    base = null;
+    spill = null;
+    operations = null;
+    stale = false;
   }
 
   /** A copy of the replicated part, which another thread may read. */

@@ -39,7 +39,9 @@ public final class JournalEffects {
     /** {@code key stable body ...}: folds the next operations of a gap into the base. */
     REFOLD,
     /** {@code row}: adds one of {@link JournalRows}. */
-    ROW;
+    ROW,
+    /** {@code key stamp}: the PUT with this stamp follows, and stays in the journal. */
+    HOLD;
 
     private final String effectName = "REGION." + name();
   }
@@ -97,7 +99,7 @@ public final class JournalEffects {
   /** Returns the part of an effect that concerns these slots, or null. */
   static @Nullable Args restrict(Kind kind, Args effect, SlotSet slots) {
     return switch (kind) {
-      case OP, BASE, MEMBERS, EXPIRE, SPILL, REFOLD ->
+      case OP, BASE, MEMBERS, EXPIRE, SPILL, REFOLD, HOLD ->
           slots.contains(SlotHash.slotOf(effect, 1)) ? effect : null;
       case MARK -> {
         SlotSet common = markSlots(effect).common(slots);
@@ -152,6 +154,10 @@ public final class JournalEffects {
     out.argument(journal.key);
     out.argument(timeMs);
     out.argument(removed ? 1 : 0);
+  }
+
+  static void writeHold(EffectRecorder out, Journal journal, Stamp stamp) {
+    out.record(journal.database, name(Kind.HOLD), journal.key, JournalRows.encode(stamp));
   }
 
   static void writeRow(EffectRecorder out, byte[] row) {

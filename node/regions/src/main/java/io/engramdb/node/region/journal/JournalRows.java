@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * JOURNAL  3, int flags, int database, key, floor, newest, [base], int count, operation bodies
  *          [spill], [the newest copied stamp]
  * PART     4, see {@link JournalParts}
+ * VERSIONS 5, then for each peer: int region, int feature version
  * spill    folded, spilled, anchored, long time, int 1 and the anchor as a base, or int 0
  * base     long deadline, DUMP payload or nothing,
  *          [type name, int count, then for each named member: member, stamp]
@@ -45,6 +47,7 @@ final class JournalRows {
   static final byte MARKS = 2;
   static final byte JOURNAL = 3;
   static final byte PART = 4;
+  static final byte VERSIONS = 5;
 
   private static final int HAS_BASE = 1;
   private static final int IS_PARTIAL = 2;
@@ -89,6 +92,20 @@ final class JournalRows {
       runs.add(new Marks.Run(slotsOf(bytes(in)), stamp(in)));
     }
     return new SavedMarks(latest, runs);
+  }
+
+  static byte[] ofVersions(Map<Integer, Integer> versions) {
+    Writer out = new Writer(VERSIONS);
+    new TreeMap<>(versions).forEach((region, version) -> out.integer(region).integer(version));
+    return out.toArray();
+  }
+
+  static Map<Integer, Integer> readVersions(byte[] row) {
+    Map<Integer, Integer> versions = new TreeMap<>();
+    for (ByteBuffer in = content(row); in.hasRemaining(); ) {
+      versions.put(in.getInt(), in.getInt());
+    }
+    return versions;
   }
 
   static byte[] ofJournal(Journal journal) {
@@ -200,7 +217,8 @@ final class JournalRows {
         if (part != null && part[0] == PART) {
           var _ = JournalParts.read(part, target.modules().types());
         }
-        if (part != null) {
+        // Another region's peers are not this one's.
+        if (part != null && part[0] != VERSIONS) {
           selected.add(part[0] == JOURNAL ? adopt(part, target) : part);
         }
       }
@@ -229,6 +247,7 @@ final class JournalRows {
     return switch (row[0]) {
       case RESET -> ofReset(readReset(row).common(slots));
       case MARKS -> ofMarks(readMarks(row), slots);
+      case VERSIONS -> row;
       case JOURNAL, PART -> {
         byte[] key = bytes(ByteBuffer.wrap(row).position(KEY_AT));
         yield slots.contains(SlotHash.slotOf(key, 0, key.length)) ? row : null;

@@ -15,12 +15,15 @@ import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.journal.JournalEffects.Kind;
+import io.engramdb.node.region.operations.AccessHints;
 import io.engramdb.snapshot.time.LogTime;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +39,11 @@ final class JournalState implements KeyedState {
 
   final Keyspaces keyspaces;
   final JournalTable journals;
+  final JournalPager pager;
   Marks marks = new Marks();
+
+  /** The feature versions that peers have reported, if they are above the first with regions. */
+  final Map<Integer, Integer> peerVersions = new TreeMap<>();
 
   /** The highest stamp that this shard has issued or seen. */
   private Stamp latest = Stamp.ZERO;
@@ -53,7 +60,8 @@ final class JournalState implements KeyedState {
 
   JournalState(Keyspaces keyspaces) {
     this.keyspaces = keyspaces;
-    journals = new JournalTable(keyspaces);
+    journals = new JournalTable(keyspaces, () -> latest.logTime());
+    pager = new JournalPager(keyspaces, journals);
   }
 
   boolean isEmpty() {
@@ -182,6 +190,18 @@ final class JournalState implements KeyedState {
     }
   }
 
+  /** Makes the PUT with this stamp late, so that the journal keeps its value. */
+  void hold(Journal journal, Stamp stamp) {
+    journals.edit(journal);
+    journal.newest = Stamp.max(journal.newest, stamp.next());
+  }
+
+  /** Returns the journal of an operation that is about to be accepted. */
+  Journal journalFor(Operation operation) {
+    return journals.open(
+        operation.database(), operation.key(), operation.isPut() ? operation.stamp() : null);
+  }
+
   /**
    * Moves the live value into the base, because an earlier extension may still arrive.
    *
@@ -231,6 +251,9 @@ final class JournalState implements KeyedState {
         SlotSet slots = JournalRows.readReset(row);
         journals.removeSlots(slots);
         marks.clear(slots);
+        if (marks.isEmpty()) {
+          peerVersions.clear();
+        }
         reloads++;
       }
       case JournalRows.MARKS -> {
@@ -240,13 +263,16 @@ final class JournalState implements KeyedState {
       }
       case JournalRows.JOURNAL -> {
         Journal journal = JournalRows.readJournal(row, keyspaces.modules().types());
-        Journal replaced = journals.find(journal.database, journal.key);
+        Journal replaced = journals.findUnlessObsolete(journal.database, journal.key, Stamp.MAX);
         if (replaced != null) {
           journals.remove(replaced);
         }
         journals.add(journal);
         observe(journal.newest);
       }
+      case JournalRows.VERSIONS ->
+          JournalRows.readVersions(row)
+              .forEach((region, version) -> peerVersions.merge(region, version, Math::max));
       case JournalRows.PART -> addPart(JournalParts.read(row, keyspaces.modules().types()));
       default -> throw JournalRows.unknownKind(row);
     }
@@ -285,14 +311,22 @@ final class JournalState implements KeyedState {
       case SPILL -> new SpillEffects(this, table).replaySpill(database, effect);
       case REFOLD -> new SpillEffects(this, table).replayRefold(database, effect);
       case ROW -> addRow(effect.copy(1));
+      case HOLD -> {
+        Stamp stamp = JournalRows.stamp(ByteBuffer.wrap(effect.copy(2)));
+        hold(journals.open(database, effect.copy(1), stamp), stamp);
+      }
     }
+    pager.run();
   }
 
   private void replay(Operation operation) {
-    if (operation.isGroupUpdate()) {
-      observe(operation.stamp());
-    } else {
-      accept(journals.open(operation.database(), operation.key()), operation);
+    if (operation.needsJournal()) {
+      accept(journalFor(operation), operation);
+      return;
+    }
+    observe(operation.stamp());
+    if (operation.isAccessHint()) {
+      AccessHints.apply(keyspaces, operation);
     }
   }
 
@@ -300,8 +334,7 @@ final class JournalState implements KeyedState {
     Stamp stable = JournalEffects.stamp(effect);
     for (int word = 2; word < effect.count(); word++) {
       // The primary alone has the empty journal of a command that was refused its base.
-      Journal journal =
-          journals.find(database, effect.array(), effect.offset(word), effect.length(word));
+      Journal journal = journals.findUnlessObsolete(database, effect.copy(word), stable);
       if (journal != null) {
         settle(journal, stable, table);
       }
@@ -353,6 +386,9 @@ final class JournalState implements KeyedState {
         sink.add(JournalRows.ofReset(exported));
       }
       sink.add(JournalRows.ofMarks(new JournalRows.SavedMarks(latest, runs), slots));
+      if (!peerVersions.isEmpty()) {
+        sink.add(JournalRows.ofVersions(peerVersions));
+      }
     }
     return journals.beginWalk(slots, sink);
   }
@@ -362,22 +398,50 @@ final class JournalState implements KeyedState {
     List<byte[]> rows = new ArrayList<>();
     if (!isEmpty()) {
       rows.add(JournalRows.ofMarks(new JournalRows.SavedMarks(latest, marks.runs()), SlotSet.ALL));
-      journals.forEach(journal -> JournalParts.write(journal, journals.partBytes, rows::add));
+      if (!peerVersions.isEmpty()) {
+        rows.add(JournalRows.ofVersions(peerVersions));
+      }
+      journals.forEachInMemory(each -> JournalParts.write(each, journals.partBytes, rows::add));
+      PagedJournals paged = journals.paged();
+      if (paged != null) {
+        try (PagedJournals.Rows onDisk = paged.rows(SlotSet.ALL)) {
+          var _ = onDisk.step(Long.MAX_VALUE, rows::add);
+        }
+      }
     }
     return rows;
   }
 
   @Override
   public void loadRows(List<byte[]> rows) {
+    Loader loader = beginLoad();
+    rows.forEach(loader::add);
+    loader.finish();
+  }
+
+  @Override
+  public Loader beginLoad() {
     journals.clear();
     marks = new Marks();
+    peerVersions.clear();
     latest = Stamp.ZERO;
     reloads++;
-    // Rows are released one by one, because they may be as large as the journals.
-    Collections.reverse(rows);
-    while (!rows.isEmpty()) {
-      addRow(rows.removeLast());
-    }
+    journals.setLoading(true);
+    return new Loader() {
+      @Override
+      public void add(byte[] row) {
+        // Not between the parts of a journal, which would move it back and forth.
+        if (row[0] == JournalRows.JOURNAL) {
+          pager.runWhileLoading();
+        }
+        addRow(row);
+      }
+
+      @Override
+      public void finish() {
+        journals.setLoading(false);
+      }
+    };
   }
 
   @Override
@@ -385,6 +449,8 @@ final class JournalState implements KeyedState {
     JournalState loaded = (JournalState) other;
     journals.takeOver(loaded.journals);
     marks = loaded.marks;
+    peerVersions.clear();
+    peerVersions.putAll(loaded.peerVersions);
     latest = loaded.latest;
     reloads++;
   }
@@ -392,13 +458,14 @@ final class JournalState implements KeyedState {
   /** Leaves out the values of bases, whose encodings may differ between members. */
   @Override
   public long digest() {
-    long[] sum = {0};
+    PagedJournals paged = journals.paged();
+    long[] sum = {peerVersions.hashCode() + (paged == null ? 0 : paged.digest())};
     marks.runs().forEach(run -> sum[0] += run.slots().toString().hashCode() * hashOf(run.mark()));
-    journals.forEach(journal -> sum[0] += digestOf(journal));
+    journals.forEachInMemory(journal -> sum[0] += digestOf(journal));
     return sum[0];
   }
 
-  private static long digestOf(Journal journal) {
+  static long digestOf(Journal journal) {
     if (journal.base == null && journal.floor.equals(Stamp.ZERO)) {
       return 0;
     }
@@ -424,6 +491,6 @@ final class JournalState implements KeyedState {
   /** The other journals are charged as derived data, so they count against {@code maxmemory}. */
   @Override
   public long heapBytes() {
-    return journals.exemptBytes();
+    return journals.uncountedBytes();
   }
 }

@@ -1,5 +1,6 @@
 package io.engramdb.node.region.journal;
 
+import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.SlotHash;
@@ -10,10 +11,16 @@ import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.OperationSink;
 import io.engramdb.node.region.Stamp;
+import io.engramdb.node.region.operations.AccessHints;
+import io.engramdb.node.region.operations.DatabaseKey;
 import io.engramdb.node.shard.KeyChangeListener;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.snapshot.time.LogTime;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,16 +29,30 @@ import org.jspecify.annotations.Nullable;
  * to date. It receives the shard's own writes and expiries.
  */
 final class JournalWriter implements OperationSink, KeyChangeListener {
+  private static final int LONG_JOURNAL_BYTES = 16 << 10;
+
+  /** A further one is noted when it next comes from disk. */
+  private static final int MAX_LONG_JOURNALS = 1024;
+
   private final Shard shard;
   private final JournalState state;
   private final Backlog backlog;
   private final EffectRecorder effects;
-  final FinalExpiries finalExpiries = new FinalExpiries();
+  private final PeerProgress peers;
+  final AccessHints hints;
+  private final SequencedSet<DatabaseKey> longJournals = new LinkedHashSet<>();
   private long operationCount;
   @Nullable IntConsumer observer;
   private long deferredCount;
 
-  JournalWriter(Shard shard, JournalState state, Backlog backlog, EffectRecorder effects) {
+  JournalWriter(
+      Shard shard,
+      JournalState state,
+      Backlog backlog,
+      PeerProgress peers,
+      EffectRecorder effects) {
+    this.peers = peers;
+    hints = new AccessHints(state.keyspaces, this);
     this.shard = shard;
     this.state = state;
     this.backlog = backlog;
@@ -49,9 +70,38 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
 
   Journal open(int database, byte[] key) {
     backlog.update();
-    Journal journal = state.journals.open(database, key);
+    return entered(state.journals.open(database, key));
+  }
+
+  /** Returns the journal of an operation that is about to be accepted. */
+  Journal open(Operation operation) {
+    backlog.update();
+    return entered(state.journalFor(operation));
+  }
+
+  private Journal entered(Journal journal) {
+    if (journal.needsQueues
+        && journal.operationBytes() > LONG_JOURNAL_BYTES
+        && longJournals.size() < MAX_LONG_JOURNALS) {
+      longJournals.add(new DatabaseKey(journal.database, Bytes.wrap(journal.key)));
+    }
     backlog.enter(journal);
     return journal;
+  }
+
+  /** Whether journals have come from disk with many operations, which no sweep may have seen. */
+  boolean hasLongJournals() {
+    return !longJournals.isEmpty();
+  }
+
+  void takeLongJournal(Consumer<Journal> receiver) {
+    DatabaseKey key = longJournals.removeFirst();
+    boolean isOwned = backlog.owned().contains(SlotHash.slotOf(key.array(), 0, key.array().length));
+    Journal journal = isOwned ? state.journals.find(key.database(), key.array()) : null;
+    if (journal != null) {
+      backlog.enter(journal);
+      receiver.accept(journal);
+    }
   }
 
   /** Removes what has expired of a key, so that its journal knows before anything else. */
@@ -96,7 +146,7 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
 
   @Override
   public FeatureVersion groupVersion() {
-    return state.keyspaces.features().current();
+    return peers.groupVersion();
   }
 
   @Override
@@ -106,10 +156,11 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
 
   @Override
   public void record(Operation operation) {
-    if (operation.isGroupUpdate()) {
-      log(operation);
+    if (operation.needsJournal()) {
+      accept(open(operation), operation, true);
+      state.pager.run();
     } else {
-      accept(open(operation.database(), operation.key()), operation, true);
+      log(operation);
     }
   }
 
@@ -118,6 +169,10 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
     JournalEffects.writeOperation(effects, operation);
     state.observe(operation.stamp());
     operationCount++;
+    if (operation.isAccessHint()) {
+      return;
+    }
+    hints.written(operation);
     if (observer != null) {
       observer.accept(SlotHash.slotOf(operation.key(), 0, operation.key().length));
     }
@@ -144,6 +199,12 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
     }
   }
 
+  /** See {@link JournalState#hold}. */
+  void hold(Journal journal, Stamp stamp) {
+    JournalEffects.writeHold(effects, journal, stamp);
+    state.hold(journal, stamp);
+  }
+
   /** Logs an operation that precedes a spilled one, and leaves it to a {@link Reread}. */
   void defer(Journal journal, Operation operation) {
     log(operation);
@@ -166,21 +227,10 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
     }
   }
 
-  /**
-   * Follows the recorder's PUT. A tombstone may be larger than its key, so if it counted against
-   * {@code maxmemory}, each eviction would cause the next.
-   */
+  /** Expiries may have moved values into journals. */
   @Override
-  public void evicted(int database, byte[] key) {
-    Journal tombstone = state.journals.find(database, key);
-    if (tombstone != null && tombstone.base == null) {
-      state.journals.exempt(tombstone);
-    }
-  }
-
-  /** False while the tombstones of evicted keys fill their share of the heap. */
-  boolean hasRoomForTombstones() {
-    return state.journals.exemptBytes() < shard.memory().budget().overdraftBytes() / 2;
+  public void recordEnded(long number) {
+    state.pager.run();
   }
 
   /** The rebuild needs the memory. */
@@ -208,9 +258,6 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
       }
     }
     for (Journal journal : journals) {
-      if (!journal.newest.isAfter(stable) && journal.endsWithExpiry()) {
-        finalExpiries.add(journal);
-      }
       state.settle(journal, stable, shard.commandTable());
       journal.differsAnywhere |= journal.stale;
     }
@@ -219,6 +266,16 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
   void raise(SlotSet slots, Stamp mark) {
     JournalEffects.writeMark(effects, slots, mark);
     state.raise(slots, mark);
+  }
+
+  /** Logs the peers' versions that the next primary would lack. */
+  void logPeerVersions() {
+    Map<Integer, Integer> versions = peers.unloggedVersions();
+    if (!versions.isEmpty() && state.keyspaces.features().current().supportsPagedJournals()) {
+      byte[] row = JournalRows.ofVersions(versions);
+      state.addRow(row);
+      JournalEffects.writeRow(effects, row);
+    }
   }
 
   void addRow(byte[] row) {

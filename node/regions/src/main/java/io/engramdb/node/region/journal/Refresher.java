@@ -31,6 +31,7 @@ final class Refresher {
   private final Backlog backlog;
   private final JournalWriter writer;
   private final InternalWrites writes;
+  private final RoomCheck room;
 
   /** The journal whose refresh continues in the next slice, if it still has one. */
   private @Nullable Journal current;
@@ -42,7 +43,9 @@ final class Refresher {
       JournalState state,
       Backlog backlog,
       JournalWriter writer,
-      InternalWrites writes) {
+      InternalWrites writes,
+      RoomCheck room) {
+    this.room = room;
     this.shard = shard;
     this.state = state;
     this.backlog = backlog;
@@ -130,6 +133,9 @@ final class Refresher {
     }
     journal.refresh = null;
     boolean differsAnywhere = refresh.differsAnywhere() || journal.differsAnywhere;
+    if (room.postpones(journal, result)) {
+      return true;
+    }
     publish(journal, result, differsAnywhere ? null : refresh.operations());
     journal.differsAnywhere &= journal.stale;
     completed++;

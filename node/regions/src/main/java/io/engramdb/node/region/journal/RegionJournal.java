@@ -30,7 +30,9 @@ public final class RegionJournal {
     /** The shard does not own all of the slots. */
     NOT_OWNED,
     /** Earlier operations are missing. */
-    GAP
+    GAP,
+    /** Neither the heap nor the disk can take the operations now. */
+    NO_ROOM
   }
 
   private static final long TICK_MS = 100;
@@ -56,12 +58,14 @@ public final class RegionJournal {
   private final Refresher refresher;
   private final RemoteOperations remote;
   private final Spiller spiller;
+  private final PeerProgress progress;
+  private final PagedBacklog pagedBacklog;
+  private final RoomCheck room;
 
   /** Tests lower it, so that short histories take the paths of long ones. */
   int slice = SLICE;
 
   private @Nullable Recorder recorder;
-  private Set<Integer> peers = Set.of();
 
   /** The shard has left its group, and has yet to drop its journals. */
   private boolean leaving;
@@ -72,6 +76,7 @@ public final class RegionJournal {
   private long heartbeatMs;
   private long operationsAtHeartbeat;
   private Stamp committedStable = Stamp.ZERO;
+  private long acknowledgedTime;
   private long lostKeys;
 
   private RegionJournal(Shard shard, JournalState state) {
@@ -79,19 +84,22 @@ public final class RegionJournal {
     this.state = state;
     writes = new InternalWrites(shard);
     backlog = new Backlog(shard, state);
-    writer = new JournalWriter(shard, state, backlog, writes.effects());
-    settler = new Settler(backlog, writer);
-    refresher = new Refresher(shard, state, backlog, writer, writes);
-    remote = new RemoteOperations(shard, state, writer, writes);
+    progress = new PeerProgress(state);
+    room = new RoomCheck(shard, state, backlog);
+    writer = new JournalWriter(shard, state, backlog, progress, writes.effects());
+    pagedBacklog = new PagedBacklog(state, backlog, writer);
+    settler = new Settler(backlog, writer, progress);
+    refresher = new Refresher(shard, state, backlog, writer, writes, room);
+    remote = new RemoteOperations(shard, state, writer, writes, room);
     spiller = new Spiller(shard, state, backlog, writer, writes, this::peers);
-    shard.time().beforeStep(this::endEra);
+    shard.time().beforeStep(_ -> endEra());
   }
 
-  private void endEra(long stepMs) {
+  private void endEra() {
     if (isOn()) {
       updateGeneration();
-      EraEnd end = new EraEnd(shard, state, backlog, writer);
-      writes.batch(REFRESH, () -> end.confirmExpiries(peers, stepMs));
+      EraEnd end = new EraEnd(shard, state, backlog, writer, spiller::stableTime);
+      writes.batch(REFRESH, end::confirmExpiries);
     }
   }
 
@@ -120,20 +128,21 @@ public final class RegionJournal {
       recorder = new Recorder(shard, ownId, writer);
       shard.recordOperations(recorder);
       shard.changes().subscribe(writer);
-      shard.keyspaces().evictOnlyIf(writer::hasRoomForTombstones);
+      // A tombstone may be larger than its key, so each eviction would cause the next.
+      shard.keyspaces().evictOnlyIf(() -> !state.pager.isBlocked());
       backlog.clear();
     }
-    if (!peers.containsAll(newPeers)) {
+    if (!peers().containsAll(newPeers)) {
       committedStable = Stamp.ZERO;
     }
-    peers = Set.copyOf(newPeers);
+    progress.follow(newPeers);
     leaving = false;
     startTicking();
   }
 
   /** Leaves the group. The primary merges what it can, and then drops journals and marks. */
   public void switchOff() {
-    peers = Set.of();
+    progress.follow(Set.of());
     leaving = true;
     if (state.isEmpty()) {
       detach();
@@ -144,7 +153,7 @@ public final class RegionJournal {
 
   /** Stays off, but keeps what {@link #importRows} adds, also if it has just left another group. */
   public void awaitCopy() {
-    peers = Set.of();
+    progress.follow(Set.of());
     detach();
   }
 
@@ -157,6 +166,7 @@ public final class RegionJournal {
     if (recorder != null) {
       recorder = null;
       shard.recordOperations(null);
+      state.keyspaces.onAccess(null);
       shard.changes().unsubscribe(writer);
     }
     state.ownId = JournalState.NO_REGION;
@@ -174,7 +184,16 @@ public final class RegionJournal {
   }
 
   public Set<Integer> peers() {
-    return peers;
+    return progress.peers();
+  }
+
+  /**
+   * Takes what a link has learned of its peer.
+   *
+   * @param peerAcknowledgedTime the lowest {@link #acknowledgedTime} of the peer's shards
+   */
+  public void notePeer(int peer, int featureVersion, long peerAcknowledgedTime) {
+    progress.report(peer, featureVersion, peerAcknowledgedTime);
   }
 
   // --- marks
@@ -202,7 +221,7 @@ public final class RegionJournal {
   /** No operation up to this stamp can arrive any more. It may rest on uncommitted marks. */
   public Stamp stableTime() {
     Stamp stable = new Stamp(shard.time().logTime(), 0, 0);
-    for (int peer : peers) {
+    for (int peer : peers()) {
       stable = Stamp.min(stable, lowestMark(peer));
     }
     return stable;
@@ -217,6 +236,11 @@ public final class RegionJournal {
     return committedStable;
   }
 
+  /** The log time up to which this shard keeps every expiry, even if its clock is set back. */
+  public long acknowledgedTime() {
+    return committedStableTime().equals(Stamp.ZERO) ? 0 : acknowledgedTime;
+  }
+
   public Spiller spiller() {
     return spiller;
   }
@@ -225,7 +249,10 @@ public final class RegionJournal {
     JournalTable journals = state.journals;
     return new JournalStats(
         journals.size(),
+        journals.sizeOnDisk(),
+        room.isPostponing(),
         journals.bytes(),
+        journals.countedBytes(),
         journals.operationBytes(),
         staleKeys(0),
         refresher.completed(),
@@ -253,9 +280,13 @@ public final class RegionJournal {
       return 0;
     }
     updateGeneration();
-    boolean unknown = backlog.isScanning() && state.journals.size() > 0;
+    boolean unknown = isScanning() && state.journals.size() > 0;
     long known = backlog.staleCount() + (refresher.isRunning() ? 1 : 0);
     return Math.max(unknown ? 1 : 0, known - ignored);
+  }
+
+  private boolean isScanning() {
+    return backlog.isScanning() || pagedBacklog.isScanning();
   }
 
   // --- other regions' operations
@@ -299,11 +330,15 @@ public final class RegionJournal {
     if (!mark.isAfter(lowest)) {
       return Applied.DONE;
     }
+    if (room.refuses(selected)) {
+      return Applied.NO_ROOM;
+    }
     Provenance provenance = new Provenance(Provenance.Cause.REPLICATION, "region " + origin);
     if (!writes.batch(provenance, () -> applyNew(slots, selected, mark))) {
       return Applied.NOT_READY;
     }
     spiller.run();
+    state.pager.run();
     shard.evictSoon();
     continueSoon();
     return Applied.DONE;
@@ -331,6 +366,7 @@ public final class RegionJournal {
             COPY,
             () -> {
               selected.forEach(writer::addRow);
+              state.pager.run();
               writes.advanceClockPast(state.latestLogTime());
             });
   }
@@ -368,6 +404,9 @@ public final class RegionJournal {
       return;
     }
     writes.scheduler().schedule(this::tick, TICK_MS);
+    boolean hints = isOn() && shard.state().leads() && writer.hints.isWanted();
+    state.keyspaces.onAccess(hints ? writer.hints : null);
+    state.pager.run();
     if (!shard.state().leads()) {
       refresher.abandon();
       backlog.clear();
@@ -385,7 +424,8 @@ public final class RegionJournal {
     shard.beginTurn();
     updateGeneration();
     boolean isDue =
-        writer.operationCount() != operationsAtHeartbeat
+        writer.hints.update(shard.time().steadyMs())
+            || writer.operationCount() != operationsAtHeartbeat
             || shard.time().steadyMs() - heartbeatMs >= IDLE_HEARTBEAT_MS;
     if (isDue && !backlog.owned().isEmpty()) {
       writes.batch(Provenance.METADATA, this::sendHeartbeat);
@@ -394,17 +434,21 @@ public final class RegionJournal {
 
   private void sendHeartbeat() {
     Stamp stable = stableTime();
-    Objects.requireNonNull(recorder)
-        .publishGroups(stable.era() == shard.time().era() ? stable.ms() : 0, this::isStale);
+    boolean isOfThisEra = stable.era() == shard.time().era();
+    Objects.requireNonNull(recorder).publishGroups(isOfThisEra ? stable.ms() : 0, this::isStale);
+    writer.hints.publish();
     writer.raise(backlog.owned(), writer.nextStamp());
+    writer.logPeerVersions();
     heartbeatMs = shard.time().steadyMs();
     operationsAtHeartbeat = writer.operationCount();
     int sentIn = generation;
-    Set<Integer> sentWith = peers;
+    Set<Integer> sentWith = peers();
     writes.whenCommitted(
         () -> {
-          if (generation == sentIn && sentWith.containsAll(peers)) {
+          if (generation == sentIn && sentWith.containsAll(peers())) {
             committedStable = stable;
+            // EraEnd has confirmed the expiries of an earlier era as far as it ever will.
+            acknowledgedTime = isOfThisEra ? stable.logTime() : 0;
           }
         });
   }
@@ -422,6 +466,9 @@ public final class RegionJournal {
     if (!writes.mayChangeData() || (recorder == null && !leaving) || writes.isStopped()) {
       return;
     }
+    if (room.isRetryDue() && !hasWork()) {
+      backlog.clear();
+    }
     updateGeneration();
     if (leaving && mergingKeys() == 0) {
       if (resetSlots(SlotSet.ALL)) {
@@ -429,20 +476,25 @@ public final class RegionJournal {
       }
     } else if (hasWork()) {
       writes.batch(REFRESH, this::work);
+      state.pager.run();
       continueSoon();
     }
   }
 
   private boolean hasWork() {
+    Stamp stable = stableTime();
     return backlog.isScanning()
         || backlog.hasAwaiting()
         || refresher.isRunning()
-        || backlog.due().hasDue(stableTime().logTime());
+        || settler.hasDue(stable)
+        || pagedBacklog.hasWork(settler.finalTime(stable));
   }
 
   private void work() {
     Stamp stable = stableTime();
-    writer.settle(backlog.scan(slice), Stamp.endOf(shard.time().era()));
+    Stamp endOfEra = Stamp.endOf(shard.time().era());
+    writer.settle(backlog.scan(slice), endOfEra);
+    pagedBacklog.step(slice, stable, settler.finalTime(stable), endOfEra);
     refresher.runSlice(slice, journal -> settler.settle(journal, stable));
     settler.settleDue(stable, slice);
   }

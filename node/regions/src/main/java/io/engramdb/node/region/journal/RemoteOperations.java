@@ -4,6 +4,7 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
+import io.engramdb.node.region.operations.AccessHints;
 import io.engramdb.node.shard.InternalWrites;
 import io.engramdb.node.shard.Shard;
 import java.util.ArrayList;
@@ -16,10 +17,17 @@ final class RemoteOperations {
   private final JournalState state;
   private final JournalWriter writer;
   private final InternalWrites writes;
+  private final RoomCheck room;
   private long applied;
   private long late;
 
-  RemoteOperations(Shard shard, JournalState state, JournalWriter writer, InternalWrites writes) {
+  RemoteOperations(
+      Shard shard,
+      JournalState state,
+      JournalWriter writer,
+      InternalWrites writes,
+      RoomCheck room) {
+    this.room = room;
     this.shard = shard;
     this.state = state;
     this.writer = writer;
@@ -60,11 +68,15 @@ final class RemoteOperations {
     List<Journal> stale = new ArrayList<>();
     for (Operation operation : operations) {
       writer.expireIfDue(operation.database(), operation.key());
-      if (operation.isGroupUpdate()) {
+      if (operation.needsJournal()) {
+        apply(writer.open(operation), operation, stale);
+        state.pager.run();
+      } else if (operation.isAccessHint()) {
+        writer.log(operation);
+        AccessHints.apply(state.keyspaces, operation);
+      } else {
         writer.log(operation);
         run(operation);
-      } else {
-        apply(writer.open(operation.database(), operation.key()), operation, stale);
       }
     }
     applied += operations.size();
@@ -87,14 +99,23 @@ final class RemoteOperations {
     if (!operation.isPut()) {
       writer.cover(journal, members);
     }
-    boolean wasStale = journal.stale && !operation.isPut();
+    boolean isHeld = !operation.isDelete() && room.isFull();
+    if (isHeld && operation.isPut()) {
+      writer.hold(journal, operation.stamp());
+    }
+    boolean wasStale = journal.stale && !journal.awaitsRoom && !operation.isPut();
     boolean runsOnLive =
         !isAhead
+            && !isHeld
             && (!journal.isLate(operation.stamp())
                 || commutes(journal, operation.stamp(), members));
     writer.accept(journal, operation, runsOnLive);
     if (runsOnLive) {
       run(operation);
+      if (journal.awaitsRoom) {
+        // The result may fit now.
+        stale.add(journal);
+      }
     } else {
       late++;
       if (!wasStale) {
@@ -114,6 +135,6 @@ final class RemoteOperations {
   /** An operation that fails here does nothing, as in every other region. */
   private void run(Operation operation) {
     writes.run(
-        operation.database(), operation.command(), Math.min(operation.stamp().ms(), shard.nowMs()));
+        operation.database(), operation.command(), Math.min(operation.timeMs(), shard.nowMs()));
   }
 }

@@ -3,6 +3,7 @@ package io.engramdb.node.region.journal;
 import static java.util.Objects.requireNonNull;
 
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.engine.dict.ByteHash;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
@@ -46,6 +47,8 @@ public final class Reread {
   private final SlotSet slots;
   private final long notBeforeMs;
   private final JournalTable.Scan scan;
+  private final PagedJournals.Position scanOnDisk =
+      new PagedJournals.Position(JournalSummary.AFTER_REREAD);
 
   /** The log has all operations up to these marks, once the record {@link #sequence} commits. */
   private final Marks marks = new Marks();
@@ -87,18 +90,43 @@ public final class Reread {
   /** Looks for keys with a gap, and returns true once the log can be read. */
   public boolean prepare() {
     scan.step(JOURNALS_PER_STEP, this::consider);
-    return scan.isDone() && isValid() && shard.pipeline().committedSequence() >= sequence;
+    return scan.isDone()
+        && prepareOnDisk()
+        && isValid()
+        && shard.pipeline().committedSequence() >= sequence;
+  }
+
+  /** A journal that moves back to memory meanwhile is left to the next attempt. */
+  private boolean prepareOnDisk() {
+    PagedJournals paged = state.journals.paged();
+    if (paged == null) {
+      return true;
+    }
+    int[] left = {JOURNALS_PER_STEP};
+    paged.visit(
+        scanOnDisk,
+        JournalSummary.NEVER,
+        journal -> {
+          consider(journal.key().array(), journal.slot(), journal.gapFromMs());
+          return --left[0] > 0;
+        });
+    return scanOnDisk.dueTime() == JournalSummary.NEVER;
   }
 
   private void consider(Journal journal) {
-    if (journal.hasGap() && slots.contains(journal.slot)) {
-      long gapFromMs = requireNonNull(journal.spill).gapFromMs();
-      if (gapFromMs < notBeforeMs) {
-        omittedKeys++;
-      } else {
-        fromMs = Math.min(fromMs, gapFromMs);
-        filter.set(bitOf(journal.key));
-      }
+    if (journal.hasGap()) {
+      consider(journal.key, journal.slot, requireNonNull(journal.spill).gapFromMs());
+    }
+  }
+
+  private void consider(byte[] key, int slot, long gapFromMs) {
+    if (!slots.contains(slot)) {
+      return;
+    } else if (gapFromMs < notBeforeMs) {
+      omittedKeys++;
+    } else {
+      fromMs = Math.min(fromMs, gapFromMs);
+      filter.set(bitOf(key));
     }
   }
 
@@ -129,22 +157,32 @@ public final class Reread {
   }
 
   public boolean wants(Operation operation) {
-    return !operation.isGroupUpdate() && filter.get(bitOf(operation.key()));
+    return operation.needsJournal() && filter.get(bitOf(operation.key()));
   }
 
   /** Folds what belongs in a gap, as one batch. Returns false if the shard cannot do so now. */
   public boolean fold(List<Slice> batch) {
     return isValid()
         && spiller.writes.mayChangeData()
-        && spiller.writes.batch(Provenance.METADATA, () -> batch.forEach(this::fold));
+        && spiller.writes.batch(Provenance.METADATA, () -> batch.forEach(this::foldAndPage));
+  }
+
+  private void foldAndPage(Slice slice) {
+    fold(slice);
+    state.pager.run();
   }
 
   private void fold(Slice slice) {
     Backlog backlog = spiller.backlog;
     backlog.update();
     Operation first = slice.operations().getFirst();
-    Journal journal = state.journals.find(first.database(), first.key());
-    if (journal == null || !journal.hasGap() || !backlog.owned().contains(journal.slot)) {
+    boolean isOwned = backlog.owned().contains(SlotHash.slotOf(first.key(), 0, first.key().length));
+    Journal journal = isOwned ? state.journals.find(first.database(), first.key()) : null;
+    if (journal == null) {
+      return;
+    }
+    backlog.enter(journal);
+    if (!journal.hasGap()) {
       return;
     }
     Spill spill = requireNonNull(journal.spill);
@@ -158,7 +196,6 @@ public final class Reread {
             .filter(each -> each.stamp().isAfter(spill.folded) && !each.stamp().isAfter(limit))
             .toList();
     if (!next.isEmpty()) {
-      backlog.enter(journal);
       new SpillEffects(state, shard.commandTable())
           .refold(spiller.writes.effects(), journal, spiller.stableTime(journal.slot), next);
       foldedOperations += next.size();

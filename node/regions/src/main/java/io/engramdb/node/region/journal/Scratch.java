@@ -46,7 +46,7 @@ final class Scratch {
       keyspaces.endCommand();
     }
     for (Operation operation : operations) {
-      runner.run(0, operation.command(), operation.stamp().ms());
+      runner.run(0, operation.command(), operation.timeMs());
     }
     return take(database, key);
   }

@@ -13,10 +13,12 @@ final class SettleQueue {
   private static final int BUCKET_MS = 32;
 
   static final class Bucket {
+    private final SettleQueue queue;
     private final long endMs;
     private @Nullable Journal head;
 
-    private Bucket(long endMs) {
+    private Bucket(SettleQueue queue, long endMs) {
+      this.queue = queue;
       this.endMs = endMs;
     }
   }
@@ -32,11 +34,11 @@ final class SettleQueue {
       if (journal.bucket.endMs <= endMs) {
         return;
       }
-      remove(journal, journal.bucket);
+      remove(journal);
     }
     Bucket bucket = lastUsed;
     if (bucket == null || bucket.endMs != endMs) {
-      bucket = buckets.computeIfAbsent(endMs, Bucket::new);
+      bucket = buckets.computeIfAbsent(endMs, end -> new Bucket(this, end));
       lastUsed = bucket;
       first = first == null || endMs < first.endMs ? bucket : first;
     }
@@ -60,6 +62,13 @@ final class SettleQueue {
     return head;
   }
 
+  /** Takes a journal out of the queue that it is in, if any. */
+  static void remove(Journal journal) {
+    if (journal.bucket != null) {
+      journal.bucket.queue.remove(journal, journal.bucket);
+    }
+  }
+
   private void remove(Journal journal, Bucket bucket) {
     if (journal.earlier == null) {
       bucket.head = journal.later;
@@ -77,8 +86,7 @@ final class SettleQueue {
     }
   }
 
-  /** Clears what a queue that is no longer used has left in the journal. */
-  static void forget(Journal journal) {
+  private static void forget(Journal journal) {
     journal.bucket = null;
     journal.earlier = null;
     journal.later = null;

@@ -4,6 +4,7 @@ import io.engramdb.node.region.Stamp;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Chooses the journals that a primary closes or folds, and logs them together. */
 final class Settler {
@@ -17,10 +18,28 @@ final class Settler {
 
   private final Backlog backlog;
   private final JournalWriter writer;
+  private final PeerProgress peers;
 
-  Settler(Backlog backlog, JournalWriter writer) {
+  Settler(Backlog backlog, JournalWriter writer, PeerProgress peers) {
+    this.peers = peers;
     this.backlog = backlog;
     this.writer = writer;
+  }
+
+  /** The log time before which every journal may be closed. */
+  long finalTime(Stamp stable) {
+    return Math.min(stable.logTime(), peers.acknowledgedTime());
+  }
+
+  boolean hasDue(Stamp stable) {
+    return nextDue(stable) != null;
+  }
+
+  private @Nullable SettleQueue nextDue(Stamp stable) {
+    if (backlog.due().hasDue(stable.logTime())) {
+      return backlog.due();
+    }
+    return backlog.unacknowledged().hasDue(finalTime(stable)) ? backlog.unacknowledged() : null;
   }
 
   /**
@@ -31,8 +50,8 @@ final class Settler {
   void settleDue(Stamp stable, long budget) {
     List<Journal> chosen = new ArrayList<>();
     long left = budget;
-    while (left > 0 && backlog.due().hasDue(stable.logTime())) {
-      left -= 1 + choose(backlog.due().removeFirst(), stable, chosen);
+    for (SettleQueue queue = nextDue(stable); left > 0 && queue != null; queue = nextDue(stable)) {
+      left -= 1 + choose(queue.removeFirst(), stable, chosen);
     }
     chosen.sort(Comparator.comparingInt(journal -> journal.database));
     writer.settle(chosen, stable);
@@ -53,7 +72,12 @@ final class Settler {
       return 0;
     }
     if (!journal.newest.isAfter(stable)) {
-      if (!journal.stale) {
+      if (journal.stale) {
+        return 0;
+      } else if (journal.endsWithExpiry() && journal.newest.logTime() >= finalTime(stable)) {
+        SettleQueue.remove(journal);
+        backlog.unacknowledged().add(journal, journal.newest.logTime());
+      } else {
         chosen.add(journal);
       }
       return 0;

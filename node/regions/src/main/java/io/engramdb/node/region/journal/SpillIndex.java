@@ -7,6 +7,9 @@ import java.util.TreeMap;
 
 /** Counts the journals of a table that have a {@link Spill}, and knows how much log they need. */
 final class SpillIndex {
+  /** The times of journals on disk are rounded down, because their number has no bound. */
+  private static final long COARSE_MS = 60_000;
+
   private record Entry(long neededFromMs, boolean hasGap) {}
 
   private final Map<Journal, Entry> entries = new HashMap<>();
@@ -14,10 +17,11 @@ final class SpillIndex {
   /** The number of journals that need the log from each time. */
   private final NavigableMap<Long, Integer> needs = new TreeMap<>();
 
+  private long size;
   private long gaps;
 
   long size() {
-    return entries.size();
+    return size;
   }
 
   long gaps() {
@@ -40,16 +44,28 @@ final class SpillIndex {
     if (!entry.equals(entries.get(journal))) {
       remove(journal);
       entries.put(journal, entry);
-      needs.merge(entry.neededFromMs(), 1, Integer::sum);
-      gaps += entry.hasGap() ? 1 : 0;
+      count(entry, 1);
     }
   }
 
   void remove(Journal journal) {
     Entry entry = entries.isEmpty() ? null : entries.remove(journal);
     if (entry != null) {
-      needs.computeIfPresent(entry.neededFromMs(), (_, count) -> count == 1 ? null : count - 1);
-      gaps -= entry.hasGap() ? 1 : 0;
+      count(entry, -1);
     }
+  }
+
+  /** Adds a journal on disk, or with a negative sign removes it. */
+  void count(JournalSummary journal, int sign) {
+    if (journal.hasSpill()) {
+      long fromMs = journal.neededFromMs();
+      count(new Entry(fromMs - Math.max(0, fromMs) % COARSE_MS, journal.hasGap()), sign);
+    }
+  }
+
+  private void count(Entry entry, int sign) {
+    needs.merge(entry.neededFromMs(), sign, (old, added) -> old + added == 0 ? null : old + added);
+    size += sign;
+    gaps += entry.hasGap() ? sign : 0;
   }
 }

@@ -139,7 +139,7 @@ public final class Spiller {
             Math.min(shard.dataLimitBytes() / 16, freeBytes() / 4),
             MIN_ALLOWANCE_BYTES,
             MAX_ALLOWANCE_BYTES),
-        ALLOWANCE_PER_JOURNAL_BYTES * state.journals.size());
+        ALLOWANCE_PER_JOURNAL_BYTES * (state.journals.size() - state.journals.sizeOnDisk()));
   }
 
   private long freeBytes() {
@@ -165,14 +165,15 @@ public final class Spiller {
     long budget = slice + 2 * (writer.operationCount() - operationsAtSlice);
     operationsAtSlice = writer.operationCount();
     if (sweep == null || sweep.generation != backlog.update()) {
-      sweep = bytes - lowestBytes >= allowanceBytes() ? new Sweep() : null;
+      boolean hasGrown = bytes - lowestBytes >= allowanceBytes();
+      sweep = hasGrown || writer.hasLongJournals() ? new Sweep(hasGrown) : null;
     }
     Sweep running = sweep;
     if (running != null) {
       writes.batch(Provenance.METADATA, () -> running.step(budget));
       if (running.isDone()) {
         sweep = null;
-        lowestBytes = state.journals.operationBytes();
+        lowestBytes = running.coversMemory ? state.journals.operationBytes() : lowestBytes;
       } else {
         continueSoon();
       }
@@ -201,20 +202,28 @@ public final class Spiller {
     private final long startMs = shard.time().logTime();
 
     /** A region that lags by less than the time between two sweeps holds back one allowance. */
-    private final long presentSinceMs =
-        isUrgent() ? startMs : Math.min(sweptAtMs, startMs - graceMs);
+    private final long presentSinceMs;
 
-    Sweep() {
-      sweptAtMs = startMs;
+    /** Otherwise it only takes the journals that have come from disk with many operations. */
+    private final boolean coversMemory;
+
+    Sweep(boolean coversMemory) {
+      this.coversMemory = coversMemory;
+      presentSinceMs =
+          isUrgent() ? startMs : Math.min(coversMemory ? sweptAtMs : startMs, startMs - graceMs);
+      sweptAtMs = coversMemory ? startMs : sweptAtMs;
     }
 
     boolean isDone() {
-      return scan.isDone() && found.isEmpty();
+      return (!coversMemory || scan.isDone()) && found.isEmpty() && !writer.hasLongJournals();
     }
 
     void step(long budget) {
       for (long left = budget; left > 0 && !isDone(); left--) {
-        if (found.isEmpty()) {
+        if (found.isEmpty() && writer.hasLongJournals()) {
+          state.pager.run();
+          writer.takeLongJournal(found::add);
+        } else if (found.isEmpty()) {
           scan.step(1, found::add);
         } else {
           int count = spill(found.getFirst());

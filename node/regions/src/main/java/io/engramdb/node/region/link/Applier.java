@@ -106,18 +106,16 @@ final class Applier {
         && mark.logTime() - after.logTime() < MARK_INTERVAL_MS) {
       return 0;
     }
-    // Remote operations ignore maxmemory, but they must not end the process.
-    if (!segment.operations().isEmpty()
-        && shard.keyspaces().usedBytes() > shard.memory().budget().dataCeilingBytes()) {
-      status.enter(LinkState.DOWN, "the heap of this node has no room for more data");
-      return MAX_WAIT_MS;
-    }
     switch (journal.apply(plan.origin(), segment.slots(), after, segment.operations(), mark)) {
       case DONE -> applied(segment);
       case NOT_OWNED -> fail("the shard's slots have changed");
       case GAP -> fail("the shard has lost operations that it had not committed");
       case NOT_READY -> {
         return RETRY_MS;
+      }
+      case NO_ROOM -> {
+        status.enter(LinkState.DOWN, "neither the heap nor the disk of this node has room");
+        return MAX_WAIT_MS;
       }
       case TOO_EARLY -> {
         long aheadMs = mark.logTime() - shard.time().logTime();

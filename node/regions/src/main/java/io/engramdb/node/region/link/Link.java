@@ -4,6 +4,7 @@ import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.changes.LogReader;
 import io.engramdb.node.checkpoint.BackgroundReservation;
 import io.engramdb.node.extension.ServerFeature;
+import io.engramdb.node.region.journal.RegionJournal;
 import io.engramdb.node.region.link.LinkConnection.Head;
 import io.engramdb.node.region.link.LinkConnection.PeerError;
 import io.engramdb.node.region.link.v1.Delivery;
@@ -138,7 +139,7 @@ final class Link {
     Delivery delivery = head.delivery();
     head.skewMs().ifPresent(skewMs -> status.skewMs = skewMs);
     status.neededMs = Math.max(status.neededMs, delivery.getNeededMs());
-    host.scheduler().execute(() -> host.shard().time().advanceEra(delivery.getEra()));
+    host.scheduler().execute(() -> notePeer(delivery));
     Runnable release = reserve(head.segmentBytes());
     List<Segment> segments;
     try {
@@ -157,6 +158,13 @@ final class Link {
       }
     }
     return delivery;
+  }
+
+  /** On the shard thread. */
+  private void notePeer(Delivery delivery) {
+    host.shard().time().advanceEra(delivery.getEra());
+    RegionJournal.of(host.shard())
+        .notePeer(plan.peer().id(), delivery.getFeatureVersion(), delivery.getAcknowledgedTime());
   }
 
   /** Waits for room for a page, and returns the task that gives it back. */

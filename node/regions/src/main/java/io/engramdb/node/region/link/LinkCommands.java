@@ -29,7 +29,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,19 +45,19 @@ final class LinkCommands implements CommandFamily {
   private final ServerFeature.Host host;
   private final Supplier<@Nullable RegionGroup> groups;
   private final OutgoingStreams streams;
-  private final LongSupplier neededMs;
+  private final RegionRetention retention;
   private final LinkCounters counters;
 
   LinkCommands(
       ServerFeature.Host host,
       Supplier<@Nullable RegionGroup> groups,
       OutgoingStreams streams,
-      LongSupplier neededMs,
+      RegionRetention retention,
       LinkCounters counters) {
     this.host = host;
     this.groups = groups;
     this.streams = streams;
-    this.neededMs = neededMs;
+    this.retention = retention;
     this.counters = counters;
   }
 
@@ -191,7 +190,9 @@ final class LinkCommands implements CommandFamily {
               .setCursor(result.cursor())
               .setBehind(result.behind())
               .setTimeMs(host.scheduler().wallMs())
-              .setNeededMs(neededMs.getAsLong())
+              .setNeededMs(retention.neededMs())
+              .setAcknowledgedTime(retention.acknowledgedTime())
+              .setFeatureVersion(host.shard().keyspaces().features().current().number())
               .setEra(host.shard().time().era())
               .build()
               .toByteArray());

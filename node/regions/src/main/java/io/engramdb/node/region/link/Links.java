@@ -68,7 +68,7 @@ public final class Links {
   }
 
   public CommandFamily commands() {
-    return new LinkCommands(host, this::group, streams, retention::neededMs, counters);
+    return new LinkCommands(host, this::group, streams, retention, counters);
   }
 
   /** The operations in this region's logs. */

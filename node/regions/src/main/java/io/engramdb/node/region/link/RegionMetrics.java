@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code INFO regions}. Only a primary with slots reports on links. Shard thread only. */
 final class RegionMetrics implements MetricSource {
-  private static final JournalStats NO_JOURNALS = new JournalStats(0, 0, 0, 0, 0, 0, 0);
+  private static final JournalStats NO_JOURNALS =
+      new JournalStats(0, 0, false, 0, 0, 0, 0, 0, 0, 0);
 
   private final Shard shard;
   private final Links links;
@@ -42,7 +43,7 @@ final class RegionMetrics implements MetricSource {
     forecast.sample(
         shard.time().steadyMs(),
         shard.time().toSteadyMs(journal.stableTime().ms()),
-        journal.stats().bytes());
+        journal.stats().countedBytes());
   }
 
   /** The facts for the admin API; null outside a group. */
@@ -116,6 +117,12 @@ final class RegionMetrics implements MetricSource {
 
   private static void reportJournals(Sink sink, JournalStats stats) {
     sink.gauge("journals", "Keys with operations that are not stable", (double) stats.journals());
+    sink.gauge(
+        "journals_on_disk", "Journals that have left memory", (double) stats.journalsOnDisk());
+    sink.gauge(
+        "awaits_memory",
+        "Whether writes of other regions wait for room in the heap",
+        stats.awaitsMemory() ? 1 : 0);
     sink.gauge("journal_bytes", "Memory of the journals", (double) stats.bytes());
     sink.gauge("stale_keys", "Keys that lack a late operation", (double) stats.staleKeys());
     sink.counter(

@@ -67,6 +67,11 @@ final class RegionRetention {
     return keptFromMs;
   }
 
+  /** See {@link NeededTimes#acknowledgedTime}. */
+  long acknowledgedTime() {
+    return membership == null ? 0 : membership.times().acknowledgedTime();
+  }
+
   /** {@code slots} are those that this node owns as a primary. */
   void tick(RegionGroup group, SlotSet slots, Map<Integer, PeerStatus> peers) {
     Membership current = membership;
@@ -79,6 +84,7 @@ final class RegionRetention {
               .setGroup(current.name())
               .addAllSlots(SlotCodec.bounds(slots))
               .setNeededMs(ownNeededMs())
+              .setAcknowledgedTime(RegionJournal.of(host.shard()).acknowledgedTime())
               .setEra(host.shard().time().era());
       peers.forEach((id, status) -> report.putPeers(id, status.neededMs));
       publish(report.build());

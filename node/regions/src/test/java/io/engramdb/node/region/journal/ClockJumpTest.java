@@ -74,8 +74,12 @@ class ClockJumpTest {
     pair.a.run("SET lock 1 PX 5000");
     pair.converge();
     pair.advance(6000);
-    pair.b.tick();
-    pair.send(pair.a, pair.b);
+    for (int round = 0; round < 2; round++) {
+      pair.pass(1000);
+      pair.send(pair.b, pair.a);
+      pair.pass(1000);
+      pair.send(pair.a, pair.b);
+    }
     pair.b.tick();
     assertEquals(0, pair.b.journal.stats().journals());
 
@@ -84,6 +88,40 @@ class ClockJumpTest {
     pair.converge();
 
     assertEquals(":0", pair.a.run("EXISTS lock"));
+  }
+
+  @Test
+  void regionsAgreeOnExpiriesThatOneDirectionHasNotDelivered() {
+    RegionPair pair = new RegionPair();
+    pair.converge();
+    for (int i = 0; i < 200; i++) {
+      pair.b.run("SET lock:" + i + " 1 PX 5000");
+    }
+    for (int step = 0; step < 10; step++) {
+      pair.pass(10_000);
+      pair.send(pair.a, pair.b);
+    }
+    pair.b.failOver(pair.b.primary.nowMs());
+
+    pair.a.setClock(-DAY_MS);
+    pair.b.setClock(-DAY_MS);
+    pair.converge();
+
+    assertEquals(":0", pair.a.run("DBSIZE"));
+  }
+
+  @Test
+  void aConfirmedExpirySparesAKeyThatARightRegionHasSetAgain() {
+    RegionPair pair = new RegionPair();
+    pair.b.run("SET lock 1 PX 500");
+    pair.send(pair.b, pair.a);
+    pair.pass(1000);
+    pair.send(pair.b, pair.a);
+    pair.b.run("SET lock 2 EX 3600");
+    pair.a.setClock(DAY_MS);
+    pair.a.setClock(0);
+    pair.converge();
+    assertEquals("2", pair.a.run("GET lock"));
   }
 
   @Test
@@ -101,10 +139,14 @@ class ClockJumpTest {
       Random random = new Random(seed);
       RegionPair pair = new RegionPair();
       pair.converge();
+      if (seed % 5 == 0) {
+        pair.a.pageJournalsAbove(0);
+      }
       long offsetMs = seed % 4 == 0 ? DAY_MS : -DAY_MS;
       int laterStep = 60 + random.nextInt(40);
       for (int step = 0; step < 110; step++) {
-        pair.advance(random.nextInt(40));
+        // Long pauses let heartbeats acknowledge expiries.
+        pair.advance(random.nextInt(seed % 3 == 0 && step % 5 == 0 ? 1500 : 40));
         RegionShard shard = random.nextBoolean() ? pair.a : pair.b;
         shard.run(writes.get(random.nextInt(writes.size())).replace("K", "k" + random.nextInt(9)));
         if (step == 60) {
@@ -116,6 +158,7 @@ class ClockJumpTest {
         if (random.nextInt(4) == 0) {
           pair.offer(shard.equals(pair.a) ? pair.b : pair.a, shard);
           shard.tick();
+          shard.commit();
         }
       }
       pair.advance(1000);

@@ -56,7 +56,7 @@ final class Data {
     OperationRunner runner = OperationRunner.scratch(RegionShard.TABLE, server);
     operations.stream()
         .sorted(Comparator.comparing(Operation::stamp))
-        .forEach(operation -> runner.run(0, operation.command(), operation.stamp().ms()));
+        .forEach(operation -> runner.run(0, operation.command(), operation.timeMs()));
     server.beginCommand(nowMs, ExpiryMode.PRIMARY, false);
     server.database(0).expireDue(Integer.MAX_VALUE);
     server.endCommand();

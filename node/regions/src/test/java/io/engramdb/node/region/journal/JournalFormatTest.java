@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +60,21 @@ class JournalFormatTest {
       saved.add(state.saveRows().stream().map(HexFormat.of()::formatHex).sorted().toList());
     }
     assertEquals(saved.getFirst(), saved.getLast());
+  }
+
+  /** The log of feature version 3 adds a held PUT, an expiry, an access hint and versions. */
+  @Test
+  void theAdditionsOfVersion3Replay() throws IOException {
+    Keyspaces replayed = Features.installed().attach(new Keyspaces(1, null));
+    ReplayExecutor replay = new ReplayExecutor(RegionShard.TABLE, replayed);
+    stored("journal-log-3.hex").forEach(record -> replay.apply(1, record));
+    JournalState state = RegionShard.stateOf(replayed);
+
+    assertEquals(Map.of(2, 3), state.peerVersions);
+    assertEquals("set held v", journal(state, "held").operations().getFirst().command().toString());
+    assertEquals(START_MS + 20, journal(state, "expired").operations().getLast().timeMs());
+    assertEquals(2, state.journals.size());
+    assertEquals(0, replayed.keyCount());
   }
 
   private static Journal journal(JournalState state, String key) {

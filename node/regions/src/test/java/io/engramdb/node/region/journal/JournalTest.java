@@ -124,7 +124,7 @@ class JournalTest {
   }
 
   @Test
-  void evictionStopsAtTheLimitAndWaitsForItsTombstonesToSettle() {
+  void evictionStopsAtTheLimitHoweverManyTombstonesItLeaves() {
     a.heapBytes = 8 << 20;
     a.failOver(START_MS);
     a.run("MSET " + words(0, 5000, i -> "{k}" + i + " v"));
@@ -137,9 +137,9 @@ class JournalTest {
 
     a.primary.limitMemory(keyspaces.usedBytes() - keyspaces.dataSizeBytes() / 2);
     a.commit();
-    assertTrue(a.run("SET k w").startsWith("-OOM"));
-    pair.converge();
     assertEquals("+OK", a.run("SET k w"));
+    assertTrue(keyspaces.keyCount() > 2000, keyspaces.keyCount() + " keys are left");
+    pair.converge();
   }
 
   @Test

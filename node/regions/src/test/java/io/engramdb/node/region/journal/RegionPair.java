@@ -29,6 +29,15 @@ final class RegionPair {
     b.advance(ms);
   }
 
+  /** Lets time pass, runs the timers and commits. */
+  void pass(long ms) {
+    advance(ms);
+    a.tick();
+    b.tick();
+    a.commit();
+    b.commit();
+  }
+
   /** The committed operations of a shard's own region. */
   static List<Operation> ownOperations(RegionShard shard) {
     shard.commit();
@@ -56,6 +65,7 @@ final class RegionPair {
     Stamp mark =
         RegionShard.stateOf(from.primary.keyspaces()).nextStamp(from.primary.time().logTime());
     advance(1);
+    to.journal.notePeer(mark.region(), 0, from.journal.acknowledgedTime());
     RegionJournal.Applied outcome =
         to.journal.apply(mark.region(), SlotSet.ALL, Stamp.ZERO, operations, mark);
     to.commit();

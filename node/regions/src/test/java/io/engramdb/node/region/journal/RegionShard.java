@@ -55,8 +55,14 @@ final class RegionShard {
   Keyspaces replica;
   Consumer<List<Effect>> onCommit = _ -> {};
 
+  /** What the peers report from the next {@link #switchOn} or failover on. */
+  FeatureVersion peerVersion = FeatureVersion.LATEST;
+
   /** The heap of the next primary. */
   long heapBytes = 1L << 30;
+
+  /** Of all keyspaces from now on; negative for the usual one. */
+  private long journalAllowanceBytes = -1;
 
   private final boolean flash;
   final MemoryColdStore store = new MemoryColdStore(Runnable::run);
@@ -95,6 +101,8 @@ final class RegionShard {
   private Keyspaces newKeyspaces() {
     Keyspaces keyspaces = Features.installed().attach(new Keyspaces(1, SlotHash::slotOf));
     keyspaces.features().set(FeatureVersion.LATEST);
+    keyspaces.enableOverflow(new MemoryOverflowStore(new MemoryBudget(heapBytes)));
+    stateOf(keyspaces).pager.fixedAllowanceBytes = journalAllowanceBytes;
     if (flash) {
       // These shards also store every journal in parts.
       stateOf(keyspaces).journals.partBytes = 1;
@@ -112,6 +120,7 @@ final class RegionShard {
         each -> {
           each.slice = slice;
           each.switchOn(id, peers);
+          peers.forEach(peer -> each.notePeer(peer, peerVersion.number(), 0));
         };
     setUp.accept(journal);
   }
@@ -120,6 +129,26 @@ final class RegionShard {
   void limitJournals(long allowanceBytes, long graceMs) {
     setUp = setUp.andThen(each -> each.spiller().limit(allowanceBytes, graceMs, each.slice));
     setUp.accept(journal);
+  }
+
+  /** Replaces the primary, and gives both members this heap and limit. */
+  void resize(long newHeapBytes, long limitBytes) {
+    heapBytes = newHeapBytes;
+    replica.enableOverflow(new MemoryOverflowStore(new MemoryBudget(heapBytes)));
+    replica.limitMemory(limitBytes);
+    failOver(primary.nowMs());
+    primary.limitMemory(limitBytes);
+  }
+
+  /** Makes every member move its journals to disk above this size. */
+  void pageJournalsAbove(long bytes) {
+    journalAllowanceBytes = bytes;
+    stateOf(primary.keyspaces()).pager.fixedAllowanceBytes = bytes;
+    stateOf(replica).pager.fixedAllowanceBytes = bytes;
+  }
+
+  MemoryOverflowStore disk() {
+    return (MemoryOverflowStore) primary.keyspaces().overflow();
   }
 
   /** Runs a request, whose words are separated by spaces, and returns the reply on one line. */

@@ -3,6 +3,7 @@ package io.engramdb.node.region.journal;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
 import java.util.ArrayList;
@@ -94,6 +95,8 @@ final class RegionSimulation {
   private final List<SimRegion> regions = new ArrayList<>();
   private final List<Packet> network = new ArrayList<>();
   private final Set<SimRegion> isolated = new HashSet<>();
+  private final Set<Keyspaces> full = new HashSet<>();
+  private boolean fillsHeaps;
 
   /** Few keys and quarters make long journals, and many make short ones. */
   private final List<String> names = new ArrayList<>();
@@ -128,6 +131,27 @@ final class RegionSimulation {
     long graceMs = any(List.of(0, 20, 100));
     shards().forEach(shard -> shard.limitJournals(allowanceBytes, graceMs));
     return this;
+  }
+
+  /** Makes journals move to disk at once, or when there are a few. */
+  RegionSimulation withJournalsOnDisk() {
+    long bytes = any(List.of(0, 0, 2000));
+    shards().forEach(shard -> shard.pageJournalsAbove(bytes));
+    return this;
+  }
+
+  /** Fills and frees the heaps of primaries at random, so that they hold operations back. */
+  RegionSimulation withFullHeaps() {
+    fillsHeaps = true;
+    return this;
+  }
+
+  private void setFull(RegionShard shard, boolean isFull) {
+    Keyspaces keyspaces = shard.primary.keyspaces();
+    if (isFull ? full.add(keyspaces) : full.remove(keyspaces)) {
+      long bytes = shard.primary.memory().budget().dataCeilingBytes() + 1;
+      keyspaces.chargeDerived(isFull ? bytes : -bytes);
+    }
   }
 
   private long skewed() {
@@ -171,6 +195,8 @@ final class RegionSimulation {
     int dice = random.nextInt(1000);
     if (dice < 450) {
       write(region);
+    } else if (fillsHeaps && dice < 470) {
+      setFull(shard, random.nextBoolean());
     } else if (dice < 600) {
       shard.commit();
     } else if (dice < 700) {
@@ -208,7 +234,11 @@ final class RegionSimulation {
     for (String word : any(choices).split(" ", -1)) {
       words.add(fill(word, TAGS.get(quarter), name));
     }
-    region.owner(quarter).run(String.join(" ", words));
+    RegionShard owner = region.owner(quarter);
+    boolean isFull = full.contains(owner.primary.keyspaces());
+    setFull(owner, false);
+    owner.run(String.join(" ", words));
+    setFull(owner, isFull);
   }
 
   private String fill(String word, String tag, String name) {
@@ -240,6 +270,12 @@ final class RegionSimulation {
     if (from.equals(to) || isolated.contains(from) || isolated.contains(to)) {
       return;
     }
+    long acknowledged =
+        IntStream.range(0, SimRegion.QUARTERS)
+            .mapToLong(quarter -> from.owner(quarter).journal.acknowledgedTime())
+            .min()
+            .orElseThrow();
+    to.shards.forEach(shard -> shard.journal.notePeer(from.id, 0, acknowledged));
     for (int quarter = 0; quarter < SimRegion.QUARTERS; quarter++) {
       Stamp known = to.owner(quarter).journal.lowestMark(from.id, SimRegion.slots(quarter));
       Stamp after = random.nextInt(5) > 0 ? known : new Stamp(skewed() - 20, 0, from.id);
@@ -295,11 +331,15 @@ final class RegionSimulation {
                 shard.journal.stats().journals() == 0 && shard.journal.stableTime().ms() > endMs);
   }
 
-  private static void finishRefreshes(RegionShard shard) {
+  private void finishRefreshes(RegionShard shard) {
+    setFull(shard, false);
+    if (shard.journal.stats().awaitsMemory()) {
+      advance(2000);
+    }
     for (int i = 0; i == 0 || (i < 10_000 && shard.journal.stats().staleKeys() > 0); i++) {
       shard.tick();
     }
-    assertEquals(0, shard.journal.stats().staleKeys());
+    assertEquals(0, shard.journal.stats().staleKeys(), () -> shard.journal.stats().toString());
   }
 
   /** Once it has refreshed, a shard holds what one server would after the same operations. */

@@ -1,5 +1,6 @@
 package io.engramdb.node.region.journal;
 
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -10,20 +11,33 @@ class RegionSimulationTest {
   @Test
   void regionsConvergeToOneServer() {
     Long seed = Long.getLong("seed");
-    run(seed == null ? LongStream.range(0, 4) : LongStream.of(seed));
+    run(seed == null ? LongStream.range(0, 4) : LongStream.of(seed), simulation -> {});
+  }
+
+  @Test
+  void theyDoSoWithJournalsOnDiskAndFullHeaps() {
+    Long seed = Long.getLong("seed");
+    run(seed == null ? LongStream.range(0, 4) : LongStream.of(seed), RegionSimulationTest::squeeze);
+  }
+
+  private static void squeeze(RegionSimulation simulation) {
+    simulation.withJournalsOnDisk().withFullHeaps().withTinyMemory();
   }
 
   @Test
   @Tag("long")
   void theyDoSoWithManySeeds() {
-    run(LongStream.range(4, 50));
+    run(LongStream.range(4, 50), simulation -> {});
+    run(LongStream.range(4, 50), RegionSimulationTest::squeeze);
   }
 
-  private static void run(LongStream seeds) {
+  private static void run(LongStream seeds, Consumer<RegionSimulation> setUp) {
     seeds.forEach(
         seed -> {
           try {
-            new RegionSimulation(seed).run();
+            RegionSimulation simulation = new RegionSimulation(seed);
+            setUp.accept(simulation);
+            simulation.run();
           } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
           }
