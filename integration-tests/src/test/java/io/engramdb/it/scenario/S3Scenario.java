@@ -77,7 +77,9 @@ class S3Scenario {
           awaitWrites(load, KEYS);
           firstDay(cluster, s3, load);
           day(cluster, 3);
+          day(cluster, 5);
           day(cluster, 11);
+          day(cluster, 13);
           retentionHasKept(store);
           awaitWrites(load, 100);
           Instant[] now = new Instant[1];
@@ -133,8 +135,8 @@ class S3Scenario {
   }
 
   /**
-   * Of days 1, 3 and 11, two are more than seven days old on the last; the newer one stays, because
-   * the moments behind it are younger.
+   * The last gap between the days does not count, and each other one counts as a day. So day 3 is
+   * the newest that is older than one day; it stays, because the moments after it are younger.
    */
   private static void retentionHasKept(String store) {
     List<String> left = new ArrayList<>();
@@ -150,11 +152,11 @@ class S3Scenario {
               .filter(line -> line.contains(" automatic/"))
               .map(line -> line.split("\\s+")[0])
               .forEach(left::add);
-          return left.size() == 2;
+          return left.size() == 4;
         });
     long days =
         Duration.between(Instant.parse(left.getLast()), Instant.parse(left.getFirst())).toDays();
-    assertEquals(8, days, left::toString);
+    assertEquals(10, days, left::toString);
   }
 
   @Test
@@ -298,7 +300,7 @@ class S3Scenario {
         .withoutClusterMode()
         .withEnvironment(S3Service.credentials())
         .with("--snapshotter", "--snapshot-store", store, "--set", "archive-interval-ms=1000")
-        .with("--set", "snapshot-window=" + window());
+        .with("--set", "snapshot-window=" + window(), "--set", "snapshot-retention-days=1");
   }
 
   private static String window() {

@@ -10,12 +10,10 @@ import io.engramdb.snapshot.store.StoredSnapshot;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -25,8 +23,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Of the snapshots that are too old the newest one stays: the moments between it and the next
  * one are not too old yet, and the archived log leads to them from there only. Of the log goes what
- * is too old as well and ends before the oldest snapshot that is kept: a log that leads to a
- * snapshot from an empty beginning is a way to every moment before it.
+ * ends before that snapshot. Until one is too old the whole log stays, because a log that begins
+ * empty is a way to every moment. Ages are those of {@link ConfirmedAge}.
  *
  * <p>Each history has its own limit. Others of the same shard may be alive, since servers that were
  * configured alike have the same name; so they lose only what no configuration would keep, {@link
@@ -143,33 +141,21 @@ public record RetentionPlan(List<Step> steps) {
     UUID shard = own.shard();
     String ours = SnapshotSeries.AUTOMATIC.folder() + "/" + shard + "/";
     List<Step> steps = new ArrayList<>();
-    Set<LogArchive.History> haveOld = new HashSet<>();
-    Map<LogArchive.History, Long> oldestKept = new HashMap<>();
-    Map<LogArchive.History, Long> successorMs = new HashMap<>();
-    // The newest first.
-    for (StoredSnapshot each : store.list(ours)) {
-      LogArchive.History history = each.history();
-      int limit = history.equals(own) ? days : MAX_DAYS;
-      long statedMs = each.manifest().createdMs();
-      // A snapshot that a wrong clock has dated in the future is as old as its successor.
-      long createdMs = statedMs > nowMs ? successorMs.getOrDefault(history, nowMs) : statedMs;
-      successorMs.put(history, createdMs);
-      if (createdMs < oldestMs(nowMs, limit)
-          && !haveOld.add(history)
-          && !each.path().equals(verified.path())) {
-        steps.add(new Delete(each, limit));
-      } else {
-        oldestKept.merge(history, each.manifest().index(), Math::min);
-      }
+    // Each list has the newest first.
+    Map<LogArchive.History, List<StoredSnapshot>> histories =
+        store.list(ours).stream().collect(Collectors.groupingBy(StoredSnapshot::history));
+    List<StoredSnapshot> owned = histories.getOrDefault(own, List.of());
+    ConfirmedAge age = new ConfirmedAge(nowMs);
+    int base = 0;
+    while (base < owned.size() && age.next(owned.get(base).manifest().createdMs()) <= ms(days)) {
+      base++;
     }
-    for (Map.Entry<LogArchive.History, Long> each : oldestKept.entrySet()) {
-      LogArchive.History history = each.getKey();
-      long oldestMs = oldestMs(nowMs, history.equals(own) ? days : MAX_DAYS);
-      long futureMs =
-          haveOld.contains(history) ? Math.max(nowMs, System.currentTimeMillis()) : Long.MAX_VALUE;
-      DeleteSegments step = segments(store.archive(), history, each.getValue(), oldestMs, futureMs);
-      if (step.count() > 0) {
-        steps.add(step);
+    steps.addAll(trim(store, owned, base, days, verified));
+    // Only the clock tells the age of another history, so it must have been steady for a period.
+    if (base < owned.size() && age.isSteady()) {
+      histories.remove(own);
+      for (List<StoredSnapshot> other : histories.values()) {
+        steps.addAll(trim(store, other, baseByClock(other, nowMs), MAX_DAYS, verified));
       }
     }
     long abandonedMs = nowMs - ABANDONED_AFTER_MS;
@@ -201,24 +187,57 @@ public record RetentionPlan(List<Step> steps) {
     }
   }
 
-  private static long oldestMs(long nowMs, int days) {
-    return nowMs - Duration.ofDays(days).toMillis();
+  private static long ms(int days) {
+    return Duration.ofDays(days).toMillis();
+  }
+
+  /** The position of the newest snapshot from which on all are older than {@link #MAX_DAYS}. */
+  private static int baseByClock(List<StoredSnapshot> snapshots, long nowMs) {
+    int base = snapshots.size();
+    while (base > 0 && snapshots.get(base - 1).manifest().createdMs() < nowMs - ms(MAX_DAYS)) {
+      base--;
+    }
+    return base;
+  }
+
+  /**
+   * Deletes what precedes a history's newest expired snapshot.
+   *
+   * @param base the position of that snapshot; the size of the list if there is none
+   */
+  private static List<Step> trim(
+      SnapshotStore store,
+      List<StoredSnapshot> snapshots,
+      int base,
+      int days,
+      StoredSnapshot verified)
+      throws IOException {
+    List<Step> steps = new ArrayList<>();
+    if (base == snapshots.size()) {
+      return steps;
+    }
+    long neededIndex = snapshots.get(base).manifest().index();
+    for (StoredSnapshot each : snapshots.subList(base + 1, snapshots.size())) {
+      if (each.path().equals(verified.path())) {
+        neededIndex = each.manifest().index();
+      } else {
+        steps.add(new Delete(each, days));
+      }
+    }
+    DeleteSegments step = segments(store.archive(), snapshots.get(base).history(), neededIndex);
+    if (step.count() > 0) {
+      steps.add(step);
+    }
+    return steps;
   }
 
   /**
    * The oldest segments of the archived log that nobody needs.
    *
    * @param neededIndex of the oldest snapshot that is kept
-   * @param oldestMs what was put since then stays
-   * @param futureMs a later time comes from a wrong clock, and does not keep a segment
    */
   private static DeleteSegments segments(
-      LogArchive archive,
-      LogArchive.History history,
-      long neededIndex,
-      long oldestMs,
-      long futureMs)
-      throws IOException {
+      LogArchive archive, LogArchive.History history, long neededIndex) throws IOException {
     int[] count = {0};
     LogArchive.Place[] last = {null};
     archive.each(
@@ -230,9 +249,7 @@ public record RetentionPlan(List<Step> steps) {
           // Where a segment ends is known by where the next one begins.
           boolean goes =
               before == null
-                  || (place.firstIndex() <= neededIndex
-                      && (before.modifiedMs() < oldestMs || before.modifiedMs() > futureMs)
-                      && count[0] < MAX_SEGMENTS_OF_STEP);
+                  || (place.firstIndex() <= neededIndex && count[0] < MAX_SEGMENTS_OF_STEP);
           count[0] += before != null && goes ? 1 : 0;
           last[0] = goes ? place : before;
           return goes;

@@ -279,8 +279,8 @@ class SnapshotDayTest {
     assertEquals(4, stored().size());
     live(24 * 60, member);
     List<StoredSnapshot> left = stored();
-    // The month without one begins with the last one before it.
-    assertEquals(3, left.size(), left.toString());
+    // The month could have been the jump of a wrong clock, so it does not count.
+    assertEquals(5, left.size(), left.toString());
     assertTrue(left.getFirst().isAutomatic());
     assertEquals(1, left.stream().filter(each -> each.path().startsWith("manual/")).count());
     live(10 * 24 * 60, member);
