@@ -7,6 +7,7 @@ import io.engramdb.operator.controller.OperatorSettings;
 import io.engramdb.operator.task.DeleteBackupsCommand;
 import io.engramdb.operator.task.MarkRemovedCommand;
 import io.engramdb.operator.task.PrepareCommand;
+import io.engramdb.snapshot.restore.ArchiveClock;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -50,7 +51,9 @@ public final class OperatorMain implements Callable<Integer> {
   }
 
   private static int fail(Exception failure, int exitCode) {
-    System.err.println("engram: " + (exitCode == WRONG_USE ? failure.getMessage() : failure));
+    String message = "engram: " + (exitCode == WRONG_USE ? failure.getMessage() : failure);
+    System.err.println(
+        message.replace(ArchiveClock.CHOICE_ADVICE, "; choose a time outside that period"));
     return exitCode;
   }
 

@@ -7,8 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.config.StorageNames;
 import io.engramdb.operator.inventory.Inventory;
+import io.engramdb.snapshot.archive.SegmentBuilder;
+import io.engramdb.snapshot.objects.DirectoryObjects;
 import io.engramdb.snapshot.store.SnapshotDirectory;
+import io.engramdb.snapshot.store.SnapshotStore;
+import io.engramdb.snapshot.time.LogTime;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
@@ -52,6 +58,36 @@ class TasksTest {
           shard + 1L,
           SnapshotDirectory.open(volume.resolve("member/snapshots")).list().getFirst().keys());
     }
+  }
+
+  @Test
+  void aTimeThatOccurredTwiceIsRefused() throws IOException {
+    // The clock is set back from second 300 to second 100.
+    SegmentBuilder log = SegmentBuilder.behind(new UUID(1, 1), new UUID(2, 2), 0, -1, 0, 0, 0);
+    long[] times = {1000, 300_000, LogTime.of(1, 100_000), LogTime.of(1, 400_000)};
+    for (int i = 0; i < times.length; i++) {
+      log.data((byte) 1, 1, i + 1L, times[i], i, new byte[1]);
+    }
+    try (SnapshotStore store = new SnapshotStore(new DirectoryObjects(root.resolve("store")))) {
+      assertTrue(store.archive().put(log.end(times.length)));
+    }
+    Inventory inventory =
+        SampleClusters.planned("tls: {enabled: false}, restore: {from: ['s3://bucket']}");
+    Path volume = Files.createDirectories(root.resolve("volume"));
+    Path file = SampleClusters.writeConfiguration(SampleClusters.pod(inventory, 0), volume);
+    String from = "--restore=file:" + root.resolve("store");
+    ByteArrayOutputStream errors = new ByteArrayOutputStream();
+    PrintStream standard = System.err;
+    System.setErr(new PrintStream(errors, true, ISO_8859_1));
+    try {
+      assertEquals(1, OperatorMain.run("prepare", "" + file, from, "--time=1970-01-01T00:03:20Z"));
+    } finally {
+      System.setErr(standard);
+    }
+    String message = errors.toString(ISO_8859_1).strip();
+    assertTrue(message.contains("00:03:20Z occurred more than once"), message);
+    assertTrue(message.endsWith("; choose a time outside that period"), message);
+    assertFalse(Files.exists(volume.resolve("member")));
   }
 
   @Test

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /** Translates users' times for one archived history. Reads nothing unless the clock was stepped. */
 @NullMarked
 public final class ArchiveClock {
+  /** Ends the refusal of an unclear time. Programs without that option replace it. */
+  public static final String CHOICE_ADVICE = "; choose with --occurrence first or last";
+
   private final @Nullable Eras eras;
   private final Occurrence occurrence;
   private final long coveredLogTime;
@@ -34,8 +37,7 @@ public final class ArchiveClock {
     try {
       return eras == null ? ms : eras.locate(ms, occurrence);
     } catch (UnclearTimeException e) {
-      ArchiveException refusal =
-          new ArchiveException(e.getMessage() + "; choose with --occurrence first or last");
+      ArchiveException refusal = new ArchiveException(e.getMessage() + CHOICE_ADVICE);
       refusal.initCause(e);
       throw refusal;
     }

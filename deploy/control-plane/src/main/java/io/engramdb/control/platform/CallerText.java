@@ -1,5 +1,6 @@
 package io.engramdb.control.platform;
 
+import io.engramdb.snapshot.restore.ArchiveClock;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
@@ -36,6 +37,7 @@ public final class CallerText {
           new Advice(
               "; to begin anew with other settings delete .*",
               "; delete the cluster, and create it again"),
+          new Advice(ArchiveClock.CHOICE_ADVICE, "; choose a time outside that period"),
           new Advice("; run engram upgrade first", "; apply the service update first"),
           new Advice("; run engram up first", "; see the cluster's StatusReason"),
           new Advice("; if its disk is lost: engram replace \\S+", ""),

@@ -12,15 +12,21 @@ import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.orchestration.local.LocalCluster;
 import io.engramdb.node.orchestration.local.Seed;
 import io.engramdb.node.restore.RestoreRequest;
+import io.engramdb.snapshot.archive.SegmentBuilder;
+import io.engramdb.snapshot.objects.DirectoryObjects;
 import io.engramdb.snapshot.objects.StoreUrl;
+import io.engramdb.snapshot.store.SnapshotStore;
+import io.engramdb.snapshot.time.LogTime;
 import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +65,25 @@ class RestoreErrorsTest {
             "/var/lib/engram/preparing/downloads/2-b.rdb: bad"));
   }
 
+  @Test
+  void aTimeThatOccurredTwiceIsRefused() throws IOException {
+    // The clock is set back from second 300 to second 100.
+    SegmentBuilder log = SegmentBuilder.behind(new UUID(1, 1), new UUID(2, 2), 0, -1, 0, 0, 0);
+    long[] times = {1000, 300_000, LogTime.of(1, 100_000), LogTime.of(1, 400_000)};
+    for (int i = 0; i < times.length; i++) {
+      log.data((byte) 1, 1, i + 1L, times[i], i, new byte[1]);
+    }
+    try (SnapshotStore store =
+        new SnapshotStore(new DirectoryObjects(directory.resolve("store")))) {
+      assertTrue(store.archive().put(log.end(times.length)));
+    }
+    StoreUrl url = StoreUrl.parse("file:" + directory.resolve("store"));
+    String refusal = refusal(RestoreRequest.at(url, Instant.ofEpochSecond(200)));
+    String message = new CallerText(plane()).rewrite(refusal);
+    assertTrue(message.contains("00:03:20Z occurred more than once"), message);
+    assertTrue(message.endsWith("; choose a time outside that period"), message);
+  }
+
   private void assertMessage(String object, String expected, String message) {
     assertTrue(message.startsWith("The restore from " + BUCKET + object + " failed: "), message);
     assertTrue(message.contains(expected), message);
@@ -74,7 +99,16 @@ class RestoreErrorsTest {
       files.add(new StoreUrl(StoreUrl.FILE, file.toString(), "", Map.of()));
       arns.add(BUCKET + namesAndContents[i]);
     }
-    Path plane = directory.resolve("my plane");
+    String refusal = refusal(RestoreRequest.of(files));
+    return new CallerText(plane())
+        .rewrite(RestoreErrors.describe(new RestoreSource.RdbFiles(arns), refusal));
+  }
+
+  private Path plane() {
+    return directory.resolve("my plane");
+  }
+
+  private String refusal(RestoreRequest request) {
     int port = FreePorts.consecutive(20);
     ClusterSettings settings =
         ClusterSettings.builder()
@@ -83,12 +117,8 @@ class RestoreErrorsTest {
             .endpointPort(port + 10)
             .sentinelPort(port + 15)
             .build();
-    LocalCluster cluster = new LocalCluster(plane.resolve("clusters/c" + port), _ -> {});
-    AdminException failure =
-        assertThrows(
-            AdminException.class,
-            () -> cluster.create(settings, Seed.restore(RestoreRequest.of(files))));
-    return new CallerText(plane)
-        .rewrite(RestoreErrors.describe(new RestoreSource.RdbFiles(arns), failure.getMessage()));
+    LocalCluster cluster = new LocalCluster(plane().resolve("clusters/c" + port), _ -> {});
+    return assertThrows(AdminException.class, () -> cluster.create(settings, Seed.restore(request)))
+        .getMessage();
   }
 }
