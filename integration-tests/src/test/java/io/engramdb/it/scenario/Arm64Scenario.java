@@ -8,7 +8,7 @@ import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Cluster;
 import io.engramdb.it.harness.ClusterOptions;
 import io.engramdb.it.harness.Command;
-import io.engramdb.it.harness.NodeProcess;
+import io.engramdb.it.harness.LoneMember;
 import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Settings;
@@ -107,61 +107,40 @@ class Arm64Scenario {
           .orFail();
     }
 
-    try (Cluster copy =
-        Cluster.start(
-            options.with(
-                "--restore",
-                store,
-                "--flash-size=256m",
-                "--set=flash-spill-all=yes",
-                "--election-timeout-ms=3000"))) {
-      Path output = temp.resolve("output");
-      NodeProcess node = restartOnArm64(copy, output);
-      try (RespClient client =
-          Await.value("the node serves", LIMIT, () -> connect(copy, node, output))) {
-        assertTrue(Files.readString(Path.of("/proc/" + node.pid() + "/maps")).contains("aarch64"));
-        assertEquals(String.join("\n", expected), String.join("\n", replies(client)));
-        // LuaJIT has integers on ARM64, and they lack a negative zero.
-        assertEquals("0", client.call("EVAL", "return tostring(-#ARGV)", "0").text());
-        assertEquals("OK", client.call("SET", "cold", "x".repeat(100_000)).text());
-        assertFalse(client.call("INFO", "flash").text().contains("tier_flash_items:0"));
-        assertEquals("x".repeat(100_000), client.call("GET", "cold").text());
-        assertEquals("OK", client.call("SAVE").text());
-      } finally {
-        node.kill();
-      }
+    ClusterOptions restoring =
+        options.with(
+            "--restore",
+            store,
+            "--flash-size=256m",
+            "--set=flash-spill-all=yes",
+            "--election-timeout-ms=3000");
+    try (Cluster copy = Cluster.start(restoring);
+        LoneMember node = restartOnArm64(copy, temp.resolve("output"));
+        RespClient client = Await.value("the node serves", LIMIT, () -> connect(copy, node))) {
+      Path maps = Path.of("/proc/" + node.process().pid() + "/maps");
+      assertTrue(Files.readString(maps).contains("aarch64"));
+      assertEquals(String.join("\n", expected), String.join("\n", replies(client)));
+      // LuaJIT has integers on ARM64, and they lack a negative zero.
+      assertEquals("0", client.call("EVAL", "return tostring(-#ARGV)", "0").text());
+      assertEquals("OK", client.call("SET", "cold", "x".repeat(100_000)).text());
+      assertFalse(client.call("INFO", "flash").text().contains("tier_flash_items:0"));
+      assertEquals("x".repeat(100_000), client.call("GET", "cold").text());
+      assertEquals("OK", client.call("SAVE").text());
     }
   }
 
   /** The log voters stay as they are, so the members of this shard have different CPUs. */
-  private static NodeProcess restartOnArm64(Cluster cluster, Path output) throws IOException {
+  private static LoneMember restartOnArm64(Cluster cluster, Path output) throws IOException {
     cluster.killPrimary();
-    ProcessBuilder launcher =
-        new ProcessBuilder(
-                Settings.launcher().toString(),
-                "node",
-                cluster.directory() + "/node-a/engram.conf",
-                "--stall-timeout-ms",
-                "0")
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile());
-    launcher
-        .environment()
-        .putAll(
-            Map.of(
-                "ENGRAM_JAVA",
-                Objects.requireNonNull(System.getenv("ENGRAM_ARM64_JAVA"), "ENGRAM_ARM64_JAVA"),
-                "ENGRAM_HEAP",
-                "256m",
-                "ENGRAM_BUILD",
-                "no"));
-    return NodeProcess.of(launcher.start());
+    String java = Objects.requireNonNull(System.getenv("ENGRAM_ARM64_JAVA"), "ENGRAM_ARM64_JAVA");
+    String file = cluster.directory() + "/node-a/engram.conf";
+    return LoneMember.start(
+        output, "256m", Map.of("ENGRAM_JAVA", java), "node", file, "--stall-timeout-ms", "0");
   }
 
-  private static Optional<RespClient> connect(Cluster cluster, NodeProcess node, Path output)
-      throws IOException {
+  private static Optional<RespClient> connect(Cluster cluster, LoneMember node) throws IOException {
     Await.passes(Duration.ofSeconds(2));
-    assertTrue(node.isAlive(), Files.readString(output));
+    assertTrue(node.process().isAlive(), node.output());
     try (RespClient probe = cluster.connect(cluster.firstPort(), LIMIT)) {
       boolean serves =
           !probe.call("SET", "ready", "1").isError()

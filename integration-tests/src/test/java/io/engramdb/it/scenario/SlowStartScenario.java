@@ -6,9 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Cluster;
 import io.engramdb.it.harness.ClusterOptions;
+import io.engramdb.it.harness.LoneMember;
 import io.engramdb.it.harness.NodeProcess;
-import io.engramdb.it.harness.Settings;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,41 +36,30 @@ class SlowStartScenario {
                 .orElseThrow();
       }
       Path output = temp.resolve("output");
-      ProcessBuilder launcher =
-          new ProcessBuilder(Settings.launcher().toString(), "log-voter", voter + "/engram.conf")
-              .redirectErrorStream(true)
-              .redirectOutput(output.toFile());
-      launcher
-          .environment()
-          .putAll(
-              Map.of(
-                  "ENGRAM_HEAP",
-                  "128m",
-                  "ENGRAM_JAVA_OPTS",
-                  "-Xint -Djavax.net.debug=ssl:handshake"));
-      NodeProcess process = NodeProcess.of(launcher.start());
-      try {
+      Map<String, String> slow =
+          Map.of("ENGRAM_JAVA_OPTS", "-Xint -Djavax.net.debug=ssl:handshake");
+      try (LoneMember member =
+          LoneMember.start(output, "128m", slow, "log-voter", voter + "/engram.conf")) {
+        NodeProcess process = member.process();
         // The first handshake is in memory, and the second one probes the member's own port.
         for (int handshake : List.of(1, 2)) {
-          awaitLine(output, "Produced ClientHello", handshake);
+          awaitLine(member, "Produced ClientHello", handshake);
           process.pause();
           Await.passes(PAUSE);
           process.resume();
         }
-        awaitLine(output, "Ready to vote", 1);
+        awaitLine(member, "Ready to vote", 1);
         assertTrue(process.isAlive());
-      } finally {
-        process.kill();
       }
     }
   }
 
-  private static void awaitLine(Path output, String text, int count) {
+  private static void awaitLine(LoneMember member, String text, int count) {
     Await.until(
         text,
         Cluster.UP_LIMIT,
         () -> {
-          String lines = Files.readString(output, StandardCharsets.ISO_8859_1);
+          String lines = member.output();
           assertFalse(
               lines.contains("Can't start"), () -> lines.substring(lines.indexOf("Can't start")));
           return lines.split(text, -1).length > count;

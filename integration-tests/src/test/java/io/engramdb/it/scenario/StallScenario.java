@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Cluster;
 import io.engramdb.it.harness.Endpoint;
+import io.engramdb.it.harness.LoneMember;
 import io.engramdb.it.harness.RespClient;
-import io.engramdb.it.harness.Settings;
 import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +34,7 @@ class StallScenario {
 
   private final int firstPort = FreePorts.consecutive(3);
   private final List<Integer> ports = List.of(firstPort, firstPort + 1, firstPort + 2);
-  private final Map<Integer, Process> nodes = new HashMap<>();
+  private final Map<Integer, LoneMember> nodes = new HashMap<>();
 
   @TempDir Path directory;
 
@@ -59,21 +58,19 @@ class StallScenario {
       String own =
           String.format(Locale.ROOT, "node-name n%d\nport %d\ndir \"%s\"\n", port, port, home);
       Path file = Files.writeString(home.resolve("engram.conf"), common + own);
-      ProcessBuilder node =
-          new ProcessBuilder(Settings.launcher() + "", "node", file + "", "--log-create", "yes");
-      node.environment().keySet().removeIf(name -> name.matches("ENGRAM_(?!JAVA).*"));
-      node.environment().putAll(Map.of("ENGRAM_HEAP", "256m", "ENGRAM_BUILD", "no"));
-      nodes.put(port, node.redirectErrorStream(true).redirectOutput(log(port).toFile()).start());
+      Path output = directory.resolve(port + ".log");
+      nodes.put(
+          port,
+          LoneMember.start(output, "256m", Map.of(), "node", file + "", "--log-create", "yes"));
     }
   }
 
   @AfterEach
-  void stop() throws Exception {
-    for (Process node : nodes.values()) {
-      node.destroyForcibly().waitFor();
-    }
-    for (int port : nodes.keySet()) {
-      Files.readAllLines(log(port)).stream()
+  void stop() throws IOException {
+    nodes.values().forEach(LoneMember::close);
+    for (LoneMember node : nodes.values()) {
+      node.output()
+          .lines()
           .filter(line -> line.contains("ERROR") || line.contains(RESIGNED))
           .forEach(System.out::println);
     }
@@ -100,7 +97,7 @@ class StallScenario {
       assertEquals("OK", call(primary, "SCRIPT", "KILL"));
       assertTrue(script.receive().isError());
     }
-    assertFalse(Files.readString(log(primary)).contains("is stuck"));
+    assertFalse(nodes.get(primary).output().contains("is stuck"));
     assertEquals("OK", call(primary, "SET", "key", "acknowledged"));
   }
 
@@ -147,8 +144,7 @@ class StallScenario {
     try (RespClient client = connect(port)) {
       assertDisconnected(client, "DEBUG", "SLEEP", "600");
     }
-    assertTrue(nodes.get(port).waitFor(1, TimeUnit.MINUTES));
-    assertEquals(70, nodes.get(port).exitValue());
+    assertEquals(70, nodes.get(port).awaitExitCode(Duration.ofMinutes(1)));
   }
 
   private static void assertDisconnected(RespClient client, String... command) {
@@ -188,11 +184,7 @@ class StallScenario {
   }
 
   private long resignations(int port) throws IOException {
-    return Files.readAllLines(log(port)).stream().filter(line -> line.contains(RESIGNED)).count();
-  }
-
-  private Path log(int port) {
-    return directory.resolve(port + ".log");
+    return nodes.get(port).output().lines().filter(line -> line.contains(RESIGNED)).count();
   }
 
   private static void configure(int port, String directive, int value) throws IOException {
