@@ -10,6 +10,8 @@ import io.engramdb.it.harness.ClusterOptions;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.testing.FreePorts;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,12 +22,13 @@ import org.junit.jupiter.api.Test;
 class LargeWritesScenario {
   private static final int MB = 1_000_000;
 
+  /** A large write causes a full collection on all nodes, which can outlast the default timeout. */
+  private static final ClusterOptions PATIENT_CACHE =
+      OPTIONS.with("--election-timeout-ms", "2000", "--set", "maxmemory-policy=allkeys-lru");
+
   @Test
   void replicasApplyTheLargestValuesThatACacheEvictsFor() throws IOException {
-    // Each value causes a full collection on all nodes at once, which can outlast the default.
-    ClusterOptions options =
-        OPTIONS.with("--election-timeout-ms", "2000", "--set", "maxmemory-policy=allkeys-lru");
-    try (Cluster cluster = Cluster.start(options);
+    try (Cluster cluster = Cluster.start(PATIENT_CACHE);
         RespClient client = cluster.connect(cluster.awaitPrimary(), HUNG)) {
       CacheChecks.fillUntilGrowthOf(client, "evicted_keys", 8000);
       writeAndRead(client, 42 * MB);
@@ -66,19 +69,43 @@ class LargeWritesScenario {
   }
 
   @Test
-  void aScriptThatRanOutOfMemorySucceedsFromThenOn() throws IOException {
-    String script = "for i = 1, 4000 do redis.call('SET', ARGV[1] .. i, ('x'):rep(4000)) end";
-    ClusterOptions options =
-        OPTIONS.withReplicas(0).with("--single-node", "--set", "maxmemory-policy=allkeys-lru");
-    try (Cluster cluster = Cluster.start(options);
+  void replicasApplyTheBatchesThatACacheEvictsFor() throws IOException {
+    try (Cluster cluster = Cluster.start(PATIENT_CACHE);
         RespClient client = cluster.connect(cluster.awaitPrimary(), HUNG)) {
-      int failures = 0;
-      for (int i = 0; i < 14; i++) {
-        failures += client.call("EVAL", script, "0", i + ":").isError() ? 1 : 0;
-      }
-      assertTrue(failures <= 1, failures + " calls failed");
-      assertTrue(NodeInfo.of(client).number("evicted_keys") > 0);
+      writeBatches(client, "evicted_keys");
+      CacheChecks.awaitAgreement(cluster);
     }
+  }
+
+  @Test
+  @Tag("flash")
+  void replicasSpillForLargeBatches() throws IOException {
+    try (Cluster cluster = Cluster.start(PATIENT_CACHE.with("--flash-size", "1g"));
+        RespClient client = cluster.connect(cluster.awaitPrimary(), HUNG)) {
+      writeBatches(client, "flash_writes");
+      assertEquals(0, NodeInfo.of(client).number("evicted_keys"));
+      CacheChecks.awaitAgreement(cluster);
+    }
+  }
+
+  /** Writes pages of 10 KB in each kind of batch, after filling memory until that field grows. */
+  private static void writeBatches(RespClient client, String field) throws IOException {
+    String script = "for i = 1, ARGV[1] do redis.call('SET', 'eval:' .. i, ('x'):rep(10000)) end";
+    String page = "x".repeat(10_000);
+    for (String pages : List.of("2000", "6000")) {
+      CacheChecks.fillUntilGrowthOf(client, field, 8000);
+      CacheChecks.assertSucceeded(pages, client.call("EVAL", script, "0", pages));
+    }
+    CacheChecks.fillUntilGrowthOf(client, field, 8000);
+    List<String> mset = new ArrayList<>(List.of("MSET"));
+    client.call("MULTI").orFail();
+    for (int i = 0; i < 4000; i++) {
+      assertEquals("QUEUED", client.call("SET", "multi:" + i, page).text());
+      mset.addAll(List.of("mset:" + i, page));
+    }
+    CacheChecks.assertSucceeded("EXEC", client.call("EXEC"));
+    CacheChecks.fillUntilGrowthOf(client, field, 8000);
+    client.call(mset.toArray(String[]::new)).orFail();
   }
 
   private static void writeAndRead(RespClient client, int length) throws IOException {

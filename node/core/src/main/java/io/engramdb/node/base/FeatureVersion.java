@@ -82,6 +82,11 @@ public enum FeatureVersion {
     return isAtLeast(CLOCK_STEPS);
   }
 
+  /** Whether a replica with a flash tier spills values to make room for a large batch. */
+  public boolean supportsSpillsForBatches() {
+    return isAtLeast(CLOCK_STEPS);
+  }
+
   /** Whether peers read messages that are encrypted with a key of their own. */
   public boolean supportsMessageKeys() {
     return isAtLeast(CLOCK_STEPS);

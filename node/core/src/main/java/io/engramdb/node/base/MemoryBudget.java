@@ -286,7 +286,7 @@ public final class MemoryBudget {
   }
 
   /** {@link #dataCeilingBytes()} for the present data and a write that adds that much. */
-  long currentDataCeilingBytes(long growthBytes) {
+  public long currentDataCeilingBytes(long growthBytes) {
     return ceilingAbove(dataLimitBytes(headroom.applyAsLong(growthBytes)));
   }
 

@@ -67,6 +67,11 @@ public interface RoomMaker {
   /** Whether the node's role and configuration let the data yield. */
   boolean isActive();
 
+  /** Whether they may yield by eviction, and not only by moving to a flash tier. */
+  default boolean evicts() {
+    return false;
+  }
+
   /** Whether the last attempt has ended with {@link Result#UNFINISHED}. */
   boolean isUnfinished();
 

@@ -32,6 +32,7 @@ public final class ColdTier {
   final ColdStore store;
   final Spiller spiller;
   private final long defaultLimitBytes;
+  private final long usualBatchBytes;
   private final Entry probe = new Entry();
   private @Nullable Host host;
 
@@ -48,6 +49,7 @@ public final class ColdTier {
     this.keyspaces = keyspaces;
     this.store = store;
     defaultLimitBytes = budget.dataLimitBytes();
+    usualBatchBytes = budget.heapBytes() / 16;
     spiller = new Spiller(this, keyspaces, budget, spillAll);
   }
 
@@ -170,6 +172,14 @@ public final class ColdTier {
   /** Spills until memory is at the target, even below the limit, and waits for a busy store. */
   public void spillBelow(long targetBytes) {
     spiller.spillTo(targetBytes, 0, 0);
+  }
+
+  /** Makes room on a replica for the parts of a batch, and for the array that will join them. */
+  public void spillForBatch(long batchBytes) {
+    if (batchBytes > usualBatchBytes) {
+      spillBelow(defaultLimitBytes - 2 * (batchBytes - usualBatchBytes));
+      keyspaces.endCommand();
+    }
   }
 
   /** How often a value has become cold. */

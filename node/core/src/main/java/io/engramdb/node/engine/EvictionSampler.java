@@ -1,9 +1,6 @@
 package io.engramdb.node.engine;
 
-import io.engramdb.node.base.Bytes;
-import io.engramdb.node.base.RoomMaker.SparedKey;
 import java.util.Arrays;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +29,7 @@ final class EvictionSampler {
   private final long[] ranks = new long[POOL_SIZE];
   private int pooled;
   private int nextDatabase;
-  private Set<SparedKey> spared = Set.of();
+  private SparedKeys spared = SparedKeys.NONE;
 
   EvictionSampler(Keyspace[] databases, AccessRecord access, RandomGenerator random) {
     this.databases = databases;
@@ -45,7 +42,7 @@ final class EvictionSampler {
    *
    * @return false if there is none that may go
    */
-  boolean evictOne(long nowMs, Set<SparedKey> sparedKeys) {
+  boolean evictOne(long nowMs, SparedKeys sparedKeys) {
     spared = sparedKeys;
     boolean evicted =
         switch (access.policy.order) {
@@ -54,7 +51,7 @@ final class EvictionSampler {
           case EXPIRY -> evictSoonest();
           case IDLE, FREQUENCY -> evictWorst(nowMs);
         };
-    spared = Set.of();
+    spared = SparedKeys.NONE;
     return evicted;
   }
 
@@ -72,8 +69,7 @@ final class EvictionSampler {
   }
 
   private boolean isSpared(Keyspace database, Entry entry) {
-    return !spared.isEmpty()
-        && spared.contains(new SparedKey(database.index(), Bytes.wrap(entry.key())));
+    return spared.contains(database.index(), entry);
   }
 
   private boolean evictAny() {

@@ -3,11 +3,9 @@ package io.engramdb.node.engine;
 import io.engramdb.node.base.FeatureGate;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
-import io.engramdb.node.base.RoomMaker;
 import io.engramdb.node.base.SlotSet;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.WeakHashMap;
 import java.util.function.BooleanSupplier;
@@ -409,11 +407,11 @@ public final class Keyspaces {
    * @return false if there is none that may go
    */
   public boolean evictOne() {
-    return evictOneExcept(Set.of());
+    return evictOneExcept(SparedKeys.NONE);
   }
 
   /** As {@link #evictOne}, but none of these keys. */
-  public boolean evictOneExcept(Set<RoomMaker.SparedKey> spared) {
+  public boolean evictOneExcept(SparedKeys spared) {
     Invariant.check(expiryMode == ExpiryMode.PRIMARY, "eviction off the primary");
     return mayEvict.getAsBoolean() && eviction.evictOne(nowMs, spared);
   }

@@ -84,7 +84,7 @@ public final class LuaRuntime implements AutoCloseable {
    * An interpreter.
    *
    * @param nanoTime monotonic, for the time that a script takes
-   * @param maxBytes what may leave a script at once: one string, a call, a reply, its effects
+   * @param maxBytes what may leave a script at once: one string, a call or a reply
    * @param memoryLimitBytes what the interpreter may allocate
    * @param host hears of scripts that take long
    */

@@ -239,8 +239,9 @@ final class RedisApi extends LuaLibrary {
     if (writes && !present.hasWritten() && present.port.lacksReplicas()) {
       return CommandError.NO_REPLICAS;
     }
-    // The effects of a script are one run, which stands in memory as a whole.
-    if (present.port.effectBytes() > lua.maxBytes()) {
+    // The effects of a script are one run, which stands in memory as a whole. They may take a
+    // quarter of the heap where a value may take a sixth, about as much as a transaction can.
+    if (present.port.effectBytes() > lua.maxBytes() * 3L / 2) {
       lua.limits().stop(CommandError.DOES_NOT_FIT);
       return CommandError.OOM;
     }

@@ -30,6 +30,8 @@ final class AccessTracker implements KeyspaceObserver {
 
   private long newestTouched;
   private boolean touchedAnything;
+  private @Nullable UsedKeys usedKeys;
+  private boolean commandWrites;
 
   AccessTracker(Keyspaces keyspaces, DirtyKeys dirty, WatchedKeys watched, BlockedClients blocked) {
     this.keyspaces = keyspaces;
@@ -59,6 +61,16 @@ final class AccessTracker implements KeyspaceObserver {
     touchedAnything = false;
   }
 
+  /** Notes in that set the keys that commands use from now on; null ends that. */
+  void collectKeys(@Nullable UsedKeys keys) {
+    usedKeys = keys;
+  }
+
+  /** Whether the keys that are looked up from now on count as written. */
+  void commandWrites(boolean writes) {
+    commandWrites = writes;
+  }
+
   /** Whether the last command looked at any key: its reply depends on data. */
   boolean touchedAnything() {
     return touchedAnything;
@@ -78,6 +90,9 @@ final class AccessTracker implements KeyspaceObserver {
   @Override
   public void touched(int database, int hash) {
     touchedAnything = true;
+    if (usedKeys != null) {
+      usedKeys.add(hash, commandWrites);
+    }
     if (pipeline == null || dirty.newestOfAll() <= pipeline.committedSequence()) {
       return;
     }
@@ -116,6 +131,9 @@ final class AccessTracker implements KeyspaceObserver {
 
   /** Replies that depend on it wait from now on for the open record. */
   private void markDirty(int database, int hash) {
+    if (usedKeys != null) {
+      usedKeys.add(hash, true);
+    }
     if (pipeline != null) {
       dirty.mark(database, hash, pipeline.openSequence());
     }
@@ -164,6 +182,9 @@ final class AccessTracker implements KeyspaceObserver {
 
   @Override
   public void changingAll(int database) {
+    if (usedKeys != null) {
+      usedKeys.addDatabase(database);
+    }
     if (pipeline != null) {
       dirty.markAll(database, pipeline.openSequence());
     }

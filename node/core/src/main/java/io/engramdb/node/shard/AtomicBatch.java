@@ -81,6 +81,11 @@ final class AtomicBatch {
     return keyspaces.changeCount() != changesAtStart;
   }
 
+  /** Removes from the open record what earlier batches have recorded, and returns it. */
+  RecordBuffer takeEarlierEffects() {
+    return pipeline.recorder().takeFront(bytesAtStart, effectsAtStart);
+  }
+
   boolean isAborted() {
     return abortReason != null;
   }

@@ -54,6 +54,7 @@ public final class CommandExecutor implements TransactionPort {
   private final CommandMemory memory;
   private final RequestCosts costs;
   private final CommandRoom room;
+  private final BatchRoom batchRoom;
   private final BooleanSupplier batchHasChanged;
   private final Context context;
   private final Outcome outcome = new Outcome();
@@ -88,6 +89,9 @@ public final class CommandExecutor implements TransactionPort {
    */
   private boolean repeatable;
 
+  /** The refusal of a command in a batch, which runs again if the data shrink for it. */
+  private MemoryBudget.@Nullable Exceeded nestedRefusal;
+
   /** Set while a linearizable read runs on a replica. */
   private @Nullable ReadBarrier barrier;
 
@@ -112,6 +116,7 @@ public final class CommandExecutor implements TransactionPort {
     this.memory = memory;
     this.costs = new RequestCosts(memory);
     this.room = new CommandRoom(memory.budget(), costs, outcome);
+    this.batchRoom = new BatchRoom(keyspaces, tracker, pipeline, batch, memory);
     this.batchHasChanged = batch::hasChanged;
     install(CommandSet.EMPTY);
   }
@@ -431,6 +436,9 @@ public final class CommandExecutor implements TransactionPort {
     int database = client.database;
     int mark = reply.mark();
     batch.begin();
+    if (spec.isExec() || spec.runsScript()) {
+      batchRoom.begin(spec, args, client.transaction.queue(), context.recorder);
+    }
     boolean reclaims =
         !client.mayWaitForMemory && !spec.onlyReads() && !(repeatable && room.isActive());
     memory.begin(batchHasChanged, reclaims);
@@ -447,9 +455,6 @@ public final class CommandExecutor implements TransactionPort {
       // Discards the messages that it has published.
       batch.abort(CommandError.DOES_NOT_FIT);
     }
-    if (spec.runsScript() && memory.refusal() != null && batch.hasChanged()) {
-      room.scriptRanOut(args);
-    }
     ShardState stateBefore = stateCheck.state();
     CommandError abortReason = batch.end();
     repeats &= stateCheck.state() == stateBefore;
@@ -464,14 +469,18 @@ public final class CommandExecutor implements TransactionPort {
         end(client);
       }
     }
-    if (pipeline.recorder().endRun(effectsBefore, !spec.onlyReads())) {
+    boolean logged = pipeline.recorder().endRun(effectsBefore, !spec.onlyReads());
+    if (logged) {
       // The reply waits for its own record, which commits after every record it may have read from.
       outcome.neededSequence = pipeline.openSequence();
       client.lastWriteSequence = pipeline.openSequence();
       client.lastWriteEpoch = pipeline.epoch();
-      pipeline.endRun();
     } else if (abortReason == null) {
       dependOnWhatWasSeen();
+    }
+    batchRoom.end(abortReason != null);
+    if (logged) {
+      pipeline.endRun();
     }
     return repeats ? memory.refusal() : null;
   }
@@ -497,9 +506,11 @@ public final class CommandExecutor implements TransactionPort {
 
   /** Returns the time that the command took, in nanoseconds. */
   private long run(CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {
-    keyspaces.beginCommand(nowMs, stateCheck.expiryMode(spec), !client.noTouch || spec.isTouch());
     long startNanos = clockedRequests > 0 ? clockNanos : System.nanoTime();
-    CommandError failure = context.invoke(spec, args, reply);
+    CommandError failure =
+        context.depth == 0
+            ? invoke(spec, args, client, reply)
+            : invokeNested(spec, args, client, reply);
     if (failure != null) {
       outcome.error = failure;
     } else if (spec.runsScript()) {
@@ -518,6 +529,31 @@ public final class CommandExecutor implements TransactionPort {
       listener.dispatched(spec, args, client);
     }
     return elapsedNanos;
+  }
+
+  private @Nullable CommandError invoke(
+      CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {
+    keyspaces.beginCommand(nowMs, stateCheck.expiryMode(spec), !client.noTouch || spec.isTouch());
+    return context.invoke(spec, args, reply);
+  }
+
+  /** Runs a command of a batch, and again each time that the data have shrunk for it. */
+  private @Nullable CommandError invokeNested(
+      CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {
+    batchRoom.beforeCommand(spec, args, context.inScript);
+    for (int repeats = 0; ; repeats++) {
+      CommandError failure = invoke(spec, args, client, reply);
+      MemoryBudget.Exceeded refusal = nestedRefusal;
+      if (refusal == null) {
+        return failure;
+      }
+      nestedRefusal = null;
+      if (repeats == BatchRoom.MAX_REPEATS || !batchRoom.afterRefusal(refusal, spec, args)) {
+        batch.abort(CommandError.DOES_NOT_FIT);
+        reply.error(CommandError.DOES_NOT_FIT);
+        return CommandError.DOES_NOT_FIT;
+      }
+    }
   }
 
   private void requireMemory(CommandSpec spec, Args args, ClientState client) {
@@ -661,9 +697,14 @@ public final class CommandExecutor implements TransactionPort {
     @Override
     @Nullable CommandError recover(
         CommandSpec spec, Args args, RuntimeException thrown, boolean begun, boolean changed) {
-      return thrown instanceof MemoryBudget.Exceeded exceeded
-          ? outOfMemory(spec, args, client, begun, exceeded)
-          : errorFor(spec, thrown, changed, batch);
+      if (!(thrown instanceof MemoryBudget.Exceeded exceeded)) {
+        return errorFor(spec, thrown, changed, batch);
+      }
+      if (depth > 0 && !changed && !(begun && spec.runsScript()) && batchRoom.isAvailable()) {
+        nestedRefusal = exceeded;
+        return null;
+      }
+      return outOfMemory(spec, args, client, begun, exceeded);
     }
 
     @Override

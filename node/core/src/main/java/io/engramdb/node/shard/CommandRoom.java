@@ -10,9 +10,7 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.TransactionState;
-import io.engramdb.node.engine.dict.ByteHash;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -40,11 +38,6 @@ final class CommandRoom {
   /** A longer key is not copied to spare it. */
   private static final int MAX_SPARED_KEY_BYTES = 1024;
 
-  private static final int MAX_LARGE_SCRIPTS = 64;
-
-  /** Hashes of the scripts that have run out of memory after a change, the latest last. */
-  private final LinkedHashSet<Integer> largeScripts = new LinkedHashSet<>();
-
   private final MemoryBudget budget;
   private final RequestCosts costs;
   private final Outcome outcome;
@@ -67,8 +60,8 @@ final class CommandRoom {
   }
 
   /**
-   * Provides a reserve for a script or transaction, which can neither wait nor evict after its
-   * first change. It may run without one.
+   * Provides a reserve for a script or transaction, which cannot wait after its first change. It
+   * may run without one.
    */
   Next beforeBatch(CommandSpec spec, Args args, ClientState client) {
     if (!isActive()) {
@@ -78,37 +71,13 @@ final class CommandRoom {
     // A script copies its arguments once more, for each command that it calls.
     int copies = spec.runsScript() || client.transaction.runsScripts() ? 3 : 2;
     long wantedBytes = budget.overdraftBytes() + copies * heldBytes;
-    boolean large =
-        !largeScripts.isEmpty() && spec.runsScript() && largeScripts.contains(scriptHash(args));
-    long excessBytes = 0;
-    if (large) {
-      wantedBytes = Math.max(wantedBytes, openEndedBytes());
-      // Its writes exist as data, as effects, and once more while a replica joins them.
-      long dataBytes = budget.usedBytes(MemoryBudget.Use.DATA) + openEndedBytes() / 3;
-      excessBytes = Math.max(0, dataBytes - budget.dataCeilingBytes());
-    }
-    if (wantedBytes <= budget.availableBytes() && excessBytes == 0) {
+    if (wantedBytes <= budget.availableBytes()) {
       return Next.RUN;
     }
-    boolean mayWait = client.mayWaitForMemory && (large || heldBytes > SMALL_BATCH_BYTES);
+    boolean mayWait = client.mayWaitForMemory && heldBytes > SMALL_BATCH_BYTES;
     Set<SparedKey> keys = keysOf(spec, args, client);
     return resolve(
-        new Shortage(heldBytes + wantedBytes, wantedBytes, excessBytes, mayWait, keys),
-        args,
-        client);
-  }
-
-  /** Gives later calls of this script a large reserve, so that they do not fail in the same way. */
-  void scriptRanOut(Args args) {
-    largeScripts.addLast(scriptHash(args));
-    if (largeScripts.size() > MAX_LARGE_SCRIPTS) {
-      largeScripts.removeFirst();
-    }
-  }
-
-  /** Of the script's text, its digest or the function's name. */
-  private static int scriptHash(Args args) {
-    return ByteHash.of(args.array(), args.offset(1), args.length(1));
+        new Shortage(heldBytes + wantedBytes, wantedBytes, 0, mayWait, keys), args, client);
   }
 
   /** For a request that the queue of a transaction has no room for. */

@@ -9,6 +9,7 @@ import io.engramdb.node.shard.EffectLog.Position;
 import io.engramdb.snapshot.time.LogTime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The way of effects from execution to commit: EXECUTED (in the open record) → READY (sealed, waits
@@ -209,7 +210,7 @@ public final class CommitPipeline {
   void beginEra(int era, long deltaMs) {
     endRecord();
     clock.step(era, deltaMs);
-    sealOpen(deltaMs);
+    sealOpen(deltaMs, List.of());
   }
 
   /** Number of the record that is being filled. */
@@ -243,6 +244,14 @@ public final class CommitPipeline {
     if (!open.isEmpty()) {
       sealOpen();
     }
+  }
+
+  /**
+   * Ends the open record, and logs these before it. Like parts, they share its number, so replies
+   * and listeners wait for all of them.
+   */
+  void endRecordAfter(List<RecordBuffer> preceding) {
+    sealOpen(0, preceding);
   }
 
   /** Sends what can be sent; called at the end of each turn and when a place becomes free. */
@@ -302,26 +311,34 @@ public final class CommitPipeline {
   }
 
   private void sealOpen() {
-    sealOpen(0);
+    sealOpen(0, List.of());
   }
 
-  private void sealOpen(long stepMs) {
-
-    int effects = open.effectCount();
-    boolean labeled = open.isLabeled();
+  private void sealOpen(long stepMs, List<RecordBuffer> preceding) {
     long nowMs = clock.readMs();
     if (clock.era() > LogTime.era(lastLogTime)) {
       closeEra(nowMs - stepMs);
     }
     lastLogTime = Math.max(lastLogTime, LogTime.of(clock.era(), nowMs));
-    int flags = EffectCodec.FIRST_PART;
-    for (byte[] part : open.detachParts()) {
-      seal(part, flags, 0, labeled);
-      flags = 0;
+    for (int i = 0; i < preceding.size(); i++) {
+      if (!preceding.get(i).isEmpty()) {
+        seal(preceding.get(i), false);
+      }
     }
-    seal(open.detach(), flags | EffectCodec.LAST_PART, effects, labeled);
+    seal(open, true);
     openSinceNanos = scheduler.nanoTime();
     ready.getLast().changeNumber = keyChanges.recordEnded();
+  }
+
+  private void seal(RecordBuffer record, boolean completes) {
+    int effects = record.effectCount();
+    boolean labeled = record.isLabeled();
+    int flags = EffectCodec.FIRST_PART;
+    for (byte[] part : record.detachParts()) {
+      seal(part, flags, 0, labeled, false);
+      flags = 0;
+    }
+    seal(record.detach(), flags | EffectCodec.LAST_PART, effects, labeled, completes);
   }
 
   /** Logs the last time of an era in an empty record, for which no reply waits. */
@@ -334,13 +351,13 @@ public final class CommitPipeline {
   }
 
   /** Seals a whole record, or a part of a larger run; replies wait for the last part. */
-  private void seal(byte[] bytes, int flags, int effects, boolean labeled) {
+  private void seal(byte[] bytes, int flags, int effects, boolean labeled, boolean completes) {
     runningChecksum =
         EffectCodec.seal(bytes, bytes.length, flags, effects, lastLogTime, runningChecksum);
     if (labeled) {
       EffectCodec.markLabeled(bytes);
     }
-    enqueue(Kind.DATA, bytes, bytes.length, (flags & EffectCodec.LAST_PART) != 0).effects = effects;
+    enqueue(Kind.DATA, bytes, bytes.length, completes).effects = effects;
   }
 
   private PendingRecord enqueue(Kind kind, byte[] bytes, int length, boolean completes) {

@@ -9,6 +9,7 @@ import io.engramdb.node.engine.EvictionPolicy;
 import io.engramdb.node.engine.EvictionYield;
 import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.SparedKeys;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
@@ -58,7 +59,8 @@ final class DataShrinker implements RoomMaker {
     return keyspaces.tier() == null ? evicts() : shard.state().showsData();
   }
 
-  private boolean evicts() {
+  @Override
+  public boolean evicts() {
     return keyspaces.access().policy != EvictionPolicy.NOEVICTION
         && (shard.limits().maxMemoryBytes > 0 || keyspaces.tier() != null)
         && !shard.limits().dataStill
@@ -81,9 +83,7 @@ final class DataShrinker implements RoomMaker {
     long ownMissing = Math.max(shortage.ownBytes() - workingBytes, shortage.excessDataBytes());
     long allMissing = Math.max(ownMissing, shortage.availableBytes() - budget.availableBytes());
     long maxWorkingBytes =
-        Math.max(
-            shortage.ownBytes() + budget.overdraftBytes(),
-            budget.capacityBytes() - budget.dataLimitBytes() / 5 * 3);
+        Math.max(shortage.ownBytes() + budget.overdraftBytes(), sharedWorkingBytes(budget));
     boolean forOthers =
         workingBytes + allMissing <= maxWorkingBytes
             && scheduler.nanoTime() - pausedUntilNanos >= 0
@@ -101,9 +101,15 @@ final class DataShrinker implements RoomMaker {
     return result;
   }
 
-  /** Spills are not logged, so with a flash tier a write must fit into a replica that is full. */
+  /** The working memory up to which the data shrink for what other requests hold. */
+  static long sharedWorkingBytes(MemoryBudget budget) {
+    return budget.capacityBytes() - budget.dataLimitBytes() / 5 * 3;
+  }
+
+  /** Spills are not logged, so a write must fit into a full replica that does not spill for it. */
   private boolean isOrdinary(Shortage shortage) {
-    boolean tiered = keyspaces.tier() != null;
+    boolean tiered =
+        keyspaces.tier() != null && !keyspaces.features().current().supportsSpillsForBatches();
     long valueBytes = tiered ? budget.heapBytes() / 16 : budget.valueLimitBytes();
     return shortage.ownBytes() <= COPIES * HeapCost.ofArray(valueBytes) + budget.overdraftBytes()
         && shortage.excessDataBytes() <= budget.overdraftBytes() + (tiered ? 0 : valueBytes);
@@ -157,11 +163,12 @@ final class DataShrinker implements RoomMaker {
     }
     int evicted = 0;
     if (evicts()) {
+      SparedKeys spared = SparedKeys.of(shortage.spared());
       shard.beginTurn();
       keyspaces.beginCommand(shard.nowMs(), ExpiryMode.PRIMARY, false);
       while (evicted < ROUND_KEYS
           && keyspaces.exceeds(targetBytes)
-          && keyspaces.evictOneExcept(shortage.spared())) {
+          && keyspaces.evictOneExcept(spared)) {
         evicted++;
       }
       keyspaces.endCommand();

@@ -22,7 +22,7 @@ final class RecordBuffer implements EffectRecorder {
   private final CommandMemory memory;
 
   /** Filled parts that precede {@link #array}, each with room for its header. */
-  private final List<byte[]> parts = new ArrayList<>();
+  private List<byte[]> parts = new ArrayList<>();
 
   private int partsBodyBytes;
 
@@ -92,6 +92,52 @@ final class RecordBuffer implements EffectRecorder {
     effectCount = effects;
     labeled &= effects > 0;
     wordsMissing = 0;
+  }
+
+  /** Moves what precedes an earlier {@link #sizeBytes} and {@link #effectCount} to a new buffer. */
+  RecordBuffer takeFront(int sizeBytes, int effects) {
+    RecordBuffer front = new RecordBuffer(memory);
+    int bodyBytes = sizeBytes - EffectCodec.HEADER_BYTES;
+    while (!parts.isEmpty() && parts.getFirst().length - EffectCodec.HEADER_BYTES < bodyBytes) {
+      byte[] part = parts.removeFirst();
+      front.parts.add(part);
+      front.partsBodyBytes += part.length - EffectCodec.HEADER_BYTES;
+      bodyBytes -= part.length - EffectCodec.HEADER_BYTES;
+    }
+    byte[] divided = parts.isEmpty() ? array : parts.getFirst();
+    front.end = EffectCodec.HEADER_BYTES + bodyBytes;
+    front.array = Arrays.copyOf(divided, front.end);
+    front.effectCount = effects;
+    front.labeled = labeled;
+    // The last bytes of the front become the room for the header.
+    byte[] rest = Arrays.copyOfRange(divided, bodyBytes, divided.length);
+    if (parts.isEmpty()) {
+      array = rest;
+      end -= bodyBytes;
+      partsBodyBytes = 0;
+    } else {
+      parts.set(0, rest);
+      partsBodyBytes -= front.partsBodyBytes + bodyBytes;
+    }
+    effectCount -= effects;
+    return front;
+  }
+
+  /** Exchanges the contents, between two effects. */
+  void exchange(RecordBuffer other) {
+    RecordBuffer own = new RecordBuffer(memory);
+    own.adopt(this);
+    adopt(other);
+    other.adopt(own);
+  }
+
+  private void adopt(RecordBuffer other) {
+    parts = other.parts;
+    partsBodyBytes = other.partsBodyBytes;
+    array = other.array;
+    end = other.end;
+    effectCount = other.effectCount;
+    labeled = other.labeled;
   }
 
   @Override

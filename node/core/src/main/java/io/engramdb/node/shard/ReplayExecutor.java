@@ -11,6 +11,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.EffectRecorder;
 import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.command.TransactionPort;
+import io.engramdb.node.engine.ColdTier;
 import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.StateChange;
@@ -158,6 +159,9 @@ public final class ReplayExecutor extends HandlerContext {
     OpenRun run = openRun;
     if (run == null) {
       throw new IllegalStateException("a part of a run whose beginning is missing");
+    }
+    if (keyspaces.tier() instanceof ColdTier tier) {
+      tier.spillForBatch(run.bodyBytes());
     }
     memory.force(record.length);
     run.add(record);

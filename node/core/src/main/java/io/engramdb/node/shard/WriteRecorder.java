@@ -17,6 +17,19 @@ public interface WriteRecorder extends OperationRecorder, KeyChangeListener {
   /** Why a region cannot run the command, or null. */
   @Nullable CommandError refuse(CommandSpec spec);
 
+  /**
+   * A script or transaction begins. Until {@link #releaseEvictions}, evictions are logged before
+   * it, so their operations must precede its own.
+   *
+   * @return how many keys may be evicted in that way
+   */
+  default int reserveEvictions() {
+    return 0;
+  }
+
+  /** The script or transaction has ended. */
+  default void releaseEvictions() {}
+
   /** The handler runs next. Throws to refuse the command. */
   void starting(CommandSpec spec, Args args, int database);
 

@@ -76,15 +76,25 @@ final class TestShard {
 
   /** With an interpreter of its own. */
   TestShard(int protocol, long nowMs, long seed, ScriptHost scripts) {
-    this(protocol, nowMs, seed, scripts, _ -> {});
+    this(protocol, nowMs, seed, scripts, _ -> {}, MemoryBudget.ofHeap());
   }
 
   /** With additional commands. */
   TestShard(CommandFamily more) {
-    this(2, 1_000_000, 1, SCRIPTS, more);
+    this(2, 1_000_000, 1, SCRIPTS, more, MemoryBudget.ofHeap());
   }
 
-  private TestShard(int protocol, long nowMs, long seed, ScriptHost scripts, CommandFamily more) {
+  TestShard(MemoryBudget budget) {
+    this(2, 1_000_000, 1, SCRIPTS, _ -> {}, budget);
+  }
+
+  private TestShard(
+      int protocol,
+      long nowMs,
+      long seed,
+      ScriptHost scripts,
+      CommandFamily more,
+      MemoryBudget budget) {
     table = table(limits, scripts, more);
     scheduler = new ManualScheduler(nowMs);
     client.protocol = protocol;
@@ -94,13 +104,7 @@ final class TestShard {
     shard =
         new Shard(
             new Shard.Parts(
-                keyspaces,
-                log,
-                scheduler,
-                new SplittableRandom(seed),
-                metrics,
-                1000,
-                MemoryBudget.ofHeap()));
+                keyspaces, log, scheduler, new SplittableRandom(seed), metrics, 1000, budget));
     shard.start(CommandSet.of(table));
     shard.enter(ShardState.CATCHING_UP);
     shard.enter(ShardState.WAITING_OUT);
