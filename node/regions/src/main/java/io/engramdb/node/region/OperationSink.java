@@ -22,6 +22,9 @@ public interface OperationSink {
   /** Returns a stamp above all earlier ones, with the time at which the command runs. */
   Stamp nextStamp();
 
+  /** As {@link #nextStamp}, and leaves that many following counters to the caller. */
+  Stamp reserveStamps(int count);
+
   /**
    * Takes an operation after its command's changes and effects. The PUT of an eviction precedes the
    * removal of the key. Must not throw.

@@ -72,6 +72,13 @@ final class RecordingRegion implements OperationSink {
   }
 
   @Override
+  public Stamp reserveStamps(int count) {
+    Stamp first = nextStamp();
+    counter += count;
+    return first;
+  }
+
+  @Override
   public void record(Operation operation) {
     if (!operation.isPut() && !operation.isGroupUpdate()) {
       String base = describe(operation.database(), operation.key(), operation.members());

@@ -155,6 +155,17 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
   }
 
   @Override
+  public Stamp reserveStamps(int count) {
+    Stamp first = nextStamp();
+    if (first.counter() > Integer.MAX_VALUE - 2 * count) {
+      // The batch's own stamps must stay within one millisecond too.
+      first = new Stamp(first.logTime() + 1, 0, first.region());
+    }
+    state.observe(new Stamp(first.logTime(), first.counter() + count, first.region()));
+    return first;
+  }
+
+  @Override
   public void record(Operation operation) {
     if (operation.needsJournal()) {
       accept(open(operation), operation, true);

@@ -35,6 +35,8 @@ public final class Recorder implements WriteRecorder {
   /** An operation is held as its body and in the log. */
   private static final int COPIES = 2;
 
+  private static final int MAX_BATCH_EVICTIONS = 1 << 20;
+
   private final Keyspaces keyspaces;
   private final CommandMemory memory;
   private final int region;
@@ -53,6 +55,9 @@ public final class Recorder implements WriteRecorder {
 
   /** The next change is an expiry or an eviction, and so not the command's. */
   private boolean skipsChange;
+
+  /** The stamp before that of the running batch's next eviction; null outside a batch. */
+  private @Nullable Stamp reserved;
 
   private record Change(OperationCommand command, Bytes key, Args request) {}
 
@@ -158,11 +163,30 @@ public final class Recorder implements WriteRecorder {
   }
 
   @Override
+  public int reserveEvictions() {
+    reserved = sink.reserveStamps(MAX_BATCH_EVICTIONS);
+    return MAX_BATCH_EVICTIONS;
+  }
+
+  @Override
+  public void releaseEvictions() {
+    reserved = null;
+  }
+
+  private Stamp evictionStamp() {
+    if (reserved == null) {
+      return sink.nextStamp();
+    }
+    reserved = new Stamp(reserved.logTime(), reserved.counter() + 1, region);
+    return reserved;
+  }
+
+  @Override
   public void evicted(int evictedDatabase, byte[] key) {
     skipsChange = true;
     // Only the owner of a slot may stamp its operations.
     if (!keyspaces.database(evictedDatabase).isHidden(key)) {
-      sink.record(Operation.delete(sink.nextStamp(), evictedDatabase, key));
+      sink.record(Operation.delete(evictionStamp(), evictedDatabase, key));
     }
   }
 
