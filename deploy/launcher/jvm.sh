@@ -175,6 +175,8 @@ launch() {
   esac
   select_flags "$@"
   use_utf8_by_default
+  # Java tells a full or failed disk from other errors only by the C library's message.
+  export LANGUAGE=en
   # shellcheck disable=SC2086 # ENGRAM_JAVA_OPTS holds several words
   exec "$java" "${flags[@]}" ${ENGRAM_JAVA_OPTS:-} -cp "$class_path" "$main" "$@"
 }
