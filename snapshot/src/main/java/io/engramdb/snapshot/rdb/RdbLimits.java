@@ -36,6 +36,10 @@ public record RdbLimits(
   public static final RdbLimits DEFAULT =
       new RdbLimits(512 * MIB, Long.MAX_VALUE, 4 * MIB, 0, 16 * MIB);
 
+  /** For data that a shard has accepted already: refuses nothing, and looks for no duplicates. */
+  public static final RdbLimits TRUSTED =
+      new RdbLimits(Integer.MAX_VALUE - 8, Long.MAX_VALUE, 0, 0, Integer.MAX_VALUE);
+
   /** These limits with another one for strings. */
   public RdbLimits withStringSizeBytes(int sizeBytes) {
     return new RdbLimits(sizeBytes, valueSizeBytes, trackedMembers, trackedKeys, pendingEntries);

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChangeCursor {
   private static final byte FORMAT = 1;
+
+  /** Release 0.3 refuses this format. It would ignore a new field. */
+  private static final byte COPY_FORMAT = 2;
+
   private static final int CRC_BYTES = Integer.BYTES;
 
   /** Four times the size with every slot in a range of its own, on a thousand shards. */
@@ -58,7 +62,7 @@ public final class ChangeCursor {
           || !encode(bytes).equals(text)) {
         throw ChangeErrors.DAMAGED;
       }
-      if (bytes[0] != FORMAT) {
+      if (bytes[0] != FORMAT && bytes[0] != COPY_FORMAT) {
         throw ChangeErrors.NEWER_FORMAT;
       }
       return new ChangeCursor(CursorData.parser().parseFrom(bytes, 1, end - 1));
@@ -70,6 +74,11 @@ public final class ChangeCursor {
   /** The pattern of MATCH, or null. */
   public byte @Nullable [] pattern() {
     return data.hasPattern() ? data.getPattern().toByteArray() : null;
+  }
+
+  /** Whether it was started with COPY. */
+  public boolean isForCopy() {
+    return data.getCopy();
   }
 
   /** Whether the reply with this cursor may have left changes that were already acknowledged. */
@@ -92,7 +101,7 @@ public final class ChangeCursor {
 
   static String text(CursorData data) {
     ByteBuffer bytes = ByteBuffer.allocate(1 + data.getSerializedSize() + CRC_BYTES);
-    bytes.put(FORMAT).put(data.toByteArray());
+    bytes.put(data.getCopy() ? COPY_FORMAT : FORMAT).put(data.toByteArray());
     return encode(bytes.putInt(crc(bytes.array(), bytes.position())).array());
   }
 

@@ -136,6 +136,7 @@ final class ChangeRead extends ChangeCommand {
     ShardRequest.Builder request =
         ShardRequest.newBuilder()
             .setReader(identity.getReader())
+            .setCopy(identity.getCopy())
             .setMaxBytes((int) Math.ceilDiv(maxBytes - eventBytes, shares));
     if (identity.hasPattern()) {
       request.setPattern(identity.getPattern());

@@ -17,6 +17,7 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Traits;
+import io.engramdb.node.command.VersionRefusal;
 import io.engramdb.node.security.ReadableKeys;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -33,8 +34,9 @@ record ChangesCommands(ChangesNode node) implements CommandFamily {
   private static final List<String> HELP =
       List.of(
           "CHANGES <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
-          "START NOW|SNAPSHOT|AT <unix-time-ms> [SLOTS <ranges>] [MATCH <pattern>]",
+          "START NOW|SNAPSHOT|AT <unix-time-ms> [SLOTS <ranges>] [MATCH <pattern>] [COPY]",
           "    Return a cursor for the committed writes of the whole cluster.",
+          "    COPY postpones all expiry times, so that only events remove keys from a copy.",
           "READ <cursor> [COUNT <count>] [BLOCK <milliseconds>]",
           "    Return the next cursor and the events after this one.",
           "LINK <handshake>",
@@ -72,19 +74,28 @@ record ChangesCommands(ChangesNode node) implements CommandFamily {
         CursorData.newBuilder()
             .setCluster(node.cluster())
             .setReader(ThreadLocalRandom.current().nextLong());
-    for (int i = from == From.TIME ? 4 : 3; i < args.count(); i += 2) {
-      if (i + 1 < args.count() && args.is(i, "SLOTS")) {
-        slots = slots(args.text(i + 1));
+    for (int i = from == From.TIME ? 4 : 3; i < args.count(); i++) {
+      if (args.is(i, "COPY")) {
+        requireCopyCursors(context.keyspaces().features().current());
+        identity.setCopy(true);
+      } else if (i + 1 < args.count() && args.is(i, "SLOTS")) {
+        slots = slots(args.text(++i));
       } else if (i + 1 < args.count() && args.is(i, "MATCH")) {
         if (args.length(i + 1) > MAX_PATTERN_BYTES) {
           throw CommandError.err("the pattern is longer than " + MAX_PATTERN_BYTES + " bytes");
         }
-        identity.setPattern(ByteString.copyFrom(args.copy(i + 1)));
+        identity.setPattern(ByteString.copyFrom(args.copy(++i)));
       } else {
         throw CommandError.SYNTAX;
       }
     }
     defer(context, new ChangeStart(node, args, from, timeMs, slots, identity.build()));
+  }
+
+  private static void requireCopyCursors(FeatureVersion current) {
+    if (!current.supportsCopyCursors()) {
+      throw VersionRefusal.of("the option COPY", FeatureVersion.CLOCK_STEPS, current);
+    }
   }
 
   private static From from(Args args) {

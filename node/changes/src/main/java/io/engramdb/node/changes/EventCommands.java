@@ -3,7 +3,6 @@ package io.engramdb.node.changes;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.KeySpec;
-import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.WrittenKeys;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.feed.RedisDialect;
@@ -18,22 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Rewrites effects so that a reader's own Redis reaches the same data with them. One thread. */
 final class EventCommands {
-  /** A hundred years. */
-  static final long POSTPONEMENT_MS = 3_155_760_000_000L;
-
-  /** A reader that lags needs some time to get the events that follow. */
-  private static final long MAX_GRACE_MS = 5000;
-
   private static final int PAYLOAD_PLACE = 3;
   private static final int PAYLOAD_FOOTER_BYTES = 10;
   private static final byte[] DEL = ascii("del");
 
   private final RedisDialect dialect;
-  private final long nowMs;
 
-  EventCommands(ModuleTypes moduleTypes, long nowMs) {
+  EventCommands(ModuleTypes moduleTypes) {
     dialect = new RedisDialect(true, moduleTypes);
-    this.nowMs = nowMs;
   }
 
   /** Whether Redis 7.2 may not understand an effect as it is. */
@@ -60,29 +51,6 @@ final class EventCommands {
     } catch (RedisDialect.UnsayableException e) {
       return null;
     }
-  }
-
-  /**
-   * Postpones an expiry time that has passed. Redis would delete the key at once, although later
-   * events may extend, rename or copy it. If none does, the event of its expiry deletes it.
-   */
-  Args withLiveExpiry(CommandSpec spec, Args command, long eventMs) {
-    int place = expiryPlace(spec, command);
-    long expiryMs = place < 0 ? 0 : command.longOr(place, 0);
-    if (expiryMs <= 0 || expiryMs > nowMs + Math.clamp(nowMs - eventMs, 0, MAX_GRACE_MS)) {
-      return command;
-    }
-    byte[][] words = words(command);
-    words[place] = Numbers.bytes(expiryMs + POSTPONEMENT_MS);
-    return Args.of(words);
-  }
-
-  private static int expiryPlace(CommandSpec spec, Args command) {
-    return switch (spec.name()) {
-      case "pexpireat", "hpexpireat", "restore" -> 2;
-      case "set" -> command.count() > 4 && command.is(3, "PXAT") ? 4 : -1;
-      default -> -1;
-    };
   }
 
   /**

@@ -2,6 +2,7 @@ package io.engramdb.node.changes;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.changes.EventWriter.EventCause;
+import io.engramdb.node.changes.EventWriter.Replacement;
 import io.engramdb.node.changes.v1.ShardReply;
 import io.engramdb.node.changes.v1.ShardRequest;
 import io.engramdb.node.cluster.SlotHash;
@@ -23,6 +24,7 @@ final class EventFilter implements ScanOutput {
   private final ShardRequest request;
   private final CommandTable table;
   private final EventCommands commands;
+  private final Deadlines deadlines;
   private final EventWriter out;
   private final @Nullable GlobPattern pattern;
   private final GlobPattern[] readable;
@@ -38,10 +40,11 @@ final class EventFilter implements ScanOutput {
 
   private int keyCount;
 
-  EventFilter(ShardRequest request, CommandTable table, EventCommands commands, EventWriter out) {
+  EventFilter(ShardRequest request, CommandTable table, EventCommands commands, Deadlines deadlines, EventWriter out) {
     this.request = request;
     this.table = table;
     this.commands = commands;
+    this.deadlines = deadlines;
     this.out = out;
     pattern = request.hasPattern() ? GlobPattern.of(request.getPattern().toByteArray()) : null;
     readable =
@@ -145,8 +148,7 @@ final class EventFilter implements ScanOutput {
     } else if (commands.needsTranslation(spec, effect)) {
       addTranslated(spec, effect, database, cause, position, sparePosition);
     } else {
-      Args command = commands.withLiveExpiry(spec, effect, timeMs);
-      out.keyed(position, database, cause, command, places, keyCount);
+      writeWithKeys(spec, effect, database, cause, position);
     }
   }
 
@@ -187,8 +189,14 @@ final class EventFilter implements ScanOutput {
   private void write(Args command, int database, EventCause cause, long position) {
     CommandSpec spec = Objects.requireNonNull(table.resolve(command));
     findKeys(spec, command);
-    Args live = commands.withLiveExpiry(spec, command, timeMs);
-    out.keyed(position, database, cause, live, places, keyCount);
+    writeWithKeys(spec, command, database, cause, position);
+  }
+
+  /** For a command whose keys have been found. */
+  private void writeWithKeys(
+      CommandSpec spec, Args command, int database, EventCause cause, long position) {
+    List<Replacement> postponed = deadlines.postpone(spec, command, timeMs);
+    out.keyed(position, database, cause, command, postponed, places, keyCount);
   }
 
   private void findKeys(CommandSpec spec, Args command) {

@@ -30,6 +30,10 @@ final class EventWriter {
     private final byte[] field = bulks("cause", name().toLowerCase(Locale.ROOT), "keys");
   }
 
+  /** What an event shows instead of the argument at a place. */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record Replacement(int place, byte[] argument) {}
+
   private static final int FIRST_CHUNK_BYTES = 1024;
   private static final int CHUNK_BYTES = ReplyPages.PAGE_BYTES;
 
@@ -73,21 +77,25 @@ final class EventWriter {
     batch = position;
   }
 
-  /** Writes an event whose keys are the words at the first {@code keyCount} places. */
+  /**
+   * Writes an event whose keys are the words at the first {@code keyCount} places.
+   *
+   * @param replacements in the order of their places
+   */
   void keyed(
-      long position, int database, EventCause cause, Args command, int[] places, int keyCount) {
+      long position, int database, EventCause cause, Args command, List<Replacement> replacements, int[] places, int keyCount) {
     head(FIELDS, position, database, cause);
     line('*', keyCount);
     for (int i = 0; i < keyCount; i++) {
       bulk(command.array(), command.offset(places[i]), command.length(places[i]));
     }
-    command(command);
+    command(command, replacements);
   }
 
   void keyless(long position, int database, EventCause cause, Args command, SlotSet slots) {
     head(FIELDS + 1, position, database, cause);
     line('*', 0);
-    command(command);
+    command(command, List.of());
     append(SLOTS, 0, SLOTS.length);
     byte[] ranges = ascii(SlotCodec.text(slots));
     bulk(ranges, 0, ranges.length);
@@ -112,7 +120,7 @@ final class EventWriter {
     number(position);
   }
 
-  private void command(Args command) {
+  private void command(Args command, List<Replacement> replacements) {
     append(COMMAND, 0, COMMAND.length);
     line('*', command.count());
     line('$', command.length(0));
@@ -122,8 +130,14 @@ final class EventWriter {
       chunk[end++] = (byte) Character.toUpperCase(command.array()[command.offset(0) + i]);
     }
     put(LINE_END);
+    int replaced = 0;
     for (int i = 1; i < command.count(); i++) {
-      bulk(command.array(), command.offset(i), command.length(i));
+      if (replaced < replacements.size() && replacements.get(replaced).place() == i) {
+        byte[] argument = replacements.get(replaced++).argument();
+        bulk(argument, 0, argument.length);
+      } else {
+        bulk(command.array(), command.offset(i), command.length(i));
+      }
     }
   }
 

@@ -26,7 +26,7 @@ final class Progress {
     this(cursor.data(), cursor.parts(), cursor.unexported());
   }
 
-  /** Takes only the reader's identity and pattern from {@code start}. */
+  /** Takes only the reader's identity and options from {@code start}. */
   Progress(CursorData start, List<Part> parts, SlotSet unexported) {
     this.start = start;
     this.parts = new ArrayList<>(parts);

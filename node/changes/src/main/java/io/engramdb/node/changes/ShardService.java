@@ -367,9 +367,10 @@ final class ShardService implements AutoCloseable {
     }
 
     private EventFilter filter(Part part, CallMemory memory) {
-      EventCommands commands = new EventCommands(moduleTypes, host.shard().time().currentMs());
+      EventCommands commands = new EventCommands(moduleTypes);
+      Deadlines deadlines = new Deadlines(request.getCopy(), host.shard().time().currentMs());
       EventWriter out = new EventWriter(part.shard(), request.getResp3(), memory::events);
-      return new EventFilter(request, table, commands, out);
+      return new EventFilter(request, table, commands, deadlines, out);
     }
 
     private ScanOutput output(Part part, CallMemory memory) {

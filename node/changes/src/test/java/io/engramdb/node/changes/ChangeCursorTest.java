@@ -2,6 +2,7 @@ package io.engramdb.node.changes;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +13,7 @@ import io.engramdb.node.cluster.MoveId;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.ShardSlots.Move;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -24,6 +26,10 @@ class ChangeCursorTest {
           + "YmJiYmJiGgJpZCJRChS7u7u7u7u7u7u7u7u7u7u7u7u7uxoCCDIyNQoCCgoSKGFhYWFhYWFhYWFhYWFhYWFh"
           + "YWFhYWFhYWFhYWFhYWFhYWFhYWFhYWEaBW90aGVyIi0KFLu7u7u7u7u7u7u7u7u7u7u7u7u7GgAiBBQdKCg6"
           + "DQn__________xAMGAEqAmNjOAHEzYLm";
+
+  private static final String FORMAT_2 =
+      "AgkHAAAAAAAAABEIAAAAAAAAABoGdXNlcjoqIjEKFKqqqqqqqqqqqqqqqqqqqqqqqqqqEhAAAAAAAAAAAQAA"
+          + "AAAAAAACGgIICiIDAP9_QAG7JMHu";
 
   private static final String A = "a".repeat(40);
   private static final String B = "b".repeat(40);
@@ -50,6 +56,16 @@ class ChangeCursorTest {
     assertEquals(SlotSet.of(99, 99), cursor.unexported());
     assertArrayEquals("user:*".getBytes(StandardCharsets.US_ASCII), cursor.pattern());
     assertTrue(cursor.isBehind());
+  }
+
+  @Test
+  void aCursorForACopyHasAFormatThatEarlierReleasesRefuse() {
+    CursorData reader = READER.toBuilder().setCopy(true).build();
+    List<Part> parts = List.of(at(10, SlotSet.ALL));
+    assertEquals(FORMAT_2, new Progress(reader, parts, SlotSet.NONE).cursor(false));
+    assertEquals(2, Base64.getUrlDecoder().decode(FORMAT_2)[0]);
+    assertTrue(ChangeCursor.parse(FORMAT_2).isForCopy());
+    assertFalse(ChangeCursor.parse(FORMAT_1).isForCopy());
   }
 
   @Test

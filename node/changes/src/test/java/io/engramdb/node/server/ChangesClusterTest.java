@@ -145,6 +145,19 @@ class ChangesClusterTest {
   }
 
   @Test
+  void aCopyGetsPostponedTimesFromEveryShardAndTheExpiryOfAMovedKey() throws Exception {
+    reader.start("NOW COPY");
+    run(client, "SET a 1 PXAT 4000000000000; SET b 1 PXAT 4000000000000; SET leased 1");
+    move("leased", (ownerOf("leased") + 1) % 3);
+    run(client, "PEXPIRE leased 1");
+    cluster.await(ownerOf("leased"), "EXISTS leased", ":0");
+    List<String> lines = reader.drain("").stream().map(Event::toString).toList();
+    assertTrue(lines.contains("set a 1 pxat 7155760000000"), lines::toString);
+    assertTrue(lines.contains("set b 1 pxat 7155760000000"), lines::toString);
+    assertTrue(lines.contains("expiry: del leased"), lines::toString);
+  }
+
+  @Test
   void aBatchOnMovedAndOtherSlotsStaysWhole() throws Exception {
     int target = (ownerOf("joining") + 1) % 3;
     move("joining", target);

@@ -87,6 +87,11 @@ public enum FeatureVersion {
     return isAtLeast(CLOCK_STEPS);
   }
 
+  /** Whether every member honours the option COPY of a change cursor. */
+  public boolean supportsCopyCursors() {
+    return isAtLeast(CLOCK_STEPS);
+  }
+
   /** Whether peers read messages that are encrypted with a key of their own. */
   public boolean supportsMessageKeys() {
     return isAtLeast(CLOCK_STEPS);

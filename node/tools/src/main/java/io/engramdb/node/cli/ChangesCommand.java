@@ -70,6 +70,13 @@ final class ChangesCommand implements Callable<Integer> {
   @Nullable String match;
 
   @Option(
+      names = "--copy",
+      description =
+          "postpone all expiry times by 100 years, so that only events remove keys from a copy;"
+              + " a cursor keeps this option")
+  boolean copy;
+
+  @Option(
       names = "--values",
       description = "add the current value of each key, which may be newer than the event")
   boolean values;
@@ -98,7 +105,10 @@ final class ChangesCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CliException {
-    List<String> start = start();
+    List<String> start = new ArrayList<>(start());
+    if (copy) {
+      start.add("COPY");
+    }
     byte[] pattern = pattern();
     if (count < 1) {
       throw usage("--count must be at least 1");
@@ -113,7 +123,7 @@ final class ChangesCommand implements Callable<Integer> {
         cursor = client.start(start, pattern);
         file.write(cursor);
       } else {
-        requireSamePattern(cursor, pattern);
+        requireSameOptions(cursor, pattern);
       }
       follow(client, cursor, file, signals);
       return ExitCode.OK;
@@ -168,8 +178,11 @@ final class ChangesCommand implements Callable<Integer> {
     }
   }
 
-  /** The pattern is part of the cursor, so another one would be ignored. */
-  private void requireSamePattern(String cursor, byte @Nullable [] pattern) {
+  /** These options are part of the cursor, so other ones would be ignored. */
+  private void requireSameOptions(String cursor, byte @Nullable [] pattern) {
+    if (copy && !Cursors.mayBeForCopy(cursor)) {
+      throw usage(cursorPath + " was started without --copy; use a new file");
+    }
     if (pattern != null && !Cursors.mayHavePattern(cursor, pattern)) {
       throw usage(cursorPath + " was started with another --match; repeat it, or use a new file");
     }

@@ -50,7 +50,7 @@ public final class ChangeClient {
     values = new ValueLookup(nodes);
   }
 
-  /** Returns a new cursor; the start is NOW, SNAPSHOT, or AT and a time. */
+  /** Returns a new cursor; the start is NOW, SNAPSHOT, or AT and a time, and may end in COPY. */
   public String start(List<String> start, byte @Nullable [] pattern) throws IOException {
     List<byte[]> words = new ArrayList<>(List.of(Replies.word("CHANGES"), Replies.word("START")));
     start.forEach(word -> words.add(Replies.word(word)));

@@ -17,6 +17,15 @@ public final class Cursors {
     }
   }
 
+  /** Returns false only if the cursor is known to lack the option COPY. */
+  public static boolean mayBeForCopy(String cursor) {
+    try {
+      return ChangeCursor.parse(cursor).isForCopy();
+    } catch (CommandError unknown) {
+      return true;
+    }
+  }
+
   /** Returns false only if the cursor is known to have another pattern. */
   public static boolean mayHavePattern(String cursor, byte[] pattern) {
     try {
