@@ -53,10 +53,10 @@ public final class RestorePlanner {
       return !seeded && first.firstIndex() <= 1 && first.recordsBefore() == 0;
     }
 
-    long beginsMs() {
-      long snapshotMs =
-          snapshots.stream().mapToLong(RestorePlanner::momentMs).min().orElse(Long.MAX_VALUE);
-      return beganEmpty() && firstLogTime > 0 ? Math.min(firstLogTime, snapshotMs) : snapshotMs;
+    long beginsLogTime() {
+      long snapshotLogTime =
+          snapshots.stream().mapToLong(RestorePlanner::logTimeOfState).min().orElse(Long.MAX_VALUE);
+      return beganEmpty() && firstLogTime > 0 ? Math.min(firstLogTime, snapshotLogTime) : snapshotLogTime;
     }
 
     long beginsAt() {
@@ -72,7 +72,7 @@ public final class RestorePlanner {
       return "%s (from %s, index %d, to %s, index %d)"
           .formatted(
               history,
-              Instant.ofEpochMilli(clock.lowestMs(beginsMs())),
+              Instant.ofEpochMilli(clock.lowestMs(beginsLogTime())),
               beginsAt(),
               Instant.ofEpochMilli(last.coveredMs()),
               last.lastIndex());
@@ -101,26 +101,31 @@ public final class RestorePlanner {
    * From when on the state of a snapshot is that of the shard. A state without any write of the
    * shard's own has no time, such as the file that a restored cluster begins with.
    */
-  private static long momentMs(StoredSnapshot snapshot) {
+  private static long logTimeOfState(StoredSnapshot snapshot) {
     long logTime = snapshot.manifest().logTime();
     return logTime == 0 ? snapshot.manifest().createdMs() : logTime;
   }
 
   /** A plan for a moment. */
   public RestorePlan plan(RestoreTarget target) throws IOException {
-    Line line = lineWith(target, target.text());
-    return plan(line, located(line, target), target.text());
+    Located found = locate(target, target.text());
+    return plan(found.line(), found.target(), target.text());
   }
 
-  private Line lineWith(RestoreTarget target, String what) throws IOException {
+  /** A history, and a target whose time is a log time of that history. */
+  private record Located(Line line, RestoreTarget target) {}
+
+  private Located locate(RestoreTarget target, String what) throws IOException {
     List<Line> all = lines();
-    List<Line> fitting = new ArrayList<>();
+    List<Located> fitting = new ArrayList<>();
     for (Line line : all) {
-      if (has(line, located(line, target))) {
-        fitting.add(line);
+      RestoreTarget located = located(line, target);
+      if (has(line, located)) {
+        fitting.add(new Located(line, located));
       }
     }
-    return only(all, fitting, what);
+    only(all, fitting.stream().map(Located::line).toList(), what);
+    return fitting.getFirst();
   }
 
   /** Replaces a user's time with a {@link LogTime}, which is what the private methods compare. */
@@ -128,6 +133,11 @@ public final class RestorePlanner {
     return target instanceof RestoreTarget.Time time
         ? new RestoreTarget.Time(line.clock().locate(time.ms()))
         : target;
+  }
+
+  /** The log time of a located target; {@link Long#MAX_VALUE} if it is no time. */
+  private static long logTimeOf(RestoreTarget located) {
+    return located instanceof RestoreTarget.Time time ? time.ms() : Long.MAX_VALUE;
   }
 
   /** Returns what translates the times of a history. */
@@ -160,19 +170,19 @@ public final class RestorePlanner {
             line ->
                 new Coverage(
                     line.history(),
-                    line.clock().lowestMs(writesKnownFromMs(line, 0)),
-                    line.clock().lowestMs(writesKnownFromMs(line, line.last().lastGapIndex())),
+                    line.clock().lowestMs(writesKnownFrom(line, 0)),
+                    line.clock().lowestMs(writesKnownFrom(line, line.last().lastGapIndex())),
                     line.last().coveredMs()))
         .toList();
   }
 
-  private static long writesKnownFromMs(Line line, long gapIndex) {
+  private static long writesKnownFrom(Line line, long gapIndex) {
     if (line.beganEmpty() && gapIndex <= 0) {
       return 0;
     }
     return line.snapshots().stream()
         .filter(each -> firstBehind(each) >= gapIndex)
-        .mapToLong(each -> momentMs(each) + 1)
+        .mapToLong(each -> logTimeOfState(each) + 1)
         .min()
         .orElse(Long.MAX_VALUE);
   }
@@ -187,7 +197,7 @@ public final class RestorePlanner {
   public RestorePlan span(LogArchive.History history, long from, long to) throws IOException {
     String words = new RestoreTarget.Time(LogTime.ms(to)).text();
     Line line = lineOf(history);
-    if (from < writesKnownFromMs(line, 0)) {
+    if (from < writesKnownFrom(line, 0)) {
       throw new ArchiveException(words + " precedes " + line.text());
     }
     return plan(line, new RestoreTarget.Time(from - 1), new RestoreTarget.Time(to), words);
@@ -196,15 +206,15 @@ public final class RestorePlanner {
   /** Returns the first log time from which a history has all writes, and none before a time. */
   public long earliest(LogArchive.History history, long ms) throws IOException {
     Line line = lineOf(history);
-    long gapFree = writesKnownFromMs(line, line.last().lastGapIndex());
-    long known = ms >= line.clock().lowestMs(gapFree) ? gapFree : writesKnownFromMs(line, 0);
+    long gapFree = writesKnownFrom(line, line.last().lastGapIndex());
+    long known = ms >= line.clock().lowestMs(gapFree) ? gapFree : writesKnownFrom(line, 0);
     return Math.max(known, line.clock().earliest(ms));
   }
 
   private static boolean has(Line line, RestoreTarget target) {
     return switch (target) {
       case RestoreTarget.Time time ->
-          line.beginsMs() <= time.ms() && time.ms() <= line.last().coveredLogTime();
+          line.beginsLogTime() <= time.ms() && time.ms() <= line.last().coveredLogTime();
       case RestoreTarget.Index index ->
           line.beginsAt() <= index.index() && index.index() <= line.last().lastIndex();
       case RestoreTarget.Newest newest -> line.beginsAt() < Long.MAX_VALUE;
@@ -219,10 +229,11 @@ public final class RestorePlanner {
    *     archive reaches
    */
   public RestorePlan before(RecordSearch search, String what, long untilMs) throws IOException {
-    Line line = lineUntil(what, untilMs);
+    Located end = locateEnd(what, untilMs);
+    Line line = end.line();
     Instant until =
         Instant.ofEpochMilli(untilMs == Long.MAX_VALUE ? line.last().coveredMs() : untilMs);
-    Match found = last(line, search, 0, untilMs);
+    Match found = last(end, search, 0);
     if (found == null) {
       throw new ArchiveException("no " + what + " until " + until + " in " + line.text());
     }
@@ -246,13 +257,13 @@ public final class RestorePlanner {
   /** The last match until a time; the log before {@code sinceMs} need not be searched. */
   @Nullable Match lastMatch(RecordSearch search, String what, long sinceMs, long untilMs)
       throws IOException {
-    return last(lineUntil(what, untilMs), search, sinceMs, untilMs);
+    return last(locateEnd(what, untilMs), search, sinceMs);
   }
 
   /** A plan that ends before a match of {@link #lastMatch}. */
   RestorePlan beforeMatch(Match match, String what, long untilMs) throws IOException {
     return plan(
-        lineUntil(what, untilMs),
+        locateEnd(what, untilMs).line(),
         new RestoreTarget.Index(match.index() - 1),
         "before %s at index %d, %s"
             .formatted(what, match.index(), Instant.ofEpochMilli(match.timeMs())));
@@ -265,10 +276,14 @@ public final class RestorePlanner {
       empty &=
           line.beganEmpty()
               && line.last().lastGapIndex() <= 0
-              && line.clock().reaches(ms)
-              && (line.firstLogTime() == 0 || line.clock().locate(ms) < line.firstLogTime());
+              && precedesAllWrites(line, line.clock().locate(ms));
     }
     return empty;
+  }
+
+  private static boolean precedesAllWrites(Line line, long logTime) {
+    return logTime <= line.last().coveredLogTime()
+        && (line.firstLogTime() == 0 || logTime < line.firstLogTime());
   }
 
   /** Whether some history has every write up to this time. */
@@ -296,27 +311,30 @@ public final class RestorePlanner {
   }
 
   /** What an archive has not heard of yet could be the last time. */
-  private Line lineUntil(String what, long untilMs) throws IOException {
+  private Located locateEnd(String what, long untilMs) throws IOException {
     RestoreTarget end =
         untilMs == Long.MAX_VALUE ? new RestoreTarget.Newest() : new RestoreTarget.Time(untilMs);
-    return lineWith(end, "before " + what);
+    return locate(end, "before " + what);
   }
 
-  private @Nullable Match last(Line line, RecordSearch search, long sinceMs, long untilMs)
+  private @Nullable Match last(Located until, RecordSearch search, long sinceMs)
       throws IOException {
+    Line line = until.line();
+    long sinceLogTime = line.clock().earliest(sinceMs);
+    long untilLogTime = logTimeOf(until.target());
     List<Long> starts = new ArrayList<>();
     if (line.beganEmpty()) {
       starts.add(line.first().firstIndex());
     }
     for (StoredSnapshot each : line.snapshots()) {
-      if (momentMs(each) < line.clock().earliest(sinceMs)) {
+      if (logTimeOfState(each) < sinceLogTime) {
         starts.clear();
       }
       starts.add(firstBehind(each));
     }
     long end = line.last().lastIndex();
     for (int i = starts.size() - 1; i >= 0; i--) {
-      Match found = lastIn(line, starts.get(i), end, search, line.clock().locate(untilMs));
+      Match found = lastIn(line, starts.get(i), end, search, untilLogTime);
       if (found != null) {
         return found;
       }
@@ -325,16 +343,16 @@ public final class RestorePlanner {
     return null;
   }
 
-  private @Nullable Match lastIn(Line line, long from, long to, RecordSearch search, long untilMs)
+  private @Nullable Match lastIn(Line line, long from, long to, RecordSearch search, long untilLogTime)
       throws IOException {
     @Nullable Match[] found = {null};
     search.restart();
-    for (SegmentHead each : segments(line, from, to, untilMs)) {
+    for (SegmentHead each : segments(line, from, to, untilLogTime)) {
       archive
           .read(each.name())
           .read(
               record -> {
-                if (record.index() >= from && record.index() <= to && isUntil(record, untilMs)) {
+                if (record.index() >= from && record.index() <= to && isUntil(record, untilLogTime)) {
                   long at = search.look(record);
                   found[0] = at >= 0 ? new Match(at, record.logTime(), line.clock()) : found[0];
                 }
@@ -343,8 +361,8 @@ public final class RestorePlanner {
     return found[0];
   }
 
-  private static boolean isUntil(ArchivedRecord record, long untilMs) {
-    return record.logTime() != 0 && record.logTime() <= untilMs;
+  private static boolean isUntil(ArchivedRecord record, long untilLogTime) {
+    return record.logTime() != 0 && record.logTime() <= untilLogTime;
   }
 
   /**
@@ -479,7 +497,7 @@ public final class RestorePlanner {
     for (StoredSnapshot each : line.snapshots()) {
       boolean before =
           switch (start) {
-            case RestoreTarget.Time time -> momentMs(each) <= time.ms();
+            case RestoreTarget.Time time -> logTimeOfState(each) <= time.ms();
             case RestoreTarget.Index index -> each.manifest().index() <= index.index();
             case RestoreTarget.Newest newest -> true;
           };
@@ -490,23 +508,23 @@ public final class RestorePlanner {
             ? line.first().firstIndex()
             : base.manifest().index() + 1;
     long toIndex = target instanceof RestoreTarget.Index index ? index.index() : Long.MAX_VALUE;
-    long toMs = target instanceof RestoreTarget.Time time ? time.ms() : Long.MAX_VALUE;
+    long toLogTime = logTimeOf(target);
     List<SegmentHead> segments =
-        segments(line, from, Math.min(toIndex, line.last().lastIndex()), toMs);
+        segments(line, from, Math.min(toIndex, line.last().lastIndex()), toLogTime);
     long lastIndex = from - 1;
-    long lastMs = base == null ? 0 : base.manifest().logTime();
+    long lastLogTime = base == null ? 0 : base.manifest().logTime();
     for (SegmentHead each : segments) {
-      boolean whole = each.lastIndex() <= toIndex && each.lastLogTime() <= toMs;
+      boolean whole = each.lastIndex() <= toIndex && each.lastLogTime() <= toLogTime;
       long[] end =
-          whole ? new long[] {each.lastIndex(), each.lastLogTime()} : end(each, toIndex, toMs);
+          whole ? new long[] {each.lastIndex(), each.lastLogTime()} : end(each, toIndex, toLogTime);
       lastIndex = Math.max(lastIndex, end[0]);
-      lastMs = Math.max(lastMs, end[1]);
+      lastLogTime = Math.max(lastLogTime, end[1]);
     }
-    return new RestorePlan(line.history(), words, base, segments, lastIndex, LogTime.ms(lastMs));
+    return new RestorePlan(line.history(), words, base, segments, lastIndex, LogTime.ms(lastLogTime));
   }
 
   /** Index and time of the newest record of a segment that counts. */
-  private long[] end(SegmentHead head, long toIndex, long toMs) throws IOException {
+  private long[] end(SegmentHead head, long toIndex, long toLogTime) throws IOException {
     long[] end = {Math.min(head.lastIndex(), toIndex), 0};
     Segment segment = archive.read(head.name());
     segment.read(
@@ -514,7 +532,7 @@ public final class RestorePlanner {
           if (record.index() > end[0]) {
             return;
           }
-          if (record.logTime() > toMs) {
+          if (record.logTime() > toLogTime) {
             end[0] = record.index() - 1;
           } else {
             end[1] = Math.max(end[1], record.logTime());
@@ -524,7 +542,7 @@ public final class RestorePlanner {
   }
 
   /** The segments that hold a part of the log, and perhaps more. */
-  private List<SegmentHead> segments(Line line, long from, long to, long untilMs)
+  private List<SegmentHead> segments(Line line, long from, long to, long untilLogTime)
       throws IOException {
     List<SegmentHead> chosen = new ArrayList<>();
     long expected = from;
@@ -542,7 +560,7 @@ public final class RestorePlanner {
       }
       chosen.add(head);
       expected = head.lastIndex() + 1;
-      if (head.lastLogTime() > untilMs) {
+      if (head.lastLogTime() > untilLogTime) {
         return chosen;
       }
     }
