@@ -2,6 +2,7 @@ package io.engramdb.snapshot.restore;
 
 import io.engramdb.snapshot.archive.ArchiveException;
 import io.engramdb.snapshot.archive.SegmentHead;
+import io.engramdb.snapshot.time.ClockHistory;
 import io.engramdb.snapshot.time.Eras;
 import io.engramdb.snapshot.time.LogTime;
 import io.engramdb.snapshot.time.Occurrence;
@@ -20,12 +21,14 @@ public final class ArchiveClock {
   private final @Nullable Eras eras;
   private final Occurrence occurrence;
   private final long coveredLogTime;
+  private final int firstEra;
 
-  ArchiveClock(ArchivedTimes times, SegmentHead last, Occurrence occurrence) throws IOException {
+  ArchiveClock(ArchivedTimes times, ClockHistory history, SegmentHead last, Occurrence occurrence) throws IOException {
     this.occurrence = occurrence;
     coveredLogTime = last.coveredLogTime();
     long nowMs = Math.max(last.coveredMs(), System.currentTimeMillis());
-    eras = LogTime.era(coveredLogTime) == 0 ? null : Eras.read(times, nowMs);
+    eras = LogTime.era(coveredLogTime) == 0 ? null : Eras.read(history.over(times), nowMs);
+    firstEra = eras == null ? 0 : LogTime.era(times.firstFrom(1));
   }
 
   /**
@@ -58,9 +61,9 @@ public final class ArchiveClock {
     return locate(ms) <= coveredLogTime;
   }
 
-  /** See {@link Eras#steps}. */
+  /** Describes the steps since the start of the archive, oldest first. */
   public List<String> steps() {
-    return eras == null ? List.of() : eras.steps();
+    return eras == null ? List.of() : eras.stepsFrom(firstEra);
   }
 
   long lowestMs(long fromLogTime) {

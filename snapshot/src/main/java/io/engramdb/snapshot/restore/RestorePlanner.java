@@ -7,6 +7,7 @@ import io.engramdb.snapshot.archive.Segment;
 import io.engramdb.snapshot.archive.SegmentHead;
 import io.engramdb.snapshot.store.SnapshotStore;
 import io.engramdb.snapshot.store.StoredSnapshot;
+import io.engramdb.snapshot.time.ClockHistory;
 import io.engramdb.snapshot.time.LogTime;
 import io.engramdb.snapshot.time.Occurrence;
 import java.io.IOException;
@@ -435,8 +436,10 @@ public final class RestorePlanner {
             .sorted(Comparator.comparing(each -> each.manifest().index()))
             .toList();
     SegmentHead last = head(places.getLast());
+    ClockHistory steps =
+        own.stream().map(each -> each.manifest().clock()).reduce(ClockHistory.NONE, ClockHistory::newer);
     ArchiveClock clock =
-        new ArchiveClock(new ArchivedTimes(archive, places, own, this::head), last, occurrence);
+        new ArchiveClock(new ArchivedTimes(archive, places, own, this::head), steps, last, occurrence);
     return new Line(history, own, places, first, last, firstLogTime(places), clock);
   }
 

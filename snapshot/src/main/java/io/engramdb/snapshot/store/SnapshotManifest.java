@@ -1,5 +1,6 @@
 package io.engramdb.snapshot.store;
 
+import io.engramdb.snapshot.time.ClockHistory;
 import io.engramdb.snapshot.time.LogTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,7 @@ import java.util.zip.CRC32C;
  * @param crc32c over the file
  * @param rdbVersion of the file
  * @param createdMs wall clock when it was complete
+ * @param clock the steps of the shard's clock so far; empty before feature version 3
  */
 public record SnapshotManifest(
     UUID shard,
@@ -42,11 +44,18 @@ public record SnapshotManifest(
     long sizeBytes,
     int crc32c,
     int rdbVersion,
-    long createdMs) {
+    long createdMs,
+    ClockHistory clock) {
 
   private static final String FORMAT = "engram-snapshot";
   private static final String FORMAT_VERSION = "1";
   private static final String CHECKSUM = "checksum";
+  private static final String CLOCK = "clock";
+
+  /** A manifest without a history of the clock. */
+  public SnapshotManifest(UUID shard, UUID incarnation, long term, long index, long logTime, long records, int runningChecksum, long leaseMs, long keys, String digest, long sizeBytes, int crc32c, int rdbVersion, long createdMs) {
+    this(shard, incarnation, term, index, logTime, records, runningChecksum, leaseMs, keys, digest, sizeBytes, crc32c, rdbVersion, createdMs, ClockHistory.NONE);
+  }
 
   /** Common beginning of the names of its files; in the order of positions. */
   public String name() {
@@ -60,6 +69,14 @@ public record SnapshotManifest(
 
   /** The same state, seen at another time. */
   public SnapshotManifest withCreatedMs(long atMs) {
+    return with(atMs, clock);
+  }
+
+  public SnapshotManifest withClock(ClockHistory history) {
+    return with(createdMs, history);
+  }
+
+  private SnapshotManifest with(long atMs, ClockHistory history) {
     return new SnapshotManifest(
         shard,
         incarnation,
@@ -74,7 +91,7 @@ public record SnapshotManifest(
         sizeBytes,
         crc32c,
         rdbVersion,
-        atMs);
+        atMs, history);
   }
 
   /** The manifest's bytes; {@link #decode} reads them. */
@@ -95,6 +112,9 @@ public record SnapshotManifest(
     line(text, "crc32c", Integer.toHexString(crc32c));
     line(text, "rdb-version", rdbVersion);
     line(text, "created-ms", createdMs);
+    if (!clock.equals(ClockHistory.NONE)) {
+      line(text, CLOCK, clock.text());
+    }
     line(text, CHECKSUM, checksum(text));
     return text.toString().getBytes(StandardCharsets.US_ASCII);
   }
@@ -146,7 +166,8 @@ public record SnapshotManifest(
           number(lines, "size-bytes"),
           Integer.parseUnsignedInt(word(lines, "crc32c"), 16),
           (int) number(lines, "rdb-version"),
-          number(lines, "created-ms"));
+          number(lines, "created-ms"),
+ lines.containsKey(CLOCK) ? ClockHistory.parse(word(lines, CLOCK)) : ClockHistory.NONE);
     } catch (IllegalArgumentException e) {
       throw new IOException("the manifest makes no sense: " + e.getMessage(), e);
     }

@@ -13,7 +13,7 @@ public final class Eras {
   public static final long NONE = 0;
 
   /** A shorter silence in the log is never taken for a start with a wrong clock. */
-  private static final long MIN_JUMP_MS = Duration.ofMinutes(10).toMillis();
+  static final long MIN_JUMP_MS = Duration.ofMinutes(10).toMillis();
 
   /** Looks up the log times of DATA records. */
   public interface Records {
@@ -21,7 +21,7 @@ public final class Eras {
 
     long firstFrom(long logTime) throws IOException;
 
-    /** The term of the first record with this time. */
+    /** The term of the first record with this time; {@link #NONE} if it may end there. */
     long termAt(long logTime) throws IOException;
   }
 
@@ -90,6 +90,11 @@ public final class Eras {
     return occurrence == Occurrence.FIRST ? found.getFirst() : found.getLast();
   }
 
+  /** Whether the clock was stepped before the first known time, so that any may be a repeat. */
+  public boolean lacksEarlierEras() {
+    return eras.getFirst().number() > 0;
+  }
+
   /** Returns a log time before which every record has an earlier time than this one. */
   public long earliest(long ms) {
     Era era = eras.stream().filter(each -> ms < each.endMs()).findFirst().orElse(eras.getLast());
@@ -116,12 +121,8 @@ public final class Eras {
         .sum();
   }
 
-  /** Describes each step of the clock, oldest first. */
-  public List<String> steps() {
-    return stepsFrom(0);
-  }
-
-  private List<String> stepsFrom(int era) {
+  /** Describes each step of the clock from the end of an era on, oldest first. */
+  public List<String> stepsFrom(int era) {
     return IntStream.range(0, eras.size() - 1)
         .filter(i -> eras.get(i).number() >= era && stepMs(i) != 0)
         .mapToObj(

@@ -1,5 +1,6 @@
 package io.engramdb.snapshot.restore;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +14,9 @@ import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.snapshot.store.SnapshotSeries;
 import io.engramdb.snapshot.store.SnapshotStore;
 import io.engramdb.snapshot.store.StoredSnapshot;
+import io.engramdb.snapshot.time.ClockHistory;
+import io.engramdb.snapshot.time.LogTime;
+import io.engramdb.snapshot.time.Occurrence;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -130,6 +134,30 @@ class RestorePlannerTest {
         ArchiveException.class,
         () -> planner().before(search(3), "THREE", Long.MAX_VALUE),
         "two histories");
+  }
+
+  @Test
+  void aRepeatedTimeNeedsAChoiceAfterTheStepHasLeftTheArchive() throws Exception {
+    UUID stepped = new UUID(7, 8);
+    SampleSnapshot sample = SampleSnapshot.make(temp.resolve("stepped"), stepped, 2, 9000);
+    SnapshotManifest of = sample.manifest();
+    // The stored form: the clock ran from 10 s to 60 s, and was set back to 20 s.
+    String line = "0 0 10000 60000 281474976730656 281474976750656";
+    SnapshotManifest manifest =
+        new SnapshotManifest(SHARD, stepped, 1, 2, LogTime.of(1, 40_000), 2, 0, of.leaseMs(), of.keys(), of.digest(), of.sizeBytes(), of.crc32c(), of.rdbVersion(), of.createdMs(), ClockHistory.parse(line));
+    assertTrue(new String(manifest.encode(), US_ASCII).contains("\nclock " + line + "\n"));
+    store.publish(SnapshotSeries.AUTOMATIC, manifest, sample.file());
+    archive(stepped, LogTime.of(1, 36_000), LogTime.of(1, 76_000));
+
+    String history = stepped.toString();
+    RestoreTarget twice = new RestoreTarget.Time(50_000);
+    RestorePlanner only = new RestorePlanner(store, history);
+    String refusal = "" + assertThrows(ArchiveException.class, () -> only.plan(twice)).getMessage();
+    assertTrue(refusal.contains("more than once"), refusal);
+    RestorePlanner first = new RestorePlanner(store, history, Occurrence.FIRST);
+    assertThrows(ArchiveException.class, () -> first.plan(twice));
+    assertEquals(48_000, new RestorePlanner(store, history, Occurrence.LAST).plan(twice).lastTimeMs());
+    assertEquals(64_000, only.plan(new RestoreTarget.Time(65_000)).lastTimeMs());
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +40,82 @@ class ErasTest {
 
   private static Eras eras(double nowHour, Long... times) throws IOException {
     return Eras.read(new Log(new TreeSet<>(List.of(times)), true), at(0, nowHour));
+  }
+
+  private static String answer(Eras eras, long ms, Occurrence occurrence) throws IOException {
+    try {
+      return "" + eras.locate(ms, occurrence);
+    } catch (UnclearTimeException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+
+  private static ClockHistory historyOf(Log log, NavigableSet<Long> times) {
+    ClockRecorder recorder = new ClockRecorder();
+    for (long time : times) {
+      recorder.record(log.termAt(time), time);
+      recorder.restore(ClockHistory.parse(recorder.history().text()), log.termAt(time), time);
+    }
+    return recorder.history();
+  }
+
+  @Test
+  void aHistoryGivesTheAnswersOfTheRecordsThatItReplaces() throws IOException {
+    for (int seed = 0; seed < 200; seed++) {
+      Random random = new Random(seed);
+      NavigableSet<Long> times = new TreeSet<>();
+      int era = 0;
+      double hour = 20;
+      for (int i = 0; i < 12; i++) {
+        hour += random.nextInt(4) == 0 ? 0.25 * (1 + random.nextInt(12)) : 0.05;
+        times.add(at(era, hour));
+        if (random.nextInt(4) == 0) {
+          hour += random.nextInt(9) - 5;
+          times.add(at(++era, hour));
+        }
+      }
+      Log whole = new Log(times, random.nextBoolean());
+      long snapshot = List.copyOf(times).get(random.nextInt(times.size()));
+      Log rest = new Log(times.tailSet(snapshot, true), whole.restarts());
+      ClockHistory history = historyOf(whole, times.headSet(snapshot, true));
+      Eras expected = Eras.read(whole, at(0, hour + 2));
+      Eras compacted = Eras.read(history.over(rest), at(0, hour + 2));
+      for (long ms = at(0, 10); ms < at(0, hour + 2); ms += HOUR / 7) {
+        for (Occurrence each : Occurrence.values()) {
+          assertEquals(answer(expected, ms, each), answer(compacted, ms, each), "seed " + seed);
+        }
+      }
+    }
+  }
+
+  @Test
+  void aHistoryAfterAnOlderSnapshotLeavesEarlierTimesToTheRecords() throws IOException {
+    ClockRecorder recorder = new ClockRecorder();
+    recorder.restore(ClockHistory.NONE, 1, at(0, 10));
+    List.of(at(0, 12), at(1, 8)).forEach(time -> recorder.record(1, time));
+    Log log = new Log(new TreeSet<>(List.of(at(0, 1), at(0, 10))), false);
+    Eras eras = Eras.read(recorder.history().over(log), at(0, 13));
+    assertOnlyIn(0, eras, 7);
+    assertUnclear("more than once", eras, 9);
+    assertUnclear("more than once", eras, 11);
+    assertOnlyIn(1, eras, 12.5);
+  }
+
+  @Test
+  void aHistoryIsBoundedAndRestartsDoNotDisplaceSteps() {
+    ClockRecorder recorder = new ClockRecorder();
+    recorder.record(1, at(0, 9));
+    for (int term = 1; term < 1000; term++) {
+      recorder.record(term, at(1, term));
+    }
+    assertEquals(0, recorder.history().from());
+    assertEquals(ClockRecorder.MAX_SILENCES + 1, recorder.history().gaps().size());
+    assertEquals(new ClockHistory.Gap(at(0, 9), at(1, 1)), recorder.history().gaps().get(1));
+    for (int era = 2; era < 1000; era++) {
+      recorder.record(1000, at(era, 1));
+    }
+    assertEquals(ClockRecorder.MAX_GAPS, recorder.history().gaps().size());
+    assertEquals(at(999 - ClockRecorder.MAX_GAPS, 1), recorder.history().from());
   }
 
   private static void assertOnlyIn(int era, Eras eras, double hour) throws IOException {
@@ -95,7 +172,7 @@ class ErasTest {
   void anEraThatDoesNotMoveTheClockRepeatsNothing() throws IOException {
     Eras eras = eras(13, at(0, 9), at(0, 10), at(4, 10));
     assertOnlyIn(4, eras, 10);
-    assertEquals(List.of(), eras.steps());
+    assertEquals(List.of(), eras.stepsFrom(0));
   }
 
   @Test

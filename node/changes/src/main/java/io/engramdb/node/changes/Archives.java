@@ -11,7 +11,10 @@ import io.engramdb.snapshot.objects.ObjectStore;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.store.ObjectStores;
 import io.engramdb.snapshot.store.ShardFolders;
+import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.snapshot.store.SnapshotStore;
+import io.engramdb.snapshot.store.StoredSnapshot;
+import io.engramdb.snapshot.time.ClockHistory;
 import java.io.IOException;
 import java.lang.ref.SoftReference;
 import java.util.ArrayList;
@@ -84,6 +87,16 @@ final class Archives implements AutoCloseable {
       }
     }
     throw notArchived();
+  }
+
+  /** Returns what the snapshots of a removed shard know of its clock. */
+  ClockHistory clockOf(UUID shard, UUID incarnation) throws IOException {
+    return new SnapshotStore(storeOf(shard, false))
+        .list().stream()
+        .map(StoredSnapshot::manifest)
+        .filter(each -> each.shard().equals(shard) && each.incarnation().equals(incarnation))
+        .map(SnapshotManifest::clock)
+        .reduce(ClockHistory.NONE, ClockHistory::newer);
   }
 
   private ObjectStore storeOf(UUID shard, boolean own) throws IOException {

@@ -1,16 +1,10 @@
 package io.engramdb.node.changes;
 
 import io.engramdb.snapshot.time.Eras;
-import io.engramdb.snapshot.time.LogTime;
-import io.engramdb.snapshot.time.Occurrence;
 import java.io.IOException;
 
 /** Looks up the times of a log's records, to translate the time of START AT. It blocks. */
 record LoggedTimes(LogView view) implements Eras.Records {
-  static long locate(LogView view, long timeMs, long nowMs) throws IOException {
-    return Eras.read(new LoggedTimes(view), nowMs).locate(timeMs, Occurrence.ONLY);
-  }
-
   @Override
   public long lastBefore(long logTime) throws IOException {
     return History.search(view, logTime).timeBefore;
@@ -32,10 +26,5 @@ record LoggedTimes(LogView view) implements Eras.Records {
   @Override
   public long termAt(long logTime) throws IOException {
     return History.search(view, logTime).termFound;
-  }
-
-  /** Whether the clock was stepped before the first record, so that its times may be repeats. */
-  boolean lacksEarlierEras() throws IOException {
-    return LogTime.era(firstFrom(1)) > 0;
   }
 }

@@ -20,6 +20,9 @@ import io.engramdb.node.peer.CallType;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardQuestion;
 import io.engramdb.node.shard.ShardState;
+import io.engramdb.snapshot.time.ClockHistory;
+import io.engramdb.snapshot.time.Eras;
+import io.engramdb.snapshot.time.Occurrence;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.UUID;
@@ -361,9 +364,12 @@ final class ShardService implements AutoCloseable {
     private final ShardRequest request;
     private final CommandTable table = host.shard().commandTable();
     private final ModuleTypes moduleTypes = host.shard().keyspaces().modules().types();
+    private final ClockHistory ownClock;
 
     Scan(ShardRequest request) {
       this.request = request;
+      ownClock =
+          request.getKind() == Kind.SEEK ? host.shard().replay().clock().history() : ClockHistory.NONE;
     }
 
     private EventFilter filter(Part part, CallMemory memory) {
@@ -383,7 +389,7 @@ final class ShardService implements AutoCloseable {
         case TAKES -> History.takes(request, part, view, memory::batch);
         case SEEK -> {
           // Clients name a Unix time, and other features a log time.
-          long logTime = outputs == null ? locate(view) : request.getTimeMs();
+          long logTime = outputs == null ? locate(part, view) : request.getTimeMs();
           Position found = History.seek(view, logTime);
           Part placed = part.placed(view.incarnation(), found, part.slots());
           yield ShardReply.newBuilder().setPart(placed.toData()).build();
@@ -392,13 +398,18 @@ final class ShardService implements AutoCloseable {
       };
     }
 
-    private long locate(LogView view) throws IOException {
+    private long locate(Part part, LogView view) throws IOException {
+      ClockHistory steps =
+          part.shard().equals(host.shardId())
+              ? ownClock
+              : archives.clockOf(StorageNames.uuidOf(part.shard()), view.incarnation());
+      Eras eras = Eras.read(steps.over(new LoggedTimes(view)), host.shard().time().currentMs());
       if (request.getSource() != Source.ARCHIVE
           && archives.isConfigured()
-          && new LoggedTimes(view).lacksEarlierEras()) {
+          && eras.lacksEarlierEras()) {
         throw Refusal.missing(view.log().firstIndex());
       }
-      return LoggedTimes.locate(view, request.getTimeMs(), host.shard().time().currentMs());
+      return eras.locate(request.getTimeMs(), Occurrence.ONLY);
     }
 
     ShardReply snapshot(

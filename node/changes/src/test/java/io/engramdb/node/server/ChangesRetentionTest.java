@@ -11,10 +11,12 @@ import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.server.ChangeReader.Event;
+import io.engramdb.node.shard.Shard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -222,6 +224,60 @@ class ChangesRetentionTest {
       cluster.await(0, "ENGRAM FORGET " + "2".repeat(40), "+OK");
       assertTrue(late.error().contains("CURSOREXPIRED"));
     }
+  }
+
+  @Test
+  void aRepeatedTimeIsRefusedAfterItsStepHasLeftTheLog() throws Exception {
+    cluster.start(0, List.of(0));
+    try (ChangeReader reader = reader(0).start("NOW")) {
+      long twiceMs = stepForthAndBack();
+      fill(0);
+      compactBeyond(0, 10);
+      for (int i = 0; i < 2; i++) {
+        cluster.await(0, "CHANGES START AT " + twiceMs, "occurred more than once");
+        restart(0);
+      }
+      reader.moveTo(port(0));
+      Eventually.holds("the time has passed", () -> System.currentTimeMillis() > twiceMs + 1000);
+      reader.start("NOW");
+      run(reader.client(), "SET later 1");
+      long laterMs = reader.peek("").getFirst().timeMs();
+      assertEquals("[set later 1]", reader.start("AT " + laterMs).drain("").toString());
+    }
+  }
+
+  @Test
+  void startAtReadsTheArchiveAcrossAStep() throws Exception {
+    cluster.start(
+        0, List.of(0), "snapshot-store file:" + root.resolve("store"), "archive-interval-ms 200");
+    try (ChangeReader reader = reader(0).start("NOW")) {
+      long beforeMs = System.currentTimeMillis() - 1000;
+      run(reader.client(), "SET before 1");
+      long twiceMs = stepForthAndBack();
+      fill(0);
+      compactBeyond(0, 10);
+      assertEquals(0, info(0, "changes", "changes_archive_reads"));
+      List<Event> events = reader.start("AT " + beforeMs).drain("");
+      assertEquals("set before 1", events.getFirst().toString());
+      assertEquals(WRITES, big(events).size());
+      assertNotEquals(0, info(0, "changes", "changes_archive_reads"));
+      cluster.await(0, "CHANGES START AT " + twiceMs, "occurred more than once");
+    }
+  }
+
+  /** Lets the first node's clock be fast for a moment. Returns a time that will soon come again. */
+  private long stepForthAndBack() {
+    Function<Shard, Long> steps =
+        shard -> {
+          assertNotEquals(0, shard.time().correct(System.currentTimeMillis() + 6000));
+          long twiceMs = shard.time().currentMs() + 2;
+          while (shard.time().currentMs() < twiceMs + 5) {
+            Thread.onSpinWait();
+          }
+          assertNotEquals(0, shard.time().correct(System.currentTimeMillis()));
+          return twiceMs;
+        };
+    return cluster.node(0).onShard(steps);
   }
 
   private int port(int node) {

@@ -15,6 +15,7 @@ import io.engramdb.node.engine.ColdTier;
 import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.StateChange;
+import io.engramdb.snapshot.time.ClockRecorder;
 import io.engramdb.snapshot.time.LogTime;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -38,6 +39,7 @@ public final class ReplayExecutor extends HandlerContext {
   private CommandTable table;
   private int runningChecksum;
   private long lastLogTime;
+  private final ClockRecorder clock = new ClockRecorder();
   private long appliedRecords;
   private @Nullable OpenRun openRun;
   private long openRunEpoch;
@@ -88,6 +90,11 @@ public final class ReplayExecutor extends HandlerContext {
     return lastLogTime;
   }
 
+  /** Follows the times of the applied records. */
+  public ClockRecorder clock() {
+    return clock;
+  }
+
   /** DATA records applied or taken over. */
   public long appliedRecords() {
     return appliedRecords;
@@ -103,7 +110,8 @@ public final class ReplayExecutor extends HandlerContext {
    *
    * @param checksum running checksum that the record carries
    */
-  void adopt(int checksum, long logTime) {
+  void adopt(long epoch, int checksum, long logTime) {
+    clock.record(epoch, logTime);
     runningChecksum = checksum;
     lastLogTime = Math.max(lastLogTime, logTime);
     appliedRecords++;
@@ -113,6 +121,7 @@ public final class ReplayExecutor extends HandlerContext {
   void continueFrom(ReplayExecutor other) {
     runningChecksum = other.runningChecksum;
     lastLogTime = other.lastLogTime;
+    clock.restore(other.clock);
     appliedRecords = other.appliedRecords;
     openRun = other.openRun;
     openRunEpoch = other.openRunEpoch;
@@ -145,6 +154,7 @@ public final class ReplayExecutor extends HandlerContext {
     verify(epoch, record, checksum);
     runningChecksum = checksum;
     lastLogTime = Math.max(lastLogTime, EffectCodec.logTime(record));
+    clock.record(epoch, lastLogTime);
     appliedRecords++;
     if (parts == EffectCodec.WHOLE) {
       Invariant.check(openRun == null, "a whole record inside a split run, epoch %d", epoch);

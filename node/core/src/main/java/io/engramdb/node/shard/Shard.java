@@ -866,7 +866,7 @@ public final class Shard {
         long sequence, Kind kind, int checksum, long logTime, long submittedNanos) {
       metrics.recordCommitted(scheduler.nanoTime() - submittedNanos, nowMs);
       if (kind == Kind.DATA) {
-        replay.adopt(checksum, logTime);
+        replay.adopt(pipeline.epoch(), checksum, logTime);
       }
       leaseKeeper.committed(sequence, submittedNanos);
     }

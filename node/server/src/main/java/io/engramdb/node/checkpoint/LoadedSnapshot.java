@@ -12,11 +12,12 @@ import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.txlog.api.LogPosition;
+import io.engramdb.snapshot.time.ClockHistory;
 import java.io.IOException;
 import java.util.List;
 
 /** A snapshot in memory, and where the log goes on. Belongs to whoever takes it. */
-public record LoadedSnapshot(SnapshotHead head, Keyspaces keyspaces) {
+public record LoadedSnapshot(SnapshotHead head, Keyspaces keyspaces, ClockHistory clock) {
 
   /** Shows the keys of a snapshot's file, which is compared with its manifest on the way. */
   public interface File {
@@ -89,7 +90,7 @@ public record LoadedSnapshot(SnapshotHead head, Keyspaces keyspaces) {
       remarks.states().moveInto(into.states());
       keyed.finish();
       into.features().set(remarks.featureVersion());
-      return new LoadedSnapshot(head, into);
+      return new LoadedSnapshot(head, into, manifest.clock());
     } catch (IOException | RuntimeException failure) {
       // The collector would free their memory, but not their records on flash.
       into.resetKeys();

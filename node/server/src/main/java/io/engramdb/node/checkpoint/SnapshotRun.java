@@ -29,6 +29,8 @@ import io.engramdb.snapshot.rdb.RdbWriter;
 import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.snapshot.store.SnapshotUpload;
+import io.engramdb.snapshot.time.ClockHistory;
+import io.engramdb.snapshot.time.ClockRecorder;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
@@ -93,6 +95,8 @@ final class SnapshotRun {
   private static final byte[] SCRIPT = "lua".getBytes(StandardCharsets.US_ASCII);
 
   final SnapshotHead head;
+
+  private ClockHistory clockHistory = ClockHistory.NONE;
 
   /** Epoch whose records the snapshot contains uncommitted; 0 if all of them were committed. */
   final long epoch;
@@ -178,7 +182,7 @@ final class SnapshotRun {
     writer.header(writer.version());
     if (slots == null) {
       writeSnapshotHeader();
-      shard.pipeline().afterInFlight(this::saveCommitted);
+      shard.pipeline().afterInFlight(() -> saveCommitted(shard.replay().clock()));
       walk = SnapshotWalk.begin(keyspaces, this::show);
     } else {
       writeExportHeader();
@@ -204,9 +208,12 @@ final class SnapshotRun {
     }
   }
 
-  private void saveCommitted() {
+  private void saveCommitted(ClockRecorder recorder) {
     versionAtCommit = keyspaces.features().current();
     atCommit = SavedStates.of(keyspaces.states(), ReplicatedState::changesAtCommit);
+    if (keyspaces.features().current().supportsClockSteps()) {
+      clockHistory = recorder.history();
+    }
   }
 
   private void writeExportHeader() throws IOException {
@@ -497,7 +504,7 @@ final class SnapshotRun {
     SnapshotUpload upload = writeRest();
     upload.complete();
     SnapshotManifest manifest =
-        head.manifest(shard, digest, upload, writer.version().number(), nowMs);
+        head.manifest(shard, digest, upload, writer.version().number(), nowMs).withClock(clockHistory);
     directory.verify(upload, manifest, _ -> stopVerifyingIfNeeded());
     directory.publish(upload, manifest);
     return manifest;

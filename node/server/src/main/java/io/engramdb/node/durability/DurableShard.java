@@ -207,6 +207,7 @@ public final class DurableShard {
   private void restore(LoadedSnapshot loaded, List<SnapshotManifest> kept) {
     SnapshotHead head = loaded.head();
     shard.restore(loaded.keyspaces(), head.runningChecksum(), head.logTime(), head.records());
+    shard.replay().clock().restore(loaded.clock(), head.term(), head.logTime());
     if (head.index() == ShardSeed.INDEX) {
       gate.seeded(head.genesis());
     } else {

@@ -45,6 +45,7 @@ final class ReplayedMemory {
       }
       SnapshotHead head = base.head();
       replay.restore(head.runningChecksum(), head.logTime(), head.records());
+      replay.clock().restore(base.clock(), head.term(), head.logTime());
       return new ReplayedMemory(this, fresh, replay, head.index() + 1);
     }
   }

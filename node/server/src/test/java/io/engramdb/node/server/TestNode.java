@@ -8,7 +8,10 @@ import io.engramdb.node.config.Configuration;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.testing.FreePorts;
 import io.engramdb.txlog.ratis.RatisLogCluster;
+import io.engramdb.node.shard.Shard;
 import java.io.IOException;
+import java.util.function.Function;
+import java.util.concurrent.CompletableFuture;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -199,6 +202,13 @@ public final class TestNode implements MemberExit {
   /** Moves leadership without the shard thread, which may be stalled. */
   public void depose(String successor) {
     var _ = shard().durable().log().transferLeadership(successor, 10_000);
+  }
+
+  /** Runs a task on the shard thread, and waits for its result. */
+  <T> T onShard(Function<Shard, T> task) {
+    return CompletableFuture.supplyAsync(
+            () -> task.apply(shard().durable().shard()), shard().scheduler()::execute)
+        .join();
   }
 
   private ShardRuntime shard() {
