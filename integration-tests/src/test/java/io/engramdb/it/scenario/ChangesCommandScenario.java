@@ -122,6 +122,20 @@ class ChangesCommandScenario {
   }
 
   @Test
+  void postponesTimesForACopyAndOmitsLargeValues() throws IOException {
+    write("SET", "c:1", "x".repeat(2000), "PXAT", "4000000000000");
+    String options = "--from snapshot --match c:* --until-end --copy --values --values-max-bytes 999";
+    JsonNode event = events(changes(options.split(" "))).getFirst();
+    assertEquals("7155760000000", event.at("/command/4").asText());
+    assertEquals("true", "" + event.at("/values/0/value_omitted"));
+
+    String cursor = "" + temp.resolve("plain.cursor");
+    changes("--cursor-file", cursor, "--until-end");
+    assertEquals(64, cluster.cli("changes", "--cursor-file", cursor, "--copy").exitCode());
+    assertEquals(64, cluster.cli("changes", "--values-max-bytes", "999").exitCode());
+  }
+
+  @Test
   void endsQuietlyWhenItsReaderExits() throws IOException {
     for (int i = 0; i < 4; i++) {
       write("SET", "p:" + i, "x".repeat(200_000));

@@ -290,8 +290,25 @@ public final class RespClient implements AutoCloseable {
     return receive(0);
   }
 
-  private @Nullable Object receive(int depth) throws IOException {
+  /** Stands for a string that was too long to keep. */
+  public record Skipped(long bytes) {}
+
+  /** As {@link #receive()}, but skips a reply that is a longer string. */
+  public @Nullable Object receiveUpTo(int maxBytes) throws IOException {
     String line = in.line();
+    long bytes = line.startsWith("$") ? number(line.substring(1), Long.MAX_VALUE) : 0;
+    if (bytes <= maxBytes) {
+      return parse(line, 0);
+    }
+    in.skipNBytes(bytes + END.length);
+    return new Skipped(bytes);
+  }
+
+  private @Nullable Object receive(int depth) throws IOException {
+    return parse(in.line(), depth);
+  }
+
+  private @Nullable Object parse(String line, int depth) throws IOException {
     if (line.isEmpty()) {
       throw new IOException("malformed reply");
     }

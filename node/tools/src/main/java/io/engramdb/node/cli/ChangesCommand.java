@@ -45,6 +45,7 @@ import picocli.CommandLine.Spec;
 final class ChangesCommand implements Callable<Integer> {
   private static final int PAGE_EVENTS = 1000;
   private static final int BLOCK_MS = 1000;
+  private static final int DEFAULT_VALUE_BYTES = 16 << 20;
   private static final Map<String, Integer> CURSOR_ERRORS =
       Map.of(
           "CURSORINVALID", ExitCode.CURSOR_INVALID,
@@ -82,6 +83,12 @@ final class ChangesCommand implements Callable<Integer> {
   boolean values;
 
   @Option(
+      names = "--values-max-bytes",
+      paramLabel = "N",
+      description = "with --values, omit values that take more memory (default: 16 MiB)")
+  @Nullable Integer valuesMaxBytes;
+
+  @Option(
       names = "--cursor-file",
       paramLabel = "FILE",
       description = "resume from this file if it exists, and keep it up to date")
@@ -112,6 +119,9 @@ final class ChangesCommand implements Callable<Integer> {
     byte[] pattern = pattern();
     if (count < 1) {
       throw usage("--count must be at least 1");
+    }
+    if (valuesMaxBytes != null && (!values || valuesMaxBytes < 1)) {
+      throw usage("--values-max-bytes needs --values, and must be at least 1");
     }
     Duration outageLimit = waitSeconds == null ? null : cluster.timeout(waitSeconds);
     CursorFile file = new CursorFile(cursorPath);
@@ -159,15 +169,20 @@ final class ChangesCommand implements Callable<Integer> {
           client.read(cursor, Math.min(left, PAGE_EVENTS), untilEnd ? 0 : BLOCK_MS);
       List<Map<String, Object>> events =
           page.events().stream().limit(cursorPath == null ? left : Long.MAX_VALUE).toList();
-      if (values) {
-        EventValues.add(client, events);
-      }
+      int maxBytes = Objects.requireNonNullElse(valuesMaxBytes, DEFAULT_VALUE_BYTES);
+      EventValues groups = values ? new EventValues(client, events, maxBytes) : null;
+      // Nearly always the only group. A signal need not wait for it, should the cluster be down.
+      List<Map<String, Object>> firstGroup = groups == null ? events : groups.nextGroup();
       signals.completeFirst(
           () -> {
-            for (Map<String, Object> event : events) {
-              out.json(event);
+            List<Map<String, Object>> group = firstGroup;
+            while (!group.isEmpty()) {
+              for (Map<String, Object> event : group) {
+                out.json(event);
+              }
+              out.flush();
+              group = groups == null ? List.of() : groups.nextGroup();
             }
-            out.flush();
             file.write(page.cursor());
           });
       cursor = page.cursor();

@@ -41,12 +41,21 @@ final class ValueDocument implements RdbVisitor {
 
   /** Decodes the payload of DUMP; null stands for a missing key. */
   static ValueDocument ofDump(byte @Nullable [] payload) throws IOException {
+    return ofDump(payload, RdbLimits.TRUSTED);
+  }
+
+  /** The same, but fails if the payload expands to more than that. */
+  static ValueDocument ofDump(byte @Nullable [] payload, int maxBytes) throws IOException {
+    return ofDump(payload, RdbLimits.TRUSTED.withStringSizeBytes(maxBytes).withValueSizeBytes(maxBytes));
+  }
+
+  private static ValueDocument ofDump(byte @Nullable [] payload, RdbLimits limits) throws IOException {
     ValueDocument document = new ValueDocument();
     if (payload != null) {
       DumpPayload.decode(
           ByteBuffer.wrap(payload),
           RdbVersion.NEWEST_READ,
-          RdbLimits.DEFAULT.withStringSizeBytes(Integer.MAX_VALUE - 8).withTracked(0, 0),
+          limits,
           ReadMemory.UNLIMITED,
           _ -> true,
           new RdbKey(),

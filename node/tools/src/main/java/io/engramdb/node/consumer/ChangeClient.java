@@ -72,9 +72,15 @@ public final class ChangeClient {
         ((List<?>) reply.get(1)).stream().map(Replies::fields).toList());
   }
 
-  /** Returns the current value of each key, in their order. */
-  public List<ValueLookup.Current> values(long database, List<byte[]> keys) throws IOException {
-    return repeat(() -> values.get(database, keys));
+  /** Returns the bytes of each key in memory, or {@link ValueLookup#UNKNOWN_SIZE}. */
+  public List<Long> sizes(long database, List<byte[]> keys) throws IOException {
+    return repeat(() -> values.sizes(database, keys));
+  }
+
+  /** Returns the current value of each key, in their order. Omits those with a longer payload. */
+  public List<ValueLookup.Current> values(long database, List<ValueLookup.Wanted> keys, int maxBytes) throws IOException {
+    ValueLookup.Reading reading = values.new Reading(database, keys, maxBytes);
+    return repeat(reading::attempt);
   }
 
   private Object call(List<byte[]> words) throws IOException {
@@ -103,7 +109,7 @@ public final class ChangeClient {
       } catch (IOException e) {
         Duration outage = Duration.ofNanos(System.nanoTime() - startNanos);
         wasReached |= e instanceof RespClient.ErrorReply;
-        if (!isTemporary(e)) {
+        if (!mayPass(e)) {
           throw e;
         }
         if (outageLimit != null && outage.compareTo(outageLimit) >= 0) {
@@ -121,12 +127,16 @@ public final class ChangeClient {
   }
 
   /** An address that has never answered is more likely wrong than down, unless told to wait. */
-  private boolean isTemporary(IOException failure) {
-    if (failure instanceof RespClient.ErrorReply) {
-      String message = String.valueOf(failure.getMessage());
-      return TEMPORARY.contains(message.split(" ", 2)[0])
-          || message.startsWith("ERR max number of clients");
+  private boolean mayPass(IOException failure) {
+    if (failure instanceof RespClient.ErrorReply error) {
+      return isTemporary(error);
     }
     return wasReached || outageLimit != null;
+  }
+
+  static boolean isTemporary(RespClient.ErrorReply error) {
+    String message = String.valueOf(error.getMessage());
+    return TEMPORARY.contains(message.split(" ", 2)[0])
+        || message.startsWith("ERR max number of clients");
   }
 }

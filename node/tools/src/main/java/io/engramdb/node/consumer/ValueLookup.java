@@ -1,98 +1,163 @@
 package io.engramdb.node.consumer;
 
-import io.engramdb.node.commands.CommandKeys;
+import io.engramdb.node.consumer.KeyRequests.Request;
 import io.engramdb.node.replication.RespClient;
-import io.engramdb.node.replication.ServerAddress;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads keys from their primaries, with one pipeline per node. */
+/**
+ * Reads the sizes and values of keys. A key that cannot be read for a reason of its own is omitted.
+ * A failure that would hit every key is thrown.
+ */
 public final class ValueLookup {
-  private static final int MAX_REDIRECTS = 4;
+  /** The size of every key if the user may not run MEMORY USAGE. */
+  public static final long UNKNOWN_SIZE = -1;
 
-  private final NodeConnections nodes;
-  private final Map<Integer, ServerAddress> primaryBySlot = new HashMap<>();
+  private static final String KEY_DENIED = "NOPERM No permissions to access a key";
+
+  /** A node that answers this often for a key, and then fails to send its value, never will. */
+  private static final int MAX_DISCONNECTS = 3;
+
+  private final KeyRequests requests;
+  private boolean mayMeasure = true;
+
+  /**
+   * A key to read.
+   *
+   * @param omission why only its type and expiry time are wanted; null for the value
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  public record Wanted(byte[] key, @Nullable String omission) {}
 
   /**
    * The state of a key.
    *
-   * @param dump the payload of DUMP; null if the key does not exist
+   * @param dump the payload of DUMP; null if the key does not exist or its value is omitted
    * @param expireAtMs negative if it does not expire
+   * @param omission why the value is omitted, or null
+   * @param type of an omitted value, if it is known
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  public record Current(byte @Nullable [] dump, long expireAtMs) {}
+  public record Current(
+      byte @Nullable [] dump, long expireAtMs, @Nullable String omission, @Nullable String type) {}
 
   ValueLookup(NodeConnections nodes) {
-    this.nodes = nodes;
+    requests = new KeyRequests(nodes);
   }
 
-  List<Current> get(long database, List<byte[]> keys) throws IOException {
-    Current[] found = new Current[keys.size()];
-    try {
-      for (int round = 0; Arrays.asList(found).contains(null); round++) {
-        Map<ServerAddress, List<Integer>> missing = new HashMap<>();
-        for (int i = 0; i < found.length; i++) {
-          if (found[i] == null) {
-            ServerAddress node =
-                primaryBySlot.getOrDefault(CommandKeys.slotOf(keys.get(i)), nodes.current());
-            missing.computeIfAbsent(node, _ -> new ArrayList<>()).add(i);
-          }
-        }
-        if (round > MAX_REDIRECTS) {
-          throw new IOException("the nodes redirect to each other");
-        }
-        for (Map.Entry<ServerAddress, List<Integer>> node : missing.entrySet()) {
-          fetch(node.getKey(), database, keys, node.getValue(), found);
-        }
-      }
-    } catch (IOException e) {
-      primaryBySlot.clear();
-      throw e;
-    }
-    return List.of(found);
+  /** The reason for omitting a value above the limit. */
+  public static String tooLarge(long maxBytes) {
+    return "larger than " + maxBytes + " bytes";
   }
 
-  private void fetch(
-      ServerAddress node, long database, List<byte[]> keys, List<Integer> wanted, Current[] found)
-      throws IOException {
-    RespClient client = nodes.toReadValues(node);
-    if (database != 0) {
-      client.ask("SELECT", Long.toString(database));
+  /** Returns the MEMORY USAGE of each key, which reads no value; 0 if there is no such key. */
+  List<Long> sizes(long database, List<byte[]> keys) throws IOException {
+    if (!mayMeasure) {
+      return Collections.nCopies(keys.size(), UNKNOWN_SIZE);
     }
-    for (int i : wanted) {
-      client.send(Replies.word("PEXPIRETIME"), keys.get(i));
-      client.send(Replies.word("DUMP"), keys.get(i));
-    }
-    client.flush();
-    for (int i : wanted) {
-      Object expiry = client.receive();
-      Object dump = client.receive();
-      if (expiry instanceof RespClient.ErrorReply error) {
-        redirect(node, keys.get(i), error);
-      } else if (dump instanceof RespClient.ErrorReply error) {
-        redirect(node, keys.get(i), error);
+    List<Request> asked = keys.stream().map(key -> new Request(key, "MEMORY", "USAGE")).toList();
+    requests.run(database, asked, 0);
+    List<Long> sizes = new ArrayList<>();
+    for (Request request : asked) {
+      if (request.reply instanceof RespClient.ErrorReply error) {
+        mayMeasure &= !deniesCommand(error);
+        sizes.add(UNKNOWN_SIZE);
       } else {
-        found[i] = new Current((byte[]) dump, expiry instanceof Long ms ? ms : -1);
+        sizes.add(request.reply instanceof Long bytes ? bytes : 0L);
       }
     }
-    if (database != 0) {
-      client.ask("SELECT", "0");
-    }
+    return sizes;
   }
 
-  private void redirect(ServerAddress from, byte[] key, RespClient.ErrorReply error)
-      throws IOException {
-    String message = String.valueOf(error.getMessage());
-    if (!message.startsWith("MOVED ") && !message.startsWith("REDIRECT ")) {
-      throw error;
+  private static boolean deniesCommand(RespClient.ErrorReply error) {
+    return String.valueOf(error.getMessage()).startsWith("NOPERM") && !deniesKey(error);
+  }
+
+  private static boolean deniesKey(RespClient.ErrorReply error) {
+    return KEY_DENIED.equals(error.getMessage());
+  }
+
+  /** One read of some keys, through all its attempts. */
+  final class Reading {
+    private final long database;
+    private final List<Wanted> keys;
+    private final int maxBytes;
+    private final List<Current> found = new ArrayList<>();
+    private boolean triedPipeline;
+    private int disconnects;
+
+    Reading(long database, List<Wanted> keys, int maxBytes) {
+      this.database = database;
+      this.keys = keys;
+      this.maxBytes = maxBytes;
     }
-    String target = message.substring(message.lastIndexOf(' ') + 1);
-    primaryBySlot.put(
-        CommandKeys.slotOf(key), from.at(target.startsWith(":") ? from.host() + target : target));
+
+    /** After a lost connection it reads the keys singly, to learn whether one is the cause. */
+    List<Current> attempt() throws IOException {
+      if (!triedPipeline) {
+        triedPipeline = true;
+        try {
+          found.addAll(read(keys));
+        } catch (RespClient.ErrorReply refusal) {
+          triedPipeline = false;
+          throw refusal;
+        }
+      }
+      while (found.size() < keys.size()) {
+        found.add(readSingly(keys.get(found.size())));
+        disconnects = 0;
+      }
+      return found;
+    }
+
+    private Current readSingly(Wanted wanted) throws IOException {
+      String reason = "the node closes the connection instead of sending it";
+      Wanted probe = wanted.omission() != null ? wanted : new Wanted(wanted.key(), reason);
+      Current withoutValue = read(List.of(probe)).getFirst();
+      if (wanted.omission() != null || disconnects == MAX_DISCONNECTS) {
+        return withoutValue;
+      }
+      try {
+        return read(List.of(wanted)).getFirst();
+      } catch (IOException e) {
+        disconnects += e instanceof RespClient.ErrorReply ? 0 : 1;
+        throw e;
+      }
+    }
+
+    private List<Current> read(List<Wanted> some) throws IOException {
+      List<Request> asked = new ArrayList<>();
+      for (Wanted wanted : some) {
+        asked.add(new Request(wanted.key(), "PEXPIRETIME"));
+        asked.add(new Request(wanted.key(), wanted.omission() == null ? "DUMP" : "TYPE"));
+      }
+      requests.run(database, asked, maxBytes);
+      List<Current> values = new ArrayList<>();
+      for (int i = 0; i < some.size(); i++) {
+        values.add(current(some.get(i), asked.get(2 * i).reply, asked.get(2 * i + 1).reply));
+      }
+      return values;
+    }
+
+    private Current current(Wanted wanted, @Nullable Object expiry, @Nullable Object value)
+        throws IOException {
+      if (expiry instanceof RespClient.ErrorReply error && !deniesKey(error)) {
+        throw error;
+      }
+      long expireAtMs = expiry instanceof Long ms ? ms : -1;
+      if (wanted.omission() != null) {
+        String type = value instanceof String name ? name : null;
+        return new Current(null, expireAtMs, "none".equals(type) ? null : wanted.omission(), type);
+      }
+      return switch (expiry instanceof RespClient.ErrorReply ? expiry : value) {
+        case RespClient.ErrorReply error when deniesCommand(error) -> throw error;
+        case RespClient.ErrorReply error -> new Current(null, expireAtMs, error.getMessage(), null);
+        case RespClient.Skipped _ -> new Current(null, expireAtMs, tooLarge(maxBytes), null);
+        case null, default -> new Current((byte[]) value, expireAtMs, null, null);
+      };
+    }
   }
 }
