@@ -21,6 +21,9 @@ final class BatchWalk {
   /** Steps double up to this, so a walk that stops early has read little in vain. */
   private static final int MAX_STEP = 32;
 
+  /** A split batch of this size is a {@link LargeBatch}. */
+  private static final int LARGE_BYTES = 2 << 20;
+
   /** Receives batches. */
   interface Visitor {
     /** Announces the record in which the next batches end. */
@@ -32,6 +35,7 @@ final class BatchWalk {
     boolean batch(RecordBatches effects, int first, int end);
   }
 
+  private final CommittedLog log;
   private final LogCursor cursor;
   private final @Nullable Position until;
   private final LongConsumer splitBatchBytes;
@@ -39,10 +43,16 @@ final class BatchWalk {
   private Position position;
   private @Nullable Integer checksum;
   private boolean stopped;
+  private int takenUntil;
+  private long lastIndex;
+
+  /** The open or visited batch, if it is large. */
+  private @Nullable LargeBatch large;
 
   /** {@code splitBatchBytes} receives the size of a split batch as it grows, and may throw. */
   BatchWalk(
       CommittedLog log, Position from, @Nullable Position until, LongConsumer splitBatchBytes) {
+    this.log = log;
     this.until = until;
     this.splitBatchBytes = splitBatchBytes;
     position = from;
@@ -58,6 +68,16 @@ final class BatchWalk {
     return position;
   }
 
+  /** During a visit, the batch if it is large. */
+  @Nullable LargeBatch largeBatch() {
+    return large;
+  }
+
+  /** Lets a visitor that stops the walk keep the effects before this one. */
+  void takeUntil(int effect) {
+    takenUntil = effect;
+  }
+
   boolean hasReachedLimit() {
     return until != null && Position.ORDER.compare(position, until) >= 0;
   }
@@ -69,6 +89,7 @@ final class BatchWalk {
    * @return whether it has read everything up to {@code lastIndex}
    */
   boolean run(long lastIndex, long maxNs, Visitor visitor) {
+    this.lastIndex = lastIndex;
     Position from = position;
     long last =
         until == null || until.skip() > 0 ? lastIndex : Math.min(lastIndex, until.index() - 1);
@@ -88,6 +109,8 @@ final class BatchWalk {
         throw Refusal.of(e);
       }
       return false;
+    } finally {
+      effects.release();
     }
     if (until != null && !stopped && until.skip() == 0 && cursor.nextIndex() == until.index()) {
       // A batch that is still open here was cut short by the next record.
@@ -112,20 +135,33 @@ final class BatchWalk {
       return;
     }
     checksum = EffectCodec.runningChecksum(payload);
+    large = RecordBatches.beginsBatch(payload) ? null : large;
     if (!effects.read(term, payload)) {
-      splitBatchBytes.accept(effects.openBytes());
+      reserve(term);
       return;
     }
     visitor.record(index, EffectCodec.timeMs(payload));
     int limit = until != null && until.index() == position.index() ? until.skip() : effects.count();
     int first = position.skip();
     while (first < Math.min(limit, effects.count())
-        && visitor.batch(effects, first, effects.batchEnd(first))) {
-      first = effects.batchEnd(first);
+        && visitor.batch(effects, first, Math.min(limit, effects.batchEnd(first)))) {
+      first = Math.min(limit, effects.batchEnd(first));
     }
+    first = Math.max(first, takenUntil);
     if (first < effects.count()) {
       stopped = true;
       position = new Position(position.index(), first, position.checksum());
+    }
+  }
+
+  private void reserve(long term) {
+    splitBatchBytes.accept(effects.openBytes());
+    if (large == null && effects.openBytes() >= LARGE_BYTES) {
+      large = new LargeBatch(log, position.index(), lastIndex, term);
+      if (large.measure() instanceof Integer bytes) {
+        splitBatchBytes.accept(bytes);
+        effects.expect(bytes);
+      }
     }
   }
 }

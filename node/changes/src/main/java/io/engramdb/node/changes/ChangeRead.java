@@ -360,7 +360,9 @@ final class ChangeRead extends ChangeCommand {
     reply.array(2);
     reply.bulk(cursor);
     reply.array(eventCount);
-    events.forEach(chunk -> reply.encoded(chunk.toByteArray()));
+    // The reply takes over the chunks, and requests their memory again.
+    memory.release();
+    events.forEach(new ChunkWriter(reply)::add);
   }
 
   /** A client that has closed would otherwise wait forever. */

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns effects into the events that one reader may see and wants. One thread. */
 final class EventFilter implements ScanOutput {
+  private static final int TRANSLATION_COPIES = 3;
+
   private final ShardRequest request;
   private final CommandTable table;
   private final EventCommands commands;
@@ -74,6 +76,11 @@ final class EventFilter implements ScanOutput {
   }
 
   @Override
+  public boolean splitsBatch() {
+    return isFull() && out.exhaustsMemory();
+  }
+
+  @Override
   public void beginBatch(long recordIndex, long recordMs, int position) {
     index = recordIndex;
     timeMs = recordMs;
@@ -99,6 +106,15 @@ final class EventFilter implements ScanOutput {
       }
     }
     return spec.has(CommandFlag.CHANGES_ALL_KEYS);
+  }
+
+  /** As {@link #add(RecordBatches, Args, int)}, for an effect that may be in a large batch. */
+  void add(RecordBatches effects, Args effect, int position, @Nullable LargeBatch batch) {
+    // Another node's call needs a second copy anyway, for the message.
+    boolean defers = batch != null && !request.hasMaxTransferBytes();
+    out.deferArguments(defers ? batch : null, defers ? effect : null);
+    add(effects, effect, position);
+    out.deferArguments(null, null);
   }
 
   @Override
@@ -159,6 +175,7 @@ final class EventFilter implements ScanOutput {
       EventCause cause,
       long position,
       long sparePosition) {
+    out.reserve(TRANSLATION_COPIES * effect.sizeBytes());
     List<Args> translated = commands.translate(effect);
     if (translated == null) {
       addReset(spec, effect, database, position);

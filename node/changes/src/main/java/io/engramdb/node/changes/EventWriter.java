@@ -12,7 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.LongConsumer;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes events as RESP into chunks, without an object per event. One thread. */
 final class EventWriter {
@@ -50,8 +53,15 @@ final class EventWriter {
 
   private final String shard;
   private final boolean resp3;
-  private final LongConsumer growth;
-  private final List<ByteString> chunks = new ArrayList<>();
+  private final CallMemory memory;
+
+  /** A deferred argument is a list of its own, which is empty until the end. */
+  private final List<List<ByteString>> chunks = new ArrayList<>();
+
+  private final Set<LargeBatch> deferredTo = new LinkedHashSet<>();
+  private @Nullable LargeBatch largeBatch;
+  private @Nullable Args largeEffect;
+  private long deferredBytes;
   private byte[] chunk = new byte[0];
   private int end;
   private long chunkedBytes;
@@ -60,16 +70,31 @@ final class EventWriter {
   private byte[] timeField = {};
   private long batch;
 
-  /** {@code growth} receives the size so far before each new chunk, and may throw. */
-  EventWriter(String shard, boolean resp3, LongConsumer growth) {
+  EventWriter(String shard, boolean resp3, CallMemory memory) {
     this.shard = shard;
     this.resp3 = resp3;
-    this.growth = growth;
+    this.memory = memory;
   }
 
   void beginRecord(long index, long timeMs) {
     idPrefix = ascii(shard + ":" + index + ":");
     timeField = ascii("$4\r\ntime\r\n:" + timeMs + "\r\n$2\r\ndb\r\n");
+  }
+
+  /** Leaves the long arguments of this effect to its batch, until the next call. */
+  void deferArguments(@Nullable LargeBatch source, @Nullable Args effect) {
+    largeBatch = source;
+    largeEffect = effect;
+  }
+
+  /** Reserves memory that making the next event needs. */
+  void reserve(long bytes) {
+    memory.events(chunkedBytes + bytes);
+  }
+
+  /** Whether more events could never be held in one reply. */
+  boolean exhaustsMemory() {
+    return chunkedBytes >= memory.maxEventBytes();
   }
 
   /** A batch is named like its first effect. */
@@ -135,10 +160,21 @@ final class EventWriter {
       if (replaced < replacements.size() && replacements.get(replaced).place() == i) {
         byte[] argument = replacements.get(replaced++).argument();
         bulk(argument, 0, argument.length);
+      } else if (command.length(i) >= CHUNK_BYTES && largeBatch != null && command.equals(largeEffect)) {
+        defer(largeBatch, command.offset(i), command.length(i));
       } else {
         bulk(command.array(), command.offset(i), command.length(i));
       }
     }
+  }
+
+  private void defer(LargeBatch source, int offset, int length) {
+    line('$', length);
+    endChunk();
+    chunks.add(source.defer(offset, length));
+    deferredTo.add(source);
+    deferredBytes += length;
+    append(LINE_END, 0, LINE_END.length);
   }
 
   private void bulk(byte[] bytes, int offset, int length) {
@@ -177,14 +213,18 @@ final class EventWriter {
   private void ensure(int bytes) {
     if (chunk.length - end < bytes) {
       endChunk();
-      growth.accept(chunkedBytes);
-      chunk = new byte[Math.clamp(chunkedBytes, FIRST_CHUNK_BYTES, CHUNK_BYTES)];
+      memory.events(chunkedBytes);
+      int size = Math.clamp(chunkedBytes, FIRST_CHUNK_BYTES, CHUNK_BYTES);
+      chunk = chunk.length == size ? chunk : new byte[size];
     }
   }
 
   private void endChunk() {
     if (end > 0) {
-      chunks.add(UnsafeByteOperations.unsafeWrap(chunk, 0, end));
+      // The reply adopts arrays of the exact size.
+      boolean isFilled = end == chunk.length;
+      chunks.add(List.of(UnsafeByteOperations.unsafeWrap(isFilled ? chunk : Arrays.copyOf(chunk, end))));
+      chunk = isFilled ? new byte[0] : chunk;
       chunkedBytes += end;
       end = 0;
     }
@@ -196,13 +236,16 @@ final class EventWriter {
   }
 
   long sizeBytes() {
-    return chunkedBytes + end;
+    return chunkedBytes + deferredBytes + end;
   }
 
-  /** Ends the writing. */
+  /** Ends the writing, after the large batches have left memory. */
   ShardReply.Builder toReply() {
     endChunk();
-    return ShardReply.newBuilder().addAllEvents(chunks).setEventCount(count);
+    deferredTo.forEach(LargeBatch::fill);
+    ShardReply.Builder reply = ShardReply.newBuilder().setEventCount(count);
+    chunks.forEach(reply::addAllEvents);
+    return reply;
   }
 
   private static byte[] bulks(String... words) {

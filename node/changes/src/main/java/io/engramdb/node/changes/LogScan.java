@@ -80,8 +80,12 @@ final class LogScan implements BatchWalk.Visitor {
         return false;
       }
     }
-    filter.beginBatch(index, timeMs, first);
+    filter.beginBatch(index, timeMs, effects.batchStart(first));
     for (int i = first; i < end; i++) {
+      if (i > first && filter.splitsBatch()) {
+        walk.takeUntil(i);
+        return false;
+      }
       Args effect = effects.select(i);
       Cause cause = effects.cause(i);
       ShardSlots ownership = SlotCodec.ownership(effect);
@@ -89,7 +93,11 @@ final class LogScan implements BatchWalk.Visitor {
         // A change of ownership ends its batch. Only the marks of regions may precede it.
         return follow(ownership, SlotCodec.taken(ownership, cause));
       }
-      filter.add(effects, effect, i);
+      if (filter instanceof EventFilter events) {
+        events.add(effects, effect, i, walk.largeBatch());
+      } else {
+        filter.add(effects, effect, i);
+      }
     }
     return true;
   }

@@ -27,6 +27,11 @@ public interface ScanOutput {
   /** Whether the output has reached a limit of the request. */
   boolean isFull();
 
+  /** Whether the rest of the current batch must be left to the next call. */
+  default boolean splitsBatch() {
+    return false;
+  }
+
   /** Begins a batch, whose first effect has this position in the record with this index. */
   void beginBatch(long index, long timeMs, int position);
 

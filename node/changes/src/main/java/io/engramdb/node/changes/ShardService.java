@@ -8,7 +8,6 @@ import io.engramdb.node.changes.v1.ShardReply;
 import io.engramdb.node.changes.v1.ShardRequest;
 import io.engramdb.node.changes.v1.ShardRequest.Kind;
 import io.engramdb.node.changes.v1.ShardRequest.Source;
-import io.engramdb.node.checkpoint.BackgroundReservation;
 import io.engramdb.node.checkpoint.Genesis;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.config.StorageNames;
@@ -18,7 +17,6 @@ import io.engramdb.node.extension.ServerFeature;
 import io.engramdb.node.feed.CommittedLog;
 import io.engramdb.node.peer.CallType;
 import io.engramdb.node.shard.Shard;
-import io.engramdb.node.shard.ShardQuestion;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.snapshot.time.ClockHistory;
 import io.engramdb.snapshot.time.Eras;
@@ -46,9 +44,6 @@ final class ShardService implements AutoCloseable {
   private static final int WORKERS = 2;
   private static final int MAX_QUEUED = 4096;
   private static final long IDLE_WORKER_SECONDS = 10;
-
-  /** A call asks the memory budget only for what exceeds this, and in such steps. */
-  private static final long MEMORY_STEP_BYTES = 8 << 20;
 
   private final ServerFeature.Host host;
   private final CallType<ShardRequest, ShardReply> call;
@@ -217,7 +212,7 @@ final class ShardService implements AutoCloseable {
     if (request.getSource() == Source.ARCHIVE) {
       archiveReads.increment();
       return work(
-          archiveWorkers,
+          archiveWorkers, request,
           memory -> {
             ArchivedLog whole = archives.open(host.logId(), local.incarnation(), log);
             LogView view = new LogView(whole, local.incarnation(), local.endIndex());
@@ -225,10 +220,10 @@ final class ShardService implements AutoCloseable {
           });
     }
     if (request.getSource() == Source.LOG) {
-      return work(logWorkers, memory -> scan.run(part, local, memory));
+      return work(logWorkers, request, memory -> scan.run(part, local, memory));
     }
     int lastChecksum = host.shard().replay().runningChecksum();
-    return work(logWorkers, memory -> scan.run(afterGap(part, local, lastChecksum), local, memory));
+    return work(logWorkers, request, memory -> scan.run(afterGap(part, local, lastChecksum), local, memory));
   }
 
   /**
@@ -260,7 +255,7 @@ final class ShardService implements AutoCloseable {
     archiveReads.increment();
     Scan scan = new Scan(request);
     return work(
-        archiveWorkers,
+        archiveWorkers, request,
         memory -> {
           ArchivedLog archive =
               archives.open(StorageNames.uuidOf(part.shard()), part.incarnation(), null);
@@ -285,7 +280,7 @@ final class ShardService implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return work(logWorkers, memory -> scan.snapshot(placed, place, timeMs, reader, memory))
+    return work(logWorkers, request, memory -> scan.snapshot(placed, place, timeMs, reader, memory))
         .whenComplete(
             (reply, _) -> {
               if (reply != null && !reply.getPart().hasExport()) {
@@ -296,8 +291,8 @@ final class ShardService implements AutoCloseable {
             });
   }
 
-  private CompletableFuture<ShardReply> work(ExecutorService workers, Job job) {
-    CallMemory memory = new CallMemory();
+  private CompletableFuture<ShardReply> work(ExecutorService workers, ShardRequest request, Job job) {
+    CallMemory memory = new CallMemory(host, request);
     Supplier<ShardReply> task =
         () -> {
           try {
@@ -321,44 +316,6 @@ final class ShardService implements AutoCloseable {
     archives.close();
   }
 
-  /** The memory of a call that meets a large batch. */
-  private final class CallMemory {
-    private final BackgroundReservation reservation =
-        new BackgroundReservation(host.shard(), new ShardQuestion(host.scheduler()));
-    private long batchBytes;
-    private long eventBytes;
-    private long reservedBytes;
-
-    /** A split batch exists twice while it is joined, and then beside its events. */
-    void batch(long bytes) {
-      batchBytes = Math.max(batchBytes, bytes);
-      reserve();
-    }
-
-    void events(long bytes) {
-      eventBytes = bytes;
-      reserve();
-    }
-
-    private void reserve() {
-      long needed = batchBytes + Math.max(batchBytes, eventBytes);
-      if (needed > reservedBytes + MEMORY_STEP_BYTES) {
-        reservedBytes = needed;
-        try {
-          reservation.resize(needed);
-        } catch (IOException e) {
-          throw Refusal.retry("a large batch needs " + needed + " bytes of memory");
-        }
-      }
-    }
-
-    void release() {
-      if (reservedBytes > 0) {
-        reservation.release();
-      }
-    }
-  }
-
   /** The worker's side of a request. It is created on the shard thread. */
   private final class Scan {
     private final ShardRequest request;
@@ -375,7 +332,7 @@ final class ShardService implements AutoCloseable {
     private EventFilter filter(Part part, CallMemory memory) {
       EventCommands commands = new EventCommands(moduleTypes);
       Deadlines deadlines = new Deadlines(request.getCopy(), host.shard().time().currentMs());
-      EventWriter out = new EventWriter(part.shard(), request.getResp3(), memory::events);
+      EventWriter out = new EventWriter(part.shard(), request.getResp3(), memory);
       return new EventFilter(request, table, commands, deadlines, out);
     }
 

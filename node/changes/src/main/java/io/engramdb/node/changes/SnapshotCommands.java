@@ -47,7 +47,7 @@ final class SnapshotCommands implements CommandTarget {
         CommandSpool claims = new CommandSpool(spoolDirectory)) {
       keys.copyStreamsExactly(
           new LargeStreamWriter(entries, claims, words -> sink.accept(keys.database(), words)));
-      RdbReader.of(file, RdbLimits.DEFAULT, ModulePolicy.FAIL).acceptModules(_ -> true).read(keys);
+      RdbReader.of(file, RdbLimits.TRUSTED, ModulePolicy.FAIL).acceptModules(_ -> true).read(keys);
     }
   }
 

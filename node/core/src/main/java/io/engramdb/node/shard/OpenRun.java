@@ -15,9 +15,17 @@ final class OpenRun {
   private final List<byte[]> records = new ArrayList<>();
   private int bodyBytes;
 
+  /** Receives the parts at once if the run's size is known. */
+  private byte[] known = NONE;
+
   /** Adds a part with its header; the caller gives it away. */
   void add(byte[] record) {
-    records.add(record);
+    if (known.length > 0) {
+      int length = record.length - EffectCodec.HEADER_BYTES;
+      System.arraycopy(record, EffectCodec.HEADER_BYTES, known, bodyBytes, length);
+    } else {
+      records.add(record);
+    }
     bodyBytes = Math.addExact(bodyBytes, record.length - EffectCodec.HEADER_BYTES);
   }
 
@@ -25,9 +33,17 @@ final class OpenRun {
     return bodyBytes;
   }
 
+  /** Announces the size of the whole run, so that further parts need not be kept. */
+  void expect(int totalBytes) {
+    known = joinInto(new byte[totalBytes]);
+  }
+
   /** The effects of the whole run; the parts are given up one by one. */
   byte[] join() {
-    byte[] body = new byte[bodyBytes];
+    return known.length > 0 ? known : joinInto(new byte[bodyBytes]);
+  }
+
+  private byte[] joinInto(byte[] body) {
     int end = 0;
     for (int i = 0; i < records.size(); i++) {
       byte[] record = records.set(i, NONE);

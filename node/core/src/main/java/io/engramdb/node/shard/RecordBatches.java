@@ -3,7 +3,9 @@ package io.engramdb.node.shard;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.shard.EffectScanner.Item;
 import io.engramdb.node.shard.Provenance.Cause;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,27 @@ public final class RecordBatches {
   /** Whether a DATA record begins with a batch, rather than continuing a split one. */
   public static boolean beginsBatch(byte[] record) {
     return (EffectCodec.parts(record) & EffectCodec.FIRST_PART) != 0;
+  }
+
+  /** Whether a DATA record is whole, or the last part of a split batch. */
+  public static boolean endsBatch(byte[] record) {
+    return (EffectCodec.parts(record) & EffectCodec.LAST_PART) != 0;
+  }
+
+  /** What a DATA record contributes to a split batch. */
+  public static ByteBuffer body(byte[] record) {
+    return ByteBuffer.wrap(record).position(EffectCodec.HEADER_BYTES).slice();
+  }
+
+  /** Announces the size of the open batch, which is then joined as its parts arrive. */
+  public void expect(int totalBytes) {
+    Objects.requireNonNull(parts).expect(totalBytes);
+  }
+
+  /** Frees the effects that were read last. */
+  public void release() {
+    scanner = new EffectScanner(new byte[0], 0);
+    count = 0;
   }
 
   /** Drops a split batch that an entry of this term proves to be cut short. */
@@ -61,6 +84,7 @@ public final class RecordBatches {
       return true;
     }
     if (beginsBatch(record)) {
+      release();
       parts = new OpenRun();
       partsEpoch = epoch;
     }
@@ -69,7 +93,7 @@ public final class RecordBatches {
       return false;
     }
     batch.add(record);
-    if ((EffectCodec.parts(record) & EffectCodec.LAST_PART) == 0) {
+    if (!endsBatch(record)) {
       return false;
     }
     parts = null;
@@ -106,6 +130,15 @@ public final class RecordBatches {
 
   public int count() {
     return count;
+  }
+
+  /** The first effect of the transaction, script or command that contains this one. */
+  public int batchStart(int effect) {
+    int first = effect;
+    while (first > 0 && batchEnds[first - 1] == batchEnds[effect]) {
+      first--;
+    }
+    return first;
   }
 
   /** The first effect after the transaction, script or command that contains this one. */
