@@ -124,7 +124,8 @@ class ChangesCommandScenario {
   @Test
   void postponesTimesForACopyAndOmitsLargeValues() throws IOException {
     write("SET", "c:1", "x".repeat(2000), "PXAT", "4000000000000");
-    String options = "--from snapshot --match c:* --until-end --copy --values --values-max-bytes 999";
+    String options =
+        "--from snapshot --match c:* --until-end --copy --values --values-max-bytes 999";
     JsonNode event = events(changes(options.split(" "))).getFirst();
     assertEquals("7155760000000", event.at("/command/4").asText());
     assertEquals("true", "" + event.at("/values/0/value_omitted"));

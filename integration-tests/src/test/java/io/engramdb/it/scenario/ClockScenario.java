@@ -105,7 +105,8 @@ class ClockScenario {
       Await.until("the time comes again", RECOVERY.multipliedBy(2), () -> moment() > twiceMs);
 
       String at = "--at=" + twiceMs;
-      assertTrue(call(cluster, "CHANGES START AT " + twiceMs).contains("more than once"));
+      String answer = call(cluster, "CHANGES START AT " + twiceMs);
+      assertTrue(answer.contains("more than once"), answer);
       assertTrue(cluster.cli("get", "session", at).err().contains("more than once"));
       assertTrue(cluster.cli("get", "session", at, "--occurrence=last").out().contains("second"));
       Command.Result refusal =

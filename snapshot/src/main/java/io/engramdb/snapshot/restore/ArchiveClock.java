@@ -23,7 +23,8 @@ public final class ArchiveClock {
   private final long coveredLogTime;
   private final int firstEra;
 
-  ArchiveClock(ArchivedTimes times, ClockHistory history, SegmentHead last, Occurrence occurrence) throws IOException {
+  ArchiveClock(ArchivedTimes times, ClockHistory history, SegmentHead last, Occurrence occurrence)
+      throws IOException {
     this.occurrence = occurrence;
     coveredLogTime = last.coveredLogTime();
     long nowMs = Math.max(last.coveredMs(), System.currentTimeMillis());

@@ -57,7 +57,9 @@ public final class RestorePlanner {
     long beginsLogTime() {
       long snapshotLogTime =
           snapshots.stream().mapToLong(RestorePlanner::logTimeOfState).min().orElse(Long.MAX_VALUE);
-      return beganEmpty() && firstLogTime > 0 ? Math.min(firstLogTime, snapshotLogTime) : snapshotLogTime;
+      return beganEmpty() && firstLogTime > 0
+          ? Math.min(firstLogTime, snapshotLogTime)
+          : snapshotLogTime;
     }
 
     long beginsAt() {
@@ -344,8 +346,8 @@ public final class RestorePlanner {
     return null;
   }
 
-  private @Nullable Match lastIn(Line line, long from, long to, RecordSearch search, long untilLogTime)
-      throws IOException {
+  private @Nullable Match lastIn(
+      Line line, long from, long to, RecordSearch search, long untilLogTime) throws IOException {
     @Nullable Match[] found = {null};
     search.restart();
     for (SegmentHead each : segments(line, from, to, untilLogTime)) {
@@ -353,7 +355,9 @@ public final class RestorePlanner {
           .read(each.name())
           .read(
               record -> {
-                if (record.index() >= from && record.index() <= to && isUntil(record, untilLogTime)) {
+                if (record.index() >= from
+                    && record.index() <= to
+                    && isUntil(record, untilLogTime)) {
                   long at = search.look(record);
                   found[0] = at >= 0 ? new Match(at, record.logTime(), line.clock()) : found[0];
                 }
@@ -437,9 +441,12 @@ public final class RestorePlanner {
             .toList();
     SegmentHead last = head(places.getLast());
     ClockHistory steps =
-        own.stream().map(each -> each.manifest().clock()).reduce(ClockHistory.NONE, ClockHistory::newer);
+        own.stream()
+            .map(each -> each.manifest().clock())
+            .reduce(ClockHistory.NONE, ClockHistory::newer);
     ArchiveClock clock =
-        new ArchiveClock(new ArchivedTimes(archive, places, own, this::head), steps, last, occurrence);
+        new ArchiveClock(
+            new ArchivedTimes(archive, places, own, this::head), steps, last, occurrence);
     return new Line(history, own, places, first, last, firstLogTime(places), clock);
   }
 
@@ -523,7 +530,8 @@ public final class RestorePlanner {
       lastIndex = Math.max(lastIndex, end[0]);
       lastLogTime = Math.max(lastLogTime, end[1]);
     }
-    return new RestorePlan(line.history(), words, base, segments, lastIndex, LogTime.ms(lastLogTime));
+    return new RestorePlan(
+        line.history(), words, base, segments, lastIndex, LogTime.ms(lastLogTime));
   }
 
   /** Index and time of the newest record of a segment that counts. */

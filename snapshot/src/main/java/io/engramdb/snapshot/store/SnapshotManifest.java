@@ -53,8 +53,37 @@ public record SnapshotManifest(
   private static final String CLOCK = "clock";
 
   /** A manifest without a history of the clock. */
-  public SnapshotManifest(UUID shard, UUID incarnation, long term, long index, long logTime, long records, int runningChecksum, long leaseMs, long keys, String digest, long sizeBytes, int crc32c, int rdbVersion, long createdMs) {
-    this(shard, incarnation, term, index, logTime, records, runningChecksum, leaseMs, keys, digest, sizeBytes, crc32c, rdbVersion, createdMs, ClockHistory.NONE);
+  public SnapshotManifest(
+      UUID shard,
+      UUID incarnation,
+      long term,
+      long index,
+      long logTime,
+      long records,
+      int runningChecksum,
+      long leaseMs,
+      long keys,
+      String digest,
+      long sizeBytes,
+      int crc32c,
+      int rdbVersion,
+      long createdMs) {
+    this(
+        shard,
+        incarnation,
+        term,
+        index,
+        logTime,
+        records,
+        runningChecksum,
+        leaseMs,
+        keys,
+        digest,
+        sizeBytes,
+        crc32c,
+        rdbVersion,
+        createdMs,
+        ClockHistory.NONE);
   }
 
   /** Common beginning of the names of its files; in the order of positions. */
@@ -91,7 +120,8 @@ public record SnapshotManifest(
         sizeBytes,
         crc32c,
         rdbVersion,
-        atMs, history);
+        atMs,
+        history);
   }
 
   /** The manifest's bytes; {@link #decode} reads them. */
@@ -167,7 +197,7 @@ public record SnapshotManifest(
           Integer.parseUnsignedInt(word(lines, "crc32c"), 16),
           (int) number(lines, "rdb-version"),
           number(lines, "created-ms"),
- lines.containsKey(CLOCK) ? ClockHistory.parse(word(lines, CLOCK)) : ClockHistory.NONE);
+          lines.containsKey(CLOCK) ? ClockHistory.parse(word(lines, CLOCK)) : ClockHistory.NONE);
     } catch (IllegalArgumentException e) {
       throw new IOException("the manifest makes no sense: " + e.getMessage(), e);
     }

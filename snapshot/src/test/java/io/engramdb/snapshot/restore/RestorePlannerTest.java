@@ -144,7 +144,22 @@ class RestorePlannerTest {
     // The stored form: the clock ran from 10 s to 60 s, and was set back to 20 s.
     String line = "0 0 10000 60000 281474976730656 281474976750656";
     SnapshotManifest manifest =
-        new SnapshotManifest(SHARD, stepped, 1, 2, LogTime.of(1, 40_000), 2, 0, of.leaseMs(), of.keys(), of.digest(), of.sizeBytes(), of.crc32c(), of.rdbVersion(), of.createdMs(), ClockHistory.parse(line));
+        new SnapshotManifest(
+            SHARD,
+            stepped,
+            1,
+            2,
+            LogTime.of(1, 40_000),
+            2,
+            0,
+            of.leaseMs(),
+            of.keys(),
+            of.digest(),
+            of.sizeBytes(),
+            of.crc32c(),
+            of.rdbVersion(),
+            of.createdMs(),
+            ClockHistory.parse(line));
     assertTrue(new String(manifest.encode(), US_ASCII).contains("\nclock " + line + "\n"));
     store.publish(SnapshotSeries.AUTOMATIC, manifest, sample.file());
     archive(stepped, LogTime.of(1, 36_000), LogTime.of(1, 76_000));
@@ -156,7 +171,8 @@ class RestorePlannerTest {
     assertTrue(refusal.contains("more than once"), refusal);
     RestorePlanner first = new RestorePlanner(store, history, Occurrence.FIRST);
     assertThrows(ArchiveException.class, () -> first.plan(twice));
-    assertEquals(48_000, new RestorePlanner(store, history, Occurrence.LAST).plan(twice).lastTimeMs());
+    assertEquals(
+        48_000, new RestorePlanner(store, history, Occurrence.LAST).plan(twice).lastTimeMs());
     assertEquals(64_000, only.plan(new RestoreTarget.Time(65_000)).lastTimeMs());
   }
 

@@ -93,10 +93,10 @@ final class Archives implements AutoCloseable {
   ClockHistory clockOf(UUID shard, UUID incarnation) throws IOException {
     return new SnapshotStore(storeOf(shard, false))
         .list().stream()
-        .map(StoredSnapshot::manifest)
-        .filter(each -> each.shard().equals(shard) && each.incarnation().equals(incarnation))
-        .map(SnapshotManifest::clock)
-        .reduce(ClockHistory.NONE, ClockHistory::newer);
+            .map(StoredSnapshot::manifest)
+            .filter(each -> each.shard().equals(shard) && each.incarnation().equals(incarnation))
+            .map(SnapshotManifest::clock)
+            .reduce(ClockHistory.NONE, ClockHistory::newer);
   }
 
   private ObjectStore storeOf(UUID shard, boolean own) throws IOException {

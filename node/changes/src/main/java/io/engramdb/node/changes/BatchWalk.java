@@ -158,7 +158,8 @@ final class BatchWalk {
     splitBatchBytes.accept(effects.openBytes());
     if (large == null && effects.openBytes() >= LARGE_BYTES) {
       large = new LargeBatch(log, position.index(), lastIndex, term);
-      if (large.measure() instanceof Integer bytes) {
+      Integer bytes = large.measure();
+      if (bytes != null) {
         splitBatchBytes.accept(bytes);
         effects.expect(bytes);
       }

@@ -1,9 +1,9 @@
 package io.engramdb.node.changes;
 
+import io.engramdb.node.changes.EventWriter.Replacement;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.Numbers;
-import io.engramdb.node.changes.EventWriter.Replacement;
 import io.engramdb.snapshot.rdb.FieldDeadlines;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

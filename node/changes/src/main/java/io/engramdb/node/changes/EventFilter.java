@@ -42,7 +42,12 @@ final class EventFilter implements ScanOutput {
 
   private int keyCount;
 
-  EventFilter(ShardRequest request, CommandTable table, EventCommands commands, Deadlines deadlines, EventWriter out) {
+  EventFilter(
+      ShardRequest request,
+      CommandTable table,
+      EventCommands commands,
+      Deadlines deadlines,
+      EventWriter out) {
     this.request = request;
     this.table = table;
     this.commands = commands;

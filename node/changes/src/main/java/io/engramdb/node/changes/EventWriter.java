@@ -10,10 +10,10 @@ import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.ReplyPages;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -108,7 +108,13 @@ final class EventWriter {
    * @param replacements in the order of their places
    */
   void keyed(
-      long position, int database, EventCause cause, Args command, List<Replacement> replacements, int[] places, int keyCount) {
+      long position,
+      int database,
+      EventCause cause,
+      Args command,
+      List<Replacement> replacements,
+      int[] places,
+      int keyCount) {
     head(FIELDS, position, database, cause);
     line('*', keyCount);
     for (int i = 0; i < keyCount; i++) {
@@ -160,7 +166,9 @@ final class EventWriter {
       if (replaced < replacements.size() && replacements.get(replaced).place() == i) {
         byte[] argument = replacements.get(replaced++).argument();
         bulk(argument, 0, argument.length);
-      } else if (command.length(i) >= CHUNK_BYTES && largeBatch != null && command.equals(largeEffect)) {
+      } else if (command.length(i) >= CHUNK_BYTES
+          && largeBatch != null
+          && command.equals(largeEffect)) {
         defer(largeBatch, command.offset(i), command.length(i));
       } else {
         bulk(command.array(), command.offset(i), command.length(i));
@@ -223,7 +231,8 @@ final class EventWriter {
     if (end > 0) {
       // The reply adopts arrays of the exact size.
       boolean isFilled = end == chunk.length;
-      chunks.add(List.of(UnsafeByteOperations.unsafeWrap(isFilled ? chunk : Arrays.copyOf(chunk, end))));
+      chunks.add(
+          List.of(UnsafeByteOperations.unsafeWrap(isFilled ? chunk : Arrays.copyOf(chunk, end))));
       chunk = isFilled ? new byte[0] : chunk;
       chunkedBytes += end;
       end = 0;

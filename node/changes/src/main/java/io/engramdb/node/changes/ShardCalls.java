@@ -173,8 +173,10 @@ final class ShardCalls {
     }
     // This node drops a message above a third of its free memory.
     ShardRequest limited =
-        request.toBuilder().setMaxBytes(Math.min(request.getMaxBytes(), MESSAGE_BYTES))
-        .setMaxTransferBytes(Math.max(0, host.shard().memory().budget().workingBytes() / 4)).build();
+        request.toBuilder()
+            .setMaxBytes(Math.min(request.getMaxBytes(), MESSAGE_BYTES))
+            .setMaxTransferBytes(Math.max(0, host.shard().memory().budget().workingBytes() / 4))
+            .build();
     CompletableFuture<ShardReply> reply =
         peer.router()
             .call(peer.address(), local.call(), limited, TIMEOUT_MS)

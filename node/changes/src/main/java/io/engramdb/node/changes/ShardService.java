@@ -212,7 +212,8 @@ final class ShardService implements AutoCloseable {
     if (request.getSource() == Source.ARCHIVE) {
       archiveReads.increment();
       return work(
-          archiveWorkers, request,
+          archiveWorkers,
+          request,
           memory -> {
             ArchivedLog whole = archives.open(host.logId(), local.incarnation(), log);
             LogView view = new LogView(whole, local.incarnation(), local.endIndex());
@@ -223,7 +224,10 @@ final class ShardService implements AutoCloseable {
       return work(logWorkers, request, memory -> scan.run(part, local, memory));
     }
     int lastChecksum = host.shard().replay().runningChecksum();
-    return work(logWorkers, request, memory -> scan.run(afterGap(part, local, lastChecksum), local, memory));
+    return work(
+        logWorkers,
+        request,
+        memory -> scan.run(afterGap(part, local, lastChecksum), local, memory));
   }
 
   /**
@@ -255,7 +259,8 @@ final class ShardService implements AutoCloseable {
     archiveReads.increment();
     Scan scan = new Scan(request);
     return work(
-        archiveWorkers, request,
+        archiveWorkers,
+        request,
         memory -> {
           ArchivedLog archive =
               archives.open(StorageNames.uuidOf(part.shard()), part.incarnation(), null);
@@ -291,7 +296,8 @@ final class ShardService implements AutoCloseable {
             });
   }
 
-  private CompletableFuture<ShardReply> work(ExecutorService workers, ShardRequest request, Job job) {
+  private CompletableFuture<ShardReply> work(
+      ExecutorService workers, ShardRequest request, Job job) {
     CallMemory memory = new CallMemory(host, request);
     Supplier<ShardReply> task =
         () -> {
@@ -326,7 +332,9 @@ final class ShardService implements AutoCloseable {
     Scan(ShardRequest request) {
       this.request = request;
       ownClock =
-          request.getKind() == Kind.SEEK ? host.shard().replay().clock().history() : ClockHistory.NONE;
+          request.getKind() == Kind.SEEK
+              ? host.shard().replay().clock().history()
+              : ClockHistory.NONE;
     }
 
     private EventFilter filter(Part part, CallMemory memory) {

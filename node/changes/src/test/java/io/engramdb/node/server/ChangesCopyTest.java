@@ -43,11 +43,11 @@ class ChangesCopyTest {
       "SET ex 1 EX 900; SET px 1 PXAT 4000000000000; SETEX setex 900 1; PSETEX psetex 900000 1;"
           + " MSETEX 2 m1 1 m2 1 EX 900; INCREX increx EX 900; INCREX increx; SET getex 1; GETEX"
           + " getex EX 900; SET kept 1 EX 900; SET kept 2 KEEPTTL; INCRBYFLOAT kept 0.5; SET"
-          + " cleared 1 EX 900; GETEX cleared PERSIST; RPUSH l 1; EXPIRE l 900 NX; EXPIRE l 1000 GT;"
-          + " EXPIRE l 2000 LT; SADD s 1; EXPIREAT s 4000000000; EXPIRE s 900 LT; EXPIRE s 800 GT;"
-          + " ZADD z 1 m; EXPIRE z 900 XX; HSET h a 1; PEXPIRE h 900000; COPY h h2; RENAME m2 m3;"
-          + " XADD x 1-1 f v; EXPIRE x 900; SETRANGE big 1100000 x; EXPIRE big 900;"
-          + " XGROUP CREATE long g 0 MKSTREAM; EXPIRE long 900";
+          + " cleared 1 EX 900; GETEX cleared PERSIST; RPUSH l 1; EXPIRE l 900 NX; EXPIRE l 1000"
+          + " GT; EXPIRE l 2000 LT; SADD s 1; EXPIREAT s 4000000000; EXPIRE s 900 LT; EXPIRE s 800"
+          + " GT; ZADD z 1 m; EXPIRE z 900 XX; HSET h a 1; PEXPIRE h 900000; COPY h h2; RENAME m2"
+          + " m3; XADD x 1-1 f v; EXPIRE x 900; SETRANGE big 1100000 x; EXPIRE big 900; XGROUP"
+          + " CREATE long g 0 MKSTREAM; EXPIRE long 900";
 
   private static final String FIELD_TIMES =
       "HSET h a 1 b 2 c 3; HEXPIRE h 900 FIELDS 2 a b; HPEXPIRE h 1000000 GT FIELDS 2 a c; HEXPIRE"
@@ -68,7 +68,8 @@ class ChangesCopyTest {
   @BeforeAll
   void start(@TempDir Path root) throws Exception {
     source =
-        new LoneNode(Files.createDirectory(root.resolve("source")), "--enable-debug-command", "yes");
+        new LoneNode(
+            Files.createDirectory(root.resolve("source")), "--enable-debug-command", "yes");
     second = new LoneNode(Files.createDirectory(root.resolve("second")));
     reference = ReferenceServer.redis(root);
     client = ChangeReader.connect(source.port);

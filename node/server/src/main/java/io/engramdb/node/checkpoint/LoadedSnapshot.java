@@ -11,8 +11,8 @@ import io.engramdb.snapshot.rdb.RdbDigest;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.snapshot.store.SnapshotManifest;
-import io.engramdb.txlog.api.LogPosition;
 import io.engramdb.snapshot.time.ClockHistory;
+import io.engramdb.txlog.api.LogPosition;
 import java.io.IOException;
 import java.util.List;
 

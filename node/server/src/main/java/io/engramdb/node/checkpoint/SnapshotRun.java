@@ -504,7 +504,8 @@ final class SnapshotRun {
     SnapshotUpload upload = writeRest();
     upload.complete();
     SnapshotManifest manifest =
-        head.manifest(shard, digest, upload, writer.version().number(), nowMs).withClock(clockHistory);
+        head.manifest(shard, digest, upload, writer.version().number(), nowMs)
+            .withClock(clockHistory);
     directory.verify(upload, manifest, _ -> stopVerifyingIfNeeded());
     directory.publish(upload, manifest);
     return manifest;

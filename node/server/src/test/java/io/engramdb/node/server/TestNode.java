@@ -6,12 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.net.RespSocket;
+import io.engramdb.node.shard.Shard;
 import io.engramdb.testing.FreePorts;
 import io.engramdb.txlog.ratis.RatisLogCluster;
-import io.engramdb.node.shard.Shard;
 import java.io.IOException;
-import java.util.function.Function;
-import java.util.concurrent.CompletableFuture;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +18,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A member of a {@link TestCluster}, which can be stopped and started again. */

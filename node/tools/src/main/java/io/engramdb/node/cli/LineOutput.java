@@ -82,7 +82,7 @@ final class LineOutput {
     out.write('\n');
   }
 
-  /** Writes maps, lists, numbers and text. Bytes become text, or else {@code {"base64":…}}. */
+  /** Writes maps, lists and scalars. Bytes become text, or else {@code {"base64":…}}. */
   void json(Map<String, ? extends @Nullable Object> object) throws IOException {
     write(object);
     json.flush();
@@ -96,6 +96,7 @@ final class LineOutput {
         String text = BinaryText.utf8(bytes);
         write(text != null ? text : Map.of("base64", Base64.getEncoder().encodeToString(bytes)));
       }
+      case Boolean truth -> json.writeBoolean(truth);
       case Double number -> json.writeNumber(number);
       case Number number -> json.writeNumber(number.longValue());
       case RawJson raw -> json.writeRawValue(raw.text());

@@ -46,10 +46,12 @@ final class ValueDocument implements RdbVisitor {
 
   /** The same, but fails if the payload expands to more than that. */
   static ValueDocument ofDump(byte @Nullable [] payload, int maxBytes) throws IOException {
-    return ofDump(payload, RdbLimits.TRUSTED.withStringSizeBytes(maxBytes).withValueSizeBytes(maxBytes));
+    return ofDump(
+        payload, RdbLimits.TRUSTED.withStringSizeBytes(maxBytes).withValueSizeBytes(maxBytes));
   }
 
-  private static ValueDocument ofDump(byte @Nullable [] payload, RdbLimits limits) throws IOException {
+  private static ValueDocument ofDump(byte @Nullable [] payload, RdbLimits limits)
+      throws IOException {
     ValueDocument document = new ValueDocument();
     if (payload != null) {
       DumpPayload.decode(

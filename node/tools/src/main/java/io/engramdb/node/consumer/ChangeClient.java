@@ -78,7 +78,8 @@ public final class ChangeClient {
   }
 
   /** Returns the current value of each key, in their order. Omits those with a longer payload. */
-  public List<ValueLookup.Current> values(long database, List<ValueLookup.Wanted> keys, int maxBytes) throws IOException {
+  public List<ValueLookup.Current> values(
+      long database, List<ValueLookup.Wanted> keys, int maxBytes) throws IOException {
     ValueLookup.Reading reading = values.new Reading(database, keys, maxBytes);
     return repeat(reading::attempt);
   }

@@ -19,7 +19,7 @@ final class KeyRequests {
    */
   private static final int PIPELINE_BYTES = 64 << 10;
 
-  private static final int REQUEST_BYTES = 40;
+  private static final long REQUEST_BYTES = 40;
 
   private final NodeConnections nodes;
   private final Map<Integer, ServerAddress> primaryBySlot = new HashMap<>();
