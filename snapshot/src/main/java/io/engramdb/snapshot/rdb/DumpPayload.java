@@ -50,6 +50,11 @@ public final class DumpPayload {
     return bytes.toByteArray();
   }
 
+  /** Whether a payload that begins with this byte holds a stream. */
+  public static boolean beginsStream(byte first) {
+    return RdbValueType.isStream(first);
+  }
+
   /** As {@link #encode(int, boolean, Value)}, into a stream in memory. */
   public static void encode(int version, boolean compresses, Value value, OutputStream to)
       throws RdbRefusal {

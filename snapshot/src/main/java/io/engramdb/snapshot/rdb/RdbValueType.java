@@ -46,6 +46,13 @@ final class RdbValueType {
     return type <= STREAM_5;
   }
 
+  static boolean isStream(int type) {
+    return switch (type) {
+      case STREAM_1, STREAM_2, STREAM_3, STREAM_4, STREAM_5 -> true;
+      default -> false;
+    };
+  }
+
   /** Why a type is not read. */
   static String unknown(int type) {
     return type == ARRAY

@@ -4,6 +4,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.WrittenKeys;
+import io.engramdb.node.commands.LateEntries;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.feed.RedisDialect;
 import io.engramdb.node.shard.EffectReader.Effect;
@@ -33,7 +34,7 @@ final class EventCommands {
       case "hgetdel", "xnack" -> true;
       // No older command keeps the expiry time of a field.
       case "hsetex" -> !effect.is(2, "KEEPTTL");
-      case "xadd" -> effect.is(2, "IDMP") || effect.is(2, "ANYORDER");
+      case "xadd" -> effect.is(2, "IDMP") || LateEntries.isKeyword(effect, 2);
       case "restore" -> {
         int footer =
             effect.offset(PAYLOAD_PLACE) + effect.length(PAYLOAD_PLACE) - PAYLOAD_FOOTER_BYTES;

@@ -13,6 +13,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.GlobPattern;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.WrittenKeys;
+import io.engramdb.node.commands.InsertionRuns;
 import io.engramdb.node.shard.RecordBatches;
 import java.util.Arrays;
 import java.util.List;
@@ -36,6 +37,9 @@ final class EventFilter implements ScanOutput {
   private long timeMs;
   private long index;
   private long announcedIndex = -1;
+
+  /** Null until the current batch has had a late entry. */
+  private @Nullable LateEntryEvents lateEntries;
 
   /** The keys of the current command, by their places among its words. */
   private int[] places = new int[8];
@@ -89,6 +93,7 @@ final class EventFilter implements ScanOutput {
   public void beginBatch(long recordIndex, long recordMs, int position) {
     index = recordIndex;
     timeMs = recordMs;
+    lateEntries = null;
     out.beginBatch(position);
   }
 
@@ -139,7 +144,17 @@ final class EventFilter implements ScanOutput {
       announcedIndex = index;
       beginRecord(index, timeMs);
     }
-    add(effect, effects.database(), cause, position, (long) effects.count() + position);
+    int database = effects.database();
+    Args command = effect;
+    if (InsertionRuns.isLateEntry(effect) && shows(effect, 1)) {
+      if (lateEntries == null) {
+        lateEntries = new LateEntryEvents(effects, position, table);
+      }
+      command = lateEntries.commandAt(position);
+    }
+    if (command != null) {
+      add(command, database, cause, position, (long) effects.count() + position);
+    }
   }
 
   /**

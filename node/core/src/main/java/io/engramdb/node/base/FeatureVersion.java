@@ -102,6 +102,11 @@ public enum FeatureVersion {
     return isAtLeast(CLOCK_STEPS);
   }
 
+  /** Whether a late stream entry waits at a consumer, so that it is delivered after a restore. */
+  public boolean supportsUndeliveredEntries() {
+    return isAtLeast(CLOCK_STEPS);
+  }
+
   /** Whether a region may log and send the operations that release 0.3 does not know. */
   public boolean supportsExtendedOperations() {
     return isAtLeast(CLOCK_STEPS);

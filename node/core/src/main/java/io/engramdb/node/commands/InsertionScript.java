@@ -2,6 +2,7 @@ package io.engramdb.node.commands;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.engramdb.node.command.Args;
 import io.engramdb.node.command.Numbers;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -78,7 +79,7 @@ public final class InsertionScript {
       end
       """;
 
-  /** Every change event of a late entry repeats it. */
+  /** Followers of any release recognize it by this text. */
   private static final byte[] SCRIPT =
       SOURCE.replaceAll("--.*", "").strip().replaceAll("\\s+", " ").getBytes(US_ASCII);
 
@@ -92,8 +93,8 @@ public final class InsertionScript {
   /**
    * False for an insertion that has too many fields for Lua, or an id that XSETID cannot precede.
    */
-  public static boolean canRun(byte[][] insertion) {
-    return insertion.length < MAX_WORDS && !Arrays.equals(insertion[LateEntries.ID_WORD], FIRST_ID);
+  public static boolean canRun(Args insertion) {
+    return insertion.count() < MAX_WORDS && !insertion.equals(LateEntries.ID_WORD, FIRST_ID);
   }
 
   /** The command that performs insertions into one stream. */

@@ -5,11 +5,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
-import io.engramdb.node.command.EffectRecorder;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.OperationRecorder;
 import io.engramdb.node.engine.Entry;
-import io.engramdb.node.engine.value.PendingEntry;
 import io.engramdb.node.engine.value.StreamFields;
 import io.engramdb.node.engine.value.StreamGroup;
 import io.engramdb.node.engine.value.StreamId;
@@ -23,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Stream entries of several regions, which arrive out of the order of their ids. A group that has
- * passed such an entry gets it as a released pending entry that was never delivered.
+ * passed such an entry keeps it as {@linkplain UndeliveredEntries undelivered}.
  */
 @NullMarked
 @SuppressWarnings("StaticAssignmentOfThrowable") // A CommandError has no stack trace.
@@ -32,6 +30,13 @@ public final class LateEntries {
   public static final int SEQUENCE_MODULUS = 8;
 
   private static final String ANY_ORDER = "ANYORDER";
+
+  /**
+   * Replaces {@link #ANY_ORDER} in an effect that adds {@link UndeliveredEntries}. Replay cannot go
+   * by the feature version, which a primary raises only when that has committed.
+   */
+  private static final String UNREAD = "UNREAD";
+
   static final int ID_WORD = 3;
   static final int FIELDS_WORD = 4;
 
@@ -76,10 +81,15 @@ public final class LateEntries {
     return ids;
   }
 
+  /** Whether a word, following the key of an XADD, makes it an insertion. */
+  public static boolean isKeyword(Args args, int word) {
+    return args.is(word, ANY_ORDER) || args.is(word, UNREAD);
+  }
+
   /** Whether an XADD has the form of {@link #request}, which clients cannot use. */
   static boolean isInsertion(ExecutionContext cx, Args args) {
     return cx.isReplicated()
-        && args.is(2, ANY_ORDER)
+        && isKeyword(args, 2)
         && (cx.replaying()
             || cx.keyspaces().features().current().isAtLeast(FeatureVersion.EXTENSIONS));
   }
@@ -104,8 +114,14 @@ public final class LateEntries {
     StreamFields fields = new StreamCommands.Fields(args, FIELDS_WORD);
     if (isLate) {
       stream.insert(id, fields, limits);
-      stream.groups().forEach(group -> offer(cx, group, id));
-      cx.effects().request(cx.db().index(), args);
+      boolean unread = args.is(2, UNREAD) || choosesUnread(cx, stream, id);
+      stream.groups().forEach(group -> offer(cx, group, id, unread));
+      cx.effects().begin(cx.db().index(), EffectWords.XADD, args.count() - 1);
+      cx.effects().argument(args, 1);
+      cx.effects().argument((unread ? UNREAD : ANY_ORDER).getBytes(US_ASCII));
+      for (int word = ID_WORD; word < args.count(); word++) {
+        cx.effects().argument(args, word);
+      }
     } else {
       stream.append(id, fields, limits);
       StreamEffects.add(cx, args, id, FIELDS_WORD, false, 0, null);
@@ -113,98 +129,27 @@ public final class LateEntries {
     cx.db().signal(entry);
   }
 
-  private static void offer(ExecutionContext cx, StreamGroup group, StreamId id) {
+  private static boolean choosesUnread(ExecutionContext cx, StreamValue stream, StreamId id) {
+    return (cx.runsOperation() || !cx.replaying())
+        && cx.keyspaces().features().current().supportsUndeliveredEntries()
+        && stream.groups().stream().anyMatch(group -> id.compareTo(group.lastId) <= 0);
+  }
+
+  private static void offer(ExecutionContext cx, StreamGroup group, StreamId id, boolean unread) {
     if (id.compareTo(group.lastId) > 0) {
       return;
     }
     if (group.entriesRead != StreamGroup.UNKNOWN && group.entriesRead < Long.MAX_VALUE) {
       group.entriesRead++;
     }
-    if (group.pending(id) == null) {
+    if (group.pending(id) != null) {
+      return;
+    }
+    if (unread) {
+      UndeliveredEntries.add(cx, group, id);
+    } else {
       cx.keyspaces().meetStreamOfRedis88();
       group.release(id, null, 0);
-    }
-  }
-
-  /**
-   * The late entries that a group has yet to deliver, up to a count or all for 0. Those that were
-   * deleted meanwhile are included, and do not count.
-   */
-  static List<PendingEntry> undelivered(
-      ExecutionContext cx, StreamValue stream, StreamGroup group, long count) {
-    if (group.releasedCount() == 0 || cx.operations() == null) {
-      return List.of();
-    }
-    List<PendingEntry> late = new ArrayList<>();
-    long wanted = count == 0 ? Long.MAX_VALUE : count;
-    int released = group.releasedCount();
-    PendingEntry pending = group.firstPending(StreamId.MIN);
-    while (pending != null && released > 0 && wanted > 0) {
-      released -= pending.isReleased() ? 1 : 0;
-      if (pending.isReleased() && pending.deliveryCount() == 0) {
-        late.add(pending);
-        wanted -= stream.contains(pending.id()) ? 1 : 0;
-      }
-      pending = group.pendingAfter(pending);
-    }
-    return late;
-  }
-
-  /** As {@link #undelivered}, but acknowledges the deleted ones, as nobody else would. */
-  static List<PendingEntry> take(ExecutionContext cx, Entry entry, StreamGroup group, long count) {
-    StreamValue stream = (StreamValue) entry.value();
-    List<PendingEntry> late = undelivered(cx, stream, group, count);
-    if (late.isEmpty()) {
-      return late;
-    }
-    acknowledge(cx, entry, group, late.stream().filter(p -> !stream.contains(p.id())).toList());
-    return late.stream().filter(pending -> stream.contains(pending.id())).toList();
-  }
-
-  /** Acknowledges pending entries, and logs that. */
-  static void acknowledge(
-      ExecutionContext cx, Entry entry, StreamGroup group, List<PendingEntry> entries) {
-    if (entries.isEmpty()) {
-      return;
-    }
-    cx.db().editUnwatched(entry);
-    EffectRecorder effects = cx.effects();
-    effects.begin(cx.db().index(), EffectWords.XACK, 2 + entries.size());
-    effects.argument(entry.key());
-    effects.argument(group.name().array());
-    for (PendingEntry pending : entries) {
-      effects.argument(pending.id().text());
-      group.acknowledge(pending);
-    }
-  }
-
-  /**
-   * Runs {@code XGROUP SETID key group id ACKED}: another region has acknowledged everything up to
-   * the id. Creates the group if necessary, and never moves it back.
-   */
-  static void acknowledgeUpTo(ExecutionContext cx, Args args, Entry entry) {
-    StreamId id = StreamIds.strict(args, 4, 0);
-    StreamValue stream = (StreamValue) entry.value();
-    StreamGroup group = stream.group(args.bytes(3));
-    if (group == null) {
-      cx.db().editUnwatched(entry);
-      stream.addGroup(args.bytes(3), id, StreamGroup.UNKNOWN);
-      byte[][] words = {"CREATE".getBytes(US_ASCII), args.copy(2), args.copy(3), id.text()};
-      cx.effects().record(cx.db().index(), EffectWords.XGROUP, words);
-      return;
-    }
-    List<PendingEntry> done = new ArrayList<>();
-    PendingEntry pending = group.firstPending(StreamId.MIN);
-    while (pending != null && pending.id().compareTo(id) <= 0) {
-      done.add(pending);
-      pending = group.pendingAfter(pending);
-    }
-    acknowledge(cx, entry, group, done);
-    if (id.compareTo(group.lastId) > 0) {
-      cx.db().editUnwatched(entry);
-      group.lastId = id;
-      group.entriesRead = StreamGroup.UNKNOWN;
-      StreamEffects.setId(cx, args, 2, group);
     }
   }
 }

@@ -195,6 +195,17 @@ final class StreamEffects {
     claimOptions(effects, cx.nowMs(), 1);
   }
 
+  /** One XCLAIM for {@link UndeliveredEntries}. */
+  static void keepUndelivered(
+      ExecutionContext cx, Args args, int keyWord, StreamGroup group, List<StreamId> ids) {
+    EffectRecorder effects = begin(cx, EffectWords.XCLAIM, CLAIM_WORDS + ids.size(), args, keyWord);
+    effects.argument(group.name().array());
+    effects.argument(UndeliveredEntries.HOLDER.array());
+    effects.argument(0);
+    ids.forEach(id -> id(effects, id));
+    claimOptions(effects, 0, 0);
+  }
+
   /** {@code XCLAIM key group consumer 0 id TIME ms RETRYCOUNT n FORCE JUSTID}. */
   static void claim(
       ExecutionContext cx,

@@ -218,7 +218,7 @@ final class StreamGroupCommands implements CommandFamily {
   /** {@code XGROUP SETID key group id|$ [ENTRIESREAD n]} / OK / effects: as CREATE / O(1). */
   private static void setId(ExecutionContext cx, Args args, ReplyWriter reply) {
     if (cx.runsOperation()) {
-      LateEntries.acknowledgeUpTo(cx, args, existing(cx, args));
+      RemoteProgress.apply(cx, args, existing(cx, args));
       reply.ok();
       return;
     }

@@ -292,7 +292,7 @@ final class StreamReadCommands implements CommandFamily {
           if (minIdleMs != CLAIMS_NOTHING) {
             cost.claimable(stream, group, cx.nowMs(), minIdleMs, count, names);
           }
-          for (PendingEntry late : LateEntries.undelivered(cx, stream, group, count)) {
+          for (PendingEntry late : UndeliveredEntries.list(cx, stream, group, count)) {
             cost.claimed(stream, late.id(), names, false);
           }
           continue;
@@ -369,7 +369,7 @@ final class StreamReadCommands implements CommandFamily {
       List<PendingEntry> claimed =
           claims
               ? group.claimable(cx.nowMs(), minIdleMs, count)
-              : LateEntries.take(cx, entry, group, count);
+              : UndeliveredEntries.take(cx, entry, group, count);
       boolean anyNew = stream.length() > 0 && stream.newestId().compareTo(group.lastId) > 0;
       if (claimed.isEmpty() && !anyNew) {
         if (claims) {
@@ -381,7 +381,10 @@ final class StreamReadCommands implements CommandFamily {
       int mark = reply.beginArray();
       delivery.claim(claimed);
       if (noAck && !claims) {
-        LateEntries.acknowledge(cx, entry, group, claimed);
+        UndeliveredEntries.acknowledge(cx, entry, group, claimed);
+      }
+      if (!claims && !claimed.isEmpty() && args.length(groupWord() + 1) > 0) {
+        UndeliveredEntries.removeEmptyHolder(cx, entry, group);
       }
       if (anyNew && (count == 0 || claimed.size() < count)) {
         delivery.news(count == 0 ? 0 : count - claimed.size(), noAck);

@@ -81,15 +81,16 @@ final class StreamReportCommands implements CommandFamily {
       field(reply, "consumers", group.consumers().size());
       field(reply, "pending", group.pendingCount());
       field(reply, "last-delivered-id", group.lastId);
-      counters(reply, stream, group);
+      counters(cx, reply, stream, group);
     }
   }
 
-  private static void counters(ReplyWriter reply, StreamValue stream, StreamGroup group) {
+  private static void counters(
+      ExecutionContext cx, ReplyWriter reply, StreamValue stream, StreamGroup group) {
     reply.bulk("entries-read");
     numberOrNil(reply, group.entriesRead, StreamGroup.UNKNOWN);
     reply.bulk("lag");
-    numberOrNil(reply, stream.lag(group), StreamValue.UNKNOWN_LAG);
+    numberOrNil(reply, UndeliveredEntries.lag(cx, stream, group), StreamValue.UNKNOWN_LAG);
   }
 
   private static void numberOrNil(ReplyWriter reply, long value, long unknown) {
@@ -172,7 +173,7 @@ final class StreamReportCommands implements CommandFamily {
     reply.bulk("groups");
     reply.array(stream.groups().size());
     for (StreamGroup group : stream.groups()) {
-      full(reply, stream, group, count);
+      full(cx, reply, stream, group, count);
     }
   }
 
@@ -208,13 +209,14 @@ final class StreamReportCommands implements CommandFamily {
     }
   }
 
-  private static void full(ReplyWriter reply, StreamValue stream, StreamGroup group, long count) {
+  private static void full(
+      ExecutionContext cx, ReplyWriter reply, StreamValue stream, StreamGroup group, long count) {
     int released = group.releasedCount();
     reply.map(released == 0 ? 7 : 8);
     reply.bulk("name");
     reply.bulk(group.name().array());
     field(reply, "last-delivered-id", group.lastId);
-    counters(reply, stream, group);
+    counters(cx, reply, stream, group);
     field(reply, "pel-count", group.pendingCount());
     if (released > 0) {
       field(reply, "nacked-count", released);

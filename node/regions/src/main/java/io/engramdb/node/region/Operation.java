@@ -6,6 +6,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ByteRange;
+import io.engramdb.snapshot.rdb.DumpPayload;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -222,6 +223,26 @@ public final class Operation {
   /** Whether its result depends on its place among the key's other operations. */
   public boolean needsJournal() {
     return !isGroupUpdate() && !isAccessHint();
+  }
+
+  public boolean is(OperationCommand other) {
+    return command == other;
+  }
+
+  /** Whether it holds the DUMP payload of a stream. */
+  public boolean restoresStream() {
+    if (command == OperationCommand.RESTORE) {
+      Args request = command();
+      return request.count() > 3
+          && request.length(3) > 0
+          && DumpPayload.beginsStream(request.array()[request.offset(3)]);
+    } else if (kindOf(body) != VALUE) {
+      return false;
+    }
+    BodyReader in = new BodyReader(body, 0, body.length);
+    in.stamp();
+    in.varint();
+    return in.remaining() > 0 && DumpPayload.beginsStream(body[body.length - in.remaining()]);
   }
 
   /**

@@ -3,8 +3,11 @@ package io.engramdb.node.scripts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.engine.value.StreamValue;
 import io.engramdb.node.region.Operation;
+import io.engramdb.node.region.Stamp;
+import io.engramdb.node.region.operations.ReceivedWrites;
 import io.engramdb.node.region.operations.StreamDifference;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,6 +35,27 @@ class LateEntriesTest {
   private static StreamValue stream(RecordingRegion region) {
     return (StreamValue)
         Objects.requireNonNull(region.shard.keyspaces().database(0).inspect(KEY)).value();
+  }
+
+  private void publishGroups(long stableMs) {
+    ReceivedWrites received =
+        new ReceivedWrites() {
+          @Override
+          public Stamp stableTime() {
+            return new Stamp(stableMs, 0, 0);
+          }
+
+          @Override
+          public boolean isStale(int database, byte[] key) {
+            return false;
+          }
+
+          @Override
+          public List<Stamp> marks(byte[] key) {
+            return List.of();
+          }
+        };
+    east.recorder.groups().publish(received, 0);
   }
 
   @Test
@@ -73,7 +97,7 @@ class LateEntriesTest {
     for (int ms = 1; ms <= 4; ms++) {
       west.ask("XADD s " + ms + "-* f v");
     }
-    assertEquals("XADD s ANYORDER 1-2 f v", east.apply(west.take()).getFirst());
+    assertEquals("XADD s UNREAD 1-2 f v", east.apply(west.take()).getFirst());
     east.ask("XDEL s 1-2");
     assertEquals("[2-2]", ids(east, "XREADGROUP GROUP g c COUNT 1 STREAMS s >"));
     assertEquals("[3-2]", ids(east, "XREADGROUP GROUP g c COUNT 1 NOACK STREAMS s >"));
@@ -84,28 +108,29 @@ class LateEntriesTest {
   }
 
   @Test
-  void consumersContinueInAnotherRegionAfterTheStableAcknowledgedPrefix() {
+  void anOlderRegionGetsTheStableAcknowledgedPrefix() {
+    east.groupVersion = FeatureVersion.EXTENSIONS;
     east.ask("XGROUP CREATE s g 0 MKSTREAM");
     for (int ms = 1; ms <= 5; ms++) {
       east.ask("XADD s " + ms + "-* f v");
     }
     east.ask("XREADGROUP GROUP g c STREAMS s >");
     east.ask("XACK s g 1-1 2-1 3-1 5-1");
-    east.recorder.publishGroups(2, (_, _) -> false);
+    publishGroups(2);
     west.apply(east.take());
     assertEquals("[2-1]", ids(west, "XREADGROUP GROUP g d COUNT 1 STREAMS s >"));
-    east.recorder.publishGroups(2, (_, _) -> false);
+    publishGroups(2);
     assertEquals(List.of(), east.take());
 
-    east.recorder.publishGroups(1000, (_, _) -> false);
+    publishGroups(1000);
     west.apply(east.take());
     assertEquals("[]", ids(west, "XPENDING s g - + 10"));
     assertEquals("[4-1, 5-1]", ids(west, "XREADGROUP GROUP g d STREAMS s >"));
-    east.recorder.publishGroups(1001, (_, _) -> false);
+    publishGroups(1001);
     assertEquals(List.of(), east.take());
 
     east.ask("XGROUP DESTROY s g");
-    east.recorder.publishGroups(1002, (_, _) -> false);
+    publishGroups(1002);
     assertEquals(List.of("XGROUP DESTROY s g"), west.apply(east.take()));
     west.checkReplica();
   }

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordingRegion implements OperationSink {
   final TestShard shard;
   final Recorder recorder;
+  FeatureVersion groupVersion = FeatureVersion.LATEST;
 
   private final int id;
   private final OperationRunner runner;
@@ -63,7 +64,7 @@ final class RecordingRegion implements OperationSink {
 
   @Override
   public FeatureVersion groupVersion() {
-    return FeatureVersion.LATEST;
+    return groupVersion;
   }
 
   @Override

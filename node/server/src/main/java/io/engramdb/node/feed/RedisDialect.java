@@ -1,6 +1,9 @@
 package io.engramdb.node.feed;
 
+import io.engramdb.node.command.Args;
+import io.engramdb.node.commands.InsertionRuns;
 import io.engramdb.node.commands.InsertionScript;
+import io.engramdb.node.commands.LateEntries;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.rdb.ValueDump;
@@ -12,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Rewrites the effects that only the newest versions of Redis know. One thread. */
 @NullMarked
@@ -32,7 +36,7 @@ public final class RedisDialect {
   /** The first id in an effect XNACK. */
   private static final int FIRST_RELEASED = 6;
 
-  private static final int MAX_INSERTIONS = 10_000;
+  private static final int MAX_SCRIPT_BYTES = 8 << 20;
 
   private final ValueLimits limits = new ValueLimits();
   private final boolean fieldsExpire;
@@ -53,37 +57,35 @@ public final class RedisDialect {
   /** Returns the commands that have the same result as some effects of one batch. */
   public List<Effect> translate(List<Effect> effects) {
     List<Effect> to = new ArrayList<>(effects.size());
-    for (int at = 0; at < effects.size(); ) {
-      List<byte[][]> insertions = insertionsAt(effects, at);
-      if (insertions.isEmpty()) {
+    InsertionRuns runs = insertionRuns(effects);
+    for (int at = 0; at < effects.size(); at++) {
+      if (runs == null || !runs.contains(at)) {
         translate(effects.get(at), to);
-      } else {
-        to.add(new Effect(effects.get(at).database(), InsertionScript.call(insertions)));
+      } else if (!runs.endingAt(at).isEmpty()) {
+        List<byte[][]> run = runs.endingAt(at).stream().map(i -> effects.get(i).words()).toList();
+        to.add(new Effect(effects.get(at).database(), InsertionScript.call(run)));
       }
-      at += Math.max(1, insertions.size());
     }
     return to;
   }
 
-  /** Consecutive late entries of a stream share a script, which moves the newer ones only once. */
-  private static List<byte[][]> insertionsAt(List<Effect> effects, int from) {
-    Effect first = effects.get(from);
-    List<byte[][]> insertions = new ArrayList<>();
-    for (int at = from; at < effects.size() && insertions.size() < MAX_INSERTIONS; at++) {
-      Effect next = effects.get(at);
-      byte[][] words = next.words();
-      if (!name(next).equals("XADD")
-          || !is(words[2], "ANYORDER")
-          || next.database() != first.database()
-          || !Arrays.equals(words[1], first.words()[1])) {
-        break;
+  /** Returns null if no effect is a late stream entry. */
+  private static @Nullable InsertionRuns insertionRuns(List<Effect> effects) {
+    InsertionRuns runs = null;
+    for (int at = 0; at < effects.size(); at++) {
+      Effect effect = effects.get(at);
+      if (runs == null && name(effect).equals("XADD") && isLateEntry(effect.words())) {
+        runs = new InsertionRuns(MAX_SCRIPT_BYTES);
       }
-      if (!InsertionScript.canRun(words)) {
-        throw new UnsayableException("XADD: no script can insert this entry of another region");
+      if (runs != null) {
+        runs.add(at, effect.database(), Args.of(effect.words()));
       }
-      insertions.add(words);
     }
-    return insertions;
+    return runs;
+  }
+
+  private static boolean isLateEntry(byte[][] xadd) {
+    return LateEntries.isKeyword(Args.of(xadd[2]), 0);
   }
 
   private void translate(Effect effect, List<Effect> to) {
@@ -98,7 +100,12 @@ public final class RedisDialect {
       // Both end in FIELDS, a count, and what it counts.
       case "HGETDEL" -> to.add(with(effect, "HDEL", 4));
       case "HSETEX" -> setFields(effect, to);
-      case "XADD" -> to.add(is(words[2], "IDMP") ? with(effect, "XADD", 5) : effect);
+      case "XADD" -> {
+        if (isLateEntry(words)) {
+          throw new UnsayableException("XADD: no script can insert this entry of another region");
+        }
+        to.add(is(words[2], "IDMP") ? with(effect, "XADD", 5) : effect);
+      }
       case "XNACK" -> to.add(new Effect(effect.database(), release(words)));
       default -> to.add(effect);
     }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -207,6 +208,41 @@ class RegionCopiesTest {
       assertFalse(replica.call("INFO", "errorstats").contains("errorstat_ERR"));
       process.tellToEnd();
     }
+  }
+
+  @Test
+  void lateEntriesOfSeveralStreamsCostACopyFewCommandsEach() throws Exception {
+    String cursor = cursor();
+    int entries = 1000;
+    try (StockRedis replica = replica();
+        StockRedis replayed = redis("replayed")) {
+      awaitCopied(replica.port());
+      one.direct(0, "XGROUP CREATE events g 0 MKSTREAM");
+      // The lower ids have the later stamps, so they are inserted one by one between other effects.
+      duringPartition(
+          () -> {
+            addToTwoStreams(one, 5000, entries);
+            addToTwoStreams(two, 1, entries);
+          });
+      awaitCopied(replica.port());
+      assertTrue(replay(cursor, replayed).stream().filter(e -> e.contains("EVAL")).count() < 20);
+      for (StockRedis copy : List.of(replica, replayed)) {
+        Matcher stats = Pattern.compile("commands_processed:(\\d+)").matcher(copy.call("INFO"));
+        assertTrue(stats.find() && Long.parseLong(stats.group(1)) < 50L * entries, stats.group());
+        assertCopy(copy.port(), "the copy");
+      }
+    }
+  }
+
+  private static void addToTwoStreams(Cluster region, int firstMs, int count) throws IOException {
+    List<String> commands = new ArrayList<>();
+    for (int ms = firstMs; ms < firstMs + count; ms++) {
+      commands.add("XADD events " + ms + "-1 f v; XADD clicks " + ms + "-1 f v");
+      if (ms % 100 == 0) {
+        commands.add("XDEL events " + (ms - 2) + "-1");
+      }
+    }
+    region.direct(0, String.join("; ", commands));
   }
 
   @Test

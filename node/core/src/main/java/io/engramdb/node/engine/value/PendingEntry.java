@@ -60,6 +60,14 @@ public final class PendingEntry extends IdIndex.Keyed {
     return consumer == null;
   }
 
+  /** Whether it waits at the consumer without a name for its first delivery. */
+  public boolean isUndelivered() {
+    return deliveryCount == 0
+        && deliveredMs == 0
+        && consumer != null
+        && consumer.name().length() == 0;
+  }
+
   /** When it was delivered last, Unix milliseconds; 0 if it was released since. */
   public long deliveredMs() {
     return consumer == null ? 0 : deliveredMs;

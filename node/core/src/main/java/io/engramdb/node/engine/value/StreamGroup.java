@@ -31,6 +31,7 @@ public final class StreamGroup {
   private long lastNumber;
 
   private int releasedCount;
+  private int undeliveredCount;
   private final TreeMap<Bytes, StreamConsumer> consumers = new TreeMap<>();
 
   /** The newest entry that was delivered. */
@@ -97,6 +98,7 @@ public final class StreamGroup {
     for (PendingEntry entry = its.first(); entry != null; entry = its.after(entry)) {
       pending.remove(entry);
       leaveTurn(entry);
+      countUndelivered(entry, -1);
     }
     stream.pendingAdded(-its.size());
     consumers.remove(consumer.name());
@@ -143,8 +145,10 @@ public final class StreamGroup {
       consumer.pending.add(added);
       stream.pendingAdded(1);
       takeTurn(added);
+      countUndelivered(added, 1);
       return added;
     }
+    countUndelivered(present, -1);
     if (present.consumer != consumer) {
       leaveConsumer(present);
       present.consumer = consumer;
@@ -152,7 +156,17 @@ public final class StreamGroup {
     }
     present.set(deliveredMs, deliveryCount);
     takeTurn(present);
+    countUndelivered(present, 1);
     return present;
+  }
+
+  private void countUndelivered(PendingEntry entry, int change) {
+    undeliveredCount += entry.isUndelivered() ? change : 0;
+  }
+
+  /** See {@link PendingEntry#isUndelivered}. */
+  public int undeliveredCount() {
+    return undeliveredCount;
   }
 
   /** Takes it from whoever has it. */
@@ -177,6 +191,7 @@ public final class StreamGroup {
       pending.add(entry);
       stream.pendingAdded(1);
     } else {
+      countUndelivered(entry, -1);
       leaveConsumer(entry);
       entry.consumer = null;
     }
@@ -291,6 +306,7 @@ public final class StreamGroup {
   /** The entry is acknowledged, or its entry in the stream has gone. */
   public void acknowledge(PendingEntry entry) {
     leaveTurn(entry);
+    countUndelivered(entry, -1);
     pending.remove(entry);
     leaveConsumer(entry);
     stream.pendingAdded(-1);
@@ -309,6 +325,7 @@ public final class StreamGroup {
   void validate() {
     pending.validate();
     int ofConsumers = 0;
+    int undelivered = 0;
     for (StreamConsumer consumer : consumers.values()) {
       consumer.pending.validate();
       ofConsumers += consumer.pendingCount();
@@ -317,9 +334,11 @@ public final class StreamGroup {
         Invariant.check(
             entry.consumer == consumer && pending(entry.id()) == entry,
             "a pending entry that the group does not know");
+        undelivered += entry.isUndelivered() ? 1 : 0;
         entry = consumer.pending.after(entry);
       }
     }
+    Invariant.check(undelivered == undeliveredCount, "%d undelivered entries", undelivered);
     int owned = pending.size() - released().size();
     Invariant.check(
         ofConsumers == owned && releasedCount == released().size(),
@@ -375,6 +394,7 @@ public final class StreamGroup {
         releasedCount++;
       } else {
         consumer.pending.add(entry);
+        countUndelivered(entry, 1);
       }
       if (turns != null && entry.turn != null) {
         turns.add(entry.turn);

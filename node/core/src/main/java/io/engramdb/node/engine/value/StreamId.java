@@ -20,6 +20,14 @@ public record StreamId(long ms, long seq) implements Comparable<StreamId> {
     return compare(ms, seq, other.ms, other.seq);
   }
 
+  public static StreamId min(StreamId first, StreamId second) {
+    return first.compareTo(second) <= 0 ? first : second;
+  }
+
+  public static StreamId max(StreamId first, StreamId second) {
+    return first.compareTo(second) >= 0 ? first : second;
+  }
+
   public boolean isZero() {
     return ms == 0 && seq == 0;
   }

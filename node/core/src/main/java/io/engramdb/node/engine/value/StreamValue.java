@@ -307,10 +307,15 @@ public final class StreamValue extends Value {
 
   /** The ids of at most that many entries, from an id on. */
   public List<StreamId> ids(StreamId from, long limit) {
+    return ids(from, StreamId.MAX, limit);
+  }
+
+  /** The ids of at most that many entries from one id to another, both included. */
+  public List<StreamId> ids(StreamId from, StreamId to, long limit) {
     List<StreamId> ids = new ArrayList<>();
     for (StreamBlock block = blockOf(from); block != null; block = blocks.after(block)) {
       for (int at = block.firstEntry(); at < block.end(); at = block.nextEntry(at)) {
-        if (ids.size() == limit) {
+        if (ids.size() == limit || block.idAt(at).compareTo(to) > 0) {
           return ids;
         }
         if (!block.isDeleted(at) && block.idAt(at).compareTo(from) >= 0) {
@@ -319,6 +324,19 @@ public final class StreamValue extends Value {
       }
     }
     return ids;
+  }
+
+  /** The number of entries after an id. O(their blocks). */
+  public long countAfter(StreamId id) {
+    StreamBlock first = id.compareTo(firstId) < 0 ? null : blocks.floor(id.ms(), id.seq());
+    if (first == null) {
+      return length;
+    }
+    long count = id.equals(StreamId.MAX) ? 0 : first.count() - first.countBefore(id.next());
+    for (StreamBlock block = blocks.after(first); block != null; block = blocks.after(block)) {
+      count += block.count();
+    }
+    return count;
   }
 
   private StreamId edge(boolean first) {

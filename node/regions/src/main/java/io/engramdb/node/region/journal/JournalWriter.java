@@ -44,14 +44,17 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
   private long operationCount;
   @Nullable IntConsumer observer;
   private long deferredCount;
+  final SharedGroups groups;
 
   JournalWriter(
       Shard shard,
       JournalState state,
       Backlog backlog,
       PeerProgress peers,
-      EffectRecorder effects) {
+      EffectRecorder effects,
+      SharedGroups groups) {
     this.peers = peers;
+    this.groups = groups;
     hints = new AccessHints(state.keyspaces, this);
     this.shard = shard;
     this.state = state;
@@ -178,6 +181,7 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
   /** Logs an operation that changes no journal. */
   void log(Operation operation) {
     JournalEffects.writeOperation(effects, operation);
+    groups.observe(operation);
     state.observe(operation.stamp());
     operationCount++;
     if (operation.isAccessHint()) {

@@ -53,6 +53,7 @@ public final class RegionJournal {
   private final JournalState state;
   private final InternalWrites writes;
   private final Backlog backlog;
+  private final SharedGroups groups;
   private final JournalWriter writer;
   private final Settler settler;
   private final Refresher refresher;
@@ -84,9 +85,10 @@ public final class RegionJournal {
     this.state = state;
     writes = new InternalWrites(shard);
     backlog = new Backlog(shard, state);
+    groups = new SharedGroups(shard, state, backlog, writes, this::stableTime);
     progress = new PeerProgress(state);
     room = new RoomCheck(shard, state, backlog);
-    writer = new JournalWriter(shard, state, backlog, progress, writes.effects());
+    writer = new JournalWriter(shard, state, backlog, progress, writes.effects(), groups);
     pagedBacklog = new PagedBacklog(state, backlog, writer);
     settler = new Settler(backlog, writer, progress);
     refresher = new Refresher(shard, state, backlog, writer, writes, room);
@@ -126,6 +128,7 @@ public final class RegionJournal {
     if (ownId != state.ownId) {
       state.ownId = ownId;
       recorder = new Recorder(shard, ownId, writer);
+      groups.progress = recorder.groups();
       shard.recordOperations(recorder);
       shard.changes().subscribe(writer);
       // A tombstone may be larger than its key, so each eviction would cause the next.
@@ -165,6 +168,7 @@ public final class RegionJournal {
   private void detach() {
     if (recorder != null) {
       recorder = null;
+      groups.progress = null;
       shard.recordOperations(null);
       state.keyspaces.onAccess(null);
       shard.changes().unsubscribe(writer);
@@ -348,6 +352,7 @@ public final class RegionJournal {
     List<Journal> stale = remote.apply(operations);
     writer.raise(slots, mark);
     refresher.refreshNow(stale, slice + (long) REFRESH_SHARE * operations.size());
+    groups.applyDue();
     // A returning region's operations are stable at once, and must not pile up.
     settler.settleDue(stableTime(), slice + 2L * operations.size());
   }
@@ -383,6 +388,7 @@ public final class RegionJournal {
     if (current != generation) {
       generation = current;
       refresher.abandon();
+      groups.update();
       committedStable = Stamp.ZERO;
       heartbeatMs = 0;
     }
@@ -435,7 +441,7 @@ public final class RegionJournal {
   private void sendHeartbeat() {
     Stamp stable = stableTime();
     boolean isOfThisEra = stable.era() == shard.time().era();
-    Objects.requireNonNull(recorder).publishGroups(isOfThisEra ? stable.ms() : 0, this::isStale);
+    groups.publish();
     writer.hints.publish();
     writer.raise(backlog.owned(), writer.nextStamp());
     writer.logPeerVersions();
@@ -451,15 +457,6 @@ public final class RegionJournal {
             acknowledgedTime = isOfThisEra ? stable.logTime() : 0;
           }
         });
-  }
-
-  private boolean isStale(int database, byte[] key) {
-    Journal journal = state.journals.find(database, key);
-    if (journal == null) {
-      return false;
-    }
-    backlog.enter(journal);
-    return journal.stale || journal.refresh != null;
   }
 
   private void runSlice() {

@@ -76,7 +76,7 @@ final class RemoteOperations {
         AccessHints.apply(state.keyspaces, operation);
       } else {
         writer.log(operation);
-        run(operation);
+        writer.groups.receive(operation);
       }
     }
     applied += operations.size();

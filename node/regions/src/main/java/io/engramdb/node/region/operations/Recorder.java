@@ -22,7 +22,6 @@ import io.engramdb.node.shard.WriteRecorder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,13 +74,8 @@ public final class Recorder implements WriteRecorder {
     return region;
   }
 
-  /**
-   * Records the progress of consumer groups. On the primary, between commands.
-   *
-   * @param isStale whether a database's key may still lack operations that have arrived
-   */
-  public void publishGroups(long stableMs, BiPredicate<Integer, byte[]> isStale) {
-    groups.publish(stableMs, isStale);
+  public GroupProgress groups() {
+    return groups;
   }
 
   @Override

@@ -65,6 +65,7 @@ final class RegionShard {
   private long journalAllowanceBytes = -1;
 
   private final boolean flash;
+  private final FeatureVersion version;
   final MemoryColdStore store = new MemoryColdStore(Runnable::run);
   private final ArrayDeque<byte[]> inFlight = new ArrayDeque<>();
   private final EffectReader reader = new EffectReader();
@@ -86,6 +87,11 @@ final class RegionShard {
 
   /** With flash, every value is cold between commands. */
   RegionShard(long nowMs, boolean flash) {
+    this(nowMs, flash, FeatureVersion.LATEST);
+  }
+
+  RegionShard(long nowMs, boolean flash, FeatureVersion version) {
+    this.version = version;
     this.flash = flash;
     replica = newKeyspaces();
     replay = new ReplayExecutor(TABLE, replica);
@@ -100,7 +106,7 @@ final class RegionShard {
 
   private Keyspaces newKeyspaces() {
     Keyspaces keyspaces = Features.installed().attach(new Keyspaces(1, SlotHash::slotOf));
-    keyspaces.features().set(FeatureVersion.LATEST);
+    keyspaces.features().set(version);
     keyspaces.enableOverflow(new MemoryOverflowStore(new MemoryBudget(heapBytes)));
     stateOf(keyspaces).pager.fixedAllowanceBytes = journalAllowanceBytes;
     if (flash) {

@@ -48,6 +48,6 @@ class StreamGroupsTest {
       pair.advance(1000);
       pair.converge();
     }
-    assertEquals("1" + "2".repeat(60), read(pair.b));
+    assertEquals("1", read(pair.b));
   }
 }
