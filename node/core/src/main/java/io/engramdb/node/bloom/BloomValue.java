@@ -125,6 +125,11 @@ final class BloomValue extends ModuleValue {
   }
 
   @Override
+  public @Nullable List<byte[][]> commandsFrom(byte[] key, ModuleValue older) {
+    return older instanceof BloomValue old ? BloomDifference.commands(key, old, this) : null;
+  }
+
+  @Override
   public long sizeBytes() {
     return heapBytes;
   }

@@ -7,7 +7,9 @@ import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The value of a JSON key. It is immutable: a command replaces the key's document, so a snapshot or
@@ -75,6 +77,13 @@ public final class JsonDocument extends ModuleValue {
   @Override
   public byte[] describe() {
     return root().text();
+  }
+
+  @Override
+  public @Nullable List<byte[][]> commandsFrom(byte[] key, ModuleValue older) {
+    return older instanceof JsonDocument old
+        ? JsonDifference.commands(key, old.root(), root())
+        : null;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.engramdb.node.engine.value;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,14 @@ public abstract non-sealed class ModuleValue extends Value {
 
   /** The value for {@code engram rdb dump}: one line of JSON, or null to show the saved items. */
   public byte @Nullable [] describe() {
+    return null;
+  }
+
+  /**
+   * The commands that turn an older value of the key into this one, and keep its expiry time. A
+   * region logs them after a conflict. With null, it logs the whole value unless both are equal.
+   */
+  public @Nullable List<byte[][]> commandsFrom(byte[] key, ModuleValue older) {
     return null;
   }
 

@@ -1,12 +1,14 @@
 package io.engramdb.node.region.journal;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static io.engramdb.node.region.journal.Patch.word;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.Doubles;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.value.ByteDifference;
+import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.ListValue;
 import io.engramdb.node.engine.value.ModuleValue;
@@ -17,33 +19,45 @@ import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.rdb.ValueDump;
 import io.engramdb.node.region.Operation;
+import io.engramdb.node.region.OperationCommand;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.operations.StreamDifference;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the ordinary commands that turn a live value into the result of a refresh. Single use. */
+/**
+ * Finds the ordinary commands that turn a live value into the result of a refresh. Their size
+ * follows what differs, and not the size of the value. Single use.
+ */
 final class Difference {
   /** A shorter string is replaced whole. */
   private static final int MIN_PATCHED_BYTES = 256;
 
+  /** A smaller patch is not compared with a replacement. */
+  private static final int SMALL_PATCH_BYTES = 1024;
+
+  /** Each takes a comparison of the lists. */
+  private static final int MAX_TRIED_REMOVALS = 8;
+
   private final byte[] key;
   private final Base wanted;
   private final @Nullable List<Operation> causes;
-  private final List<Args> commands = new ArrayList<>();
+  private Patch patch;
 
   /**
    * Prepares the comparison.
    *
-   * @param causes operations that name every stream entry that may differ; null if unknown
+   * @param causes the operations that have made the values differ; null if there are other causes
    */
   Difference(byte[] key, Base wanted, @Nullable List<Operation> causes) {
     this.key = key;
     this.wanted = wanted;
     this.causes = causes;
+    patch = new Patch(key);
   }
 
   /** Returns no commands if the values and deadlines are equal. */
@@ -52,73 +66,132 @@ final class Difference {
     long deadline = wanted.expireAtMs();
     if (value == null) {
       if (live != null) {
-        add("del");
+        patch.add("del");
       }
-    } else if (live == null || live.type() != value.type() || !patch(live, value)) {
-      replace(value, deadline);
-    } else if (deadline != liveDeadline && deadline == Entry.NO_EXPIRY) {
-      add("persist");
-    } else if (deadline != liveDeadline) {
-      add("pexpireat", Numbers.bytes(deadline));
+      return patch.commands();
     }
-    return commands;
+    if (live == null || live.type() != value.type() || !patch(live, value)) {
+      return replacement(value, deadline).commands();
+    }
+    if (deadline != liveDeadline && deadline == Entry.NO_EXPIRY) {
+      patch.add("persist");
+    } else if (deadline != liveDeadline) {
+      patch.add("pexpireat", Numbers.bytes(deadline));
+    }
+    if (mayBeCheaperToReplace(value)) {
+      Patch replacement = replacement(value, deadline);
+      return (replacement.sizeBytes() < patch.sizeBytes() ? replacement : patch).commands();
+    }
+    return patch.commands();
   }
 
-  private void replace(Value value, long deadline) {
+  /** As after a late deletion. A replaced stream would lose this region's consumer groups. */
+  private boolean mayBeCheaperToReplace(Value value) {
+    return patch.sizeBytes() > SMALL_PATCH_BYTES
+        && !wanted.isPartial()
+        && !(value instanceof StreamValue)
+        && (value instanceof StringValue || patch.sizeBytes() > value.sizeBytes() / 4);
+  }
+
+  private Patch replacement(Value value, long deadline) {
+    Patch replacement = new Patch(key);
     boolean expires = deadline != Entry.NO_EXPIRY;
     if (!(value instanceof StringValue string)) {
       byte[] time = Numbers.bytes(expires ? deadline : 0);
-      add("restore", time, ValueDump.encode(value), word("REPLACE"), word("ABSTTL"));
-    } else if (expires) {
-      add("set", string.range().copy(), word("PXAT"), Numbers.bytes(deadline));
-    } else {
-      add("set", string.range().copy());
+      replacement.add("restore", time, ValueDump.encode(value), word("REPLACE"), word("ABSTTL"));
+      return replacement;
     }
+    // A bitmap may consist almost only of zeros.
+    List<ByteDifference.Range> ranges = differingRanges(new byte[0], 0, string);
+    long sparseBytes =
+        ranges.stream().mapToLong(each -> patch.commandBytes() + each.to() - each.from()).sum();
+    boolean isSparse = string.length() >= MIN_PATCHED_BYTES && sparseBytes < string.length() / 2;
+    byte[] start = isSparse ? new byte[0] : string.range().copy();
+    if (expires) {
+      replacement.add("set", start, word("PXAT"), Numbers.bytes(deadline));
+    } else {
+      replacement.add("set", start);
+    }
+    if (isSparse) {
+      writeRanges(replacement, string, ranges);
+    }
+    return replacement;
   }
 
-  /** Changes the value and keeps the key. Returns false, without commands, if it cannot. */
+  /** Changes the value and keeps the key. Returns false if it cannot. */
   private boolean patch(Value live, Value value) {
     return switch (value) {
       case StringValue string -> patchString((StringValue) live, string);
       case ListValue list -> patchList((ListValue) live, list);
       case StreamValue stream -> patchStream((StreamValue) live, stream);
       case HashValue _, SetValue _, SortedSetValue _ -> patchMembers(live, value);
-      case ModuleValue _ -> Arrays.equals(ValueDump.encode(live), ValueDump.encode(value));
+      case ModuleValue module -> patchModuleValue((ModuleValue) live, module);
     };
   }
 
   private boolean patchString(StringValue live, StringValue string) {
-    byte[] old = live.array();
-    byte[] bytes = string.array();
-    int first = Arrays.mismatch(old, 0, live.length(), bytes, 0, string.length());
-    if (first < 0) {
-      return true;
-    }
     if (string.length() < Math.max(MIN_PATCHED_BYTES, live.length())) {
-      return false;
+      return Arrays.equals(live.array(), 0, live.length(), string.array(), 0, string.length());
     }
-    int end = string.length();
-    while (end <= live.length() && old[end - 1] == bytes[end - 1]) {
-      end--;
-    }
-    add("setrange", Numbers.bytes(first), Arrays.copyOfRange(bytes, first, end));
+    writeRanges(patch, string, differingRanges(live.array(), live.length(), string));
     return true;
   }
 
-  /** Keeps the longest run of common elements that it finds, and rewrites both ends. */
+  private List<ByteDifference.Range> differingRanges(byte[] old, int length, StringValue string) {
+    return ByteDifference.of(old, length, string.array(), string.length(), patch.commandBytes());
+  }
+
+  /** The last range comes first, so that the string grows only once. */
+  private static void writeRanges(Patch to, StringValue string, List<ByteDifference.Range> ranges) {
+    for (ByteDifference.Range range : ranges.reversed()) {
+      byte[] bytes = Arrays.copyOfRange(string.array(), range.from(), range.to());
+      to.add("setrange", Numbers.bytes(range.from()), bytes);
+    }
+  }
+
+  /** One LREM may remove elements anywhere, so repeating it can be the shortest way. */
   private boolean patchList(ListValue live, ListValue list) {
-    ListOverlap overlap = ListOverlap.of(live, list);
-    if (overlap.length() == 0) {
-      return false;
+    boolean found = ListDifference.patch(live, list, patch);
+    List<Args> removals = causes == null ? List.of() : wideRemovals(causes);
+    ListValue rest = live;
+    List<Args> repeated = new ArrayList<>();
+    for (Args removal : removals) {
+      if (found && patch.sizeBytes() <= SMALL_PATCH_BYTES / 2) {
+        break;
+      }
+      long count = removal.longOr(2, 0);
+      ListValue shorter = (ListValue) rest.copy();
+      int limit = count == 0 ? Integer.MAX_VALUE : (int) Math.abs(count);
+      if (shorter.remove(ByteRange.of(removal.copy(3)), limit, count < 0) == 0
+          || shorter.size() == 0) {
+        continue;
+      }
+      repeated.add(removal);
+      Patch candidate = new Patch(key);
+      repeated.forEach(each -> candidate.add("lrem", each.copy(2), each.copy(3)));
+      if (ListDifference.patch(shorter, list, candidate)
+          && (!found || candidate.sizeBytes() < patch.sizeBytes())) {
+        patch = candidate;
+        rest = shorter;
+        found = true;
+      } else {
+        repeated.removeLast();
+      }
     }
-    if (overlap.length() < live.size()) {
-      long last = overlap.inFirst() + overlap.length() - 1L;
-      add("ltrim", Numbers.bytes(overlap.inFirst()), Numbers.bytes(last));
-    }
-    int end = overlap.inSecond() + overlap.length();
-    addUnlessEmpty("lpush", ListOverlap.elements(list, 0, overlap.inSecond()).reversed());
-    addUnlessEmpty("rpush", ListOverlap.elements(list, end, list.size() - end));
-    return true;
+    return found;
+  }
+
+  private static List<Args> wideRemovals(List<Operation> operations) {
+    return operations.stream()
+        .filter(operation -> operation.is(OperationCommand.LREM))
+        .map(Operation::command)
+        .filter(request -> request.count() == 4 && isWide(request.longOr(2, 1)))
+        .limit(MAX_TRIED_REMOVALS)
+        .toList();
+  }
+
+  private static boolean isWide(long count) {
+    return count != 1 && count != -1 && count > Integer.MIN_VALUE && count <= Integer.MAX_VALUE;
   }
 
   private boolean patchStream(StreamValue live, StreamValue stream) {
@@ -126,14 +199,20 @@ final class Difference {
         causes == null
             ? StreamDifference.commands(key, live, stream)
             : StreamDifference.commands(key, live, stream, causes);
-    changes.forEach(words -> commands.add(Args.of(words)));
+    changes.forEach(patch::addCommand);
+    return true;
+  }
+
+  private boolean patchModuleValue(ModuleValue live, ModuleValue value) {
+    List<byte[][]> changes = value.commandsFrom(key, live);
+    if (changes == null) {
+      return Arrays.equals(ValueDump.encode(live), ValueDump.encode(value));
+    }
+    changes.forEach(patch::addCommand);
     return true;
   }
 
   private boolean patchMembers(Value live, Value collection) {
-    if (!Members.areIndependent(live) || !Members.areIndependent(collection)) {
-      return areEqual((HashValue) live, (HashValue) collection);
-    }
     List<byte[]> written = new ArrayList<>();
     List<byte[]> removed = new ArrayList<>();
     for (byte[] member : differingMembers(live, collection)) {
@@ -154,6 +233,9 @@ final class Difference {
       case SetValue _ -> addBoth("sadd", written, "srem", removed);
       default -> addBoth("zadd", written, "zrem", removed);
     }
+    if (!Members.areIndependent(live) || !Members.areIndependent(collection)) {
+      patchFieldDeadlines((HashValue) live, (HashValue) collection);
+    }
     return true;
   }
 
@@ -169,37 +251,31 @@ final class Difference {
         .toList();
   }
 
-  /** Compares the deadlines of fields too. */
-  private static boolean areEqual(HashValue live, HashValue hash) {
-    boolean[] equal = {live.fullSize() == hash.fullSize()};
+  /** Follows the HSET, which has removed the deadlines of its fields. */
+  private void patchFieldDeadlines(HashValue live, HashValue hash) {
+    Map<Long, List<byte[]>> byDeadline = new TreeMap<>();
     hash.visitAll(
-        (name, value, expireAtMs) ->
-            equal[0] &=
-                Arrays.equals(Members.content(live, name.copy()), value.copy())
-                    && live.expireAtMs(name) == expireAtMs);
-    return equal[0];
+        (range, value, deadline) -> {
+          byte[] name = range.copy();
+          boolean isKept = Arrays.equals(value.copy(), Members.content(live, name));
+          if (deadline != (isKept ? live.expireAtMs(ByteRange.of(name)) : HashValue.NO_EXPIRY)) {
+            byDeadline.computeIfAbsent(deadline, _ -> new ArrayList<>()).add(name);
+          }
+        });
+    byDeadline.forEach(
+        (deadline, names) -> {
+          names.addAll(0, List.of(word("FIELDS"), Numbers.bytes(names.size())));
+          if (deadline == HashValue.NO_EXPIRY) {
+            patch.addUnlessEmpty("hpersist", names);
+          } else {
+            names.addFirst(Numbers.bytes(deadline));
+            patch.addUnlessEmpty("hpexpireat", names);
+          }
+        });
   }
 
   private void addBoth(String write, List<byte[]> written, String remove, List<byte[]> removed) {
-    addUnlessEmpty(write, written);
-    addUnlessEmpty(remove, removed);
-  }
-
-  private void addUnlessEmpty(String name, List<byte[]> arguments) {
-    if (!arguments.isEmpty()) {
-      add(name, arguments.toArray(byte[][]::new));
-    }
-  }
-
-  private void add(String name, byte[]... arguments) {
-    byte[][] words = new byte[2 + arguments.length][];
-    words[0] = word(name);
-    words[1] = key;
-    System.arraycopy(arguments, 0, words, 2, arguments.length);
-    commands.add(Args.of(words));
-  }
-
-  private static byte[] word(String text) {
-    return text.getBytes(US_ASCII);
+    patch.addUnlessEmpty(write, written);
+    patch.addUnlessEmpty(remove, removed);
   }
 }

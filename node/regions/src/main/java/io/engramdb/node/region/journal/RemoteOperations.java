@@ -3,6 +3,7 @@ package io.engramdb.node.region.journal;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.region.Operation;
+import io.engramdb.node.region.OperationCommand;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.operations.AccessHints;
 import io.engramdb.node.shard.InternalWrites;
@@ -13,6 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies the operations of other regions on a primary, each exactly once. */
 final class RemoteOperations {
+  private static final List<OperationCommand> SKETCH_ADDITIONS =
+      List.of(
+          OperationCommand.PFADD,
+          OperationCommand.BF_ADD,
+          OperationCommand.BF_MADD,
+          OperationCommand.BF_INSERT);
+
   private final Shard shard;
   private final JournalState state;
   private final JournalWriter writer;
@@ -90,6 +98,7 @@ final class RemoteOperations {
     }
     if (journal.hasSpilled(operation.stamp())) {
       writer.defer(journal, operation);
+      addToSketch(journal, operation);
       late++;
       return;
     }
@@ -117,9 +126,25 @@ final class RemoteOperations {
         stale.add(journal);
       }
     } else {
+      addToSketch(journal, operation);
       late++;
       if (!wasStale) {
         stale.add(journal);
+      }
+    }
+  }
+
+  /**
+   * Late items of a Bloom filter or HyperLogLog also go into the live value. Their order rarely
+   * matters, so the log gets the items, and the refresh then finds little or nothing to correct.
+   */
+  private void addToSketch(Journal journal, Operation operation) {
+    if (SKETCH_ADDITIONS.stream().anyMatch(operation::is)
+        && journal.covers(null)
+        && state.entry(journal) != null) {
+      run(operation);
+      if (journal.refresh != null) {
+        journal.refresh.operations().add(operation);
       }
     }
   }
