@@ -119,7 +119,7 @@ class RegionsScenario {
     all.run("up");
     awaitAgreement();
     for (int number = 1; number <= 2; number++) {
-      assertEquals("b", ask(number, "GET lock").text());
+      assertEquals("a", ask(number, "GET lock").text());
       assertEquals(20, ask(number, "GET n").number());
       assertEquals(1, ask(number, "GET reset").number());
       assertEquals(List.of("3", "5"), ask(number, "HMGET h f g").texts());

@@ -20,6 +20,15 @@ public interface OperationRecorder {
    */
   void report(Args request);
 
-  /** The running command leaves this key absent, even if it was absent before. */
+  /** The running command replaces or deletes this key, even if that changes nothing here. */
   void deleting(byte[] key);
+
+  /** Whether all regions run the operations that release 0.3 does not know. */
+  boolean supportsExtendedOperations();
+
+  /**
+   * The running command leaves about this much of its only key's value. Call it before {@link
+   * #report}. If the old value cannot be kept for conflicts, the result is then sent instead.
+   */
+  void shrinkingTo(long remainingBytes);
 }

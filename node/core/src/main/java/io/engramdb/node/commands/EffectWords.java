@@ -43,6 +43,7 @@ final class EffectWords {
   static final byte[] ZPOPMAX = ascii("ZPOPMAX");
   static final byte[] ZPOPMIN = ascii("ZPOPMIN");
   static final byte[] ZRANGESTORE = ascii("ZRANGESTORE");
+  static final byte[] ZREM = ascii("ZREM");
   static final byte[] ZREMRANGEBYRANK = ascii("ZREMRANGEBYRANK");
 
   private EffectWords() {}

@@ -56,6 +56,7 @@ public final class HyperLogLogCommands implements CommandFamily {
 
   private static final byte[] PFDEBUG = "pfdebug".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] TODENSE = "TODENSE".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] PFMERGE = "pfmerge".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] PFCOUNT = "pfcount".getBytes(StandardCharsets.US_ASCII);
 
   /** Regions ignore hll-sparse-max-bytes, because all of them must hold the same string. */
@@ -220,12 +221,16 @@ public final class HyperLogLogCommands implements CommandFamily {
   private void pfMerge(ExecutionContext cx, Args args, ReplyWriter reply) {
     byte[] registers = new byte[HyperLogLog.REGISTERS];
     boolean dense = false;
-    for (int i = 1; i < args.count(); i++) {
-      StringValue source = valueOf(Typed.read(cx, args, i));
+    valueOf(Typed.read(cx, args, 1));
+    for (int i = 2; i < args.count(); i++) {
+      StringValue source = cx.runsOperation() ? sentAt(args, i) : valueOf(Typed.read(cx, args, i));
       if (source != null) {
         dense |= HyperLogLog.isDense(source);
         HyperLogLog.mergeInto(registers, source);
       }
+    }
+    if (RegionReports.isExtended(cx)) {
+      RegionReports.report(cx, PFMERGE, args.copy(1), List.of(unionOf(registers, dense)));
     }
     Entry entry = Typed.find(cx, args, 1);
     StringValue target = valueOf(entry);
@@ -244,8 +249,36 @@ public final class HyperLogLogCommands implements CommandFamily {
       }
     }
     HyperLogLog.invalidate(target);
-    record(cx, args, target, wasDense);
+    if (cx.runsOperation()) {
+      byte[][] words = {args.copy(1), target.range().copy(), EffectWords.KEEPTTL};
+      cx.effects().record(cx.client().database, EffectWords.SET, words);
+    } else {
+      record(cx, args, target, wasDense);
+    }
     reply.ok();
+  }
+
+  /** A region's operation has the union of the sources in place of their keys. */
+  private static StringValue sentAt(Args args, int word) {
+    StringValue string = new StringValue(args.array(), args.offset(word), args.length(word));
+    if (!HyperLogLog.isOne(string)) {
+      throw NOT_ONE;
+    }
+    checkWhole(string);
+    return string;
+  }
+
+  private static byte[] unionOf(byte[] registers, boolean dense) {
+    StringValue union = HyperLogLog.empty();
+    if (dense) {
+      HyperLogLog.toDense(union);
+    }
+    for (int i = 0; i < registers.length; i++) {
+      if (registers[i] > 0) {
+        HyperLogLog.raise(union, i, registers[i], Long.MAX_VALUE);
+      }
+    }
+    return union.range().copy();
   }
 
   /**

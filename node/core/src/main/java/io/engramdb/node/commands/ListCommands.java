@@ -444,13 +444,13 @@ final class ListCommands implements CommandFamily {
       int count,
       boolean head,
       ReplyWriter reply) {
-    RegionReports.popping(cx, entry, list, count, head);
-    cx.keyspaces().writes().add(count);
     if (head) {
       list.visitRange(0, count, new ElementReply(reply));
     } else {
       list.visitRangeBackwards(list.size() - 1, count, new ElementReply(reply));
     }
+    RegionReports.popping(cx, entry, list, count, head);
+    cx.keyspaces().writes().add(count);
     if (count == list.size()) {
       cx.db().remove(entry);
       return;
@@ -497,13 +497,13 @@ final class ListCommands implements CommandFamily {
     ListValue list = Typed.list(entry);
     reply.ok();
     if (entry == null || list == null) {
+      RegionReports.removingFromAbsentKey(cx, args);
       return;
     }
     int size = list.size();
     int from = firstIndex(start, size);
     int to = lastIndex(stop, size);
-    RegionReports.popping(cx, entry, list, from > to ? size : from, true);
-    RegionReports.popping(cx, entry, list, from > to ? 0 : size - 1 - to, false);
+    RegionReports.trimming(cx, args, entry, from, to);
     cx.keyspaces().writes().add(from > to ? size : size - (to - from + 1));
     if (from > to) {
       cx.db().remove(entry);
@@ -561,7 +561,7 @@ final class ListCommands implements CommandFamily {
     reply.bulk(element.bytes());
     cx.memory().replace(HeapCost.ofArray(element.bytes().length));
     RegionReports.pushing(cx, args, 2, element.bytes(), toHead);
-    RegionReports.popping(cx, source, from, 1, fromHead);
+    RegionReports.poppingByValue(cx, source, from, 1, fromHead);
     cx.db().edit(source);
     if (fromHead) {
       from.removeHead(1);

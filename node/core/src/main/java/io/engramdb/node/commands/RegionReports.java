@@ -1,33 +1,39 @@
 package io.engramdb.node.commands;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.Objects.requireNonNull;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.OperationRecorder;
 import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.value.ElementVisitor;
 import io.engramdb.node.engine.value.ListValue;
 import io.engramdb.node.engine.value.SetValue;
 import io.engramdb.node.engine.value.SortedSetValue;
 import io.engramdb.node.engine.value.StreamFields;
 import io.engramdb.node.engine.value.StreamId;
-import io.engramdb.node.engine.value.StreamTrim;
 import io.engramdb.node.engine.value.StreamValue;
+import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.rdb.ValueDump;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What handlers tell the {@link OperationRecorder} before a change. A removal by position becomes
- * one by value, because the position may hold another element in another region. Outside a region,
- * every method does nothing.
+ * What handlers tell the {@link OperationRecorder} before a change. A pop becomes a removal by
+ * value, because its position may hold another element in another region; only one that is too
+ * large for that goes by position. Outside a region, every method does nothing.
  */
 @NullMarked
 final class RegionReports {
   private static final byte[] LPUSH = "LPUSH".getBytes(US_ASCII);
   private static final byte[] SADD = "SADD".getBytes(US_ASCII);
-  private static final byte[] ZREM = "ZREM".getBytes(US_ASCII);
+  private static final byte[] LTRIM = "LTRIM".getBytes(US_ASCII);
+  private static final byte[] SPOP = "SPOP".getBytes(US_ASCII);
+  private static final byte[] SEED = SeededSample.SEED.getBytes(US_ASCII);
   private static final byte[] VALUES = ListRemoval.VALUES.getBytes(US_ASCII);
 
   /** A PUT holds a value as payload, as operation and in the log. */
@@ -49,18 +55,73 @@ final class RegionReports {
     }
   }
 
+  /** False outside a region, and while one of its peers runs release 0.3. */
+  static boolean isExtended(ExecutionContext cx) {
+    OperationRecorder operations = cx.operations();
+    return operations != null && operations.supportsExtendedOperations();
+  }
+
+  /** The command leaves that many of the value's elements. */
+  static void shrinking(ExecutionContext cx, Value value, long remaining, long elements) {
+    OperationRecorder operations = cx.operations();
+    if (operations != null && remaining < elements) {
+      operations.shrinkingTo((long) ((double) value.sizeBytes() * remaining / elements));
+    }
+  }
+
+  /** Another region may have the key. */
+  static void removingFromAbsentKey(ExecutionContext cx, Args args) {
+    if (isExtended(cx)) {
+      requireNonNull(cx.operations()).report(args);
+    }
+  }
+
+  /** For an LTRIM that keeps the elements from one index to another. */
+  static void trimming(ExecutionContext cx, Args args, Entry entry, int from, int to) {
+    ListValue list = (ListValue) entry.value();
+    if (isExtended(cx)) {
+      shrinking(cx, list, Math.max(0, to - from + 1), list.size());
+      requireNonNull(cx.operations()).report(args);
+    } else {
+      poppingByValue(cx, entry, list, from > to ? list.size() : from, true);
+      poppingByValue(cx, entry, list, from > to ? 0 : list.size() - 1 - to, false);
+    }
+  }
+
   static void popping(ExecutionContext cx, Entry entry, ListValue list, int count, boolean head) {
+    if (isExtended(cx)) {
+      RemovalCost cost = new RemovalCost(cx);
+      visitEnd(list, count, head, cost);
+      shrinking(cx, list, list.size() - count, list.size());
+      if (!cost.isAffordable()) {
+        report(cx, LTRIM, entry.key(), head ? numbers(count, -1) : numbers(0, -1L - count));
+        return;
+      }
+    }
+    poppingByValue(cx, entry, list, count, head);
+  }
+
+  static void poppingByValue(
+      ExecutionContext cx, Entry entry, ListValue list, int count, boolean head) {
     if (cx.operations() == null || count == 0) {
       return;
     }
     ElementList values = new ElementList(cx.memory());
     values.text(VALUES, 0, VALUES.length);
-    if (head) {
-      list.visitRange(0, count, values);
-    } else {
-      list.visitRangeBackwards(list.size() - 1, count, values);
-    }
+    visitEnd(list, count, head, values);
     report(cx, head ? EffectWords.LPOP : EffectWords.RPOP, entry.key(), values.all());
+  }
+
+  private static void visitEnd(ListValue list, int count, boolean head, ElementVisitor visitor) {
+    if (head) {
+      list.visitRange(0, count, visitor);
+    } else {
+      list.visitRangeBackwards(list.size() - 1, count, visitor);
+    }
+  }
+
+  private static List<byte[]> numbers(long first, long second) {
+    return List.of(Numbers.bytes(first), Numbers.bytes(second));
   }
 
   /** Report it before the pop, so that a list which is its own destination keeps its deadline. */
@@ -76,7 +137,26 @@ final class RegionReports {
     }
   }
 
-  static void removingAllMembers(ExecutionContext cx, Args args, SetValue set) {
+  /** Whether {@link #removingMembers} may report these, and not {@link #poppingSample}. */
+  static boolean namesAll(ExecutionContext cx, ElementList members) {
+    return !isExtended(cx) || new RemovalCost(cx).add(members.size(), members.contentBytes());
+  }
+
+  /** For a pop of a {@link SeededSample}. */
+  static void poppingSample(ExecutionContext cx, Args args, SetValue set, int count, long seed) {
+    shrinking(cx, set, set.size() - count, set.size());
+    report(cx, SPOP, args.copy(1), List.of(Numbers.bytes(count), SEED, Numbers.bytes(seed)));
+  }
+
+  static void poppingAllMembers(ExecutionContext cx, Args args, SetValue set) {
+    if (isExtended(cx)) {
+      RemovalCost cost = new RemovalCost(cx);
+      set.forEach(cost);
+      if (!cost.isAffordable()) {
+        poppingSample(cx, args, set, set.size(), cx.random().nextLong());
+        return;
+      }
+    }
     if (cx.operations() != null) {
       ElementList members = new ElementList(cx.memory());
       set.forEach(members);
@@ -92,14 +172,37 @@ final class RegionReports {
     }
   }
 
-  static void removingRanks(
+  /** For a ZREMRANGEBY command that removes these ranks. */
+  static void sweeping(
+      ExecutionContext cx, Args args, SortedSetSweep sweep, Entry entry, int from, int count) {
+    SortedSetValue set = (SortedSetValue) entry.value();
+    if (isExtended(cx) && sweep.isContiguous(set)) {
+      shrinking(cx, set, set.size() - count, set.size());
+      requireNonNull(cx.operations()).report(args);
+    } else {
+      poppingRanks(cx, entry, set, from, count);
+    }
+  }
+
+  static void poppingRanks(
       ExecutionContext cx, Entry entry, SortedSetValue set, int from, int count) {
     if (cx.operations() == null || count == 0) {
       return;
     }
+    if (isExtended(cx)) {
+      RemovalCost cost = new RemovalCost(cx);
+      set.visitRange(from, count, (_, _, length, _) -> cost.add(1, length));
+      if (!cost.isAffordable()) {
+        boolean highest = from > 0 && from + count == set.size();
+        List<byte[]> ranks = highest ? numbers(-count, -1) : numbers(from, from + count - 1L);
+        shrinking(cx, set, set.size() - count, set.size());
+        report(cx, EffectWords.ZREMRANGEBYRANK, entry.key(), ranks);
+        return;
+      }
+    }
     ElementList members = new ElementList(cx.memory());
     set.visitRange(from, count, (array, offset, length, _) -> members.text(array, offset, length));
-    report(cx, ZREM, entry.key(), members.all());
+    report(cx, EffectWords.ZREM, entry.key(), members.all());
   }
 
   static void creatingStream(ExecutionContext cx, Args args, int word) {
@@ -116,11 +219,20 @@ final class RegionReports {
     }
   }
 
-  /** For a trim that ignores the groups. */
-  static void trimming(ExecutionContext cx, Args args, StreamValue stream, StreamTrim trim) {
-    long count = cx.operations() == null ? 0 : stream.trimmedCount(trim);
-    if (count > 0) {
-      deletingEntries(cx, args, stream.ids(StreamId.MIN, count));
+  /** Reports those of these words that name no entry here, because another region may have it. */
+  static void deletingAbsentEntries(
+      ExecutionContext cx, Args args, @Nullable StreamValue stream, int firstWord, int count) {
+    if (!isExtended(cx)) {
+      return;
+    }
+    List<byte[]> absent = new ArrayList<>();
+    for (int word = firstWord; word < firstWord + count; word++) {
+      if (stream == null || !stream.contains(StreamIds.strict(args, word, 0))) {
+        absent.add(args.copy(word));
+      }
+    }
+    if (!absent.isEmpty()) {
+      report(cx, EffectWords.XDEL, args.copy(1), absent);
     }
   }
 
@@ -130,7 +242,7 @@ final class RegionReports {
     }
   }
 
-  private static void report(ExecutionContext cx, byte[] name, byte[] key, List<byte[]> arguments) {
+  static void report(ExecutionContext cx, byte[] name, byte[] key, List<byte[]> arguments) {
     OperationRecorder operations = cx.operations();
     if (operations != null) {
       List<byte[]> words = new ArrayList<>(List.of(name, key));

@@ -330,10 +330,11 @@ final class SetCommands implements CommandFamily {
    * if a count takes all / O(count), or O(members) where most are wanted.
    */
   private static void sPop(ExecutionContext cx, Args args, ReplyWriter reply) {
-    if (args.count() > 3) {
+    boolean seeded = SeededSample.isRequested(cx, args);
+    if (args.count() > 3 && !seeded) {
       throw CommandError.SYNTAX;
     }
-    boolean several = args.count() == 3;
+    boolean several = args.count() >= 3;
     long count = several ? ListCommands.notNegative(args, 2, POPS_OUT_OF_RANGE) : 1;
     Entry entry = find(cx, args, 1);
     SetValue set = Typed.set(entry);
@@ -351,21 +352,29 @@ final class SetCommands implements CommandFamily {
     cx.keyspaces().writes().add(Math.min(count, set.size()));
     if (several && count >= set.size()) {
       set.forEach(new ElementReply(reply));
-      RegionReports.removingAllMembers(cx, args, set);
+      RegionReports.poppingAllMembers(cx, args, set);
       EffectWords.delete(cx, args, 1);
       cx.db().remove(entry);
       return;
     }
-    ElementList chosen = new ElementList(cx.memory());
-    if (count == 1) {
-      set.visitRandom(cx.random(), chosen);
-    } else {
-      Allocations.items(cx.memory(), count);
-      set.visitSample((int) count, cx.random(), chosen);
+    long reserved = cx.memory().reservedBytes();
+    long seed = seeded ? args.longAt(SeededSample.SEED_WORD) : 0;
+    ElementList chosen =
+        seeded ? SeededSample.of(cx, set, (int) count, seed) : sample(cx, set, (int) count);
+    boolean named = RegionReports.namesAll(cx, chosen);
+    if (!named) {
+      chosen.all().clear();
+      cx.memory().releaseTo(reserved);
+      seed = cx.random().nextLong();
+      chosen = SeededSample.of(cx, set, (int) count, seed);
     }
     chosen.all().forEach(reply::bulk);
     cx.memory().require(chosen.contentBytes());
-    RegionReports.removingMembers(cx, args, chosen.all());
+    if (named) {
+      RegionReports.removingMembers(cx, args, chosen.all());
+    } else {
+      RegionReports.poppingSample(cx, args, set, (int) count, seed);
+    }
     cx.db().edit(entry);
     cx.effects().begin(cx.db().index(), EffectWords.SREM, chosen.size() + 1);
     cx.effects().argument(args, 1);
@@ -377,6 +386,17 @@ final class SetCommands implements CommandFamily {
     if (set.size() == 0) {
       cx.db().remove(entry);
     }
+  }
+
+  private static ElementList sample(ExecutionContext cx, SetValue set, int count) {
+    ElementList chosen = new ElementList(cx.memory());
+    if (count == 1) {
+      set.visitRandom(cx.random(), chosen);
+    } else {
+      Allocations.items(cx.memory(), count);
+      set.visitSample(count, cx.random(), chosen);
+    }
+    return chosen;
   }
 
   // --- several sets

@@ -487,7 +487,6 @@ final class SortedSetCommands implements CommandFamily {
   /** Removes the members of ranks that exist, with the last one the key. */
   static void removeRange(
       ExecutionContext cx, Entry entry, SortedSetValue set, int from, int count) {
-    RegionReports.removingRanks(cx, entry, set, from, count);
     cx.keyspaces().writes().add(count);
     if (count == set.size()) {
       cx.db().remove(entry);
@@ -541,7 +540,9 @@ final class SortedSetCommands implements CommandFamily {
     } else {
       set.visitRange(0, count, visitor);
     }
-    removeRange(cx, entry, set, max ? set.size() - count : 0, count);
+    int from = max ? set.size() - count : 0;
+    RegionReports.poppingRanks(cx, entry, set, from, count);
+    removeRange(cx, entry, set, from, count);
   }
 
   /**
@@ -629,6 +630,7 @@ final class SortedSetCommands implements CommandFamily {
             reply.real(score);
             return true;
           });
+      RegionReports.poppingRanks(cx, entry, set, at, 1);
       removeRange(cx, entry, set, at, 1);
       cx.effects().begin(cx.db().index(), max ? EffectWords.ZPOPMAX : EffectWords.ZPOPMIN, 1);
       cx.effects().argument(args, i);

@@ -102,8 +102,12 @@ final class SortedSetRange {
     if (kind != Kind.RANK) {
       return set.countBelow(below);
     }
-    long rank = first < 0 ? Math.max(0, first + set.size()) : first;
-    return (int) Math.min(rank, set.size());
+    return firstRank(set.size());
+  }
+
+  int firstRank(int size) {
+    long rank = first < 0 ? Math.max(0, first + size) : first;
+    return (int) Math.min(rank, size);
   }
 
   /** Members of the range that begins at that rank. */
@@ -111,7 +115,17 @@ final class SortedSetRange {
     if (kind != Kind.RANK) {
       return Math.max(0, set.countBelow(upTo) - from);
     }
-    long rank = last < 0 ? last + set.size() : last;
-    return (int) Math.max(0, Math.min(rank, set.size() - 1L) - from + 1);
+    return rankCount(set.size(), from);
+  }
+
+  int rankCount(int size, int from) {
+    long rank = last < 0 ? last + size : last;
+    return (int) Math.max(0, Math.min(rank, size - 1L) - from + 1);
+  }
+
+  /** Whether a member lies within a range of scores or bytes. */
+  boolean contains(double score, byte[] array, int offset, int length) {
+    return !below.isAbove(score, array, offset, length)
+        && upTo.isAbove(score, array, offset, length);
   }
 }

@@ -341,15 +341,38 @@ final class SortedSetRangeCommands implements CommandFamily {
     SortedSetRange range = SortedSetRange.parse(kind, args, 2, 3);
     Entry entry = Typed.find(cx, args, 1);
     SortedSetValue set = Typed.sortedSet(entry);
+    SortedSetSweep sweep = new SortedSetSweep(kind, range);
     int removed = 0;
-    if (entry != null && set != null) {
+    if (entry == null || set == null) {
+      RegionReports.removingFromAbsentKey(cx, args);
+    } else if (cx.runsOperation() && !sweep.isContiguous(set)) {
+      removed = removeScattered(cx, args, entry, set, sweep.members(set));
+    } else {
       int from = range.from(set);
       removed = range.count(set, from);
+      RegionReports.sweeping(cx, args, sweep, entry, from, removed);
       SortedSetCommands.removeRange(cx, entry, set, from, removed);
       if (kind == Kind.LEX && removed > 0) {
         recordRanks(cx, args, EffectWords.ZREMRANGEBYRANK, 1, from, removed);
       }
     }
     reply.integer(removed);
+  }
+
+  private static int removeScattered(
+      ExecutionContext cx, Args args, Entry entry, SortedSetValue set, List<byte[]> members) {
+    if (!members.isEmpty()) {
+      cx.db().edit(entry);
+      cx.effects().begin(cx.db().index(), EffectWords.ZREM, 1 + members.size());
+      cx.effects().argument(args, 1);
+      for (byte[] member : members) {
+        set.remove(member, 0, member.length);
+        cx.effects().argument(member);
+      }
+      if (set.size() == 0) {
+        cx.db().remove(entry);
+      }
+    }
+    return members.size();
   }
 }

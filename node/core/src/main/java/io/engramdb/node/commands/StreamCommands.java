@@ -175,6 +175,7 @@ final class StreamCommands implements CommandFamily {
     }
     requireTrim(cx, stream, options.trim);
     Fields fields = new Fields(args, fieldsWord);
+    TrimReports.expect(cx, stream, options.trim);
     RegionReports.addingEntry(cx, args, id, fields);
     if (entry == null || stream == null) {
       stream = new StreamValue();
@@ -186,6 +187,7 @@ final class StreamCommands implements CommandFamily {
     }
     stream.append(id, fields, limits);
     StreamTrim trim = options.trim;
+    TrimReports.trimming(cx, args, stream, trim);
     boolean heedsGroups = trim != null && trim.references() == References.RESPECT;
     boolean trimmed = trim != null && !heedsGroups && trim(cx, args, entry, stream, trim) > 0;
     cx.db().signal(entry);
@@ -211,7 +213,6 @@ final class StreamCommands implements CommandFamily {
       ExecutionContext cx, Args args, StreamValue stream, StreamTrim trim) {
     List<StreamId> unneeded = stream.trimmable(trim);
     if (!unneeded.isEmpty()) {
-      RegionReports.deletingEntries(cx, args, unneeded);
       unneeded.forEach(stream::delete);
       StreamEffects.delete(cx, args, unneeded);
     }
@@ -222,11 +223,9 @@ final class StreamCommands implements CommandFamily {
   private static long trim(
       ExecutionContext cx, Args args, Entry entry, StreamValue stream, StreamTrim trim) {
     if (trim.references() == References.KEEP) {
-      RegionReports.trimming(cx, args, stream, trim);
       return stream.trim(trim);
     }
     List<StreamId> gone = stream.trimmable(trim);
-    RegionReports.deletingEntries(cx, args, gone);
     stream.removeAll(gone);
     StreamDeletion deletion = new StreamDeletion(cx, args, entry);
     gone.forEach(deletion::acknowledgeEverywhere);
@@ -355,6 +354,8 @@ final class StreamCommands implements CommandFamily {
     Entry entry = Typed.find(cx, args, 1);
     StreamValue stream = Typed.stream(entry);
     requireTrim(cx, stream, trim);
+    TrimReports.expect(cx, stream, trim);
+    TrimReports.trimming(cx, args, stream, trim);
     if (entry == null || stream == null || trim == null || !wouldTrim(stream, trim)) {
       reply.integer(0);
       return;
@@ -377,8 +378,6 @@ final class StreamCommands implements CommandFamily {
       return;
     }
     if (trim.references() == References.KEEP) {
-      // Only a region lists them, for its operation.
-      Allocations.items(cx.memory(), cx.operations() == null ? 0 : 5 * stream.trimmedCount(trim));
       return;
     }
     long entries =

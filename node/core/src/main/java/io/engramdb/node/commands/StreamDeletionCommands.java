@@ -133,6 +133,9 @@ final class StreamDeletionCommands implements CommandFamily {
     Entry entry = Typed.find(cx, args, 1);
     StreamValue stream = Typed.stream(entry);
     Request request = new Request(args, 2);
+    if (request.references() != References.RESPECT) {
+      RegionReports.deletingAbsentEntries(cx, args, stream, request.firstId, request.ids);
+    }
     if (entry == null || stream == null) {
       request.notFound(reply);
       return;

@@ -7,7 +7,10 @@ import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +97,21 @@ public final class JsonDocument extends ModuleValue {
   @Override
   public JsonDocument copy() {
     return new JsonDocument(root());
+  }
+
+  @Override
+  public void forEachSharedArray(Consumer<byte[]> action) {
+    ArrayDeque<Object> open = new ArrayDeque<>();
+    for (Object next = root(); next != null; next = open.pollLast()) {
+      switch (next) {
+        case LargeContainer container -> open.add(container.rope);
+        case Rope.Branch branch -> Collections.addAll(open, branch.children);
+        case Rope.Single single -> open.add(single.value);
+        case Rope.Run run -> action.accept(run.bytes);
+        case LargeString string -> string.forEachPiece(action);
+        default -> action.accept(((JsonText) next).bytes);
+      }
+    }
   }
 
   @Override

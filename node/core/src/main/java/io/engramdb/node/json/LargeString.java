@@ -1,6 +1,7 @@
 package io.engramdb.node.json;
 
 import io.engramdb.node.engine.value.HeapSize;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,12 @@ final class LargeString extends Json {
       last = new LargeString(extend ? last.before : last, next, total);
     }
     return last;
+  }
+
+  void forEachPiece(Consumer<byte[]> action) {
+    for (LargeString each = this; each != null; each = each.before) {
+      action.accept(each.piece);
+    }
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.snapshot.rdb.DumpPayload;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,9 @@ public final class Operation {
   private static final byte[] RESTORE = "restore".getBytes(US_ASCII);
   private static final byte[] REPLACE = "REPLACE".getBytes(US_ASCII);
   private static final byte[] ABSTTL = "ABSTTL".getBytes(US_ASCII);
+
+  /** A wildcard, filter, slice, union or descent in a JSON path. */
+  private static final Pattern MANY_MATCHES = Pattern.compile("[*?:,]|\\.\\.");
 
   private final Stamp stamp;
   private final int database;
@@ -253,16 +257,29 @@ public final class Operation {
     return command == OperationCommand.XGROUP;
   }
 
+  /** Whether it may rewrite all of a large value, and yet leave its size about the same. */
+  public boolean mayChangeAllBlocks() {
+    if (command == null || !command.name().startsWith("JSON_")) {
+      return command == OperationCommand.LREM;
+    }
+    Args request = command();
+    return request.count() > 2 && MANY_MATCHES.matcher(request.text(2)).find();
+  }
+
+  /** Whether it removes a range of a sorted set, whose members depend on the value. */
+  public boolean isSweep() {
+    return command != null && command.isSweep();
+  }
+
   /**
    * The fields or members of a hash, set or sorted set that it reads or changes. Empty if it
-   * concerns only the key's deadline, and null if it needs the whole value.
+   * concerns only the key's deadline or is a sweep, and null if it needs the whole value.
    */
   public @Nullable List<byte[]> members() {
     if (command == null || !command.namesMembers()) {
       return null;
     }
-    Args request = command();
-    return command.hasPastDeadline(request, stamp.ms()) ? null : command.members(request);
+    return command.members(command(), stamp.ms());
   }
 
   /** The request that performs it, newly built. See {@code ExecutionContext.runsOperation}. */

@@ -30,6 +30,16 @@ public enum OperationCommand {
   SETBIT,
   BITFIELD,
   PFADD,
+  /** As {@code PFMERGE key hyperloglog}, with the union of the sources. */
+  PFMERGE,
+  /** The key follows the subcommand. */
+  PFDEBUG,
+
+  /** Only with an option that depends on the old value; any other SET is a PUT. */
+  SET,
+  GETDEL,
+  DELEX,
+  DELIFEQ,
 
   EXPIRE(Members.NONE),
   PEXPIRE(Members.NONE),
@@ -57,10 +67,15 @@ public enum OperationCommand {
 
   SADD(Members.ALL),
   SREM(Members.ALL),
+  /** As {@code SPOP key count SEED seed}. */
+  SPOP,
 
   ZADD(Members.SCORED),
   ZINCRBY(Members.SCORED),
   ZREM(Members.ALL),
+  ZREMRANGEBYRANK(Members.SWEPT),
+  ZREMRANGEBYSCORE(Members.SWEPT),
+  ZREMRANGEBYLEX(Members.SWEPT),
   GEOADD(Members.LOCATED),
 
   LPUSH,
@@ -70,6 +85,7 @@ public enum OperationCommand {
   LINSERT,
   LSET,
   LREM,
+  LTRIM,
   /** As {@code LPOP key VALUES element ...}. */
   LPOP,
   RPOP,
@@ -77,10 +93,12 @@ public enum OperationCommand {
   /** As {@code XADD key ANYORDER id field value ...}. */
   XADD,
   XDEL,
+  /** Always exact, and without regard to consumer groups. */
+  XTRIM,
   XSETID,
   /** See {@link Operation#isGroupUpdate}. The key follows the subcommand. */
   XGROUP,
-  /** Creates an empty stream unless the key exists. */
+  /** Without REPLACE. It also creates the empty stream of a new group. */
   RESTORE,
 
   JSON_SET,
@@ -115,7 +133,9 @@ public enum OperationCommand {
     /** After options, each member follows its score. */
     SCORED,
     /** After options, each member follows its two coordinates. */
-    LOCATED
+    LOCATED,
+    /** It names none, and removes those that are in a range when it runs. */
+    SWEPT
   }
 
   private static final List<String> OPTIONS = List.of("NX", "XX", "GT", "LT", "CH", "INCR");
@@ -176,16 +196,22 @@ public enum OperationCommand {
     return layout != Members.WHOLE_VALUE;
   }
 
+  /** See {@link Operation#isSweep}. */
+  public boolean isSweep() {
+    return layout == Members.SWEPT;
+  }
+
   /** The index of the key in a request. */
-  int keyWord() {
-    return this == XGROUP ? 2 : 1;
+  public int keyWord() {
+    return this == XGROUP || this == PFDEBUG ? 2 : 1;
   }
 
   /** As {@link Operation#members}, for a request that may be malformed. */
-  public @Nullable List<byte[]> members(Args request) {
+  public @Nullable List<byte[]> members(Args request, long nowMs) {
     return switch (layout) {
       case WHOLE_VALUE -> null;
-      case NONE -> List.of();
+      case NONE -> hasPastDeadline(request, nowMs) ? null : List.of();
+      case SWEPT -> List.of();
       case ALL -> words(request, 2, 1);
       case PAIRS -> words(request, 2, 2);
       case COUNTED -> words(request, 4, 1);

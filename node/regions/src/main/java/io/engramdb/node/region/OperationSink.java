@@ -16,6 +16,14 @@ public interface OperationSink {
    */
   void beforeChange(int database, byte[] key, @Nullable List<byte[]> members);
 
+  /**
+   * As {@link #beforeChange}, for a change that leaves about this much of the value.
+   *
+   * @return false, without any preparation, if the old value is too large to keep
+   */
+  boolean beforeRemoval(
+      int database, byte[] key, @Nullable List<byte[]> members, long remainingBytes);
+
   /** The feature version that all regions support, which limits the kinds of operations. */
   FeatureVersion groupVersion();
 

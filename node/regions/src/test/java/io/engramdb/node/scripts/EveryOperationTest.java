@@ -3,6 +3,7 @@ package io.engramdb.node.scripts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandGroup;
@@ -75,7 +76,9 @@ class EveryOperationTest {
     assertEquals(REFUSED, writes, "commands without a sample that makes an operation");
     for (OperationCommand command : OperationCommand.values()) {
       String name = RecordingRegion.texts(List.of(command.nameBytes())).getFirst();
-      assertTrue(sent.contains(name) || command == OperationCommand.XGROUP, name + " is unused");
+      // Only a heartbeat sends the first, and only a very large pop the second.
+      boolean isRare = command == OperationCommand.XGROUP || command == OperationCommand.SPOP;
+      assertTrue(sent.contains(name) || isRare, name + " is unused");
     }
   }
 
@@ -146,6 +149,39 @@ class EveryOperationTest {
         throw new AssertionError("seed " + seed + ", after " + history, e);
       }
     }
+  }
+
+  @Test
+  void aPeerOfRelease03GetsOnlyOperationsThatItKnows() {
+    Set<String> unknown =
+        Set.of(
+            "delex",
+            "delifeq",
+            "getdel",
+            "ltrim",
+            "pfdebug",
+            "pfmerge",
+            "set",
+            "spop",
+            "xtrim",
+            "zremrangebylex",
+            "zremrangebyrank",
+            "zremrangebyscore");
+    Random random = new Random(0);
+    RandomRequests requests = new RandomRequests(random, RandomRequests.MODULE_REQUESTS);
+    RecordingRegion origin = region(1, requests);
+    origin.groupVersion = FeatureVersion.EXTENSIONS;
+    for (int i = 0; i < 2500; i++) {
+      step(origin, requests, random);
+    }
+    List<Operation> operations = origin.take();
+    for (Operation operation : operations) {
+      boolean isKnown = operation.isPut() || !unknown.contains(operation.command().text(0));
+      assertTrue(isKnown, operation::toString);
+    }
+    RecordingRegion peer = region(2, requests);
+    peer.apply(operations);
+    assertEquals(origin.data(origin.shard.nowMs()), peer.data(origin.shard.nowMs()));
   }
 
   /** Here operations meet other values than where they were made, as they do in a conflict. */

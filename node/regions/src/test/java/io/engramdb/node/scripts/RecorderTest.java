@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
@@ -53,30 +54,58 @@ class RecorderTest {
           SET k x                  | INCR k                     | ''
           SET k 1                  | EXPIRE k 5 GT              | expire k 5 GT
           SET k 1                  | EXPIRE k -1                | del k
-          SET k 1                  | EXPIREAT absent 1          | ''
+          SET k 1                  | EXPIREAT absent 1          | del absent
+          SET k 1                  | EXPIRE k 0 XX              | expire k 0 XX
+          SET k 1                  | SETNX j v                  | set j v NX
+          SET k 1                  | SET k v IFEQ NX            | set k v IFEQ NX
+          SET k 1                  | GETSET k v                 | set k v GET
+          SET k 1                  | MSETEX 2 k 1 j 2 KEEPTTL   | set k 1 KEEPTTL; set j 2 KEEPTTL
           SET k 1                  | GETEX k                    | ''
           SET k 1                  | BITFIELD k GET u4 0        | ''
           PFADD k a                | PFCOUNT k                  | ''
           SADD k a                 | SADD k a                   | sadd k a
           SADD k a                 | SPOP k 5                   | srem k a
           SADD k a                 | SMOVE k j a                | srem k a; sadd j a
-          ZADD k 1 a 2 b 3 c       | ZREMRANGEBYSCORE k 2 9     | zrem k b c
+          ZADD k 1 a 2 b 3 c       | ZREMRANGEBYSCORE k 2 9     | zremrangebyscore k 2 9
+          ZADD k 1 a 2 b           | ZREMRANGEBYLEX k - +       | zrem k a b
           ZADD k 1 a               | BZPOPMIN j k 0             | zrem k a
           RPUSH k a b c            | RPOP k 2                   | rpop k VALUES c b
-          RPUSH k a b c d          | LTRIM k 1 1                | lpop k VALUES a; rpop k VALUES d c
-          RPUSH k a b              | LTRIM k 0 -1               | ''
+          RPUSH k a b c d          | LTRIM k 1 1                | ltrim k 1 1
           RPUSH k a                | LMOVE k k LEFT RIGHT       | rpush k a; lpop k VALUES a
           RPUSH k a                | LPOP k VALUES a            | ''
-          XADD k 1-1 f v           | XADD k MAXLEN 1 * f w      | xadd k ANYORDER 1000-1 f w; xdel k 1-1
+          XADD k 1-1 f v           | XADD k MAXLEN 1 * f w      | xadd k ANYORDER 1000-1 f w; xtrim k MAXLEN 1
+          XADD k 1-1 f v           | XTRIM k MINID ~ 5          | xtrim k MINID 1-2
+          XADD k 1-1 f v           | XTRIM k MAXLEN ~ 1         | ''
           XADD k 5-1 f v           | XADD k ANYORDER 1-1 f w    | ''
           JSON.SET k $ [1]         | JSON.MSET k $[0] 2 j $ 3   | json.set k $[0] 2; json.set j $ 3
-          JSON.SET k $ [1]         | JSON.DEL k $               | del k
+          JSON.SET k $ [1]         | JSON.DEL k $               | json.del k $
           MULTI; INCR a; SET b 1   | EXEC                       | incr a; set b 1
           """)
   void operationsOf(String before, String request, String operations) {
     prepare(before);
     region.ask(request);
     assertEquals(operations, region.takeCommands().replace("\n", "; "));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          SET k 1 PX 5             | SET k v KEEPTTL            | set k v PXAT 1005
+          SET k 1                  | SET j v NX                 | set j v
+          SET k 1                  | GETDEL k                   | del k
+          SET k 1                  | EXPIREAT absent 1          | ''
+          SET k 1                  | LTRIM absent 0 1           | ''
+          ZADD k 1 a 2 b 3 c       | ZREMRANGEBYSCORE k 2 9     | zrem k b c
+          RPUSH k a b c d          | LTRIM k 1 1                | lpop k VALUES a; rpop k VALUES d c
+          XADD k 1-1 f v           | XADD k MAXLEN 1 * f w      | xadd k ANYORDER 1000-1 f w; xdel k 1-1
+          XADD k 1-1 f v           | XTRIM k MINID 5 DELREF     | xdel k 1-1
+          JSON.SET k $ [1]         | JSON.DEL k $               | del k
+          """)
+  void operationsForAPeerOfRelease03(String before, String request, String operations) {
+    region.groupVersion = FeatureVersion.EXTENSIONS;
+    operationsOf(before, request, operations);
   }
 
   @ParameterizedTest
@@ -146,6 +175,7 @@ class RecorderTest {
 
   @Test
   void anOperationThatDoesNotFitIsRefusedBeforeTheChange() {
+    region.groupVersion = FeatureVersion.EXTENSIONS;
     for (int i = 0; i < 8; i++) {
       String large = (char) ('a' + i) + "*200000";
       prepare("RPUSH list %1$s; SADD set %1$s; ZADD zset 1 %1$s".formatted(large));
@@ -175,6 +205,16 @@ class RecorderTest {
     CommandSpec spec = Objects.requireNonNull(shard.executor().resolve(pop));
     shard.executor().executeAgain(spec, pop, new ClientState(2, "", "", 0), reply);
     assertEquals("rpush j a\nlpop k VALUES a", region.takeCommands());
+  }
+
+  /** Logs and other regions hold such operations, so their members must not change. */
+  @Test
+  void aSeededPopKeepsItsMeaningAndIsNotForClients() {
+    prepare("SADD k a b c d e f 1 2");
+    assertTrue(region.ask("SPOP k 4 SEED 7").startsWith("-ERR syntax"));
+    Args pop = Args.of("SPOP", "k", "4", "SEED", "7");
+    region.apply(List.of(Operation.of(region.nextStamp(), 0, pop)));
+    assertEquals("[:0 :0 :1 :1 :1 :0 :1 :0]", region.ask("SMISMEMBER k a b c d e f 1 2"));
   }
 
   @Test

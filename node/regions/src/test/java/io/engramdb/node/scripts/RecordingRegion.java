@@ -30,6 +30,8 @@ final class RecordingRegion implements OperationSink {
   final Recorder recorder;
   FeatureVersion groupVersion = FeatureVersion.LATEST;
 
+  FeatureVersion groupVersion = FeatureVersion.LATEST;
+
   private final int id;
   private final OperationRunner runner;
   private final List<Operation> recorded = new ArrayList<>();
@@ -48,6 +50,13 @@ final class RecordingRegion implements OperationSink {
   @Override
   public void beforeChange(int database, byte[] key, @Nullable List<byte[]> members) {
     announced.add(describe(database, key, members));
+  }
+
+  @Override
+  public boolean beforeRemoval(
+      int database, byte[] key, @Nullable List<byte[]> members, long remainingBytes) {
+    beforeChange(database, key, members);
+    return true;
   }
 
   private static String describe(int database, byte[] key, @Nullable List<byte[]> members) {
@@ -81,7 +90,7 @@ final class RecordingRegion implements OperationSink {
 
   @Override
   public void record(Operation operation) {
-    if (!operation.isPut() && !operation.isGroupUpdate()) {
+    if (!operation.isPut() && !operation.isGroupUpdate() && !operation.isSweep()) {
       String base = describe(operation.database(), operation.key(), operation.members());
       assertTrue(announced.contains(base), () -> "no base was saved for " + operation);
     }

@@ -11,12 +11,12 @@ import org.jspecify.annotations.NullMarked;
 
 /** A real Redis or Valkey on the loopback interface. */
 @NullMarked
-final class ReferenceServer implements AutoCloseable {
-  final int port;
+public final class ReferenceServer implements AutoCloseable {
+  public final int port;
   private final Process process;
 
   /** The program that ENGRAM_ORACLE names, otherwise the machine's. */
-  static ReferenceServer redis(Path directory) throws Exception {
+  public static ReferenceServer redis(Path directory) throws Exception {
     return new ReferenceServer(
         Objects.requireNonNullElse(System.getenv("ENGRAM_ORACLE"), "redis-server"), directory);
   }

@@ -1,6 +1,7 @@
 package io.engramdb.node.engine.value;
 
 import io.engramdb.node.base.Invariant;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -582,6 +583,13 @@ public final class ListValue extends Value {
       copy.chunkBytes += copy.chunks.get(i).sizeBytes();
     }
     return copy;
+  }
+
+  @Override
+  public void forEachSharedArray(Consumer<byte[]> action) {
+    for (int i = 0; i < chunks.count(); i++) {
+      action.accept(chunks.get(i).array());
+    }
   }
 
   @Override

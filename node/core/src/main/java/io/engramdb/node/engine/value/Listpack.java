@@ -105,6 +105,11 @@ final class Listpack {
     return copy;
   }
 
+  /** The array that copies share. It must not be changed. */
+  byte[] array() {
+    return bytes;
+  }
+
   /** To be called before the array or the count is changed; places stay as they are. */
   private void own() {
     if (count < 0) {

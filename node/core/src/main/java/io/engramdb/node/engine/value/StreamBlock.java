@@ -42,6 +42,11 @@ final class StreamBlock extends IdIndex.Keyed {
     this.pack = pack;
   }
 
+  /** See {@link Listpack#array}. */
+  byte[] array() {
+    return pack.array();
+  }
+
   StreamBlock copy() {
     return new StreamBlock(ms, seq, pack.copy());
   }

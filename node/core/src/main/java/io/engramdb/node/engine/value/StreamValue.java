@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -794,6 +795,13 @@ public final class StreamValue extends Value {
     groups.forEach((name, group) -> copy.groups.put(name, group.copyInto(copy)));
     copy.messages = messages == null ? null : messages.copy();
     return copy;
+  }
+
+  @Override
+  public void forEachSharedArray(Consumer<byte[]> action) {
+    for (StreamBlock block = blocks.first(); block != null; block = blocks.after(block)) {
+      action.accept(block.array());
+    }
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.engramdb.node.engine.value;
 
+import java.util.function.Consumer;
+
 /**
  * What a key holds. A value is changed in place by its own methods; whoever does so must first call
  * {@code Keyspace.edit(entry)}.
@@ -26,6 +28,9 @@ public abstract sealed class Value
 
   /** An independent copy, for COPY. */
   public abstract Value copy();
+
+  /** Passes the large arrays that a {@link #copy} shares with this value until either changes. */
+  public void forEachSharedArray(Consumer<byte[]> action) {}
 
   /** Serializes the value without changing it; see {@link ValueCodec}. */
   abstract void writeTo(ValueOutput out);

@@ -3,6 +3,7 @@ package io.engramdb.node.region.journal;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.value.SortedSetValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * only the <em>named</em> members. The others, the <em>rest</em>, are the same as in the live value
  * and stay there. So a member must be named before the live value changes it, and the base must be
  * widened before the live value loses the rest.
+ *
+ * <p>A {@linkplain Operation#isSweep sweep} may reach into the rest. {@link #fold} then names those
+ * members first.
  *
  * <p>Methods that take the live value ignore it if the base is whole.
  */
@@ -42,6 +46,9 @@ final class Base {
   private @Nullable Map<Bytes, Stamp> named;
 
   private long namedBytes;
+
+  /** Null until the primary has compared a large whole base with the live value. */
+  private @Nullable SharedContent sharing;
 
   /** A whole base that owns the value. */
   Base(@Nullable Value value, long expireAtMs) {
@@ -96,6 +103,25 @@ final class Base {
 
   long sizeBytes() {
     return OBJECT_BYTES + namedBytes + (value == null ? 0 : value.sizeBytes());
+  }
+
+  /** Whether {@link #noteLiveChange} may find anything. */
+  boolean mayShareContent() {
+    return sharing != null
+        || (named == null && value != null && value.sizeBytes() >= SharedContent.MIN_BYTES);
+  }
+
+  /** See {@link SharedContent#update}. */
+  void noteLiveChange(@Nullable Value live, boolean mayChangeAllBlocks) {
+    if (value != null) {
+      sharing = sharing == null ? new SharedContent() : sharing;
+      sharing.update(value, live, mayChangeAllBlocks);
+    }
+  }
+
+  /** The part of {@link #sizeBytes} that belongs to the live value too. */
+  long sharedBytes() {
+    return sharing == null || value == null ? 0 : Math.min(sharing.bytes(), value.sizeBytes());
   }
 
   Base copy() {
@@ -226,11 +252,49 @@ final class Base {
     return live != null && Members.count(live) > names.size();
   }
 
-  /** Runs operations on the base, which becomes whole if it has no rest or loses it. */
-  void fold(List<Operation> operations, @Nullable Value live, Scratch scratch) {
+  /** The members that this base names and the other does not; null if this one is whole. */
+  @Nullable List<byte[]> namesBeyond(Base other) {
+    Map<Bytes, Stamp> others = other.named;
+    return named == null
+        ? null
+        : named.keySet().stream()
+            .filter(member -> others != null && !others.containsKey(member))
+            .map(Bytes::array)
+            .toList();
+  }
+
+  /**
+   * Runs operations on the base, which becomes whole if it has no rest or loses it.
+   *
+   * @return the members that it has named for sweeps
+   */
+  List<byte[]> fold(List<Operation> operations, @Nullable Value live, Scratch scratch) {
     if (named != null && !hasRest(live)) {
       widen(live);
     }
+    PartialSweeps sweeps = null;
+    int done = 0;
+    for (int i = 0; i < operations.size() && named != null; i++) {
+      if (operations.get(i).isSweep() && live instanceof SortedSetValue set) {
+        run(operations.subList(done, i), scratch);
+        done = i;
+        if (named != null) {
+          sweeps = sweeps == null ? new PartialSweeps(this, set) : sweeps;
+          List<Operation> removal = sweeps.resolve(operations.get(i));
+          if (removal == null) {
+            widen(live);
+          } else {
+            run(removal, scratch);
+            done++;
+          }
+        }
+      }
+    }
+    run(operations.subList(done, operations.size()), scratch);
+    return sweeps == null ? List.of() : sweeps.named();
+  }
+
+  private void run(List<Operation> operations, Scratch scratch) {
     if (shared && !operations.isEmpty()) {
       value = Objects.requireNonNull(value).copy();
       shared = false;

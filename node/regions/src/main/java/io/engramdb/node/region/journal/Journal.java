@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Journal extends DictNode {
   /** The object and its share of the table. */
-  private static final int OBJECT_BYTES = 168;
+  private static final int OBJECT_BYTES = 184;
 
   /** An operation, its stamp and its place in the list, without its arrays. */
   private static final int OPERATION_BYTES = 56;
@@ -40,6 +40,9 @@ final class Journal extends DictNode {
   /** Operations up to this stamp came with a copy from another region, so the log lacks them. */
   Stamp copiedThrough = Stamp.ZERO;
 
+  /** The newest sweep that was in memory. It may remove a member that a late operation names. */
+  Stamp newestSweep = Stamp.ZERO;
+
   @Nullable Base base;
 
   /** Null while all operations that the base lacks are in memory, and all others stable. */
@@ -52,6 +55,7 @@ final class Journal extends DictNode {
   // For JournalTable.
   long chargedBytes;
   long chargedOperationBytes;
+  long sharedBytes;
   int savedByWalk;
 
   /** It is no longer in the table: it has settled, or moved to disk. */
@@ -199,6 +203,9 @@ final class Journal extends DictNode {
     }
     operations.add(operation);
     operationBytes += bytesOf(operation);
+    if (operation.isSweep()) {
+      newestSweep = Stamp.max(newestSweep, operation.stamp());
+    }
   }
 
   /** The number of operations that are not after the stamp. */

@@ -149,7 +149,7 @@ final class JournalPager {
     Journal journal = journals.oldestLarge();
     for (int skipped = 0; journal != null && skipped < MAX_SKIPPED; skipped++) {
       // The newest is probably needed again at once.
-      boolean freesMemory = isUrgent && journal.usedAfter != null && !sharesItsBlocks(journal);
+      boolean freesMemory = isUrgent && journal.usedAfter != null && !mayShareBlocks(journal);
       if (journal.refresh == null
           && fitsBack(journal, budget)
           && (freesMemory || journal.endsWithKeyExpiry() || isIdle(journal))) {
@@ -169,7 +169,8 @@ final class JournalPager {
     return journals.logTime() - journal.usedAt > IDLE_MS + journal.chargedBytes / BYTES_PER_IDLE_MS;
   }
 
-  private static boolean sharesItsBlocks(Journal journal) {
+  /** Only a primary measures that. */
+  private static boolean mayShareBlocks(Journal journal) {
     return !journal.wasPaged
         && journal.base != null
         && (journal.base.value() instanceof ListValue

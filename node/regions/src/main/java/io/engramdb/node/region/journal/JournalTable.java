@@ -40,11 +40,12 @@ final class JournalTable {
   private UseOrder large = new UseOrder();
   private @Nullable PagedJournals paged;
 
-  // These four are of the journals in memory.
+  // These five are of the journals in memory.
   private long size;
   private long bytes;
   private long largeBytes;
   private long operationBytes;
+  private long sharedBytes;
 
   /** What counts against {@code maxmemory}: large journals, and small ones above this size. */
   private long countedSmallAboveBytes = Long.MAX_VALUE;
@@ -84,12 +85,17 @@ final class JournalTable {
     return bytes - largeBytes;
   }
 
+  /** The part of {@link #bytes} that is the memory of live values; see {@link SharedContent}. */
+  long sharedBytes() {
+    return sharedBytes;
+  }
+
   long countedBytes() {
     return countedBytes;
   }
 
   long uncountedBytes() {
-    return bytes - countedBytes;
+    return bytes - sharedBytes - countedBytes;
   }
 
   /** The time of {@link Journal#usedAt}. */
@@ -222,10 +228,14 @@ final class JournalTable {
   }
 
   void weigh(Journal journal) {
-    charge(journal, journal.sizeBytes(), journal.operationBytes());
+    long shared = journal.base == null ? 0 : journal.base.sharedBytes();
+    charge(journal, journal.sizeBytes(), journal.operationBytes(), shared);
     spills.update(journal);
     if (journal.chargedBytes <= LARGE_BYTES) {
       small.addNewest(journal);
+    } else if (shared > journal.chargedBytes / 2) {
+      // It would come back from disk as a real copy.
+      UseOrder.remove(journal);
     } else if (journal.endsWithExpiry() && journal.operationCount() == 0) {
       large.addOldest(journal);
     } else {
@@ -234,7 +244,9 @@ final class JournalTable {
     journal.usedAt = logTime();
   }
 
-  private void charge(Journal journal, long newBytes, long newOperationBytes) {
+  private void charge(Journal journal, long newBytes, long newOperationBytes, long newSharedBytes) {
+    sharedBytes += newSharedBytes - journal.sharedBytes;
+    journal.sharedBytes = newSharedBytes;
     bytes += newBytes - journal.chargedBytes;
     largeBytes += ifLarge(newBytes) - ifLarge(journal.chargedBytes);
     operationBytes += newOperationBytes - journal.chargedOperationBytes;
@@ -255,7 +267,7 @@ final class JournalTable {
 
   private void recount() {
     long limitBytes = keyspaces.overflow() == null ? 0 : countedSmallAboveBytes;
-    long newBytes = largeBytes + Math.max(0, smallBytes() - limitBytes);
+    long newBytes = largeBytes - sharedBytes + Math.max(0, smallBytes() - limitBytes);
     if (!loading && newBytes != countedBytes) {
       keyspaces.chargeDerived(newBytes - countedBytes);
       countedBytes = newBytes;
@@ -271,7 +283,7 @@ final class JournalTable {
   void remove(Journal journal) {
     edit(journal);
     dictionary(journal.database).remove(journal);
-    charge(journal, 0, 0);
+    charge(journal, 0, 0, 0);
     spills.remove(journal);
     UseOrder.remove(journal);
     journal.closed = true;
@@ -320,6 +332,7 @@ final class JournalTable {
     size = 0;
     bytes = 0;
     largeBytes = 0;
+    sharedBytes = 0;
     operationBytes = 0;
     setLoading(false);
   }
@@ -336,6 +349,7 @@ final class JournalTable {
     size = other.size;
     bytes = other.bytes;
     largeBytes = other.largeBytes;
+    sharedBytes = other.sharedBytes;
     operationBytes = other.operationBytes;
     walkNumber = other.walkNumber;
     recount();

@@ -19,6 +19,7 @@ import io.engramdb.snapshot.time.LogTime;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -118,25 +119,44 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
 
   @Override
   public void beforeChange(int database, byte[] key, @Nullable List<byte[]> members) {
+    if (!beforeRemoval(database, key, members, Long.MAX_VALUE)) {
+      // This takes memory from others, or refuses the command.
+      Journal journal = open(database, key);
+      shard.memory().require(Objects.requireNonNull(state.live(journal)).sizeBytes());
+      cover(journal, members);
+    }
+  }
+
+  @Override
+  public boolean beforeRemoval(
+      int database, byte[] key, @Nullable List<byte[]> members, long remainingBytes) {
     expireIfDue(database, key);
     Journal journal = open(database, key);
     if (!journal.covers(members)) {
       // The command may fail, and no operation would then make the journal due.
       backlog.schedule(journal, shard.time().logTime());
-      requireMemoryToCover(journal, members);
+      if (!hasMemoryToCover(journal, members, remainingBytes)) {
+        return false;
+      }
       cover(journal, members);
     }
+    return true;
   }
 
   /** Also loads a cold value, which the command would otherwise read a second time. */
-  private void requireMemoryToCover(Journal journal, @Nullable List<byte[]> members) {
+  private boolean hasMemoryToCover(
+      Journal journal, @Nullable List<byte[]> members, long remainingBytes) {
     Entry entry = state.entry(journal);
-    if (entry != null && !entry.isShortString()) {
-      Value live = entry.value();
-      if (members == null || !Members.areIndependent(live)) {
-        shard.memory().require(live.sizeBytes());
-      }
+    if (entry == null || entry.isShortString()) {
+      return true;
     }
+    Value live = entry.value();
+    return (members != null && Members.areIndependent(live))
+        || CoverCost.fits(
+            live,
+            Math.min(remainingBytes, live.sizeBytes()),
+            shard.memory().budget(),
+            state.journals.sharedBytes());
   }
 
   /** Lets the live value change in these members; null stands for all. */
@@ -144,6 +164,21 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
     if (!journal.covers(members)) {
       state.cover(journal, members);
       JournalEffects.writeBase(effects, journal, members);
+      noteLiveChange(journal, null);
+    }
+  }
+
+  /**
+   * Call it after the live value has changed. With flash nothing counts as shared, because the live
+   * value may leave memory.
+   *
+   * @param cause null if it was no single operation
+   */
+  void noteLiveChange(Journal journal, @Nullable Operation cause) {
+    Base base = journal.base;
+    if (base != null && base.mayShareContent() && state.keyspaces.tier() == null) {
+      base.noteLiveChange(state.live(journal), cause == null || cause.mayChangeAllBlocks());
+      state.journals.weigh(journal);
     }
   }
 
@@ -171,7 +206,9 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
   @Override
   public void record(Operation operation) {
     if (operation.needsJournal()) {
-      accept(open(operation), operation, true);
+      Journal journal = open(operation);
+      accept(journal, operation, true);
+      noteLiveChange(journal, operation);
       state.pager.run();
     } else {
       log(operation);
@@ -260,6 +297,10 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
     long logTime = LogTime.of(shard.time().era(), timeMs);
     state.expire(journal, logTime, removed);
     JournalEffects.writeExpiry(effects, journal, logTime, removed);
+    if (journal.base != null && journal.base.sharedBytes() > 0) {
+      journal.base.noteLiveChange(null, true);
+      state.journals.weigh(journal);
+    }
     journal.differsAnywhere = true;
   }
 

@@ -144,9 +144,7 @@ final class Refresher {
 
   private void publish(Journal journal, Base result, @Nullable List<Operation> causes) {
     Base wanted = asOfNow(journal, result);
-    if (!wanted.isPartial()) {
-      writer.cover(journal, null);
-    }
+    writer.cover(journal, wanted.namesBeyond(Objects.requireNonNull(journal.base)));
     write(journal, new Difference(journal.key, wanted, causes));
     // Entries that no operation names differ only if an expiry has removed all of them on one side.
     if (wanted.value() instanceof StreamValue stream
@@ -154,6 +152,7 @@ final class Refresher {
         && live.length() != stream.length()) {
       write(journal, new Difference(journal.key, wanted, null));
     }
+    writer.noteLiveChange(journal, null);
   }
 
   private void write(Journal journal, Difference difference) {

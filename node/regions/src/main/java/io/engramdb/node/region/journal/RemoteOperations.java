@@ -2,6 +2,7 @@ package io.engramdb.node.region.journal;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.SlotHash;
+import io.engramdb.node.commands.SortedSetSweep;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.OperationCommand;
 import io.engramdb.node.region.Stamp;
@@ -10,6 +11,7 @@ import io.engramdb.node.shard.InternalWrites;
 import io.engramdb.node.shard.Shard;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the operations of other regions on a primary, each exactly once. */
@@ -118,9 +120,13 @@ final class RemoteOperations {
             && !isHeld
             && (!journal.isLate(operation.stamp())
                 || commutes(journal, operation.stamp(), members));
+    if (runsOnLive && operation.isSweep() && Objects.requireNonNull(journal.base).isPartial()) {
+      writer.cover(journal, SortedSetSweep.members(operation.command(), state.live(journal)));
+    }
     writer.accept(journal, operation, runsOnLive);
     if (runsOnLive) {
       run(operation);
+      writer.noteLiveChange(journal, operation);
       if (journal.awaitsRoom) {
         // The result may fit now.
         stale.add(journal);
@@ -154,6 +160,7 @@ final class RemoteOperations {
     return base != null
         && !journal.stale
         && journal.refresh == null
+        && stamp.isAfter(journal.newestSweep)
         && base.commutes(stamp, members, state.liveFor(base, journal));
   }
 

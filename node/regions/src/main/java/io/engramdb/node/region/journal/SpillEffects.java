@@ -116,10 +116,9 @@ final class SpillEffects {
         spill.sinceMs = operations.get(done).stamp().logTime();
       }
     }
-    base.fold(operations.subList(done, operations.size()), live, state.scratch(table));
-    if (!base.isPartial()) {
-      spill.cover(null, live);
-    }
+    List<byte[]> swept =
+        base.fold(operations.subList(done, operations.size()), live, state.scratch(table));
+    spill.cover(base.isPartial() ? swept : null, live);
     spill.folded = operations.getLast().stamp();
     spill.spilled = Stamp.max(spill.spilled, spill.folded);
     journal.spill = spill.isNeeded() ? spill : null;

@@ -6,6 +6,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.commands.SortedSetSweep;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
@@ -26,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns each successful write of a primary into operations: the request itself if it is a {@link
- * Requests self-contained one}, else what its handler reports, else a PUT of every key that it has
- * changed. The last rule makes any command converge. Shard thread only.
+ * Requests self-contained one} or a conditional {@link Replacements replacement}, else what its
+ * handler reports, else a PUT of every key that it has changed. The last rule makes any command
+ * converge. Shard thread only.
  */
 public final class Recorder implements WriteRecorder {
 
@@ -35,6 +37,16 @@ public final class Recorder implements WriteRecorder {
   private static final int COPIES = 2;
 
   private static final int MAX_BATCH_EVICTIONS = 1 << 20;
+
+  /** A PUT holds a value as payload, as operation and in the log. */
+  private static final int PUT_COPIES = 3;
+
+  /** A larger replacement is a PUT if memory is short, because no journal keeps that. */
+  private static final int SMALL_REQUEST_BYTES = 64 << 10;
+
+  private static final int COPIES_OF_REPLACEMENT = 6;
+
+  private static final long UNKNOWN = -1;
 
   private final Keyspaces keyspaces;
   private final CommandMemory memory;
@@ -51,6 +63,12 @@ public final class Recorder implements WriteRecorder {
   private int database;
   private long changeCountAtStart;
   private boolean deletes;
+
+  /** See {@link #shrinkingTo}. */
+  private long remainingBytes = UNKNOWN;
+
+  /** There is no room for the key's old value, so the command's reports are ignored. */
+  private boolean putsResult;
 
   /** The next change is an expiry or an eviction, and so not the command's. */
   private boolean skipsChange;
@@ -107,8 +125,35 @@ public final class Recorder implements WriteRecorder {
       OperationCommand command = requests.selfContained(spec, args, keyspaces.nowMs());
       if (command != null) {
         add(command, args);
+      } else if (supportsExtendedOperations()) {
+        startReplacement(spec, args);
       }
     }
+  }
+
+  private void startReplacement(CommandSpec spec, Args args) {
+    long nowMs = keyspaces.nowMs();
+    long size = args.sizeBytes();
+    if (Replacements.isUnconditional(spec, args, nowMs)) {
+      deleting(args.copy(1));
+    } else if (size <= SMALL_REQUEST_BYTES
+        || COPIES_OF_REPLACEMENT * size <= memory.budget().availableBytes()) {
+      for (Args request :
+          Replacements.operations(spec, args, keyspaces.database(database), nowMs)) {
+        remainingBytes = request.sizeBytes();
+        report(request);
+      }
+    }
+  }
+
+  @Override
+  public boolean supportsExtendedOperations() {
+    return sink.groupVersion().supportsExtendedOperations();
+  }
+
+  @Override
+  public void shrinkingTo(long bytes) {
+    remainingBytes = bytes;
   }
 
   @Override
@@ -120,9 +165,36 @@ public final class Recorder implements WriteRecorder {
   }
 
   private void add(OperationCommand command, Args request) {
-    Bytes key = request.bytes(1);
-    sink.beforeChange(database, key.array(), command.members(request));
+    if (putsResult) {
+      return;
+    }
+    Bytes key = request.bytes(command.keyWord());
+    List<byte[]> members =
+        command.isSweep()
+            ? SortedSetSweep.members(request, valueOf(key))
+            : command.members(request, keyspaces.nowMs());
+    if (remainingBytes == UNKNOWN || !changes.isEmpty()) {
+      sink.beforeChange(database, key.array(), members);
+    } else if (!sink.beforeRemoval(database, key.array(), members, remainingBytes)) {
+      putsResult = PUT_COPIES * remainingBytes < sizeOf(key);
+      if (putsResult) {
+        memory.require(PUT_COPIES * remainingBytes);
+        return;
+      }
+      sink.beforeChange(database, key.array(), members);
+    }
     changes.add(new Change(command, key, request));
+  }
+
+  /** The handler has loaded the value. */
+  private @Nullable Value valueOf(Bytes key) {
+    Entry entry = keyspaces.database(database).inspect(key.array());
+    return entry == null ? null : entry.peekValue();
+  }
+
+  private long sizeOf(Bytes key) {
+    Entry entry = keyspaces.database(database).inspect(key.array());
+    return entry == null ? 0 : entry.sizeBytes();
   }
 
   @Override
@@ -231,6 +303,8 @@ public final class Recorder implements WriteRecorder {
     }
     inCommand = false;
     deletes = false;
+    remainingBytes = UNKNOWN;
+    putsResult = false;
     changes.clear();
     changedKeys.clear();
     for (int i = 0; i < operations.size(); i++) {

@@ -26,7 +26,7 @@ final class Requests {
     return isSelfContained(command, request) ? command : null;
   }
 
-  private static Optional<OperationCommand> find(CommandSpec spec) {
+  static Optional<OperationCommand> find(CommandSpec spec) {
     byte[] name = spec.nameBytes();
     return Optional.ofNullable(
         spec.container() == null ? OperationCommand.find(name, 0, name.length) : null);
@@ -35,12 +35,15 @@ final class Requests {
   private static boolean isSelfContained(OperationCommand command, Args request) {
     return switch (command) {
       // Operations use these in other forms than clients do.
-      case LPOP, RPOP, XADD, XGROUP, RESTORE -> false;
+      case LPOP, RPOP, SPOP, XADD, XTRIM, XGROUP, PFMERGE -> false;
+      // Their handlers report them, and tell how much they remove.
+      case LTRIM, ZREMRANGEBYRANK, ZREMRANGEBYSCORE, ZREMRANGEBYLEX -> false;
+      // See Replacements.
+      case SET, GETDEL, DELEX, DELIFEQ, RESTORE, PFDEBUG -> false;
       // Without an option, these only read.
       case GETEX -> request.count() > 2;
       case HGETEX -> !request.is(2, "FIELDS");
       case BITFIELD -> writesBits(request);
-      // A PUT needs no base, and discards older operations.
       case JSON_SET, JSON_DEL, JSON_FORGET -> !namesRoot(request);
       default -> true;
     };
@@ -55,7 +58,7 @@ final class Requests {
     return false;
   }
 
-  private static boolean namesRoot(Args request) {
+  static boolean namesRoot(Args request) {
     return request.count() <= PATH_WORD || request.is(PATH_WORD, "$") || request.is(PATH_WORD, ".");
   }
 }

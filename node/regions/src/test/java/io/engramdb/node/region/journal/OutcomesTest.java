@@ -17,7 +17,10 @@ class OutcomesTest {
       quoteCharacter = '\'',
       textBlock =
           """
-          DEL k          | SET k a NX     | SET k b NX     | GET k                 | b
+          DEL k          | SET k a NX     | SET k b NX     | GET k                 | a
+          SET k v EX 9   | EXPIRE k 50    | SET k w KEEPTTL | TTL k                | :50
+          ZADD k 1 x 9 y | ZADD k 8 x     | ZREMRANGEBYSCORE k 0 5 | ZRANGE k 0 -1 | x y
+          RPUSH k x y    | RPUSH k a      | LTRIM k -2 -1  | LRANGE k 0 -1         | y a
           SET k 10       | INCRBY k 7     | INCRBY k 3     | GET k                 | 20
           SET k 10       | SET k 0        | INCR k         | GET k                 | 1
           SET k 10       | INCR k         | SET k 0        | GET k                 | 0

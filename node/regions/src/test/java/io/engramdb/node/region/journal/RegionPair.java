@@ -16,10 +16,21 @@ final class RegionPair {
   static final long START_MS = 1_700_000_000_000L;
   static final int SLICE = 4096;
 
-  final RegionShard a = new RegionShard(START_MS, false);
-  final RegionShard b = new RegionShard(START_MS, false);
+  final RegionShard a;
+  final RegionShard b;
 
   RegionPair() {
+    this(1);
+  }
+
+  RegionPair(int databases) {
+    this(new RegionShard(START_MS, false, databases), new RegionShard(START_MS, false, databases));
+  }
+
+  /** Links two shards that have the same data. */
+  RegionPair(RegionShard a, RegionShard b) {
+    this.a = a;
+    this.b = b;
     a.switchOn(1, Set.of(2), SLICE);
     b.switchOn(2, Set.of(1), SLICE);
   }
@@ -74,6 +85,14 @@ final class RegionPair {
 
   /** Exchanges operations and marks until both regions agree and have no journal. */
   void converge() {
+    settle();
+    a.checkReplica();
+    b.checkReplica();
+    assertEquals(Data.of(a.replica), Data.of(b.replica));
+  }
+
+  /** As {@link #converge}, without comparing anything. */
+  void settle() {
     for (int round = 0; round == 0 || (round < 100 && journals() > 0); round++) {
       advance(50);
       send(a, b);
@@ -82,9 +101,6 @@ final class RegionPair {
       b.tick();
     }
     assertEquals(0, journals());
-    a.checkReplica();
-    b.checkReplica();
-    assertEquals(Data.of(a.replica), Data.of(b.replica));
   }
 
   private long journals() {

@@ -37,10 +37,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** A real shard of a region: a primary, a replica, and a log that commits when it is told to. */
 final class RegionShard {
   static final CommandTable TABLE = table();
+
+  private static final Pattern LENGTHS = Pattern.compile("[$*][0-9]+\r\n");
 
   record Entry(long epoch, Bytes bytes) {}
 
@@ -66,6 +69,7 @@ final class RegionShard {
 
   private final boolean flash;
   private final FeatureVersion version;
+  private final int databases;
   final MemoryColdStore store = new MemoryColdStore(Runnable::run);
   private final ArrayDeque<byte[]> inFlight = new ArrayDeque<>();
   private final EffectReader reader = new EffectReader();
@@ -87,12 +91,22 @@ final class RegionShard {
 
   /** With flash, every value is cold between commands. */
   RegionShard(long nowMs, boolean flash) {
-    this(nowMs, flash, FeatureVersion.LATEST);
+    this(nowMs, flash, 1, FeatureVersion.LATEST);
   }
 
   RegionShard(long nowMs, boolean flash, FeatureVersion version) {
+    this(nowMs, flash, 1, version);
+  }
+
+  /** With several databases, the shard is not in cluster mode. */
+  RegionShard(long nowMs, boolean flash, int databases) {
+    this(nowMs, flash, databases, FeatureVersion.LATEST);
+  }
+
+  private RegionShard(long nowMs, boolean flash, int databases, FeatureVersion version) {
     this.version = version;
     this.flash = flash;
+    this.databases = databases;
     replica = newKeyspaces();
     replay = new ReplayExecutor(TABLE, replica);
     failOver(nowMs);
@@ -105,7 +119,9 @@ final class RegionShard {
   }
 
   private Keyspaces newKeyspaces() {
-    Keyspaces keyspaces = Features.installed().attach(new Keyspaces(1, SlotHash::slotOf));
+    Keyspaces keyspaces =
+        Features.installed()
+            .attach(new Keyspaces(databases, databases == 1 ? SlotHash::slotOf : null));
     keyspaces.features().set(version);
     keyspaces.enableOverflow(new MemoryOverflowStore(new MemoryBudget(heapBytes)));
     stateOf(keyspaces).pager.fixedAllowanceBytes = journalAllowanceBytes;
@@ -163,6 +179,11 @@ final class RegionShard {
   }
 
   String run(Args request) {
+    return LENGTHS.matcher(runRaw(request)).replaceAll("").replace("\r\n", " ").strip();
+  }
+
+  /** Returns the reply in RESP2. */
+  String runRaw(Args request) {
     ReplyBuffer buffer = new ReplyBuffer();
     RespReplyWriter writer = new Resp2ReplyWriter();
     writer.target(buffer);
@@ -170,10 +191,7 @@ final class RegionShard {
     primary.beginTurn();
     primary.admits(primary.executor().resolve(request), client);
     primary.executor().execute(primary.executor().resolve(request), request, client, writer);
-    return new String(buffer.array(), buffer.start(), buffer.sizeBytes(), ISO_8859_1)
-        .replaceAll("[$*][0-9]+\r\n", "")
-        .replace("\r\n", " ")
-        .strip();
+    return new String(buffer.array(), buffer.start(), buffer.sizeBytes(), ISO_8859_1);
   }
 
   /** Ends the turn, and lets time pass. */

@@ -29,49 +29,81 @@ final class RegionSimulation {
 
   /** By the key that they usually get. K: that key; O: another; M: a member; N: a number; T: ms. */
   private static final Map<String, List<String>> REQUESTS =
-      Map.of(
-          "string",
-          List.of(
-              "INCR K",
-              "INCRBY K N",
-              "APPEND K N",
-              "SET K N KEEPTTL",
-              "SET K N PX T",
-              "SETBIT K N 1"),
-          "hash",
-          List.of(
-              "HSET K M N",
-              "HINCRBY K M N",
-              "HINCRBY K M 1",
-              "HDEL K M M",
-              "HSETNX K M N",
-              "HSET K PAIRS"),
-          "fields",
-          List.of("HSET K M N M N", "HINCRBY K M N", "HPEXPIRE K T FIELDS 1 M", "HDEL K M"),
-          "set",
-          List.of("SADD K M", "SADD K N M", "SREM K M M", "SPOP K", "SMOVE K O M", "SADD K PAIRS"),
-          "zset",
-          List.of(
-              "ZADD K N M",
-              "ZINCRBY K N M",
-              "ZADD K GT N M",
-              "ZREM K M",
-              "ZPOPMIN K 2",
-              "ZADD K PAIRS"),
-          "list",
-          List.of(
-              "RPUSH K N M",
-              "LPUSH K N",
-              "LPOP K",
-              "RPOP K",
-              "LTRIM K 0 N",
-              "LMOVE K O LEFT RIGHT"),
-          "stream",
-          List.of("XADD K * f N", "XADD K * f N", "XADD K MAXLEN N * f N"),
-          "json",
-          List.of("JSON.SET K $ {\"n\":1} NX", "JSON.NUMINCRBY K $.n N", "JSON.SET K $.a N"),
-          "sketch",
-          List.of("PFADD K M N", "BF.ADD K M"));
+      Map.ofEntries(
+          Map.entry(
+              "string",
+              List.of(
+                  "INCR K",
+                  "INCRBY K N",
+                  "APPEND K N",
+                  "SET K N KEEPTTL",
+                  "SET K N PX T",
+                  "SET K N NX PX T",
+                  "SET K N XX GET",
+                  "DELEX K IFNE N",
+                  "GETDEL K",
+                  "SETBIT K N 1")),
+          Map.entry(
+              "hash",
+              List.of(
+                  "HSET K M N",
+                  "HINCRBY K M N",
+                  "HINCRBY K M 1",
+                  "HDEL K M M",
+                  "HSETNX K M N",
+                  "HSET K PAIRS")),
+          Map.entry(
+              "fields",
+              List.of("HSET K M N M N", "HINCRBY K M N", "HPEXPIRE K T FIELDS 1 M", "HDEL K M")),
+          Map.entry(
+              "set",
+              List.of(
+                  "SADD K M", "SADD K N M", "SREM K M M", "SPOP K", "SMOVE K O M", "SADD K PAIRS")),
+          Map.entry(
+              "zset",
+              List.of(
+                  "ZADD K N M",
+                  "ZINCRBY K N M",
+                  "ZADD K GT N M",
+                  "ZREM K M",
+                  "ZPOPMIN K 2",
+                  "ZADD K PAIRS")),
+          Map.entry(
+              "swept",
+              List.of(
+                  "ZADD K PAIRS",
+                  "ZADD K PAIRS",
+                  "ZADD K N M N M N M",
+                  "ZINCRBY K N M",
+                  "ZREM K M",
+                  "ZREMRANGEBYSCORE K N 9",
+                  "ZREMRANGEBYRANK K 0 -50",
+                  "ZREMRANGEBYRANK K -2 -1",
+                  "ZREMRANGEBYRANK K N 12")),
+          Map.entry(
+              "lex",
+              List.of("ZADD K NAMES", "ZADD K 0 M", "ZADD K N M", "ZREMRANGEBYLEX K [m1 [m12")),
+          Map.entry(
+              "list",
+              List.of(
+                  "RPUSH K N M",
+                  "LPUSH K N",
+                  "LPOP K",
+                  "RPOP K",
+                  "LTRIM K 0 N",
+                  "LMOVE K O LEFT RIGHT")),
+          Map.entry(
+              "stream",
+              List.of(
+                  "XADD K * f N",
+                  "XADD K * f N",
+                  "XADD K MAXLEN N * f N",
+                  "XADD K MAXLEN ~ 0 * f N",
+                  "XTRIM K MAXLEN N")),
+          Map.entry(
+              "json",
+              List.of("JSON.SET K $ {\"n\":1} NX", "JSON.NUMINCRBY K $.n N", "JSON.SET K $.a N")),
+          Map.entry("sketch", List.of("PFADD K M N", "PFMERGE K O", "BF.ADD K M")));
 
   private static final List<String> NAMES = REQUESTS.keySet().stream().sorted().toList();
 
@@ -81,6 +113,7 @@ final class RegionSimulation {
           "PEXPIRE K T",
           "PEXPIRE K T GT",
           "PEXPIRE K 0 GT",
+          "PEXPIRE K 0 XX",
           "PERSIST K",
           "PERSIST K",
           "EXISTS K",
@@ -252,6 +285,8 @@ final class RegionSimulation {
           IntStream.range(0, random.nextInt(5) == 0 ? 60 : 2)
               .mapToObj(i -> i + " m" + i)
               .collect(Collectors.joining(" "));
+      case "NAMES" ->
+          IntStream.range(0, 30).mapToObj(i -> "0 m" + i).collect(Collectors.joining(" "));
       default -> word;
     };
   }
