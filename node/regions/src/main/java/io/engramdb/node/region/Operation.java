@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * body:     1 byte kind, 6 bytes time, varint counter, varint region, then by kind
  *           (after the first era: 0x40 is added to the kind, and the time has 8 bytes)
- * DELETE:   nothing
+ * DELETE:   nothing, or the byte 1 for an eviction (feature version 3)
  * STRING:   varint deadline (0 for none), the string
  * VALUE:    varint deadline, a DUMP payload
  * COMMAND:  the command's name and its arguments without the key, each as varint length and bytes
@@ -35,6 +35,8 @@ public final class Operation {
   private static final byte VALUE = 3;
   private static final byte COMMAND = 4;
   private static final byte EXPIRY = 5;
+
+  private static final byte EVICTED = 1;
 
   private static final byte[] DEL = "del".getBytes(US_ASCII);
   private static final byte[] SET = "set".getBytes(US_ASCII);
@@ -68,6 +70,13 @@ public final class Operation {
   /** The PUT of an absent key. */
   public static Operation delete(Stamp stamp, int database, byte[] key) {
     return new Operation(stamp, database, key, new BodyWriter(DELETE, stamp, 0).body(), null);
+  }
+
+  /** As {@link #delete}, but no client has asked for it, so it is part of no conflict. */
+  public static Operation eviction(Stamp stamp, int database, byte[] key) {
+    BodyWriter out = new BodyWriter(DELETE, stamp, 1);
+    out.varint(EVICTED);
+    return new Operation(stamp, database, key, out.body(), null);
   }
 
   /** The PUT of a string, with a deadline in Unix milliseconds or {@link Entry#NO_EXPIRY}. */
@@ -144,7 +153,10 @@ public final class Operation {
     Stamp stamp = in.stamp();
     OperationCommand command = null;
     switch (kindOf(body)) {
-      case DELETE -> in.requireEnd();
+      case DELETE -> {
+        in.skip(in.remaining() == 1 && body[body.length - 1] == EVICTED ? 1 : 0);
+        in.requireEnd();
+      }
       case STRING, VALUE -> in.varint();
       case EXPIRY -> {
         in.varint();
@@ -247,6 +259,20 @@ public final class Operation {
     in.stamp();
     in.varint();
     return in.remaining() > 0 && DumpPayload.beginsStream(body[body.length - in.remaining()]);
+  }
+
+  public boolean isEviction() {
+    if (!isDelete()) {
+      return false;
+    }
+    BodyReader in = new BodyReader(body, 0, body.length);
+    in.stamp();
+    return in.remaining() > 0;
+  }
+
+  /** Null for a PUT. */
+  public @Nullable OperationCommand operationCommand() {
+    return command;
   }
 
   /**

@@ -28,6 +28,7 @@ class OperationTest {
   private static final List<Sample> SAMPLES =
       List.of(
           new Sample(Operation.delete(STAMP, 3, KEY), "01000102030405ac0207", "del k"),
+          new Sample(Operation.eviction(STAMP, 3, KEY), "01000102030405ac020701", "del k"),
           new Sample(
               Operation.putString(STAMP, 3, KEY, ByteRange.of(VALUE), Entry.NO_EXPIRY),
               "02000102030405ac02070076",

@@ -34,6 +34,9 @@ final class Journal extends DictNode {
   /** The newest PUT. No older operation matters. */
   Stamp floor = Stamp.ZERO;
 
+  /** Whether that PUT is known to be an eviction. Snapshots do not keep this. */
+  boolean wasEvicted;
+
   /** The newest operation or expiry. Anything older is late. */
   Stamp newest = Stamp.ZERO;
 
@@ -187,6 +190,7 @@ final class Journal extends DictNode {
       append(operation);
     } else {
       floor = stamp;
+      wasEvicted = operation.isEviction();
       base = null;
       spill = null;
       operations = null;

@@ -42,6 +42,7 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
   private final PeerProgress peers;
   final AccessHints hints;
   private final SequencedSet<DatabaseKey> longJournals = new LinkedHashSet<>();
+  final ConflictDetector conflicts;
   private long operationCount;
   @Nullable IntConsumer observer;
   private long deferredCount;
@@ -53,7 +54,9 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
       Backlog backlog,
       PeerProgress peers,
       EffectRecorder effects,
-      SharedGroups groups) {
+      SharedGroups groups,
+      ConflictDetector conflicts) {
+    this.conflicts = conflicts;
     this.peers = peers;
     this.groups = groups;
     hints = new AccessHints(state.keyspaces, this);
@@ -207,6 +210,9 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
   public void record(Operation operation) {
     if (operation.needsJournal()) {
       Journal journal = open(operation);
+      if (operation.isPut()) {
+        conflicts.putting(journal, operation);
+      }
       accept(journal, operation, true);
       noteLiveChange(journal, operation);
       state.pager.run();

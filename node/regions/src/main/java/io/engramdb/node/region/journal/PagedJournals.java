@@ -121,7 +121,8 @@ final class PagedJournals {
     ByteBuffer in = ByteBuffer.wrap(first);
     JournalSummary summary = JournalSummary.read(in);
     Journal journal;
-    if (obsoleteAt != null && !summary.newest().isAfter(obsoleteAt)) {
+    // A PUT that drops a gap is a conflict.
+    if (obsoleteAt != null && !summary.hasGap() && !summary.newest().isAfter(obsoleteAt)) {
       journal = summary.toEmptyJournal();
     } else {
       journal = JournalRows.readJournal(rest(in), types);

@@ -3,6 +3,7 @@ package io.engramdb.node.region.journal;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
+import io.engramdb.node.region.conflict.ConflictLog;
 import io.engramdb.node.region.operations.Recorder;
 import io.engramdb.node.shard.InternalWrites;
 import io.engramdb.node.shard.Provenance;
@@ -88,7 +89,8 @@ public final class RegionJournal {
     groups = new SharedGroups(shard, state, backlog, writes, this::stableTime);
     progress = new PeerProgress(state);
     room = new RoomCheck(shard, state, backlog);
-    writer = new JournalWriter(shard, state, backlog, progress, writes.effects(), groups);
+    ConflictDetector conflicts = new ConflictDetector(shard, state, backlog, this::peers);
+    writer = new JournalWriter(shard, state, backlog, progress, writes.effects(), groups, conflicts);
     pagedBacklog = new PagedBacklog(state, backlog, writer);
     settler = new Settler(backlog, writer, progress);
     refresher = new Refresher(shard, state, backlog, writer, writes, room);
@@ -166,6 +168,7 @@ public final class RegionJournal {
   }
 
   private void detach() {
+    writer.conflicts.finish();
     if (recorder != null) {
       recorder = null;
       groups.progress = null;
@@ -247,6 +250,11 @@ public final class RegionJournal {
 
   public Spiller spiller() {
     return spiller;
+  }
+
+  /** The writes that this node has found lost while it was a primary. */
+  public ConflictLog conflicts() {
+    return writer.conflicts.log;
   }
 
   public JournalStats stats() {
@@ -413,11 +421,13 @@ public final class RegionJournal {
     boolean hints = isOn() && shard.state().leads() && writer.hints.isWanted();
     state.keyspaces.onAccess(hints ? writer.hints : null);
     state.pager.run();
+    writer.conflicts.tick(this::stableTime);
     if (!shard.state().leads()) {
       refresher.abandon();
       backlog.clear();
       return;
     }
+    writer.conflicts.update();
     spiller.run();
     runSlice();
     if (isOn() && shard.state() == ShardState.LEADING && shard.hasBudget()) {

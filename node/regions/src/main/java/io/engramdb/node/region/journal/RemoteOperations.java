@@ -76,6 +76,7 @@ final class RemoteOperations {
   /** Applies new operations within a batch, and returns the journals that have become stale. */
   List<Journal> apply(List<Operation> operations) {
     List<Journal> stale = new ArrayList<>();
+    writer.conflicts.update();
     for (Operation operation : operations) {
       writer.expireIfDue(operation.database(), operation.key());
       if (operation.needsJournal()) {
@@ -95,10 +96,12 @@ final class RemoteOperations {
 
   private void apply(Journal journal, Operation operation, List<Journal> stale) {
     if (journal.isVoid(operation.stamp())) {
+      writer.conflicts.arriving(journal, operation);
       writer.log(operation);
       return;
     }
     if (journal.hasSpilled(operation.stamp())) {
+      writer.conflicts.deferring(operation);
       writer.defer(journal, operation);
       addToSketch(journal, operation);
       late++;
@@ -120,6 +123,9 @@ final class RemoteOperations {
             && !isHeld
             && (!journal.isLate(operation.stamp())
                 || commutes(journal, operation.stamp(), members));
+    if (!runsOnLive || operation.isPut()) {
+      writer.conflicts.arriving(journal, operation);
+    }
     if (runsOnLive && operation.isSweep() && Objects.requireNonNull(journal.base).isPartial()) {
       writer.cover(journal, SortedSetSweep.members(operation.command(), state.live(journal)));
     }

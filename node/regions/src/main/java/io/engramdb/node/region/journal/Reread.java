@@ -49,6 +49,7 @@ public final class Reread {
   private final JournalTable.Scan scan;
   private final PagedJournals.Position scanOnDisk =
       new PagedJournals.Position(JournalSummary.AFTER_REREAD);
+  private final GapConflicts conflicts;
 
   /** The log has all operations up to these marks, once the record {@link #sequence} commits. */
   private final Marks marks = new Marks();
@@ -63,7 +64,8 @@ public final class Reread {
   private long omittedKeys;
   private long foldedOperations;
 
-  Reread(Spiller spiller, Stamp ownMark, long notBeforeMs) {
+  Reread(Spiller spiller, Stamp ownMark, long notBeforeMs, GapConflicts conflicts) {
+    this.conflicts = conflicts;
     this.spiller = spiller;
     this.ownMark = ownMark;
     this.notBeforeMs = Math.max(0, notBeforeMs);
@@ -196,6 +198,7 @@ public final class Reread {
             .filter(each -> each.stamp().isAfter(spill.folded) && !each.stamp().isAfter(limit))
             .toList();
     if (!next.isEmpty()) {
+      conflicts.folding(journal, next);
       new SpillEffects(state, shard.commandTable())
           .refold(spiller.writes.effects(), journal, spiller.stableTime(journal.slot), next);
       foldedOperations += next.size();

@@ -1,5 +1,6 @@
 package io.engramdb.node.region.journal;
 
+import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.ExpiryMode;
@@ -16,6 +17,13 @@ final class Scratch {
 
   /** What a key holds, and its deadline or {@link Entry#NO_EXPIRY}. */
   record Result(@Nullable Value value, long expireAtMs) {}
+
+  /** Learns which of the operations has failed. It must not run any. */
+  interface FailureListener {
+    void failed(List<Operation> operations, int index, CommandError error);
+  }
+
+  @Nullable FailureListener onFailure;
 
   private final Keyspaces keyspaces = new Keyspaces(1, null);
   private final OperationRunner runner;
@@ -45,8 +53,12 @@ final class Scratch {
       }
       keyspaces.endCommand();
     }
-    for (Operation operation : operations) {
-      runner.run(0, operation.command(), operation.timeMs());
+    for (int i = 0; i < operations.size(); i++) {
+      Operation operation = operations.get(i);
+      CommandError error = runner.run(0, operation.command(), operation.timeMs());
+      if (error != null && onFailure != null) {
+        onFailure.failed(operations, i, error);
+      }
     }
     return take(database, key);
   }

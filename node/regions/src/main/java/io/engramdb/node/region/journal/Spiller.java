@@ -112,7 +112,7 @@ public final class Spiller {
     Stamp ownMark = writer.nextStamp();
     keptAfter = ownMark;
     keptUntilBytes = state.journals.operationBytes() + KEPT_ALLOWANCES * allowanceBytes();
-    return new Reread(this, ownMark, notBeforeMs);
+    return new Reread(this, ownMark, notBeforeMs, writer.conflicts.forReread());
   }
 
   /** No operation of the slot up to this stamp can arrive any more. */

@@ -1,0 +1,246 @@
+package io.engramdb.node.region.conflict;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.engramdb.node.base.Xxh3;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.region.OperationCommand;
+import io.engramdb.node.region.conflict.Touch.Mode;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Finds the cells of a request, which may be malformed. Only commands that overwrite or remove
+ * something are listed. Any other adjusts its members, or else the value.
+ */
+final class RequestTouches {
+  /** Frequent commands that replace nothing. Leaving one out only costs time. */
+  static final Set<OperationCommand> MERGING =
+      EnumSet.of(
+          OperationCommand.INCR,
+          OperationCommand.DECR,
+          OperationCommand.INCRBY,
+          OperationCommand.DECRBY,
+          OperationCommand.INCRBYFLOAT,
+          OperationCommand.APPEND,
+          OperationCommand.PFADD,
+          OperationCommand.HINCRBY,
+          OperationCommand.HINCRBYFLOAT,
+          OperationCommand.ZINCRBY,
+          OperationCommand.LPUSH,
+          OperationCommand.RPUSH,
+          OperationCommand.LPOP,
+          OperationCommand.RPOP,
+          OperationCommand.LREM,
+          OperationCommand.XDEL,
+          OperationCommand.BF_ADD,
+          OperationCommand.BF_MADD);
+
+  /** The first bytes of a SETRANGE are cells. */
+  private static final int MAX_RANGE_CELLS = 256;
+
+  private static final long PRESENT = 1;
+  private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
+
+  private final OperationCommand command;
+  private final Args request;
+  private final long nowMs;
+  private final Predicate<byte[]> hadMember;
+  private final List<Touch> touches = new ArrayList<>();
+  private final List<List<Long>> existing = new ArrayList<>();
+
+  RequestTouches(OperationCommand command, Args request, long nowMs, Predicate<byte[]> hadMember) {
+    this.command = command;
+    this.request = request;
+    this.nowMs = nowMs;
+    this.hadMember = hadMember;
+    if (command.name().startsWith("JSON_")) {
+      JsonTouches.add(command, request, touches);
+    } else {
+      parse();
+    }
+  }
+
+  List<Touch> touches() {
+    return touches;
+  }
+
+  List<List<Long>> existing() {
+    return existing;
+  }
+
+  private void parse() {
+    switch (command.name()) {
+      case "SET" -> set();
+      case "SETBIT" -> assign(part('b', hash(2)), hash(3));
+      case "SETRANGE" -> setRange();
+      case "BITFIELD" -> bitField();
+      case "EXPIRE" -> expire(nowMs + 1000 * request.longOr(2, 0));
+      case "PEXPIRE" -> expire(nowMs + request.longOr(2, 0));
+      case "EXPIREAT" -> expire(1000 * request.longOr(2, 0));
+      case "PEXPIREAT" -> expire(request.longOr(2, 0));
+      case "PERSIST" -> deadline(Mode.REMOVE, Touch.UNKNOWN);
+      case "GETEX" -> deadlineOption(2);
+      case "HSET", "HMSET" -> fields(2, Mode.ASSIGN, 0);
+      case "HSETNX" -> fields(2, Mode.CREATE, 0);
+      case "HSETEX" -> setFieldsWithOptions();
+      case "HDEL", "HGETDEL", "SREM", "ZREM" -> members(Mode.REMOVE);
+      case "SADD" -> members(Mode.ASSIGN);
+      case "ZADD" -> scoredMembers(1);
+      case "GEOADD" -> scoredMembers(2);
+      case "LSET" -> touches.add(new Touch(part('l', hash(2)), Mode.ASSIGN, hash(3), 1));
+      case "LPUSHX", "RPUSHX", "LINSERT" ->
+          touches.add(new Touch(Touch.VALUE, Mode.ADJUST, Touch.UNKNOWN, 1));
+      case "XADD" -> create(part('x', hash(3)), 4);
+      case "BF_RESERVE" -> create(part('f', 0), 2);
+      // These leave nothing that a later write could destroy.
+      case "LPOP", "RPOP", "LREM", "XDEL", "XSETID", "RESTORE" -> {}
+      default -> members(Mode.ADJUST);
+    }
+  }
+
+  private void assign(List<Long> cell, long content) {
+    touches.add(new Touch(cell, Mode.ASSIGN, content));
+  }
+
+  private void create(List<Long> cell, int firstWord) {
+    touches.add(new Touch(cell, Mode.CREATE, hash(request, firstWord, request.count())));
+  }
+
+  private void deadline(Mode mode, long timeMs) {
+    touches.add(new Touch(Touch.DEADLINE, mode, timeMs));
+  }
+
+  private void set() {
+    int end = request.count();
+    Mode mode = has("NX", 3, end) ? Mode.CREATE : Mode.ASSIGN;
+    touches.add(new Touch(Touch.VALUE, mode, hash(2), has("XX", 3, end) ? 1 : 0));
+    if (mode == Mode.ASSIGN && !has("KEEPTTL", 3, end)) {
+      deadlineOption(3);
+    }
+  }
+
+  private void setRange() {
+    long offset = request.longOr(2, 0);
+    int length = request.count() > 3 ? Math.min(request.length(3), MAX_RANGE_CELLS) : 0;
+    for (int i = 0; i < length; i++) {
+      assign(part('r', offset + i), PRESENT + (request.array()[request.offset(3) + i] & 0xFF));
+    }
+  }
+
+  private void bitField() {
+    for (int word = 2; word + 3 < request.count() && !isFull(); word++) {
+      if (request.is(word, "SET") || request.is(word, "INCRBY")) {
+        Mode mode = request.is(word, "SET") ? Mode.ASSIGN : Mode.ADJUST;
+        touches.add(new Touch(part('i', hash(request, word + 1, word + 3)), mode, hash(word + 3)));
+      }
+    }
+  }
+
+  private void expire(long timeMs) {
+    boolean isConditional = request.count() > 3 && !(request.count() == 4 && request.is(3, "XX"));
+    deadline(isConditional ? Mode.ADJUST : Mode.ASSIGN, timeMs);
+  }
+
+  /** Without such an option, the key loses its deadline. */
+  private void deadlineOption(int firstWord) {
+    for (int word = firstWord; word + 1 < request.count(); word++) {
+      boolean isRelative = request.is(word, "EX") || request.is(word, "PX");
+      if (isRelative || request.is(word, "EXAT") || request.is(word, "PXAT")) {
+        long unitMs = request.is(word, "EX") || request.is(word, "EXAT") ? 1000 : 1;
+        deadline(Mode.ASSIGN, (isRelative ? nowMs : 0) + unitMs * request.longOr(word + 1, 0));
+        return;
+      }
+    }
+    deadline(Mode.REMOVE, Touch.UNKNOWN);
+  }
+
+  private void setFieldsWithOptions() {
+    int end = 2;
+    while (end < request.count() && !request.is(end, "FIELDS")) {
+      end++;
+    }
+    fields(end + 2, has("FNX", 2, end) ? Mode.CREATE : Mode.ASSIGN, has("FXX", 2, end) ? 2 : 0);
+  }
+
+  private void fields(int firstWord, Mode mode, int requiredDepth) {
+    for (int word = firstWord; word + 1 < request.count(); word += 2) {
+      member(request.copy(word), mode, hash(word + 1), requiredDepth);
+    }
+  }
+
+  private void members(Mode mode) {
+    List<byte[]> members = command.members(request);
+    if (members == null) {
+      touches.add(new Touch(Touch.VALUE, mode, Touch.UNKNOWN));
+    } else {
+      members.forEach(member -> member(member, mode, PRESENT, 0));
+    }
+  }
+
+  private void scoredMembers(int scoreWords) {
+    List<byte[]> members = command.members(request);
+    int first = request.count() - (members == null ? 0 : members.size()) * (scoreWords + 1);
+    Mode mode = Mode.ASSIGN;
+    if (has("INCR", 2, first) || has("GT", 2, first) || has("LT", 2, first)) {
+      mode = Mode.ADJUST;
+    } else if (has("NX", 2, first)) {
+      mode = Mode.CREATE;
+    }
+    int requiredDepth = has("XX", 2, first) ? 2 : 0;
+    for (int word = first; word < request.count(); word += scoreWords + 1) {
+      long content = hash(request, word, word + scoreWords);
+      member(request.copy(word + scoreWords), mode, content, requiredDepth);
+    }
+  }
+
+  private void member(byte[] name, Mode mode, long content, int requiredDepth) {
+    if (isFull()) {
+      return;
+    }
+    char initial = command.name().charAt(0);
+    List<Long> cell = part(initial == 'G' ? 'Z' : initial, Xxh3.hash64(name, name.length));
+    touches.add(new Touch(cell, mode, content, requiredDepth));
+    if (hadMember.test(name)) {
+      existing.add(cell);
+    }
+  }
+
+  private boolean isFull() {
+    return touches.size() >= Touch.MAX_PER_OPERATION;
+  }
+
+  /** The kind keeps the parts of different types apart. */
+  private static List<Long> part(char kind, long name) {
+    return Touch.below(Touch.VALUE, name * MULTIPLIER + kind);
+  }
+
+  private boolean has(String option, int fromWord, int toWord) {
+    for (int word = fromWord; word < toWord; word++) {
+      if (request.is(word, option)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private long hash(int word) {
+    return hash(request, word, word + 1);
+  }
+
+  /** That of one word is the hash of its bytes. */
+  static long hash(Args request, int fromWord, int toWord) {
+    long hash = 0;
+    for (int word = fromWord; word < Math.min(toWord, request.count()); word++) {
+      hash = hash * MULTIPLIER + Xxh3.hash64(request.copy(word), request.length(word));
+    }
+    return hash;
+  }
+
+  static long hash(String text) {
+    return Xxh3.hash64(text.getBytes(ISO_8859_1), text.length());
+  }
+}
