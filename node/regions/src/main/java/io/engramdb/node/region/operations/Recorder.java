@@ -252,7 +252,10 @@ public final class Recorder implements WriteRecorder {
     skipsChange = true;
     // Only the owner of a slot may stamp its operations.
     if (!keyspaces.database(evictedDatabase).isHidden(key)) {
-      sink.record(Operation.delete(evictionStamp(), evictedDatabase, key));
+      sink.record(
+          supportsExtendedOperations()
+              ? Operation.eviction(evictionStamp(), evictedDatabase, key)
+              : Operation.delete(evictionStamp(), evictedDatabase, key));
     }
   }
 

@@ -253,7 +253,7 @@ class ConflictsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false})
+  @ValueSource(booleans = {true, false})
   void anEvictionIsNoConflict(boolean evictsFirst) {
     start(2);
     write(1, "SET k a; RPUSH l a");
