@@ -43,7 +43,7 @@ final class CommandWalk {
       cluster forget %SHARD%; cluster meet 127.0.0.1 %PORT%; cluster replicate %SHARD%
       cluster reset hard; cluster saveconfig; cluster set-config-epoch 1; cluster setslot 1 stable
       regions set x; regions leave group 1; regions status; regions export 1 0 0
-      regions digest 1 0 0
+      regions digest 1 0 0; regions conflicts 1
       """;
 
   private static final String ALLOWED =

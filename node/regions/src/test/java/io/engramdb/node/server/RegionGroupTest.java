@@ -135,7 +135,13 @@ class RegionGroupTest {
     check(admin, "CONFIG SET managed-by-control-plane boss", "+OK|");
     RespSocket application = cluster.direct(0);
     for (String request :
-        List.of("SET " + group.encode(), "LEAVE g 2", "STATUS", "EXPORT 1 0 0", "DIGEST 1 0 0")) {
+        List.of(
+            "SET " + group.encode(),
+            "LEAVE g 2",
+            "STATUS",
+            "EXPORT 1 0 0",
+            "DIGEST 1 0 0",
+            "CONFLICTS 1")) {
       checkContains(application, "REGIONS " + request, "in a managed cluster");
     }
     checkContains(admin, "REGIONS SET nonsense!", "-ERR the description of the group is damaged");
@@ -151,7 +157,10 @@ class RegionGroupTest {
     checkContains(admin, "REGIONS EXPORT 1 0 -1", "-ERR value is out of range");
     checkContains(admin, "REGIONS EXPORT 1 0 5", "-TRYAGAIN");
     checkContains(cluster.endpoint(0), "REGIONS DIGEST 2 0-16383 0", "0-16383");
+    checkContains(admin, "REGIONS CONFLICTS 0", "-ERR value is out of range");
+    checkContains(cluster.endpoint(0), "REGIONS CONFLICTS 5", "0-16383");
     check(admin, "ACL SETUSER few on >p ~a* +@all; AUTH few p", "+OK|+OK|");
     checkContains(admin, "REGIONS EXPORT 3 0 0", "-NOPERM This command needs");
+    checkContains(admin, "REGIONS CONFLICTS 5", "-NOPERM This command needs");
   }
 }

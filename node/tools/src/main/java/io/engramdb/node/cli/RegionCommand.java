@@ -18,7 +18,8 @@ import picocli.CommandLine.Spec;
       RegionAddCommand.class,
       RegionRemoveCommand.class,
       RegionStatusCommand.class,
-      RegionVerifyCommand.class
+      RegionVerifyCommand.class,
+      RegionConflictsCommand.class
     })
 @NullMarked
 final class RegionCommand implements Runnable {
@@ -41,6 +42,6 @@ final class RegionCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         Objects.requireNonNull(spec).commandLine(),
-        "say what to do: add, remove, status or verify");
+        "say what to do: add, remove, status, verify or conflicts");
   }
 }

@@ -3,6 +3,7 @@ package io.engramdb.node.regions;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.membership.v1.ClusterReport;
+import io.engramdb.node.region.membership.v1.ConflictReport;
 import io.engramdb.node.region.membership.v1.JobResult;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.ServerAddress;
@@ -37,12 +38,17 @@ final class ClusterClient implements AutoCloseable {
 
   /** Fails at once if no address accepts the connection. */
   static ClusterClient connect(RegionCluster cluster, Duration limit) throws IOException {
+    ClusterClient client = open(cluster, limit);
+    client.refresh();
+    return client;
+  }
+
+  /** Asks for no {@link #state}, which needs every shard. */
+  static ClusterClient open(RegionCluster cluster, Duration limit) throws IOException {
     if (cluster.addresses().isEmpty()) {
       throw new IOException("a cluster has no address");
     }
-    ClusterClient client = new ClusterClient(cluster, limit);
-    client.refresh();
-    return client;
+    return new ClusterClient(cluster, limit);
   }
 
   RegionCluster cluster() {
@@ -109,6 +115,11 @@ final class ClusterClient implements AutoCloseable {
     return JobResult.parseFrom(message(reply));
   }
 
+  ConflictReport conflicts(int count) throws IOException {
+    Object reply = call(patience(), "CONFLICTS", Integer.toString(count));
+    return ConflictReport.parseFrom(message(reply));
+  }
+
   private byte[] message(@Nullable Object reply) throws IOException {
     if (reply instanceof byte[] bytes) {
       return bytes;
@@ -148,6 +159,9 @@ final class ClusterClient implements AutoCloseable {
 
   /** The reply to an unknown command quotes its arguments, which may hold passwords. */
   private static String explain(String error) {
+    if (error.startsWith("ERR unknown subcommand 'CONFLICTS'")) {
+      return "it runs release 0.3, which does not record conflicts. Upgrade it";
+    }
     return error.startsWith("ERR unknown") ? "it runs a release without regions" : error;
   }
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.regions;
 
+import io.engramdb.node.region.conflict.ConflictLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -11,6 +12,9 @@ import java.util.function.Consumer;
  * when it is called again. The message of an {@link IOException} is meant for the operator.
  */
 public final class RegionAdmin {
+  /** The highest count for {@link #conflicts}. */
+  public static final int MAX_CONFLICTS = ConflictLog.MAX_LISTED;
+
   private final Duration limit;
   private final Consumer<String> progress;
   private final boolean allowsPlainLinks;
@@ -64,6 +68,11 @@ public final class RegionAdmin {
   /** Compares the data of two or more members. */
   public Verification verify(List<RegionCluster> members) throws IOException {
     return run(members, clusters -> new Verifier(clusters).run());
+  }
+
+  /** Lists the newest lost writes. It fails only if none of the regions answers. */
+  public LostWrites conflicts(List<RegionCluster> members, int count) throws IOException {
+    return ConflictSurvey.of(members, count, limit);
   }
 
   private interface Task<T> {

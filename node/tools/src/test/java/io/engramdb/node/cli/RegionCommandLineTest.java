@@ -44,13 +44,14 @@ class RegionCommandLineTest {
 
   @ParameterizedTest
   @CsvSource({
-    "region, 'add, remove, status or verify'",
+    "region, 'add, remove, status, verify or conflicts'",
     "region remove, NAME",
     "region add --user ops, --user needs --cluster",
     "region add --cluster eu=nowhere, HOST:PORT",
     "region add --cluster eu=a.invalid:1 --cacert us=ca.crt, no --cluster has the name us",
     "region add --cluster eu=a.invalid:1 --link-address us=b.invalid:1, has the name us",
     "region remove eu --dead --cluster eu=a.invalid:1, the regions that remain",
+    "region conflicts --limit 0, from 1 to 10000",
     "region verify --wait-seconds 0, at least 1"
   })
   void wrongUseIsOneLine(String command, String expected) {

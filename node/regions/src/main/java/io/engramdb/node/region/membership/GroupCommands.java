@@ -39,6 +39,8 @@ final class GroupCommands implements CommandFamily {
           "    Return a part of the keys, journals and marks of one shard.",
           "DIGEST <job> <slots> <unix-time-ms>",
           "    Return a digest for each slot of one shard, without the keys that expire by then.",
+          "CONFLICTS <count>",
+          "    Return the newest writes that concurrent ones have replaced or voided.",
           "HELP",
           "    Print this help.");
 

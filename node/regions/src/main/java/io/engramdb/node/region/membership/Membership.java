@@ -15,6 +15,7 @@ public final class Membership {
   private final Primaries primaries;
   private final ShardReporter reporter;
   private final ExportJobs jobs;
+  private final ConflictReports conflicts;
 
   public Membership(ServerFeature.Host host, Links links) {
     LocalShard shard = new LocalShard(host);
@@ -25,6 +26,13 @@ public final class Membership {
         new ShardReporter(
             shard, new CommitWatch(host), links, () -> copy.problem() + relays.problem());
     jobs = new ExportJobs(shard);
+    conflicts = new ConflictReports(shard, primaries);
+    links.addMetrics(
+        sink ->
+            sink.counter(
+                "conflicts",
+                "Writes that a concurrent one of another region has replaced or voided",
+                shard.journal().conflicts().total()));
     RegionGroup.listen(
         host.shard().keyspaces().catalog(),
         group -> {
@@ -38,13 +46,19 @@ public final class Membership {
 
   /** Must follow the commands of {@link GroupFeature}. */
   public CommandFamily commands() {
-    return new ReportCommands(primaries);
+    return new ReportCommands(primaries, conflicts);
   }
 
   private CompletableFuture<PrimaryReply> answer(PrimaryRequest request) {
     if (request.hasJob()) {
       return jobs.serve(request)
           .thenApply(result -> PrimaryReply.newBuilder().setResult(result).build());
+    }
+    if (request.hasConflictLimit()) {
+      return CompletableFuture.completedFuture(
+          PrimaryReply.newBuilder()
+              .setConflicts(conflicts.ofShard(request.getConflictLimit()))
+              .build());
     }
     return reporter
         .report()

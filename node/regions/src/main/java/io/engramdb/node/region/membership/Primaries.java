@@ -38,13 +38,17 @@ final class Primaries {
 
   /** Collects the reports of the shards that have slots. */
   CompletableFuture<ClusterReport> reports() {
-    List<CompletableFuture<PrimaryReply>> calls =
-        host.slotOwners().entrySet().stream()
-            .filter(owner -> !owner.getValue().isEmpty())
-            .map(owner -> call(owner.getKey(), PrimaryRequest.getDefaultInstance()))
-            .toList();
+    List<CompletableFuture<PrimaryReply>> calls = askAll(PrimaryRequest.getDefaultInstance());
     return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
         .thenApply(_ -> covering(calls.stream().map(call -> call.join().getReport()).toList()));
+  }
+
+  /** Sends a request to each shard that has slots. */
+  List<CompletableFuture<PrimaryReply>> askAll(PrimaryRequest request) {
+    return host.slotOwners().entrySet().stream()
+        .filter(owner -> !owner.getValue().isEmpty())
+        .map(owner -> call(owner.getKey(), request))
+        .toList();
   }
 
   private static ClusterReport covering(List<ShardReport> reports) {

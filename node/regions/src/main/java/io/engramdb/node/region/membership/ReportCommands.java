@@ -19,11 +19,12 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Traits;
+import io.engramdb.node.region.conflict.ConflictLog;
 import io.engramdb.node.region.membership.v1.PrimaryRequest;
 import java.util.concurrent.CompletableFuture;
 
 /** The {@code REGIONS} commands that only read. Each replies with one Protocol Buffers message. */
-record ReportCommands(Primaries primaries) implements CommandFamily {
+record ReportCommands(Primaries primaries, ConflictReports conflicts) implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
@@ -41,6 +42,7 @@ record ReportCommands(Primaries primaries) implements CommandFamily {
         5,
         (context, args, _) ->
             job(context, args, PrimaryRequest.newBuilder().setDigestHorizonMs(number(args))));
+    add(table, "conflicts", 3, (context, args, _) -> conflicts(context, args));
     table.topLevel();
   }
 
@@ -56,11 +58,21 @@ record ReportCommands(Primaries primaries) implements CommandFamily {
     return args.longInRange(4, 0, Long.MAX_VALUE, CommandError.OUT_OF_RANGE);
   }
 
-  private void job(ExecutionContext context, Args args, PrimaryRequest.Builder request) {
+  private void conflicts(ExecutionContext context, Args args) {
+    requireAllKeys(context, args);
+    long limit = args.longInRange(2, 1, ConflictLog.MAX_LISTED, CommandError.OUT_OF_RANGE);
+    defer(context, args, conflicts.ofCluster((int) limit));
+  }
+
+  private static void requireAllKeys(ExecutionContext context, Args args) {
     Account account = context.client().account;
     if (account != null && !account.readsEveryKey(args)) {
       throw new CommandError("NOPERM", "This command needs the permission to read all keys");
     }
+  }
+
+  private void job(ExecutionContext context, Args args, PrimaryRequest.Builder request) {
+    requireAllKeys(context, args);
     SlotSet slots;
     try {
       slots = SlotSet.parse(args.text(3));
