@@ -539,3 +539,15 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="EngramRegionKeysDiverged", engram_cluster="shop", instance="a"}', value: 1}
+
+  - name: a write is lost in a conflict; an old count and a restart do not count
+    interval: 1m
+    input_series:
+      - {series: 'up{engram_cluster="shop", instance="a"}', values: 1x30}
+      - {series: 'engram_regions_conflicts_total{engram_cluster="shop", instance="a"}', values: 0x9 1x20}
+      - {series: 'engram_regions_conflicts_total{engram_cluster="blog", instance="b"}', values: 7x9 0x20}
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="EngramRegionConflicts", engram_cluster="shop"}', value: 1}

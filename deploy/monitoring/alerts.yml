@@ -303,6 +303,14 @@ groups:
           summary: "{{ $labels.instance }} of {{ $labels.engram_cluster }} cannot merge other regions' writes to some keys."
           runbook: docs/monitoring.md#engramregionkeysdiverged
 
+      - alert: EngramRegionConflicts
+        expr: |
+          sum by (engram_cluster) (increase(engram_regions_conflicts_total[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.engram_cluster }} has found writes that a concurrent one replaced."
+          runbook: docs/monitoring.md#engramregionconflicts
+
       - alert: EngramRegionLagging
         expr: |
           max by (engram_cluster, peer) (engram_regions_peer_lag_seconds) > 30
