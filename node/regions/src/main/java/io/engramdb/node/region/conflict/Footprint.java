@@ -55,7 +55,7 @@ public final class Footprint {
     Write write = writeOf(stamp, request);
     OperationCommand command = operation.operationCommand();
     if (command != null) {
-      RequestTouches parsed = new RequestTouches(command, request, stamp.ms(), hadMember);
+      RequestTouches parsed = new RequestTouches(operation, command, request, hadMember);
       return new Footprint(write, parsed.touches(), parsed.existing(), false);
     }
     return switch (write.command()) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.engramdb.node.base.Xxh3;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.OperationCommand;
 import io.engramdb.node.region.conflict.Touch.Mode;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ final class RequestTouches {
   private static final long PRESENT = 1;
   private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
+  private final Operation operation;
   private final OperationCommand command;
   private final Args request;
   private final long nowMs;
@@ -52,10 +54,12 @@ final class RequestTouches {
   private final List<Touch> touches = new ArrayList<>();
   private final List<List<Long>> existing = new ArrayList<>();
 
-  RequestTouches(OperationCommand command, Args request, long nowMs, Predicate<byte[]> hadMember) {
+  RequestTouches(
+      Operation operation, OperationCommand command, Args request, Predicate<byte[]> hadMember) {
+    this.operation = operation;
     this.command = command;
     this.request = request;
-    this.nowMs = nowMs;
+    nowMs = operation.stamp().ms();
     this.hadMember = hadMember;
     if (command.name().startsWith("JSON_")) {
       JsonTouches.add(command, request, touches);
@@ -75,6 +79,9 @@ final class RequestTouches {
   private void parse() {
     switch (command.name()) {
       case "SET" -> set();
+      case "GETDEL", "DELEX", "DELIFEQ" ->
+          touches.add(new Touch(Touch.VALUE, Mode.REMOVE, Touch.UNKNOWN));
+      case "RESTORE" -> touches.add(new Touch(Touch.VALUE, Mode.CREATE, hash(3)));
       case "SETBIT" -> assign(part('b', hash(2)), hash(3));
       case "SETRANGE" -> setRange();
       case "BITFIELD" -> bitField();
@@ -97,7 +104,7 @@ final class RequestTouches {
       case "XADD" -> create(part('x', hash(3)), 4);
       case "BF_RESERVE" -> create(part('f', 0), 2);
       // These leave nothing that a later write could destroy.
-      case "LPOP", "RPOP", "LREM", "XDEL", "XSETID", "RESTORE" -> {}
+      case "LPOP", "RPOP", "SPOP", "LREM", "LTRIM", "XDEL", "XTRIM", "XSETID" -> {}
       default -> members(Mode.ADJUST);
     }
   }
@@ -173,7 +180,7 @@ final class RequestTouches {
   }
 
   private void members(Mode mode) {
-    List<byte[]> members = command.members(request);
+    List<byte[]> members = operation.members();
     if (members == null) {
       touches.add(new Touch(Touch.VALUE, mode, Touch.UNKNOWN));
     } else {
@@ -182,7 +189,7 @@ final class RequestTouches {
   }
 
   private void scoredMembers(int scoreWords) {
-    List<byte[]> members = command.members(request);
+    List<byte[]> members = operation.members();
     int first = request.count() - (members == null ? 0 : members.size()) * (scoreWords + 1);
     Mode mode = Mode.ASSIGN;
     if (has("INCR", 2, first) || has("GT", 2, first) || has("LT", 2, first)) {
