@@ -226,7 +226,7 @@ public final class Operation {
     return command == null
         ? kindOf(body) == VALUE
         : switch (command) {
-          case HEXPIRE, HPEXPIRE, HEXPIREAT, HPEXPIREAT, HGETEX, HSETEX -> true;
+          case HEXPIRE, HPEXPIRE, HEXPIREAT, HPEXPIREAT, HGETEX, HSETEX, RESTORE -> true;
           default -> false;
         };
   }
