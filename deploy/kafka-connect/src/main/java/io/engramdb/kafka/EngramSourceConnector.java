@@ -6,10 +6,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigValue;
+import org.apache.kafka.connect.connector.ConnectorContext;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.source.ExactlyOnceSupport;
 import org.apache.kafka.connect.source.SourceConnector;
@@ -22,7 +24,19 @@ public final class EngramSourceConnector extends SourceConnector {
       Objects.requireNonNullElse(
           EngramSourceConnector.class.getPackage().getImplementationVersion(), "unknown");
 
+  /** The connectors that run in this worker, by name. */
+  private static final Map<String, EngramSourceConnector> RUNNING = new ConcurrentHashMap<>();
+
   private Map<String, String> properties = Map.of();
+
+  /** Shows a task's failure in its connector's status, if both run in the same worker. */
+  static void failIfLocal(String name, Exception failure) {
+    EngramSourceConnector connector = RUNNING.get(name);
+    ConnectorContext status = connector == null ? null : connector.context;
+    if (status != null) {
+      status.raiseError(failure);
+    }
+  }
 
   @Override
   public String version() {
@@ -46,11 +60,13 @@ public final class EngramSourceConnector extends SourceConnector {
 
   @Override
   public void start(Map<String, String> settings) {
-    Collection<String> conflicts = new SourceConfig(settings).conflicts().values();
+    SourceConfig config = new SourceConfig(settings);
+    Collection<String> conflicts = config.conflicts().values();
     if (!conflicts.isEmpty()) {
       throw new ConfigException(String.join("; ", conflicts));
     }
     properties = new HashMap<>(settings);
+    RUNNING.put(config.connectorName(), this);
   }
 
   @Override
@@ -70,7 +86,9 @@ public final class EngramSourceConnector extends SourceConnector {
   }
 
   @Override
-  public void stop() {}
+  public void stop() {
+    RUNNING.values().remove(this);
+  }
 
   /** Checks each setting, then their combination, then the connection and the permissions. */
   @Override
@@ -80,8 +98,11 @@ public final class EngramSourceConnector extends SourceConnector {
       return result;
     }
     SourceConfig config = new SourceConfig(settings);
-    Map<String, String> problems =
-        config.conflicts().isEmpty() ? probe(config) : config.conflicts();
+    Map<String, String> problems = new HashMap<>(config.conflicts());
+    problems.putAll(config.creationConflicts());
+    if (problems.isEmpty()) {
+      problems = probe(config);
+    }
     for (ConfigValue value : result.configValues()) {
       String problem = problems.get(value.name());
       if (problem != null) {
@@ -94,7 +115,7 @@ public final class EngramSourceConnector extends SourceConnector {
   private static Map<String, String> probe(SourceConfig config) {
     try (Nodes nodes = new Nodes(config, 0)) {
       nodes.call("CHANGES", List.of("START", "NOW"));
-      return Map.of();
+      return config.cursorOptions().contains("COPY") ? probeCopy(nodes) : Map.of();
     } catch (ClientSettings.BadFileException e) {
       return Map.of(e.setting, String.valueOf(e.getMessage()));
     } catch (JedisException e) {
@@ -108,6 +129,17 @@ public final class EngramSourceConnector extends SourceConnector {
             default -> SourceConfig.ADDRESSES;
           };
       return Map.of(setting, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Map<String, String> probeCopy(Nodes nodes) {
+    try {
+      nodes.call("CHANGES", List.of("START", "NOW", "COPY"));
+      return Map.of();
+    } catch (JedisDataException e) {
+      return Nodes.isTemporary(e)
+          ? Map.of()
+          : Map.of(SourceConfig.COPY, "the cluster refuses the option COPY: " + e.getMessage());
     }
   }
 }

@@ -4,9 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +20,19 @@ final class RangeReader implements Runnable {
   private static final long MIN_PAUSE_MS = 50;
   private static final long MAX_PAUSE_MS = 2000;
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long OFFSET_CHECK_MS = 500;
+
+  /** Well within the 30 s for which a read retains its cursor's log. */
+  private static final long RETAIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** For the values of a reply, beyond the size of its commands. */
+  static final long VALUE_BUDGET_BYTES = 8 << 20;
+
+  /** The same for a reply that cannot be made smaller, because it has one batch. */
+  static final long BATCH_VALUE_BUDGET_BYTES = 32 << 20;
+
+  /** The records of one reply. */
+  record Output(List<SourceRecord> records, long sizeBytes) {}
 
   private final SourceConfig config;
   private final SlotRange range;
@@ -28,30 +40,42 @@ final class RangeReader implements Runnable {
   private final Records records;
   private final Nodes nodes;
   private final ValueReader values;
-  private final BlockingQueue<List<SourceRecord>> output;
+  private final RecordLimit limit;
+  private final BooleanSupplier offsetPending;
+  private final BlockingQueue<Output> output;
   private final Consumer<ConnectException> onFailure;
   private final int heartbeatMs;
   private @Nullable String cursor;
   private long heartbeatDueNanos = System.nanoTime();
+  private long retainDueNanos = System.nanoTime();
+  private boolean awaitsOffset;
+  private int count;
   private volatile boolean stopped;
 
-  /** A null cursor starts as the settings say. */
+  /**
+   * @param cursor null to start as the settings say
+   * @param offsetPending whether Connect has yet to store the range's first offset
+   */
   RangeReader(
       SourceConfig config,
       SlotRange range,
       @Nullable String cursor,
-      BlockingQueue<List<SourceRecord>> output,
+      BooleanSupplier offsetPending,
+      BlockingQueue<Output> output,
       Consumer<ConnectException> onFailure) {
     this.config = config;
     this.range = range;
     this.cursor = cursor;
+    this.offsetPending = offsetPending;
     this.output = output;
     this.onFailure = onFailure;
     partitions = SlotRange.split(config.getInt(SourceConfig.TOPIC_PARTITIONS));
     heartbeatMs = config.getInt(SourceConfig.HEARTBEAT_INTERVAL_MS);
     records = new Records(config, range);
     nodes = new Nodes(config, SlotRange.indexOf(range.first(), config.addresses().size()));
-    values = new ValueReader(nodes);
+    values = new ValueReader(nodes, config.maxValueBytes());
+    limit = new RecordLimit(config.maxRecordBytes());
+    count = config.getInt(SourceConfig.BATCH_SIZE);
   }
 
   /** The caller then interrupts the thread. */
@@ -103,38 +127,93 @@ final class RangeReader implements Runnable {
     }
   }
 
-  /** The first heartbeat stores the start, so that a restart does not choose a later one. */
   private void step() throws InterruptedException {
     String from = cursor == null ? start() : cursor;
     cursor = from;
     if (System.nanoTime() - heartbeatDueNanos >= 0) {
-      output.put(List.of(records.heartbeat(from)));
+      output.put(new Output(List.of(records.heartbeat(from)), 0));
       heartbeatDueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(heartbeatMs);
     }
-    String count = config.text(SourceConfig.BATCH_SIZE);
-    String blockMs = Integer.toString(Math.min(heartbeatMs, MAX_BLOCK_MS));
-    List<?> reply =
-        (List<?>) nodes.call("CHANGES", List.of("READ", from, "COUNT", count, "BLOCK", blockMs));
-    String next = Nodes.text(reply.get(0));
-    List<Change> changes = new ArrayList<>();
-    for (Object event : (List<?>) reply.get(1)) {
-      changes.addAll(Change.of(Nodes.fields(event), range, partitions));
+    awaitsOffset = awaitsOffset && offsetPending.getAsBoolean();
+    if (awaitsOffset) {
+      pauseAt(from);
+    } else {
+      read(from);
     }
-    if (!changes.isEmpty()) {
-      Function<Change, @Nullable Struct> current =
-          config.getBoolean(SourceConfig.VALUES) ? values.read(changes) : change -> null;
-      output.put(records.of(changes, current, from, next));
-    }
-    cursor = next;
   }
 
-  private String start() {
+  /**
+   * A worker that crashes before it has stored an offset starts again. A time then gives the same
+   * events, a snapshot replaces the first one through its reset, and "now" has delivered nothing.
+   */
+  private String start() throws InterruptedException {
     List<String> words = new ArrayList<>(List.of("START"));
     words.addAll(config.startWords());
     words.addAll(List.of("SLOTS", range.toString()));
-    if (!config.text(SourceConfig.MATCH).isEmpty()) {
-      words.addAll(List.of("MATCH", config.text(SourceConfig.MATCH)));
+    words.addAll(config.cursorOptions());
+    String start = Nodes.text(nodes.call("CHANGES", words));
+    String kind = config.startWords().get(0);
+    if (kind.equals("SNAPSHOT")) {
+      output.put(
+          new Output(records.of(Change.reset(range, partitions), change -> null, null, start), 0));
+    } else if (kind.equals("NOW")) {
+      LOG.info("Slots {}: changes follow once Connect has stored the starting offset", range);
+      awaitsOffset = true;
     }
-    return Nodes.text(nodes.call("CHANGES", words));
+    return start;
+  }
+
+  private void pauseAt(String from) throws InterruptedException {
+    if (System.nanoTime() - retainDueNanos >= 0) {
+      nodes.call("CHANGES", List.of("READ", from, "COUNT", "1"));
+      retainDueNanos = System.nanoTime() + RETAIN_INTERVAL_NANOS;
+    }
+    TimeUnit.MILLISECONDS.sleep(OFFSET_CHECK_MS);
+  }
+
+  private void read(String from) throws InterruptedException {
+    String blockMs = Integer.toString(Math.min(heartbeatMs, MAX_BLOCK_MS));
+    List<?> reply =
+        (List<?>)
+            nodes.call("CHANGES", List.of("READ", from, "COUNT", "" + count, "BLOCK", blockMs));
+    String next = Nodes.text(reply.get(0));
+    List<?> events = (List<?>) reply.get(1);
+    List<Change> changes = new ArrayList<>();
+    for (Object event : events) {
+      changes.addAll(limit.changesOf(Nodes.fields(event), range, partitions));
+    }
+    if (changes.isEmpty()) {
+      cursor = next;
+      return;
+    }
+    long bytes = Records.sizeOf(changes);
+    if (!config.getBoolean(SourceConfig.VALUES)) {
+      output.put(new Output(records.of(changes, change -> null, from, next), bytes));
+      cursor = next;
+      return;
+    }
+    ReplyValues current = valuesOf(changes, events.size(), bytes);
+    if (current != null) {
+      output.put(
+          new Output(records.of(changes, current::of, from, next), bytes + current.usedBytes()));
+      cursor = next;
+    }
+  }
+
+  /** Adapts the next read's count to the values' size. Returns null to read fewer events again. */
+  private @Nullable ReplyValues valuesOf(List<Change> changes, int events, long commandBytes) {
+    boolean canShrink =
+        count > 1 && !changes.get(0).batch().equals(changes.get(changes.size() - 1).batch());
+    long budgetBytes = commandBytes + (canShrink ? VALUE_BUDGET_BYTES : BATCH_VALUE_BUDGET_BYTES);
+    ReplyValues current =
+        new ReplyValues(changes, values.read(changes, budgetBytes), limit, budgetBytes);
+    if (canShrink && !current.isComplete()) {
+      count = Math.max(1, Math.min(count, events) / 4);
+      return null;
+    }
+    if (current.usedBytes() < commandBytes + VALUE_BUDGET_BYTES / 4) {
+      count = Math.min(2 * count, config.getInt(SourceConfig.BATCH_SIZE));
+    }
+    return current;
   }
 }

@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The schemas of the records, and how one slot range's changes become records. */
 final class Records {
-  static final String CURSOR = "cursor";
-  static final String MATCH = "match";
-
   static final Schema VALUE =
       SchemaBuilder.struct()
           .name("io.engramdb.Value")
@@ -27,7 +24,7 @@ final class Records {
   static final Schema CHANGE =
       SchemaBuilder.struct()
           .name("io.engramdb.Change")
-          .version(1)
+          .version(2)
           .field("id", Schema.STRING_SCHEMA)
           .field("batch", Schema.STRING_SCHEMA)
           .field("time", Schema.INT64_SCHEMA)
@@ -37,6 +34,7 @@ final class Records {
           .field("slots", Schema.OPTIONAL_STRING_SCHEMA)
           .field("command", SchemaBuilder.array(Schema.BYTES_SCHEMA).optional().build())
           .field("value", VALUE)
+          .field("value_omitted", Schema.OPTIONAL_BOOLEAN_SCHEMA)
           .build();
 
   static final Schema HEARTBEAT =
@@ -46,6 +44,9 @@ final class Records {
           .field("slots", Schema.STRING_SCHEMA)
           .field("time", Schema.INT64_SCHEMA)
           .build();
+
+  /** About what a record takes in memory beside its key, command and value. */
+  private static final int OBJECT_BYTES = 256;
 
   private final SourceConfig config;
   private final SlotRange range;
@@ -58,25 +59,35 @@ final class Records {
   /**
    * Converts the changes of one reply. Only the last record carries the next cursor, so an offset
    * that is committed in the middle repeats records and never skips one.
+   *
+   * @param cursor null if nothing may be stored before the last record
    */
   List<SourceRecord> of(
-      List<Change> changes, Function<Change, @Nullable Struct> values, String cursor, String next) {
-    Map<String, String> before = offset(cursor);
+      List<Change> changes,
+      Function<Change, @Nullable Struct> values,
+      @Nullable String cursor,
+      String next) {
+    Map<String, String> before = cursor == null ? null : offset(cursor);
+    boolean wantsValues = config.getBoolean(SourceConfig.VALUES);
     Map<String, String> partition = range.sourcePartition();
     String topic = config.text(SourceConfig.TOPIC);
     List<SourceRecord> records = new ArrayList<>(changes.size());
     for (Change change : changes) {
+      Struct current = values.apply(change);
+      boolean omitted =
+          current == null && (change.omitted() || (wantsValues && change.key() != null));
       Struct value =
           new Struct(CHANGE)
-              .put("id", Nodes.text(change.event().get("id")))
-              .put("batch", Nodes.text(change.event().get("batch")))
+              .put("id", change.id())
+              .put("batch", change.batch())
               .put("time", change.event().get("time"))
               .put("db", change.database())
-              .put("cause", Nodes.text(change.event().get("cause")))
+              .put("cause", change.cause())
               .put("key", change.key())
               .put("slots", change.slots())
               .put("command", change.command())
-              .put("value", values.apply(change));
+              .put("value", current)
+              .put("value_omitted", omitted ? true : null);
       records.add(
           new SourceRecord(
               partition,
@@ -105,6 +116,18 @@ final class Records {
   }
 
   private Map<String, String> offset(String cursor) {
-    return Map.of(CURSOR, cursor, MATCH, config.text(SourceConfig.MATCH));
+    return StoredOffsets.offset(config, cursor);
+  }
+
+  /** Returns the converted size of a {@link #VALUE}. */
+  static long sizeOfValue(Struct value) {
+    return RecordLimit.sizeOf(value.getArray("data"));
+  }
+
+  /** Estimates the size of the changes' records without their values. */
+  static long sizeOf(List<Change> changes) {
+    return changes.stream()
+        .mapToLong(each -> OBJECT_BYTES + RecordLimit.sizeOf(each.command()))
+        .sum();
   }
 }

@@ -34,6 +34,9 @@ final class SourceConfig extends AbstractConfig {
   static final String START = "start";
   static final String MATCH = "match";
   static final String VALUES = "values";
+  static final String VALUES_MAX_BYTES = "values.max.bytes";
+  static final String RECORD_MAX_BYTES = "record.max.bytes";
+  static final String COPY = "copy";
   static final String SLOT_RANGES = "slot.ranges";
   static final String BATCH_SIZE = "batch.size";
   static final String HEARTBEAT_TOPIC = "heartbeat.topic";
@@ -43,6 +46,11 @@ final class SourceConfig extends AbstractConfig {
   static final String TASK_SLOTS = "task.slots";
 
   static final int MAX_SLOT_RANGES = 64;
+
+  private static final String MAX_REQUEST_SIZE = "producer.override.max.request.size";
+  private static final int DEFAULT_REQUEST_BYTES = 1 << 20;
+  private static final int MIN_RECORD_BYTES = 4 * RecordLimit.FIXED_BYTES;
+  private static final String CREATED_PARTITIONS = "topic.creation.default.partitions";
 
   private static final Pattern ADDRESS =
       Pattern.compile("(?:\\[([0-9a-fA-F:.]+)]|([\\w.-]+)):(\\d{1,5})");
@@ -56,6 +64,7 @@ final class SourceConfig extends AbstractConfig {
     defineConnection(settings);
     defineTopics(settings);
     defineEvents(settings);
+    defineSizes(settings);
     return settings;
   }
 
@@ -145,6 +154,13 @@ final class SourceConfig extends AbstractConfig {
             Importance.MEDIUM,
             "A glob pattern that selects keys.")
         .define(
+            COPY,
+            ConfigDef.Type.BOOLEAN,
+            false,
+            Importance.MEDIUM,
+            "Whether commands postpone expiry times, so that no key expires in a consumer's copy"
+                + " before its expiry event. Cannot change once offsets exist.")
+        .define(
             VALUES,
             ConfigDef.Type.BOOLEAN,
             false,
@@ -164,6 +180,39 @@ final class SourceConfig extends AbstractConfig {
             Range.between(1, 100_000),
             Importance.LOW,
             "How many events to request at a time.");
+  }
+
+  private static void defineSizes(ConfigDef settings) {
+    settings
+        .define(
+            RECORD_MAX_BYTES,
+            ConfigDef.Type.INT,
+            null,
+            unsetOrAtLeast(MIN_RECORD_BYTES),
+            Importance.LOW,
+            "The largest record that the producer and the topic accept. Larger commands are split"
+                + " or marked as omitted. By default "
+                + MAX_REQUEST_SIZE
+                + ", or else 1 MiB.")
+        .define(
+            VALUES_MAX_BYTES,
+            ConfigDef.Type.INT,
+            null,
+            unsetOrAtLeast(0),
+            Importance.LOW,
+            "The largest value that a record carries; others are marked as omitted. By default"
+                + " whatever fits into the record.");
+  }
+
+  private static ConfigDef.Validator unsetOrAtLeast(int least) {
+    Range range = Range.atLeast(least);
+    return LambdaValidator.with(
+        (name, value) -> {
+          if (value != null) {
+            range.ensureValid(name, value);
+          }
+        },
+        range::toString);
   }
 
   private static ConfigDef.Validator check(String description, Consumer<Object> parser) {
@@ -221,6 +270,55 @@ final class SourceConfig extends AbstractConfig {
 
   List<String> startWords() {
     return startWords(getString(START));
+  }
+
+  /** Returns the options of CHANGES START that a cursor keeps, apart from its slots. */
+  List<String> cursorOptions() {
+    List<String> words = new ArrayList<>();
+    if (!text(MATCH).isEmpty()) {
+      words.addAll(List.of("MATCH", text(MATCH)));
+    }
+    if (Boolean.TRUE.equals(getBoolean(COPY))) {
+      words.add("COPY");
+    }
+    return words;
+  }
+
+  int maxRecordBytes() {
+    int requestBytes =
+        Math.max(MIN_RECORD_BYTES, connectNumber(MAX_REQUEST_SIZE, DEFAULT_REQUEST_BYTES));
+    return Objects.requireNonNullElse(getInt(RECORD_MAX_BYTES), requestBytes);
+  }
+
+  int maxValueBytes() {
+    int fitting = RecordLimit.longestWord(maxRecordBytes() - RecordLimit.FIXED_BYTES);
+    return Math.min(fitting, Objects.requireNonNullElse(getInt(VALUES_MAX_BYTES), fitting));
+  }
+
+  String connectorName() {
+    return connectSetting("name");
+  }
+
+  private String connectSetting(String name) {
+    return Objects.toString(originals().get(name), "").trim();
+  }
+
+  /** Connect itself reports a setting of its own that is no number. */
+  private int connectNumber(String name, int otherwise) {
+    try {
+      return Integer.parseInt(connectSetting(name));
+    } catch (NumberFormatException e) {
+      return otherwise;
+    }
+  }
+
+  /** Returns a message if Connect would create the topic with too few partitions. */
+  Map<String, String> creationConflicts() {
+    int created = connectNumber(CREATED_PARTITIONS, -1);
+    boolean hasGroups = !connectSetting("topic.creation.groups").isEmpty();
+    return created < 1 || hasGroups || created >= getInt(TOPIC_PARTITIONS)
+        ? Map.of()
+        : Map.of(TOPIC_PARTITIONS, TOPIC_PARTITIONS + " must not exceed " + CREATED_PARTITIONS);
   }
 
   /** Returns an empty text for a setting that is null. */

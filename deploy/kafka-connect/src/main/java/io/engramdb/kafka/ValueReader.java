@@ -5,8 +5,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
@@ -19,81 +20,170 @@ import redis.clients.jedis.exceptions.JedisException;
 final class ValueReader {
   private static final int MAX_ROUNDS = 16;
 
+  /** Bounds the memory usage of the values that one pipeline reads, beyond its last value. */
+  private static final long PIPELINE_BYTES = 4 << 20;
+
+  /** What a key may take in the server's memory beside its name and its data. */
+  private static final int KEY_OVERHEAD_BYTES = 4096;
+
   private final Nodes nodes;
+  private final int maxBytes;
   private final Map<Integer, HostAndPort> primaryBySlot = new HashMap<>();
 
-  private record Lookup(int database, Key name) {}
+  record Lookup(int database, Key name) {
+    static @Nullable Lookup of(Change change) {
+      byte[] key = change.key();
+      return key == null ? null : new Lookup(change.database(), new Key(key));
+    }
+  }
 
   private record Place(HostAndPort node, int database) {}
 
-  ValueReader(Nodes nodes) {
-    this.nodes = nodes;
+  private record Measure(String type, long usageBytes) {}
+
+  /** One call of {@link #read}. */
+  private final class Reading {
+    final Map<Lookup, Optional<Struct>> found = new HashMap<>();
+    long leftBytes;
+
+    Reading(long budgetBytes) {
+      leftBytes = budgetBytes;
+    }
+
+    /** A key that changes its node or type meanwhile is left for another round. */
+    void round(List<Lookup> keys) {
+      Map<Lookup, Measure> measures = new HashMap<>();
+      pipeline(keys, 2, ValueReader::sendMeasure, (key, own) -> measures.put(key, measure(own)));
+      Map<Lookup, String> types = new HashMap<>();
+      long usageBytes = 0;
+      for (Lookup key : keys) {
+        Measure measure = measures.get(key);
+        if (measure == null) {
+          continue;
+        }
+        if (isTooLarge(key, measure)) {
+          found.put(key, Optional.empty());
+        } else if (measure.type.equals("none")) {
+          accept(key, "none", -1, List.of());
+        } else if (leftBytes > 0) {
+          types.put(key, measure.type);
+          usageBytes += measure.usageBytes;
+        }
+        if (usageBytes >= PIPELINE_BYTES) {
+          fetch(types);
+          types.clear();
+          usageBytes = 0;
+        }
+      }
+      fetch(types);
+    }
+
+    /** Follows each read with TYPE, to notice a key that has been replaced. */
+    private void fetch(Map<Lookup, String> types) {
+      pipeline(
+          List.copyOf(types.keySet()),
+          3,
+          (connection, key) -> {
+            sendRead(connection, key.name.bytes(), Objects.requireNonNull(types.get(key)));
+            Nodes.send(connection, "PEXPIRETIME", key.name.bytes());
+            Nodes.send(connection, "TYPE", key.name.bytes());
+          },
+          (key, own) -> {
+            String type = Nodes.text(own.get(2));
+            boolean consistent = type.equals(types.get(key)) && isValue(own.get(0), type);
+            if (own.stream().anyMatch(ValueReader::isOutOfMemory)) {
+              found.put(key, Optional.empty());
+            } else if (consistent || type.equals("none")) {
+              accept(key, type, (Long) own.get(1), consistent ? own.get(0) : List.of());
+            }
+          });
+    }
+
+    private void accept(Lookup key, String type, long expireAtMs, Object content) {
+      Struct value = value(type, expireAtMs, content);
+      if (value.<byte[]>getArray("data").stream().mapToLong(word -> word.length).sum() > maxBytes) {
+        found.put(key, Optional.empty());
+      } else {
+        found.put(key, Optional.of(value));
+        leftBytes -= Records.sizeOfValue(value);
+      }
+    }
   }
 
-  /** Reads each key of the changes once. */
-  Function<Change, @Nullable Struct> read(List<Change> changes) {
-    // Most keys are strings. Another type costs one more round.
-    Map<Lookup, String> expectedTypes = new HashMap<>();
-    changes.stream()
-        .map(ValueReader::keyOf)
-        .filter(Objects::nonNull)
-        .forEach(key -> expectedTypes.put(key, "string"));
-    Map<Lookup, Struct> found = new HashMap<>();
+  /** {@code maxBytes} bounds the sum of the lengths in a value's {@code data}. */
+  ValueReader(Nodes nodes, int maxBytes) {
+    this.nodes = nodes;
+    this.maxBytes = maxBytes;
+  }
+
+  /**
+   * Reads each key of the changes once, until the values have used up the budget. The result is
+   * empty for a value that is too large, and lacks the keys that were not reached.
+   */
+  Map<Lookup, Optional<Struct>> read(List<Change> changes, long budgetBytes) {
+    List<Lookup> keys =
+        changes.stream().map(Lookup::of).filter(Objects::nonNull).distinct().toList();
+    Reading reading = new Reading(budgetBytes);
     try {
-      for (int round = 0; !expectedTypes.isEmpty(); round++) {
+      for (int round = 0; !keys.isEmpty() && reading.leftBytes > 0; round++) {
         if (round == MAX_ROUNDS) {
           throw new JedisConnectionException("keys keep changing their node or type");
         }
-        expectedTypes.keySet().stream()
-            .collect(Collectors.groupingBy(this::placeOf))
-            .forEach((place, keys) -> fetch(place, keys, expectedTypes, found));
+        reading.round(keys);
+        keys = keys.stream().filter(key -> !reading.found.containsKey(key)).toList();
       }
     } catch (JedisException e) {
       primaryBySlot.clear();
       throw e;
     }
-    return change -> found.get(keyOf(change));
+    return reading.found;
   }
 
-  private static @Nullable Lookup keyOf(Change change) {
-    byte[] key = change.key();
-    return key == null ? null : new Lookup(change.database(), new Key(key));
+  private static void sendMeasure(Connection connection, Lookup key) {
+    Nodes.send(connection, "TYPE", key.name.bytes());
+    Nodes.send(connection, "MEMORY", Nodes.bytes("USAGE"), key.name.bytes());
+  }
+
+  private static Measure measure(List<Object> replies) {
+    return new Measure(
+        Nodes.text(replies.get(0)), replies.get(1) instanceof Long bytes ? bytes : 0);
+  }
+
+  /** Memory usage includes spare capacity and each element's overhead, so it only rules out. */
+  private boolean isTooLarge(Lookup key, Measure measure) {
+    long factor = measure.type.equals("string") ? 4 : 8;
+    return measure.usageBytes > factor * maxBytes + key.name.bytes().length + KEY_OVERHEAD_BYTES;
   }
 
   private Place placeOf(Lookup key) {
     return new Place(primaryBySlot.getOrDefault(key.name.slot(), nodes.current()), key.database);
   }
 
-  /** Follows each read with TYPE, and keeps the key for the next round if they disagree. */
-  private void fetch(
-      Place place, List<Lookup> keys, Map<Lookup, String> types, Map<Lookup, Struct> found) {
-    Connection connection = nodes.toReadValues(place.node);
-    if (place.database != 0) {
-      Nodes.call(connection, "SELECT", Integer.toString(place.database));
-    }
-    for (Lookup key : keys) {
-      sendRead(connection, key.name.bytes(), Objects.requireNonNull(types.get(key)));
-      Nodes.send(connection, "PEXPIRETIME", key.name.bytes());
-      Nodes.send(connection, "TYPE", key.name.bytes());
-    }
-    List<Object> replies = connection.getMany(3 * keys.size());
-    for (int i = 0; i < keys.size(); i++) {
-      Lookup key = keys.get(i);
-      List<Object> own = replies.subList(3 * i, 3 * i + 3);
-      if (isRedirected(own, key, place.node)) {
-        continue;
-      }
-      String type = Nodes.text(own.get(2));
-      Object content = own.get(0);
-      boolean consistent = type.equals(types.put(key, type)) && isValue(content, type);
-      if (consistent || type.equals("none")) {
-        found.put(key, value(type, (Long) own.get(1), consistent ? content : List.of()));
-        types.remove(key);
-      }
-    }
-    if (place.database != 0) {
-      Nodes.call(connection, "SELECT", "0");
-    }
+  /** Sends a number of commands for each key, and passes on the replies unless they redirect. */
+  private void pipeline(
+      List<Lookup> keys,
+      int commands,
+      BiConsumer<Connection, Lookup> send,
+      BiConsumer<Lookup, List<Object>> receive) {
+    Map<Place, List<Lookup>> places = keys.stream().collect(Collectors.groupingBy(this::placeOf));
+    places.forEach(
+        (place, own) -> {
+          Connection connection = nodes.toReadValues(place.node);
+          if (place.database != 0) {
+            Nodes.call(connection, "SELECT", Integer.toString(place.database));
+          }
+          own.forEach(key -> send.accept(connection, key));
+          List<Object> replies = connection.getMany(commands * own.size());
+          for (int i = 0; i < own.size(); i++) {
+            List<Object> ofKey = replies.subList(commands * i, commands * (i + 1));
+            if (!isRedirected(ofKey, own.get(i), place.node)) {
+              receive.accept(own.get(i), ofKey);
+            }
+          }
+          if (place.database != 0) {
+            Nodes.call(connection, "SELECT", "0");
+          }
+        });
   }
 
   /** Only a stream can exist without elements. */
@@ -119,7 +209,10 @@ final class ValueReader {
 
   private boolean isRedirected(List<Object> replies, Lookup key, HostAndPort from) {
     for (Object reply : replies) {
-      if (!(reply instanceof JedisException error) || isTypeError(error)) {
+      if (!(reply instanceof JedisException error)
+          || isTypeError(error)
+          || isOutOfMemory(error)
+          || refusesMeasure(error)) {
         continue;
       }
       if (!Set.of("MOVED", "REDIRECT").contains(Nodes.code(error))) {
@@ -138,6 +231,17 @@ final class ValueReader {
   private static boolean isTypeError(JedisException error) {
     return Nodes.code(error).equals("WRONGTYPE")
         || String.valueOf(error.getMessage()).contains("wrong Redis type");
+  }
+
+  /** The node has waited for memory already, and may never have enough for this reply. */
+  private static boolean isOutOfMemory(@Nullable Object reply) {
+    return reply instanceof JedisException error && Nodes.code(error).equals("OOM");
+  }
+
+  /** A user without MEMORY USAGE still gets values, whose size is then known only afterwards. */
+  private static boolean refusesMeasure(JedisException error) {
+    return Nodes.code(error).equals("NOPERM")
+        && String.valueOf(error.getMessage()).contains("'memory|usage'");
   }
 
   private static Struct value(String type, long expireAtMs, Object content) {

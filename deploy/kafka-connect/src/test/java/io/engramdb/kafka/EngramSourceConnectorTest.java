@@ -39,6 +39,9 @@ class EngramSourceConnectorTest {
             "start=2026-11-22T03:00:00",
             "slot.ranges=0",
             "values=maybe",
+            "copy=maybe",
+            "values.max.bytes=-1",
+            "record.max.bytes=100",
             "tls.ca.file=ca.pem",
             "heartbeat.topic=t")) {
       String[] parts = wrong.split("=", -1);
@@ -48,6 +51,24 @@ class EngramSourceConnectorTest {
     Map<String, String> missingFile = settings("tls.ca.file", "missing.pem");
     missingFile.put("tls", "true");
     assertEquals(List.of("tls.ca.file"), refused(missingFile));
+  }
+
+  @Test
+  void validationRefusesToCreateTooFewPartitions() {
+    Map<String, String> settings = settings("topic.partitions", "3");
+    settings.put("topic.creation.default.partitions", "2");
+    assertEquals(List.of("topic.partitions"), refused(settings));
+    settings.put("topic.creation.groups", "changes");
+    assertEquals(Map.of(), new SourceConfig(settings).creationConflicts());
+  }
+
+  @Test
+  void theRecordLimitFollowsTheProducer() {
+    assertEquals(1 << 20, new SourceConfig(settings("values", "true")).maxRecordBytes());
+    Map<String, String> raised = settings("producer.override.max.request.size", "8000000");
+    assertEquals(8_000_000, new SourceConfig(raised).maxRecordBytes());
+    raised.put("record.max.bytes", "2000000");
+    assertEquals(2_000_000, new SourceConfig(raised).maxRecordBytes());
   }
 
   @Test

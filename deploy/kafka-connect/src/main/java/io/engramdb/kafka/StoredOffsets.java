@@ -1,0 +1,82 @@
+package io.engramdb.kafka;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.storage.OffsetStorageReader;
+import org.jspecify.annotations.Nullable;
+
+/** The form of the offsets, and those that Connect has stored. Any thread. */
+final class StoredOffsets {
+  private static final String CURSOR = "cursor";
+
+  private final SourceConfig config;
+  private final OffsetStorageReader reader;
+
+  StoredOffsets(SourceConfig config, OffsetStorageReader reader) {
+    this.config = config;
+    this.reader = reader;
+  }
+
+  /** An offset also names the settings that its cursor keeps. */
+  static Map<String, String> offset(SourceConfig config, String cursor) {
+    return Map.of(
+        CURSOR,
+        cursor,
+        SourceConfig.MATCH,
+        config.text(SourceConfig.MATCH),
+        SourceConfig.COPY,
+        config.text(SourceConfig.COPY));
+  }
+
+  /**
+   * Returns the cursors of the ranges that have one. Refuses offsets of other settings, because
+   * ignoring them would skip or repeat changes.
+   */
+  Map<SlotRange, String> cursors() {
+    Map<Map<String, String>, Integer> counts = new HashMap<>();
+    for (int count = 1; count <= SourceConfig.MAX_SLOT_RANGES; count++) {
+      for (SlotRange range : SlotRange.split(count)) {
+        counts.put(range.sourcePartition(), count);
+      }
+    }
+    Map<Map<String, String>, Map<String, Object>> offsets = reader.offsets(counts.keySet());
+    offsets.forEach(
+        (partition, offset) -> {
+          if (offset != null) {
+            requireSame(SourceConfig.SLOT_RANGES, counts.get(partition));
+            // An offset that a user has set may have only the cursor.
+            boolean hasSettings = offset.containsKey(SourceConfig.MATCH);
+            requireSame(SourceConfig.MATCH, offset.get(SourceConfig.MATCH));
+            requireSame(
+                SourceConfig.COPY,
+                hasSettings
+                    ? offset.getOrDefault(SourceConfig.COPY, false)
+                    : offset.get(SourceConfig.COPY));
+          }
+        });
+    Map<SlotRange, String> cursors = new HashMap<>();
+    for (SlotRange range : SlotRange.split(config.getInt(SourceConfig.SLOT_RANGES))) {
+      Map<String, Object> offset = offsets.get(range.sourcePartition());
+      if (offset != null) {
+        cursors.put(range, String.valueOf(offset.get(CURSOR)));
+      }
+    }
+    return cursors;
+  }
+
+  private void requireSame(String setting, @Nullable Object stored) {
+    if (stored != null && !stored.toString().equals(config.text(setting))) {
+      throw new ConnectException(
+          "the connector's offsets were made with %s=\"%s\"; set that again, or delete the offsets"
+              .formatted(setting, stored));
+    }
+  }
+
+  /** A distributed worker answers only after it has read its offsets topic to the end. */
+  boolean has(SlotRange range) {
+    Map<String, String> partition = range.sourcePartition();
+    return reader.offsets(List.of(partition)).get(partition) != null;
+  }
+}
