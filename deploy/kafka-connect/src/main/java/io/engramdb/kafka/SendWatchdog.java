@@ -2,6 +2,7 @@ package io.engramdb.kafka;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +51,7 @@ final class SendWatchdog implements Runnable {
   public void run() {
     try {
       while (!awaitMissing()) {
-        Thread.sleep(interval.toMillis());
+        TimeUnit.MILLISECONDS.sleep(interval.toMillis());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -64,7 +65,7 @@ final class SendWatchdog implements Runnable {
       if (!waitsForMetadata(poll) || !brokersAnswer()) {
         return isStopped();
       }
-      Thread.sleep(interval.toMillis());
+      TimeUnit.MILLISECONDS.sleep(interval.toMillis());
     }
     return failTask(poll);
   }

@@ -11,10 +11,8 @@ import io.engramdb.it.harness.Cluster;
 import io.engramdb.it.harness.ClusterOptions;
 import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
-import io.engramdb.it.harness.Settings;
 import io.engramdb.it.harness.SlotClient;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
@@ -35,11 +33,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
 /** The plugin's jar in a real Connect worker, against two shards with TLS and a login. */
 @Tag("long")
 @Tag("kafka")
+@ExtendWith(KafkaServers.Shared.class)
 @NullMarked
 class KafkaConnectIT {
   private static final Duration LIMIT = KafkaServers.LIMIT;
@@ -49,6 +49,7 @@ class KafkaConnectIT {
 
   private static Cluster cluster;
   private static KafkaServers kafka;
+  private static ConnectWorker worker;
 
   /** What a consumer knows: the counters that the commands lead to, and each record's id. */
   private final Map<String, Long> counters = new HashMap<>();
@@ -58,9 +59,21 @@ class KafkaConnectIT {
   private int flushes;
 
   @BeforeAll
-  static void start() throws IOException {
-    kafka = new KafkaServers(Files.createTempDirectory(Settings.target(), "kafka-"));
-    kafka.start();
+  static void start(KafkaServers shared) throws IOException {
+    kafka = shared;
+    worker =
+        new ConnectWorker(
+            kafka,
+            "exactly-once",
+            """
+            exactly.once.source.support=enabled
+            key.converter=org.apache.kafka.connect.converters.ByteArrayConverter
+            value.converter=org.apache.kafka.connect.json.JsonConverter
+            value.converter.schemas.enable=false
+            session.timeout.ms=6000
+            heartbeat.interval.ms=1000
+            scheduled.rebalance.max.delay.ms=0
+            """);
     cluster =
         Cluster.start(
             ClusterOptions.plain()
@@ -72,7 +85,7 @@ class KafkaConnectIT {
 
   @AfterAll
   static void stop() {
-    kafka.close();
+    worker.close();
     if (cluster != null) {
       cluster.close();
     }
@@ -104,19 +117,43 @@ class KafkaConnectIT {
   @Test
   void validationReportsAWrongPassword() {
     String path = "/connector-plugins/EngramSourceConnector/config/validate";
-    assertEquals(0, kafka.call("PUT", path, settings()).path("error_count").asInt(-1));
-    JsonNode refusal = kafka.call("PUT", path, settings("password", "not-the-secret"));
+    assertEquals(0, worker.call("PUT", path, settings()).path("error_count").asInt(-1));
+    JsonNode refusal = worker.call("PUT", path, settings("password", "not-the-secret"));
     assertEquals(1, refusal.path("error_count").asInt(), refusal::toString);
     assertTrue(refusal.toString().contains("WRONGPASS"), refusal::toString);
     assertFalse(refusal.toString().contains("not-the-secret"), refusal::toString);
   }
 
   @Test
+  void aMissingPartitionFailsATransactionalTask() {
+    String path = "/connectors/wide";
+    worker.call(
+        "PUT",
+        path + "/config",
+        settings("name", "wide", "topic", "wide", "topic.partitions", "4"));
+    try {
+      Await.until(
+          "the second task fails",
+          LIMIT,
+          () ->
+              worker
+                  .call("GET", path + "/status", "")
+                  .at("/tasks/1/state")
+                  .asText()
+                  .equals("FAILED"));
+      String status = worker.call("GET", path + "/status", "").toString();
+      assertTrue(status.contains("at least topic.partitions=4"), status);
+    } finally {
+      worker.call("DELETE", path, "");
+    }
+  }
+
+  @Test
   void killsAndNewTasksLoseAndRepeatNothing() throws Exception {
     try (SlotClient client = new SlotClient(cluster, Duration.ofSeconds(5));
-        KafkaConsumer<byte[], byte[]> consumer = kafka.consumer("changes")) {
+        KafkaConsumer<byte[], byte[]> consumer = kafka.consumer("changes", 3)) {
       accepted(client, "SET", BINARY, BINARY);
-      kafka.call("PUT", CONNECTOR + "/config", settings());
+      worker.call("PUT", CONNECTOR + "/config", settings());
       consumeUntil(consumer, "the snapshot arrives", () -> newest.containsKey(BINARY));
       assertEquals(List.of(BINARY), texts(newest.get(BINARY).at("/value/data")));
 
@@ -149,13 +186,13 @@ class KafkaConnectIT {
 
   private void injectFaults(KafkaConsumer<byte[], byte[]> consumer) throws IOException {
     awaitProgress(consumer);
-    kafka.killWorker();
-    kafka.startWorker();
+    worker.kill();
+    worker.start();
     awaitProgress(consumer);
     cluster.process(primary(0)).kill();
     awaitProgress(consumer);
     cluster.startMissing();
-    kafka.call("PUT", CONNECTOR + "/config", settings("tasks.max", "3"));
+    worker.call("PUT", CONNECTOR + "/config", settings("tasks.max", "3"));
     Await.until("three tasks run", LIMIT, () -> status().split("RUNNING", -1).length == 5);
     awaitProgress(consumer);
   }
@@ -197,15 +234,15 @@ class KafkaConnectIT {
   }
 
   private void checkRefusedOffsets() {
-    kafka.call("PUT", CONNECTOR + "/config", settings("slot.ranges", "2"));
+    worker.call("PUT", CONNECTOR + "/config", settings("slot.ranges", "2"));
     Await.until("the tasks refuse", LIMIT, () -> status().contains("made with slot.ranges"));
-    kafka.call("PUT", CONNECTOR + "/config", settings());
-    kafka.call("PUT", CONNECTOR + "/stop", "");
+    worker.call("PUT", CONNECTOR + "/config", settings());
+    worker.call("PUT", CONNECTOR + "/stop", "");
     Await.until("it stops", LIMIT, () -> status().contains("STOPPED"));
     Map<String, Object> damaged =
         Map.of("partition", Map.of("slots", "0-4095"), "offset", Map.of("cursor", "damaged"));
-    kafka.call("PATCH", CONNECTOR + "/offsets", Map.of("offsets", List.of(damaged)));
-    kafka.call("PUT", CONNECTOR + "/resume", "");
+    worker.call("PATCH", CONNECTOR + "/offsets", Map.of("offsets", List.of(damaged)));
+    worker.call("PUT", CONNECTOR + "/resume", "");
     Await.until("a task fails", LIMIT, () -> status().contains("CURSORINVALID"));
   }
 
@@ -217,7 +254,7 @@ class KafkaConnectIT {
   }
 
   private static String status() {
-    return kafka.call("GET", CONNECTOR + "/status", "").toString();
+    return worker.call("GET", CONNECTOR + "/status", "").toString();
   }
 
   /** An increment without a reply may or may not count; the final values decide. */

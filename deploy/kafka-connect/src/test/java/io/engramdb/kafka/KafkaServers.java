@@ -1,18 +1,11 @@
 package io.engramdb.kafka;
 
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Command;
 import io.engramdb.it.harness.Settings;
 import io.engramdb.testing.FreePorts;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,42 +13,78 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.jupiter.api.extension.ExtensionContext.StoreScope;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** A real broker and a Connect worker that loads the plugin's jar, as processes on loopback. */
+/** A real broker on loopback, and the processes of its {@link ConnectWorker}s. */
 @NullMarked
 final class KafkaServers implements AutoCloseable {
   static final Duration LIMIT = Duration.ofMinutes(2);
   static final ObjectMapper JSON = new ObjectMapper();
 
   private final Path directory;
-  private final int port = FreePorts.consecutive(3);
+  private final int port = FreePorts.consecutive(2);
   private final List<Process> processes = new ArrayList<>();
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private String classPath = "";
 
-  /** Does not start anything yet. The servers' logs stay in the directory. */
-  KafkaServers(Path directory) {
+  /** Gives the test classes of a run the same broker. */
+  static final class Shared implements ParameterResolver {
+    @Override
+    public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+      return parameter.getParameter().getType() == KafkaServers.class;
+    }
+
+    @Override
+    public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+      return context
+          .getStore(StoreScope.LAUNCHER_SESSION, Namespace.create(Shared.class))
+          .computeIfAbsent("broker", _ -> started(), KafkaServers.class);
+    }
+  }
+
+  private KafkaServers(Path directory) {
     this.directory = directory;
   }
 
-  void start() throws IOException {
+  private static KafkaServers started() {
+    try {
+      KafkaServers kafka = new KafkaServers(Files.createTempDirectory(Settings.target(), "kafka-"));
+      kafka.start();
+      return kafka;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void start() throws IOException {
     classPath = resolveClassPath();
     Path broker = directory.resolve("broker.properties");
     Files.writeString(broker, brokerSettings());
-    Files.writeString(directory.resolve("worker.properties"), workerSettings());
     String clusterId = "ZW5ncmFtLXRlc3QtMDAwMQ";
     List<String> format = java("kafka.tools.StorageTool", "format", "-t", clusterId, "-c");
     format.add(broker.toString());
     Command.run(LIMIT, null, Map.of(), format).orFail();
-    spawn("broker", java("kafka.Kafka", broker.toString()));
-    startWorker();
+    spawn("broker", "kafka.Kafka", broker);
+  }
+
+  /** Has the servers' settings and logs, which stay after the run. */
+  Path directory() {
+    return directory;
+  }
+
+  String address() {
+    return "127.0.0.1:" + port;
   }
 
   private String brokerSettings() {
@@ -84,36 +113,6 @@ final class KafkaServers implements AutoCloseable {
         directory.resolve("data"));
   }
 
-  private String workerSettings() {
-    return String.format(
-        Locale.ROOT,
-        """
-        bootstrap.servers=127.0.0.1:%d
-        listeners=http://127.0.0.1:%d
-        plugin.path=%s
-        plugin.discovery=service_load
-        group.id=connect
-        exactly.once.source.support=enabled
-        key.converter=org.apache.kafka.connect.converters.ByteArrayConverter
-        value.converter=org.apache.kafka.connect.json.JsonConverter
-        value.converter.schemas.enable=false
-        config.storage.topic=configs
-        config.storage.replication.factor=1
-        offset.storage.topic=offsets
-        offset.storage.replication.factor=1
-        offset.storage.partitions=1
-        status.storage.topic=statuses
-        status.storage.replication.factor=1
-        status.storage.partitions=1
-        session.timeout.ms=6000
-        heartbeat.interval.ms=1000
-        scheduled.rebalance.max.delay.ms=0
-        """,
-        port,
-        port + 2,
-        Settings.target().resolve("plugin"));
-  }
-
   private String resolveClassPath() throws IOException {
     Path file = directory.resolve("classpath");
     Command.run(
@@ -140,66 +139,40 @@ final class KafkaServers implements AutoCloseable {
     return command;
   }
 
-  private void spawn(String name, List<String> command) throws IOException {
-    processes.add(
-        new ProcessBuilder(command)
+  Process spawn(String name, String mainClass, Path settings) throws IOException {
+    Process process =
+        new ProcessBuilder(java(mainClass, settings.toString()))
             .redirectErrorStream(true)
             .redirectOutput(
                 ProcessBuilder.Redirect.appendTo(directory.resolve(name + ".log").toFile()))
-            .start());
+            .start();
+    processes.add(process);
+    return process;
   }
 
-  void startWorker() throws IOException {
-    String properties = directory.resolve("worker.properties").toString();
-    spawn("worker", java("org.apache.kafka.connect.cli.ConnectDistributed", properties));
+  void createTopic(String topic, int partitions) throws ExecutionException, InterruptedException {
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", address()))) {
+      admin.createTopics(List.of(new NewTopic(topic, partitions, (short) 1))).all().get();
+    }
   }
 
-  /** Sends SIGKILL. */
-  void killWorker() {
-    processes.removeLast().destroyForcibly().onExit().join();
-  }
-
-  /** Calls the worker's API, and repeats the call while the worker starts or rebalances. */
-  JsonNode call(String method, String path, Object body) {
-    return Await.value(
-        method + " " + path + "; see the logs in " + directory,
-        LIMIT,
-        () -> {
-          HttpRequest request =
-              HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (port + 2) + path))
-                  .header("Content-Type", "application/json")
-                  .method(
-                      method, HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))
-                  .build();
-          try {
-            HttpResponse<String> reply = http.send(request, HttpResponse.BodyHandlers.ofString());
-            assertNotEquals(400, reply.statusCode(), reply.body());
-            return reply.statusCode() < 300
-                ? Optional.of(JSON.readTree(reply.body()))
-                : Optional.<JsonNode>empty();
-          } catch (IOException starting) {
-            return Optional.<JsonNode>empty();
-          }
-        });
-  }
-
-  /** Reads the committed records of a topic's three partitions from their start. */
-  KafkaConsumer<byte[], byte[]> consumer(String topic) {
+  /** Reads the committed records of a topic's first partitions from their start. */
+  KafkaConsumer<byte[], byte[]> consumer(String topic, int partitions) {
     KafkaConsumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(
             Map.of(
-                "bootstrap.servers", "127.0.0.1:" + port,
+                "bootstrap.servers", address(),
                 "isolation.level", "read_committed",
                 "auto.offset.reset", "earliest"),
             new ByteArrayDeserializer(),
             new ByteArrayDeserializer());
-    consumer.assign(IntStream.range(0, 3).mapToObj(i -> new TopicPartition(topic, i)).toList());
+    consumer.assign(
+        IntStream.range(0, partitions).mapToObj(i -> new TopicPartition(topic, i)).toList());
     return consumer;
   }
 
   @Override
   public void close() {
     processes.forEach(process -> process.destroyForcibly().onExit().join());
-    http.shutdownNow();
   }
 }
