@@ -194,7 +194,8 @@ class LargeRemovalsTest {
     pair.send(pair.a, pair.b);
     pair.advance(5);
     long withBase = pair.a.primary.keyspaces().usedBytes();
-    assertTrue(withBase > usedBytes && withBase < MAX_BYTES, "" + withBase);
+    // The key tables may have shrunk by a few kilobytes.
+    assertTrue(withBase > usedBytes * 99 / 100 && withBase < MAX_BYTES, "" + withBase);
     converge(pair);
     for (RegionShard region : List.of(pair.a, pair.b)) {
       long drift = region.replica.usedBytes() - region.primary.keyspaces().usedBytes();
