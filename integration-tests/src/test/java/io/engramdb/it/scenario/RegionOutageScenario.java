@@ -1,6 +1,7 @@
 package io.engramdb.it.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.it.harness.Await;
@@ -87,11 +88,13 @@ class RegionOutageScenario {
     assertTrue(field(1, "regions_journals_on_disk") > 0);
 
     // Its snapshot has more journals than its heap holds.
-    call(1, "SAVE").orFail();
+    Await.until("a snapshot after the running one", LIMIT, () -> call(1, "SAVE").isOk());
     regions.region(1).servers().forEach(server -> server.destroyForcibly());
     regions.region(1).run("up");
     relays.forEach(relay -> relay.setCut(false));
+    long healedNanos = System.nanoTime();
     awaitAgreement();
+    System.out.println("they agreed after " + Duration.ofNanos(System.nanoTime() - healedNanos));
 
     assertEquals(0, writeEverywhere(policy, "healed", 1 << 20));
     awaitAgreement();
@@ -162,7 +165,8 @@ class RegionOutageScenario {
         }
         client.flush();
         for (int i = 0; i < 100; i++) {
-          client.receive().orFail();
+          Reply reply = client.receive();
+          assertFalse(reply.isError(), reply::toString);
         }
       }
     }

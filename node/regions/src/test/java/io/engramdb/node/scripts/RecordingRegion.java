@@ -30,7 +30,6 @@ final class RecordingRegion implements OperationSink {
   final Recorder recorder;
   FeatureVersion groupVersion = FeatureVersion.LATEST;
 
-
   private final int id;
   private final OperationRunner runner;
   private final List<Operation> recorded = new ArrayList<>();

@@ -1,6 +1,5 @@
 package io.engramdb.node.tier;
 
-import java.util.Optional;
 import io.engramdb.node.base.EphemeralCipher;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.ColdReadException;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

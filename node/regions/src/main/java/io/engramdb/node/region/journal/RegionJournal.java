@@ -90,7 +90,8 @@ public final class RegionJournal {
     progress = new PeerProgress(state);
     room = new RoomCheck(shard, state, backlog);
     ConflictDetector conflicts = new ConflictDetector(shard, state, backlog, this::peers);
-    writer = new JournalWriter(shard, state, backlog, progress, writes.effects(), groups, conflicts);
+    writer =
+        new JournalWriter(shard, state, backlog, progress, writes.effects(), groups, conflicts);
     pagedBacklog = new PagedBacklog(state, backlog, writer);
     settler = new Settler(backlog, writer, progress);
     refresher = new Refresher(shard, state, backlog, writer, writes, room);
