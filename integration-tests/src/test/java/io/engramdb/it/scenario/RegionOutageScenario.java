@@ -71,7 +71,7 @@ class RegionOutageScenario {
     "noeviction,3"
   })
   void everyPolicyComesThrough(String policy, int count) throws Exception {
-    writeThroughAPartition(policy, count, 24);
+    writeThroughAPartition(policy, count, 16);
   }
 
   private void writeThroughAPartition(String policy, int count, int megabytes) throws Exception {

@@ -34,7 +34,7 @@ final class Journal extends DictNode {
   /** The newest PUT. No older operation matters. */
   Stamp floor = Stamp.ZERO;
 
-  /** Whether that PUT is known to be an eviction. Snapshots do not keep this. */
+  /** Whether that PUT is marked as an eviction. */
   boolean wasEvicted;
 
   /** The newest operation or expiry. Anything older is late. */
@@ -184,6 +184,7 @@ final class Journal extends DictNode {
       append(operation);
     } else if (isLate(stamp)) {
       floor = stamp;
+      wasEvicted = operation.isEviction();
       base = Base.absent();
       spill = null;
       removeFirst(countUpTo(stamp));
@@ -262,6 +263,7 @@ final class Journal extends DictNode {
   Journal outline(UnaryOperator<Base> bases) {
     Journal copy = new Journal(database, key, hash);
     copy.floor = floor;
+    copy.wasEvicted = wasEvicted;
     copy.newest = newest;
     copy.copiedThrough = copiedThrough;
     copy.base = base == null ? null : bases.apply(base);

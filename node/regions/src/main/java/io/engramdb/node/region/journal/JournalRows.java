@@ -53,7 +53,9 @@ final class JournalRows {
   private static final int IS_PARTIAL = 2;
   private static final int HAS_SPILL = 4;
   private static final int IS_COPIED = 8;
-  private static final int KNOWN_FLAGS = HAS_BASE | IS_PARTIAL | HAS_SPILL | IS_COPIED;
+  private static final int WAS_EVICTED = 16;
+  private static final int KNOWN_FLAGS =
+      HAS_BASE | IS_PARTIAL | HAS_SPILL | IS_COPIED | WAS_EVICTED;
 
   private static final int STAMP_BYTES = Long.BYTES + 2 * Integer.BYTES;
   private static final int KEY_AT = 1 + 2 * Integer.BYTES;
@@ -113,6 +115,7 @@ final class JournalRows {
     int flags = base == null ? 0 : HAS_BASE | (base.isPartial() ? IS_PARTIAL : 0);
     flags |= journal.spill == null ? 0 : HAS_SPILL;
     flags |= journal.copiedThrough.equals(Stamp.ZERO) ? 0 : IS_COPIED;
+    flags |= journal.wasEvicted ? WAS_EVICTED : 0;
     Writer out = new Writer(JOURNAL).integer(flags).integer(journal.database).bytes(journal.key);
     out.stamp(journal.floor).stamp(journal.newest);
     if (base != null) {
@@ -159,6 +162,7 @@ final class JournalRows {
     byte[] key = bytes(in);
     Journal journal = new Journal(database, key, ByteHash.of(key, 0, key.length));
     journal.floor = stamp(in);
+    journal.wasEvicted = (flags & WAS_EVICTED) != 0;
     journal.newest = stamp(in);
     if ((flags & HAS_BASE) != 0) {
       journal.base = readBase(in, (flags & IS_PARTIAL) != 0, types);

@@ -39,7 +39,6 @@ record JournalSummary(
   private static final int AWAITS_ROOM = 8;
   private static final int ENDS_WITH_EXPIRY = 16;
   private static final int ENDS_WITH_FIELD_EXPIRY = 32;
-  private static final int WAS_EVICTED = 64;
 
   private static final int FIXED_BYTES = 7 * Integer.BYTES + 4 * Long.BYTES;
 
@@ -50,7 +49,6 @@ record JournalSummary(
             | (journal.stale ? STALE : 0)
             | (journal.differsAnywhere ? DIFFERS_ANYWHERE : 0)
             | (journal.awaitsRoom ? AWAITS_ROOM : 0)
-            | (journal.wasEvicted ? WAS_EVICTED : 0)
             | (journal.endsWithExpiry() ? ENDS_WITH_EXPIRY : 0)
             | (journal.endsWithFieldExpiry() ? ENDS_WITH_FIELD_EXPIRY : 0);
     return new JournalSummary(
@@ -147,7 +145,6 @@ record JournalSummary(
     journal.stale = has(STALE);
     journal.differsAnywhere = has(DIFFERS_ANYWHERE);
     journal.awaitsRoom = has(AWAITS_ROOM);
-    journal.wasEvicted = has(WAS_EVICTED);
     journal.wasPaged = true;
     journal.needsQueues = true;
   }

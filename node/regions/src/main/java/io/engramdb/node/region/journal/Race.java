@@ -110,13 +110,12 @@ final class Race {
 
   private static Footprint floorOf(Journal journal, JournalState state, boolean readsValue) {
     Base base = journal.base;
-    if (base != null) {
+    if (journal.wasEvicted) {
+      return Footprint.ofEviction(journal.floor);
+    } else if (base != null) {
       return readsValue && !base.isPartial() && journal.spill == null
           ? Footprint.ofValue(journal.floor, base.value(), base.expireAtMs())
           : Footprint.ofUnknownValue(journal.floor, base.expireAtMs());
-    }
-    if (journal.wasEvicted) {
-      return Footprint.ofEviction(journal.floor);
     }
     try {
       return readsValue

@@ -265,7 +265,8 @@ class ConflictsTest {
     region(1).primary.limitMemory(1);
     region(1).run("SET other v");
     assertEquals(0, region(1).primary.keyspaces().keyCount());
-    region(1).primary.limitMemory(0);
+    region(1).commit();
+    region(1).failOver(region(1).primary.nowMs());
     advance(10);
     if (evictsFirst) {
       write(2, "SET k b; LSET l 0 b");
