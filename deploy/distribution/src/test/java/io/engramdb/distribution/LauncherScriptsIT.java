@@ -64,6 +64,17 @@ class LauncherScriptsIT {
   }
 
   @Test
+  void theJvmGetsErrorMessagesInEnglish() throws IOException {
+    write("bin/java", "#!/bin/sh\necho \"$LANGUAGE\"");
+    assertTrue(directory.resolve("bin/java").toFile().setExecutable(true));
+    write("release", "JAVA_VERSION=\"25\"");
+    String script =
+        "export LANGUAGE=de; home=. node_jar=$0/node.jar java=$0/bin/java;"
+            + " . deploy/launcher/jvm.sh; launch node";
+    assertEquals("en", bash(script).orFail().out().strip());
+  }
+
+  @Test
   void hostKeepsAThirdOutsideTheHeap() {
     String command = ". deploy/launcher/heap.sh; heap_for_limit_mb 4096 host";
     assertEquals("2602", bash(command).orFail().out().strip());
