@@ -346,6 +346,10 @@ public final class CommandSpec {
     return restriction != Restriction.NONE;
   }
 
+  public Replaces replaces() {
+    return traits.replaces();
+  }
+
   public Secrets secrets() {
     return traits.secrets();
   }

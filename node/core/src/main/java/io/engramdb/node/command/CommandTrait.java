@@ -5,9 +5,17 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A value that a row of the command table passes to {@link CommandTable.Builder.Row#add}. Every row
  * must state a {@link MemoryCost}, a {@link Routing}, {@link ColdReads} and {@link KeyEvents},
- * usually through a {@link Traits} preset. {@link KeyUse}, {@link Secrets} and {@link Restriction}
- * concern few commands.
+ * usually through a {@link Traits} preset. {@link KeyUse}, {@link Secrets}, {@link Restriction} and
+ * {@link Replaces} concern few commands.
  */
 @NullMarked
 public sealed interface CommandTrait
-    permits Traits, MemoryCost, Routing, ColdReads, KeyEvents, KeyUse, Secrets, Restriction {}
+    permits Traits,
+        MemoryCost,
+        Routing,
+        ColdReads,
+        KeyEvents,
+        KeyUse,
+        Secrets,
+        Restriction,
+        Replaces {}

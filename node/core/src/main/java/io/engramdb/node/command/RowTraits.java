@@ -18,7 +18,8 @@ record RowTraits(
     KeyEvents events,
     @Nullable KeyUse keyUse,
     Secrets secrets,
-    @Nullable Restriction restriction) {
+    @Nullable Restriction restriction,
+    Replaces replaces) {
 
   /**
    * Selects the last stated value of each column.
@@ -36,7 +37,8 @@ record RowTraits(
         required(command, all, KeyEvents.class),
         last(all, KeyUse.class).orElse(null),
         last(all, Secrets.class).orElse(Secrets.NONE),
-        last(all, Restriction.class).orElse(null));
+        last(all, Restriction.class).orElse(null),
+        last(all, Replaces.class).orElse(Replaces.UNSTATED));
   }
 
   private static void flatten(CommandTrait trait, List<CommandTrait> into) {

@@ -25,6 +25,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.Replaces;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.VersionRefusal;
 import io.engramdb.node.engine.Entry;
@@ -87,7 +88,7 @@ final class DumpCommands implements CommandFamily {
         // The source of a MIGRATE deletes its key when it gets the reply.
         .flags(DENYOOM, ALWAYS_SYNC)
         .categories(DANGEROUS)
-        .add(STORES, events(Shape.RESTORE, GENERIC, "restore"));
+        .add(STORES, events(Shape.RESTORE, GENERIC, "restore"), Replaces.FROM_PAYLOAD);
     // As MIGRATE of a cluster's node sends it.
     table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
     table
@@ -100,7 +101,7 @@ final class DumpCommands implements CommandFamily {
             this::restore)
         .flags(DENYOOM, ASKING, ALWAYS_SYNC)
         .categories(KEYSPACE, DANGEROUS)
-        .add(STORES, events(Shape.RESTORE, GENERIC, "restore"));
+        .add(STORES, events(Shape.RESTORE, GENERIC, "restore"), Replaces.FROM_PAYLOAD);
   }
 
   /** {@code DUMP key} / bulk, null if there is no key / none / O(size of the value). */

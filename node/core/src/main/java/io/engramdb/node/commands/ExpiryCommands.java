@@ -20,6 +20,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.Replaces;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import java.util.List;
@@ -49,19 +50,19 @@ final class ExpiryCommands implements CommandFamily {
     table
         .write("expire", "1.0.0", -3, update, EFFECTS, ExpiryCommands::expire)
         .flags(FAST)
-        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY);
+        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY, Replaces.BY_PAST_DEADLINE);
     table
         .write("pexpire", "2.6.0", -3, update, EFFECTS, ExpiryCommands::pExpire)
         .flags(FAST)
-        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY);
+        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY, Replaces.BY_PAST_DEADLINE);
     table
         .write("expireat", "1.2.0", -3, update, EFFECTS, ExpiryCommands::expireAt)
         .flags(FAST)
-        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY);
+        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY, Replaces.BY_PAST_DEADLINE);
     table
         .write("pexpireat", "2.6.0", -3, update, EFFECTS, ExpiryCommands::pExpireAt)
         .flags(FAST)
-        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY);
+        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY, Replaces.BY_PAST_DEADLINE);
     table
         .write("persist", "2.2.0", 2, update, VERBATIM, ExpiryCommands::persist)
         .flags(FAST)

@@ -25,6 +25,7 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.MemoryCost;
+import io.engramdb.node.command.Replaces;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Restriction;
 import io.engramdb.node.engine.Entry;
@@ -97,7 +98,7 @@ public final class HyperLogLogCommands implements CommandFamily {
     table
         .write("pfdebug", "2.8.9", 3, shown, EFFECTS, HyperLogLogCommands::pfDebug)
         .flags(DENYOOM, ADMIN)
-        .add(STORES, KeyEvents.NONE, Restriction.NONE);
+        .add(STORES, KeyEvents.NONE, Restriction.NONE, Replaces.BY_ENCODING);
     table
         .other("pfselftest", "2.8.9", 1, HyperLogLogCommands::pfSelfTest)
         .flags(ADMIN)

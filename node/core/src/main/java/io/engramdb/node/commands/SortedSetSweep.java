@@ -31,12 +31,20 @@ public final class SortedSetSweep {
     this.range = range;
   }
 
-  /** Returns null if the request is malformed. */
-  public static @Nullable SortedSetSweep parse(Args request) {
-    Kind kind =
-        request.is(0, "ZREMRANGEBYRANK")
-            ? Kind.RANK
-            : request.is(0, "ZREMRANGEBYLEX") ? Kind.LEX : Kind.SCORE;
+  /** Returns null if the request is malformed, as do the other two. */
+  public static @Nullable SortedSetSweep ofRanks(Args request) {
+    return parse(Kind.RANK, request);
+  }
+
+  public static @Nullable SortedSetSweep ofScores(Args request) {
+    return parse(Kind.SCORE, request);
+  }
+
+  public static @Nullable SortedSetSweep ofBytes(Args request) {
+    return parse(Kind.LEX, request);
+  }
+
+  private static @Nullable SortedSetSweep parse(Kind kind, Args request) {
     try {
       return request.count() == 4
           ? new SortedSetSweep(kind, SortedSetRange.parse(kind, request, 2, 3))
@@ -51,9 +59,9 @@ public final class SortedSetSweep {
     return FEW_MEMBERS + set.size() / NAMED_SHARE;
   }
 
-  /** The members that the request removes from a value, or null if they are too many to name. */
-  public static @Nullable List<byte[]> members(Args request, @Nullable Value value) {
-    SortedSetSweep sweep = parse(request);
+  /** The members that a sweep removes from a value, or null if they are too many to name. */
+  public static @Nullable List<byte[]> members(
+      @Nullable SortedSetSweep sweep, @Nullable Value value) {
     if (sweep == null || !(value instanceof SortedSetValue set)) {
       return List.of();
     }

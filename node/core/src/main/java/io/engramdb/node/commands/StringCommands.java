@@ -36,6 +36,7 @@ import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.KeyUse;
 import io.engramdb.node.command.Numbers;
+import io.engramdb.node.command.Replaces;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.engine.Entry;
@@ -118,12 +119,13 @@ final class StringCommands implements CommandFamily {
             STORES,
             events(Shape.SET, STRING, "set"),
             KeyUse.SET,
-            new ColdReads(SetOptions::readsOldValue));
+            new ColdReads(SetOptions::readsOldValue),
+            Replaces.WITH_SET_OPTIONS);
     List<KeySpec> over = key(OW, UPDATE);
     table
         .write("setnx", "1.0.0", 3, key(OW, INSERT), VERBATIM, StringCommands::setNx)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(STRING, "set"));
+        .add(STORES, events(STRING, "set"), Replaces.IF_ABSENT);
     table
         .write("setex", "2.0.0", 4, over, EFFECTS, StringCommands::setEx)
         .flags(DENYOOM)
@@ -141,12 +143,12 @@ final class StringCommands implements CommandFamily {
     table
         .write("msetnx", "1.0.1", -3, newPairs, VERBATIM, StringCommands::mSetNx)
         .flags(DENYOOM)
-        .add(STORES, events(Shape.PAIRS, STRING, "set"));
+        .add(STORES, events(Shape.PAIRS, STRING, "set"), Replaces.IF_ABSENT);
     List<KeySpec> countedPairs = List.of(KeySpec.countedPairsAt(1).with(OW, UPDATE));
     table
         .write("msetex", "8.4.0", -4, countedPairs, EFFECTS, StringCommands::mSetEx)
         .flags(DENYOOM, MOVABLE_KEYS)
-        .add(STORES, events(Shape.COUNTED_PAIRS, STRING, "set"));
+        .add(STORES, events(Shape.COUNTED_PAIRS, STRING, "set"), Replaces.PAIRS_WITH_SET_OPTIONS);
     registerUpdates(table);
     registerCounters(table);
   }
@@ -156,7 +158,7 @@ final class StringCommands implements CommandFamily {
     table
         .write("getset", "1.0.0", 3, exchange, VERBATIM, StringCommands::getSet)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(STRING, "set"));
+        .add(STORES, events(STRING, "set"), Replaces.IF_STRING);
     table
         .write("getex", "6.2.0", -2, exchange, EFFECTS, StringCommands::getEx)
         .flags(FAST)
@@ -164,16 +166,21 @@ final class StringCommands implements CommandFamily {
     table
         .write("getdel", "6.2.0", 2, key(RW, ACCESS, DELETE), EFFECTS, StringCommands::getDel)
         .flags(FAST)
-        .add(CHANGES, KeyEvents.REMOVAL);
+        .add(CHANGES, KeyEvents.REMOVAL, Replaces.DELETES_STRING);
     table
         .write(
             "delex", "8.4.0", -2, key(RW, DELETE, VARIABLE_FLAGS), EFFECTS, StringCommands::delEx)
         .flags(FAST)
-        .add(CHANGES, KeyEvents.REMOVAL, KeyUse.DELEX, new ColdReads(args -> args.count() > 2));
+        .add(
+            CHANGES,
+            KeyEvents.REMOVAL,
+            KeyUse.DELEX,
+            new ColdReads(args -> args.count() > 2),
+            Replaces.DELETES_UNLESS_COMPARED);
     table
         .write("delifeq", "9.0.0", 3, key(RM, DELETE), EFFECTS, StringCommands::delIfEq)
         .flags(FAST)
-        .add(CHANGES, KeyEvents.REMOVAL);
+        .add(CHANGES, KeyEvents.REMOVAL, Replaces.DELETES_STRING);
     table
         .write("append", "2.0.0", 3, key(RW, INSERT), VERBATIM, this::append)
         .flags(DENYOOM, FAST)

@@ -26,6 +26,7 @@ import io.engramdb.node.command.EventClass;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.Replaces;
 import io.engramdb.node.command.ReplyMerge;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Traits;
@@ -102,7 +103,7 @@ final class JsonCommands implements CommandFamily {
   private void assignments(CommandTable.Builder table) {
     write(table, "json.set", -4, key(RW, UPDATE), WriteCommands::set)
         .flags(DENYOOM)
-        .add(STORES, UNLESS_ROOT, event("json.set"));
+        .add(STORES, UNLESS_ROOT, event("json.set"), Replaces.AT_ROOT);
     List<KeySpec> keys = List.of(KeySpec.keys(1, -3, 3).with(RW, UPDATE));
     table
         .write("json.mset", "2.6.0", -4, keys, VERBATIM, run("json.mset", WriteCommands::multiSet))
@@ -142,7 +143,7 @@ final class JsonCommands implements CommandFamily {
   private void deletes(CommandTable.Builder table, String name) {
     write(table, name, -2, key(RW, DELETE), WriteCommands::delete)
         .flags(FAST)
-        .add(CHANGES, UNLESS_ROOT, event("json.del"));
+        .add(CHANGES, UNLESS_ROOT, event("json.del"), Replaces.AT_ROOT);
   }
 
   private void grows(

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.Numbers;
+import io.engramdb.node.commands.SortedSetSweep;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.snapshot.rdb.DumpPayload;
@@ -221,6 +222,11 @@ public final class Operation {
     return kindOf(body) == DELETE;
   }
 
+  /** Whether it is a PUT with a DUMP payload, as that of any type but a string is. */
+  public boolean putsPayload() {
+    return kindOf(body) == VALUE;
+  }
+
   /** Whether it may give a field of a hash a deadline. */
   public boolean mayExpireFields() {
     return command == null
@@ -239,6 +245,11 @@ public final class Operation {
   /** Whether its result depends on its place among the key's other operations. */
   public boolean needsJournal() {
     return !isGroupUpdate() && !isAccessHint();
+  }
+
+  /** See {@link OperationCommand#sweep}. */
+  public @Nullable SortedSetSweep sweep() {
+    return command == null ? null : command.sweep(command());
   }
 
   public boolean is(OperationCommand other) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.commands.SortedSetSweep;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -199,6 +200,16 @@ public enum OperationCommand {
   /** See {@link Operation#isSweep}. */
   public boolean isSweep() {
     return layout == Members.SWEPT;
+  }
+
+  /** The range of a sweep. Null for a malformed request, and for other commands. */
+  public @Nullable SortedSetSweep sweep(Args request) {
+    return switch (this) {
+      case ZREMRANGEBYRANK -> SortedSetSweep.ofRanks(request);
+      case ZREMRANGEBYSCORE -> SortedSetSweep.ofScores(request);
+      case ZREMRANGEBYLEX -> SortedSetSweep.ofBytes(request);
+      default -> null;
+    };
   }
 
   /** The index of the key in a request. */

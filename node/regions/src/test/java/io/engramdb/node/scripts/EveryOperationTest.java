@@ -76,8 +76,10 @@ class EveryOperationTest {
     assertEquals(REFUSED, writes, "commands without a sample that makes an operation");
     for (OperationCommand command : OperationCommand.values()) {
       String name = RecordingRegion.texts(List.of(command.nameBytes())).getFirst();
-      // Only a heartbeat sends the first, and only a very large pop the second.
-      boolean isRare = command == OperationCommand.XGROUP || command == OperationCommand.SPOP;
+      // Only a heartbeat sends the first two, and only a very large pop the third.
+      boolean isRare =
+          Set.of(OperationCommand.XGROUP, OperationCommand.TOUCH, OperationCommand.SPOP)
+              .contains(command);
       assertTrue(sent.contains(name) || isRare, name + " is unused");
     }
   }

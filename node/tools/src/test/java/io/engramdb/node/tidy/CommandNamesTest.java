@@ -34,6 +34,7 @@ class CommandNamesTest {
           Map.entry("RedisDialect", "rewrites effects in the syntax of older Redis versions"),
           Map.entry(
               "EventCommands", "rewrites effects for a reader that is late or sees only some keys"),
+          Map.entry("Deadlines", "postpones the expiry times in effects, for EventCommands"),
           Map.entry("InsertionRuns", "knows the effects that a late stream entry may pass"),
           Map.entry("WrittenKeys", "COPY names the database of its result in an option"),
           Map.entry("PartialReplay", "applies commands to only some of their keys"),

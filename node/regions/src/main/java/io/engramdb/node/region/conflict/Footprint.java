@@ -58,12 +58,12 @@ public final class Footprint {
       RequestTouches parsed = new RequestTouches(operation, command, request, hadMember);
       return new Footprint(write, parsed.touches(), parsed.existing(), false);
     }
-    return switch (write.command()) {
-      case "DEL" ->
-          operation.isEviction() ? ofEviction(stamp) : ofValue(stamp, null, Entry.NO_EXPIRY);
-      case "SET" -> put(write, RequestTouches.hash(request, 2, 3), request.longOr(4, 0));
-      default -> put(write, contentOfPayload(request, types), request.longOr(2, 0));
-    };
+    if (operation.isDelete()) {
+      return operation.isEviction() ? ofEviction(stamp) : ofValue(stamp, null, Entry.NO_EXPIRY);
+    }
+    return operation.putsPayload()
+        ? put(write, contentOfPayload(request, types), request.longOr(2, 0))
+        : put(write, RequestTouches.hash(request, 2, 3), request.longOr(4, 0));
   }
 
   public static Write writeOf(Stamp stamp, Args request) {

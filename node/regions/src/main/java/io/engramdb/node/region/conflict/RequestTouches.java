@@ -77,34 +77,34 @@ final class RequestTouches {
   }
 
   private void parse() {
-    switch (command.name()) {
-      case "SET" -> set();
-      case "GETDEL", "DELEX", "DELIFEQ" ->
+    switch (command) {
+      case SET -> set();
+      case GETDEL, DELEX, DELIFEQ ->
           touches.add(new Touch(Touch.VALUE, Mode.REMOVE, Touch.UNKNOWN));
-      case "RESTORE" -> touches.add(new Touch(Touch.VALUE, Mode.CREATE, hash(3)));
-      case "SETBIT" -> assign(part('b', hash(2)), hash(3));
-      case "SETRANGE" -> setRange();
-      case "BITFIELD" -> bitField();
-      case "EXPIRE" -> expire(nowMs + 1000 * request.longOr(2, 0));
-      case "PEXPIRE" -> expire(nowMs + request.longOr(2, 0));
-      case "EXPIREAT" -> expire(1000 * request.longOr(2, 0));
-      case "PEXPIREAT" -> expire(request.longOr(2, 0));
-      case "PERSIST" -> deadline(Mode.REMOVE, Touch.UNKNOWN);
-      case "GETEX" -> deadlineOption(2);
-      case "HSET", "HMSET" -> fields(2, Mode.ASSIGN, 0);
-      case "HSETNX" -> fields(2, Mode.CREATE, 0);
-      case "HSETEX" -> setFieldsWithOptions();
-      case "HDEL", "HGETDEL", "SREM", "ZREM" -> members(Mode.REMOVE);
-      case "SADD" -> members(Mode.ASSIGN);
-      case "ZADD" -> scoredMembers(1);
-      case "GEOADD" -> scoredMembers(2);
-      case "LSET" -> touches.add(new Touch(part('l', hash(2)), Mode.ASSIGN, hash(3), 1));
-      case "LPUSHX", "RPUSHX", "LINSERT" ->
+      case RESTORE -> touches.add(new Touch(Touch.VALUE, Mode.CREATE, hash(3)));
+      case SETBIT -> assign(part('b', hash(2)), hash(3));
+      case SETRANGE -> setRange();
+      case BITFIELD -> bitField();
+      case EXPIRE -> expire(nowMs + 1000 * request.longOr(2, 0));
+      case PEXPIRE -> expire(nowMs + request.longOr(2, 0));
+      case EXPIREAT -> expire(1000 * request.longOr(2, 0));
+      case PEXPIREAT -> expire(request.longOr(2, 0));
+      case PERSIST -> deadline(Mode.REMOVE, Touch.UNKNOWN);
+      case GETEX -> deadlineOption(2);
+      case HSET, HMSET -> fields(2, Mode.ASSIGN, 0);
+      case HSETNX -> fields(2, Mode.CREATE, 0);
+      case HSETEX -> setFieldsWithOptions();
+      case HDEL, HGETDEL, SREM, ZREM -> members(Mode.REMOVE);
+      case SADD -> members(Mode.ASSIGN);
+      case ZADD -> scoredMembers(1);
+      case GEOADD -> scoredMembers(2);
+      case LSET -> touches.add(new Touch(part('l', hash(2)), Mode.ASSIGN, hash(3), 1));
+      case LPUSHX, RPUSHX, LINSERT ->
           touches.add(new Touch(Touch.VALUE, Mode.ADJUST, Touch.UNKNOWN, 1));
-      case "XADD" -> create(part('x', hash(3)), 4);
-      case "BF_RESERVE" -> create(part('f', 0), 2);
+      case XADD -> create(part('x', hash(3)), 4);
+      case BF_RESERVE -> create(part('f', 0), 2);
       // These leave nothing that a later write could destroy.
-      case "LPOP", "RPOP", "SPOP", "LREM", "LTRIM", "XDEL", "XTRIM", "XSETID" -> {}
+      case LPOP, RPOP, SPOP, LREM, LTRIM, XDEL, XTRIM, XSETID -> {}
       default -> members(Mode.ADJUST);
     }
   }

@@ -44,7 +44,7 @@ final class PartialSweeps {
 
   /** At most one ZREM that does the sweep's work, or null if the base must become whole. */
   @Nullable List<Operation> resolve(Operation operation) {
-    SortedSetSweep sweep = SortedSetSweep.parse(operation.command());
+    SortedSetSweep sweep = operation.sweep();
     if (sweep == null) {
       return List.of();
     }

@@ -127,7 +127,7 @@ final class RemoteOperations {
       writer.conflicts.arriving(journal, operation);
     }
     if (runsOnLive && operation.isSweep() && Objects.requireNonNull(journal.base).isPartial()) {
-      writer.cover(journal, SortedSetSweep.members(operation.command(), state.live(journal)));
+      writer.cover(journal, SortedSetSweep.members(operation.sweep(), state.live(journal)));
     }
     writer.accept(journal, operation, runsOnLive);
     if (runsOnLive) {

@@ -171,7 +171,7 @@ public final class Recorder implements WriteRecorder {
     Bytes key = request.bytes(command.keyWord());
     List<byte[]> members =
         command.isSweep()
-            ? SortedSetSweep.members(request, valueOf(key))
+            ? SortedSetSweep.members(command.sweep(request), valueOf(key))
             : command.members(request, keyspaces.nowMs());
     if (remainingBytes == UNKNOWN || !changes.isEmpty()) {
       sink.beforeChange(database, key.array(), members);

@@ -31,33 +31,32 @@ final class Replacements {
 
   /** Whether the write needs a PUT of its key even if it changes nothing here. */
   static boolean isUnconditional(CommandSpec spec, Args request, long nowMs) {
-    return switch (spec.fullName()) {
-      case "delex" -> request.count() == 2;
-      case "expire", "pexpire", "expireat", "pexpireat" ->
-          request.count() == 3 && hasPastDeadline(spec, request, nowMs);
-      case "restore", "restore-asking" -> has(request, RESTORE_OPTIONS_WORD, "REPLACE");
+    return switch (spec.replaces()) {
+      case DELETES_UNLESS_COMPARED -> request.count() == 2;
+      case BY_PAST_DEADLINE -> request.count() == 3 && hasPastDeadline(spec, request, nowMs);
+      case FROM_PAYLOAD -> has(request, RESTORE_OPTIONS_WORD, "REPLACE");
       default -> false;
     };
   }
 
   /** The operations of a conditional write, which may be malformed. Empty for any other. */
   static List<Args> operations(CommandSpec spec, Args request, Keyspace keys, long nowMs) {
-    return switch (spec.fullName()) {
-      case "set" -> ofSet(request, keys);
-      case "setnx", "msetnx" -> request.count() == 3 ? ofSet(set(request, 1, NX), keys) : List.of();
-      case "getset" -> List.of(set(request, 1, GET));
-      case "msetex" -> ofMultipleSet(request, keys);
-      case "getdel", "delifeq" -> List.of(request);
-      case "delex" -> onlyIf(request.count() > 2, request);
-      case "expire", "pexpire", "expireat", "pexpireat" ->
+    return switch (spec.replaces()) {
+      case WITH_SET_OPTIONS -> ofSet(request, keys);
+      case IF_ABSENT -> request.count() == 3 ? ofSet(set(request, 1, NX), keys) : List.of();
+      case IF_STRING -> List.of(set(request, 1, GET));
+      case PAIRS_WITH_SET_OPTIONS -> ofMultipleSet(request, keys);
+      case DELETES_STRING -> List.of(request);
+      case DELETES_UNLESS_COMPARED -> onlyIf(request.count() > 2, request);
+      case BY_PAST_DEADLINE ->
           onlyIf(request.count() > 3 && hasPastDeadline(spec, request, nowMs), request);
-      case "restore", "restore-asking" ->
+      case FROM_PAYLOAD ->
           has(request, RESTORE_OPTIONS_WORD, "REPLACE") || exists(request, keys)
               ? List.of()
               : List.of(renamed(RESTORE, request, 1));
-      case "json.set", "json.del", "json.forget" -> onlyIf(Requests.namesRoot(request), request);
-      case "pfdebug" -> onlyIf(request.is(1, "TODENSE") || request.is(1, "GETREG"), request);
-      default -> List.of();
+      case AT_ROOT -> onlyIf(Requests.namesRoot(request), request);
+      case BY_ENCODING -> onlyIf(request.is(1, "TODENSE") || request.is(1, "GETREG"), request);
+      case UNSTATED -> List.of();
     };
   }
 
