@@ -111,14 +111,16 @@ class EventValuesTest {
   @Test
   void theValuesInMemoryAreBounded() throws IOException {
     List<String> keys = IntStream.range(0, 6).mapToObj(i -> "k" + i).toList();
+    // A value counts in whole regions of the heap, so this size counts alike for all their sizes.
+    int valueBytes = (16 << 20) - 1024;
     for (String key : keys) {
-      run("SETRANGE " + key + " 13000000 x");
+      run("SETRANGE " + key + " " + valueBytes + " x");
     }
     List<Map<String, Object>> events = new ArrayList<>();
     keys.forEach(key -> events.add(event(key)));
     events.add(event(String.join(" ", keys)));
     try (NodeConnections nodes = connections()) {
-      EventValues groups = new EventValues(client(nodes), events, LIMIT);
+      EventValues groups = new EventValues(client(nodes), events, 18 << 20);
       assertEquals(4, groups.nextGroup().size());
       assertEquals(2, groups.nextGroup().size());
       assertEquals(
