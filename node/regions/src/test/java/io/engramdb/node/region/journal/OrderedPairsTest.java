@@ -64,7 +64,14 @@ class OrderedPairsTest {
   /** A conflict, on a key that holds the value of a family or is absent. */
   private record Pair(String before, boolean expires, Sample first, Sample second) {
     boolean isInRedis() {
-      return first.inRedis72() && second.inRedis72();
+      return first.inRedis72() && second.inRedis72() && !addsToDamagedSketch();
+    }
+
+    /** One Engram refuses this. Redis notices only damage in the registers that it reads. */
+    private boolean addsToDamagedSketch() {
+      return before.equals("sketch")
+          && first.request().startsWith("APPEND")
+          && second.request().startsWith("PFADD");
     }
 
     boolean has(String family) {
