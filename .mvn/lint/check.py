@@ -16,6 +16,7 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import passed
 from sources import EXEMPTIONS, ROOT, language, select
 
 JAVAC_PACKAGES = {
@@ -136,11 +137,20 @@ def java_files(named: list[Path]) -> list[Path]:
 def check_built(named: list[Path]) -> list[str]:
     """Checks all modules together, because each start of Error Prone takes seconds."""
     files = [path for path in java_files(named) if path.is_relative_to(module_of(path) / "src")]
+    # Named files are only a part of their modules, so their result is not remembered.
+    whole = set() if named else set(map(module_of, files))
+    fingerprints = {module: passed.fingerprint(module) for module in whole}
+    unchanged = {module for module in whole if passed.has_passed(module, fingerprints[module])}
+    files = [path for path in files if module_of(path) not in unchanged]
     targets = sorted({module_of(path) / "target" for path in files})
     entries = [str(target / name) for target in targets for name in ("test-classes", "classes")]
     for target in targets:
         entries += (target / "test.classpath").read_text().split(os.pathsep)
-    return check_java(files, os.pathsep.join(dict.fromkeys(entries)))
+    errors = check_java(files, os.pathsep.join(dict.fromkeys(entries)))
+    if not errors:
+        for module, fingerprint in fingerprints.items():
+            passed.remember(module, fingerprint)
+    return errors
 
 
 def check_java(files: list[Path], class_path: str) -> list[str]:
