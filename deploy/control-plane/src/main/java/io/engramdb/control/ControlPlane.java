@@ -43,6 +43,7 @@ import io.engramdb.control.snapshot.Restores;
 import io.engramdb.control.snapshot.SnapshotActions;
 import io.engramdb.control.snapshot.SnapshotController;
 import io.engramdb.control.snapshot.Uploads;
+import io.engramdb.control.store.RetentionClock;
 import io.engramdb.control.store.Store;
 import io.engramdb.control.tag.Tags;
 import io.engramdb.control.user.AclActions;
@@ -52,6 +53,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +64,7 @@ public final class ControlPlane implements AutoCloseable {
 
   private final Workers workers = new Workers();
   private final Clock clock;
+  private final RetentionClock retentionClock;
   private final Resources resources;
   private final AccessKeys accessKeys;
   private final CredentialsFile credentials;
@@ -94,13 +97,14 @@ public final class ControlPlane implements AutoCloseable {
     credentials = CredentialsFile.open(settings.credentialsFile(), resources, accessKeys);
     audit = new AuditLog(store, clock);
     api = new ActionDispatcher(audit, this::afterWrite);
-    outbox = new Outbox(store, new Topics(settings.snsEndpoint()), clock);
+    outbox = new Outbox(store, new Topics(settings.snsEndpoint()));
     events = new Events(resources, outbox, clock);
     tags = new Tags(resources, settings.region());
-    uploads = new Uploads(directory.resolve("uploads"), clock);
+    uploads = new Uploads(directory.resolve("uploads"));
     handles =
         new ClusterHandles(
             platform(settings, directory, resources, clock), resources, new CallerText(directory));
+    retentionClock = new RetentionClock(store, clock, System::nanoTime);
     history = new History(directory, resources, handles, clock);
     BackupStores stores =
         new BackupStores(
@@ -200,7 +204,7 @@ public final class ControlPlane implements AutoCloseable {
   public void start() {
     new ClusterJobs(services, workers).start();
     services.snapshots().start(workers);
-    history.start(workers);
+    history.start(workers, retentionClock);
     workers.repeatForEach(
         "notify",
         Duration.ofSeconds(1),
@@ -211,10 +215,11 @@ public final class ControlPlane implements AutoCloseable {
         "retention",
         Duration.ofMinutes(5),
         () -> {
-          audit.trim();
-          events.trim();
-          outbox.trim();
-          uploads.deleteExpired();
+          Instant now = retentionClock.instant();
+          audit.trim(now);
+          events.trim(now);
+          outbox.trim(now);
+          uploads.deleteExpired(now);
         });
   }
 

@@ -18,6 +18,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -85,16 +86,16 @@ class AuditChainTest {
     append(0, 450);
     String pruned = head();
     append(300, 3);
-    onDay(401, AuditLog::trim);
-    onDay(403, AuditLog::trim);
+    trim(401);
+    trim(403);
     assertTrue(verify().out().contains("intact. Entries: 4, after 450 pruned."), verify().out());
     assertEquals("", problems("--head", pruned));
 
     execute("DELETE FROM audit WHERE sequence = 451");
     assertEquals("removed 451", problems());
-    onDay(900, AuditLog::trim);
+    trim(900);
     assertEquals("pruned-while-damaged 455", problems());
-    onDay(1400, AuditLog::trim);
+    trim(1400);
     assertEquals("", problems());
     assertEquals("unexpected-head 450", problems("--head", pruned));
   }
@@ -141,6 +142,10 @@ class AuditChainTest {
             log.add(CALLER, "SignIn", "", "ok");
           }
         });
+  }
+
+  private void trim(int day) throws IOException {
+    onDay(day, log -> log.trim(Instant.now().plus(Duration.ofDays(day))));
   }
 
   private void onDay(int day, Consumer<AuditLog> work) throws IOException {

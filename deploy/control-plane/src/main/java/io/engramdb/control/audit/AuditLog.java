@@ -166,8 +166,7 @@ public final class AuditLog implements ActionDispatcher.Auditor {
   }
 
   /** Removes the oldest entries. A chained entry records where the log then starts. */
-  public synchronized void trim() {
-    Instant now = clock.instant();
+  public synchronized void trim(Instant now) {
     long surplus = chain.head().sequence() - MAX_ENTRIES;
     long lastPruned =
         chain.find(chain.prunedBy()).map(ChainVerifier::parse).stream()

@@ -86,8 +86,8 @@ public final class Events {
     return event;
   }
 
-  public void trim() {
-    journal.trim(clock.instant().minus(RETENTION), MAX_EVENTS);
+  public void trim(Instant now) {
+    journal.trim(now.minus(RETENTION), MAX_EVENTS);
   }
 
   private Object describe(Describe request) {

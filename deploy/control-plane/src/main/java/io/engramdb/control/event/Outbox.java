@@ -3,8 +3,8 @@ package io.engramdb.control.event;
 import io.engramdb.control.store.Journal;
 import io.engramdb.control.store.Store;
 import java.io.IOException;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 
 /** Delivers each topic's events in order and at least once, also across restarts. */
@@ -15,12 +15,10 @@ public final class Outbox {
 
   private final Journal<Event> queue;
   private final Topics topics;
-  private final Clock clock;
 
-  public Outbox(Store store, Topics topics, Clock clock) {
+  public Outbox(Store store, Topics topics) {
     this.queue = new Journal<>(store, "outbox", Event.class);
     this.topics = topics;
-    this.clock = clock;
   }
 
   void add(String topic, Event event) {
@@ -39,7 +37,7 @@ public final class Outbox {
     }
   }
 
-  public void trim() {
-    queue.trim(clock.instant().minus(RETENTION), MAX_QUEUED);
+  public void trim(Instant now) {
+    queue.trim(now.minus(RETENTION), MAX_QUEUED);
   }
 }

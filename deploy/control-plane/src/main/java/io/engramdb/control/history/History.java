@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,7 +57,7 @@ public final class History implements AutoCloseable {
     new HistoryActions(resources, handles, file, latest, clock).register(api);
   }
 
-  public void start(Workers workers) {
+  public void start(Workers workers, InstantSource retentionClock) {
     workers.repeatForEach(
         "history",
         TICK,
@@ -66,14 +67,14 @@ public final class History implements AutoCloseable {
                 .map(cluster -> new Key(cluster.name(), cluster.id()))
                 .toList(),
         Recorder::new);
-    workers.repeat("history-retention", TRIM_INTERVAL, this::trim);
+    workers.repeat("history-retention", TRIM_INTERVAL, () -> trim(retentionClock.instant()));
   }
 
-  private void trim() throws IOException {
+  private void trim(Instant now) throws IOException {
     Set<String> ids =
         resources.clusters().all().stream().map(Cluster::id).collect(Collectors.toSet());
     latest.keySet().retainAll(ids);
-    file.trim(ids, clock.instant().getEpochSecond());
+    file.trim(ids, now.getEpochSecond());
   }
 
   @Override

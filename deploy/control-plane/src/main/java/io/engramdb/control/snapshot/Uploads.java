@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -27,11 +27,9 @@ public final class Uploads {
   private static final long DISK_RESERVE_BYTES = 1L << 30;
 
   private final Path directory;
-  private final Clock clock;
 
-  public Uploads(Path directory, Clock clock) throws IOException {
+  public Uploads(Path directory) throws IOException {
     this.directory = directory;
-    this.clock = clock;
     PrivateFiles.createDirectory(directory);
   }
 
@@ -58,10 +56,10 @@ public final class Uploads {
     return ARN_PREFIX + file.getFileName();
   }
 
-  public void deleteExpired() throws IOException {
+  public void deleteExpired(Instant now) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
-        if (Files.getLastModifiedTime(file).toInstant().plus(RETENTION).isBefore(clock.instant())) {
+        if (Files.getLastModifiedTime(file).toInstant().plus(RETENTION).isBefore(now)) {
           Files.delete(file);
         }
       }

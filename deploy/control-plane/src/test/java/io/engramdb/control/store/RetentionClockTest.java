@@ -1,0 +1,71 @@
+package io.engramdb.control.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RetentionClockTest {
+  private static final Duration HOUR = Duration.ofHours(1);
+  private static final Duration YEARS = Duration.ofDays(1000);
+
+  @TempDir Path directory;
+  private Store store;
+  private RetentionClock clock;
+  private Instant trueTime = Instant.parse("2026-03-01T00:00:00Z");
+  private Duration error = Duration.ZERO;
+  private long nanoTime;
+
+  @BeforeEach
+  void start() throws IOException {
+    store = Store.open(directory.resolve("control.db"));
+    clock = new RetentionClock(store, () -> trueTime.plus(error), () -> nanoTime);
+    assertEquals(trueTime, clock.instant());
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    store.close();
+  }
+
+  @Test
+  void ignoresAFastClockAcrossRestarts() throws IOException {
+    error = YEARS;
+    for (int restart = 0; restart < 3; restart++) {
+      assertEquals(after(HOUR), trueTime);
+      stop();
+      start();
+    }
+    error = Duration.ZERO;
+    assertEquals(after(HOUR), trueTime);
+
+    // The correction has reset the time that a jump needs.
+    error = YEARS;
+    assertEquals(after(Duration.ofHours(23)), trueTime);
+  }
+
+  @Test
+  void followsAJumpThatLastsADay() {
+    error = YEARS;
+    assertEquals(after(Duration.ofHours(23)), trueTime);
+    assertEquals(after(HOUR), trueTime.plus(YEARS));
+  }
+
+  @Test
+  void followsAClockThatIsSetBack() {
+    error = YEARS.negated();
+    assertEquals(after(HOUR), trueTime.minus(YEARS));
+  }
+
+  private Instant after(Duration time) {
+    trueTime = trueTime.plus(time);
+    nanoTime += time.toNanos();
+    return clock.instant();
+  }
+}
