@@ -230,7 +230,7 @@ public final class Operation {
   /** Whether it may give a field of a hash a deadline. */
   public boolean mayExpireFields() {
     return command == null
-        ? kindOf(body) == VALUE
+        ? putsPayload()
         : switch (command) {
           case HEXPIRE, HPEXPIRE, HEXPIREAT, HPEXPIREAT, HGETEX, HSETEX, RESTORE -> true;
           default -> false;
@@ -263,7 +263,7 @@ public final class Operation {
       return request.count() > 3
           && request.length(3) > 0
           && DumpPayload.beginsStream(request.array()[request.offset(3)]);
-    } else if (kindOf(body) != VALUE) {
+    } else if (!putsPayload()) {
       return false;
     }
     BodyReader in = new BodyReader(body, 0, body.length);
@@ -331,7 +331,7 @@ public final class Operation {
       return Args.of(DEL, key);
     }
     long deadline = in.varint();
-    if (kindOf(body) == VALUE) {
+    if (putsPayload()) {
       return withValue(in, 3, RESTORE, key, Numbers.bytes(deadline), REPLACE, ABSTTL);
     }
     return deadline == 0
