@@ -38,12 +38,14 @@ public final class PemPair {
   private final byte[] key;
   private final Instant notBefore;
   private final Instant notAfter;
+  private final X509Certificate leaf;
 
   private PemPair(Path certificateFile, Path keyFile) throws IOException {
     files = List.of(certificateFile, keyFile);
     certificate = content(certificateFile);
     key = content(keyFile);
     List<X509Certificate> chain = parse(certificateFile, certificate);
+    leaf = chain.getFirst();
     notBefore =
         Collections.max(chain.stream().map(each -> each.getNotBefore().toInstant()).toList());
     notAfter = Collections.min(chain.stream().map(each -> each.getNotAfter().toInstant()).toList());
@@ -90,22 +92,33 @@ public final class PemPair {
     return !now.isBefore(notBefore) && !now.isAfter(notAfter);
   }
 
+  /** Many clients accept a valid leaf in a chain that has another, expired certificate. */
+  private boolean isLeafValidNow() {
+    Instant now = Instant.now();
+    return !now.isBefore(leaf.getNotBefore().toInstant())
+        && !now.isAfter(leaf.getNotAfter().toInstant());
+  }
+
+  private boolean isWorseThan(PemPair other) {
+    return (other.isValidNow() && !isValidNow()) || (other.isLeafValidNow() && !isLeafValidNow());
+  }
+
   /** Returns what these files held earlier, if that is valid now and this pair is not. */
   public PemPair orLastValid() {
     PemPair earlier = LAST_VALID.get(files);
-    return earlier != null && earlier.isValidNow() && !isValidNow() ? earlier : this;
+    return earlier != null && isWorseThan(earlier) ? earlier : this;
   }
 
   /** Call it once the pair has been found to work. */
   public void remember() {
-    if (isValidNow() && (LAST_VALID.size() < MAX_REMEMBERED || LAST_VALID.containsKey(files))) {
+    if (isLeafValidNow() && (LAST_VALID.size() < MAX_REMEMBERED || LAST_VALID.containsKey(files))) {
       LAST_VALID.put(files, this);
     }
   }
 
   /** Fails if the pair in use is valid now and this one is not. */
   public void requireFitToReplace(PemPair inUse) throws IOException {
-    if (inUse.isValidNow() && !isValidNow()) {
+    if (isWorseThan(inUse)) {
       throw new IOException(validity());
     }
   }

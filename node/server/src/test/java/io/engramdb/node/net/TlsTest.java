@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.net.TestCertificates.Identity;
 import io.engramdb.node.net.TlsSettings.ClientCertificate;
 import io.engramdb.node.security.UserRegistry;
+import io.engramdb.txlog.wire.PemPair;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -252,5 +253,18 @@ class TlsTest {
       Eventually.holds("the certificate becomes valid", () -> tls.expiry().isAfter(firstExpiry));
       assertEquals("CN=early", nameSeen(local.port));
     }
+  }
+
+  @Test
+  void anExpiredLeafNeverReplacesAValidOneWhoseChainHasAnExpiredCertificate() throws Exception {
+    install(certificates.issue("valid"));
+    String valid = Files.readString(certificate);
+    install(certificates.from(Instant.now().minus(Duration.ofDays(60))).issue("expired"));
+    PemPair next = PemPair.read(certificate, key);
+    Files.writeString(certificate, valid + Files.readString(certificate));
+    PemPair inUse = PemPair.read(certificate, key);
+
+    assertThrows(IOException.class, () -> next.requireFitToReplace(inUse));
+    inUse.requireFitToReplace(next);
   }
 }
