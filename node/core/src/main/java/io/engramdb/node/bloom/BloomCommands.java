@@ -7,6 +7,7 @@ import static io.engramdb.node.command.KeyFlag.INSERT;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
+import static io.engramdb.node.command.RegionRule.sent;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 import static io.engramdb.node.command.Traits.READS;
@@ -19,6 +20,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Traits;
 import io.engramdb.node.engine.Entry;
@@ -73,16 +75,19 @@ final class BloomCommands implements CommandFamily {
     table
         .write("bf.reserve", "1.0.0", -4, added, EFFECTS, this::reserve)
         .flags(DENYOOM)
-        .add(WRITES);
-    table.write("bf.add", "1.0.0", 3, added, EFFECTS, this::add).flags(DENYOOM, FAST).add(WRITES);
+        .add(WRITES, sent(Update.CREATES_FILTER));
+    table
+        .write("bf.add", "1.0.0", 3, added, EFFECTS, this::add)
+        .flags(DENYOOM, FAST)
+        .add(WRITES, sent(Update.ADDS_TO_SKETCH));
     table
         .write("bf.madd", "1.0.0", -3, added, EFFECTS, this::mAdd)
         .flags(DENYOOM, FAST)
-        .add(WRITES);
+        .add(WRITES, sent(Update.ADDS_TO_SKETCH));
     table
         .write("bf.insert", "1.0.0", -2, added, EFFECTS, this::insert)
         .flags(DENYOOM, FAST)
-        .add(WRITES);
+        .add(WRITES, sent(Update.ADDS_TO_SKETCH));
     table.read("bf.exists", "1.0.0", 3, read, BloomCommands::exists).flags(FAST).add(READS);
     table.read("bf.mexists", "1.0.0", -3, read, BloomCommands::mExists).flags(FAST).add(READS);
     table.read("bf.card", "2.4.4", 2, read, BloomCommands::card).flags(FAST).add(READS);
@@ -91,7 +96,7 @@ final class BloomCommands implements CommandFamily {
     table
         .write("bf.loadchunk", "1.0.0", 4, updated, VERBATIM, new Chunks(memory)::load)
         .flags(DENYOOM)
-        .add(WRITES);
+        .add(WRITES, sent(Update.ADJUSTS));
   }
 
   static BloomValue asFilter(Value value) {

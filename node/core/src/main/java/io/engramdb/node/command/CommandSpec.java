@@ -350,6 +350,11 @@ public final class CommandSpec {
     return traits.replaces();
   }
 
+  /** Null if regions send only the results of this command. */
+  public @Nullable RegionRule regionRule() {
+    return traits.regionRule();
+  }
+
   public Secrets secrets() {
     return traits.secrets();
   }

@@ -29,5 +29,10 @@ public enum Replaces implements CommandTrait {
   /** It replaces or deletes a JSON document if its path is the root. */
   AT_ROOT,
   /** Some subcommands give a HyperLogLog its dense encoding. */
-  BY_ENCODING
+  BY_ENCODING;
+
+  /** Whether the path of a request that states {@link #AT_ROOT} is the root. */
+  public static boolean namesRoot(Args request) {
+    return request.count() <= 2 || request.is(2, "$") || request.is(2, ".");
+  }
 }

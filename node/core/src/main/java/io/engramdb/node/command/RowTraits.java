@@ -19,6 +19,7 @@ record RowTraits(
     @Nullable KeyUse keyUse,
     Secrets secrets,
     @Nullable Restriction restriction,
+    @Nullable RegionRule regionRule,
     Replaces replaces) {
 
   /**
@@ -38,6 +39,7 @@ record RowTraits(
         last(all, KeyUse.class).orElse(null),
         last(all, Secrets.class).orElse(Secrets.NONE),
         last(all, Restriction.class).orElse(null),
+        last(all, RegionRule.class).orElse(null),
         last(all, Replaces.class).orElse(Replaces.UNSTATED));
   }
 

@@ -10,6 +10,7 @@ import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.KeyFlag.VARIABLE_FLAGS;
+import static io.engramdb.node.command.RegionRule.sent;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 import static io.engramdb.node.command.Traits.READS;
@@ -27,6 +28,7 @@ import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.KeyUse;
 import io.engramdb.node.command.Numbers;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.BitOps;
@@ -81,18 +83,31 @@ final class BitCommands implements CommandFamily {
     table
         .write("setbit", "2.2.0", 4, update, VERBATIM, this::setBit)
         .flags(DENYOOM)
-        .add(STORES, events(STRING, "setbit"));
+        .add(STORES, events(STRING, "setbit"), sent(Update.SETS_BIT));
     List<KeySpec> variable = List.of(KeySpec.key(1).with(RW, ACCESS, UPDATE, VARIABLE_FLAGS));
     table
         .write("bitfield", "3.2.0", -2, variable, VERBATIM, fields::bitField)
         .flags(DENYOOM)
-        .add(STORES, events(STRING, "setbit"), KeyUse.BITFIELD);
+        .add(
+            STORES,
+            events(STRING, "setbit"),
+            KeyUse.BITFIELD,
+            sent(Update.SETS_BITFIELDS).when(BitCommands::writesBits));
     List<KeySpec> combined =
         List.of(KeySpec.key(2).with(OW, UPDATE), KeySpec.keys(3, -1, 1).with(RO, ACCESS));
     table
         .write("bitop", "2.6.0", -4, combined, EFFECTS, BitCommands::bitOp)
         .flags(DENYOOM)
         .add(STORES, events(Shape.STORE, STRING, "set"));
+  }
+
+  private static boolean writesBits(Args request) {
+    for (int word = 2; word < request.count(); word++) {
+      if (request.is(word, "SET") || request.is(word, "INCRBY")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static @Nullable StringValue read(ExecutionContext cx, Args args) {

@@ -11,6 +11,7 @@ import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.OW;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
+import static io.engramdb.node.command.RegionRule.reported;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Traits.READS;
 import static io.engramdb.node.command.Traits.STORES;
@@ -25,6 +26,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.Replaces;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.VersionRefusal;
@@ -88,7 +90,11 @@ final class DumpCommands implements CommandFamily {
         // The source of a MIGRATE deletes its key when it gets the reply.
         .flags(DENYOOM, ALWAYS_SYNC)
         .categories(DANGEROUS)
-        .add(STORES, events(Shape.RESTORE, GENERIC, "restore"), Replaces.FROM_PAYLOAD);
+        .add(
+            STORES,
+            events(Shape.RESTORE, GENERIC, "restore"),
+            Replaces.FROM_PAYLOAD,
+            reported(Update.RESTORES_VALUE));
     // As MIGRATE of a cluster's node sends it.
     table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
     table

@@ -5,6 +5,7 @@ import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
+import static io.engramdb.node.command.RegionRule.sent;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 import static io.engramdb.node.command.Traits.CHANGES;
@@ -20,6 +21,8 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.RegionRule.Members;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.Replaces;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
@@ -50,23 +53,43 @@ final class ExpiryCommands implements CommandFamily {
     table
         .write("expire", "1.0.0", -3, update, EFFECTS, ExpiryCommands::expire)
         .flags(FAST)
-        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY, Replaces.BY_PAST_DEADLINE);
+        .add(
+            CHANGES,
+            ColdReads.NONE,
+            KeyEvents.EXPIRY,
+            Replaces.BY_PAST_DEADLINE,
+            sent(Update.EXPIRES_IN_SECONDS).on(Members.NONE));
     table
         .write("pexpire", "2.6.0", -3, update, EFFECTS, ExpiryCommands::pExpire)
         .flags(FAST)
-        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY, Replaces.BY_PAST_DEADLINE);
+        .add(
+            CHANGES,
+            ColdReads.NONE,
+            KeyEvents.EXPIRY,
+            Replaces.BY_PAST_DEADLINE,
+            sent(Update.EXPIRES_IN_MS).on(Members.NONE));
     table
         .write("expireat", "1.2.0", -3, update, EFFECTS, ExpiryCommands::expireAt)
         .flags(FAST)
-        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY, Replaces.BY_PAST_DEADLINE);
+        .add(
+            CHANGES,
+            ColdReads.NONE,
+            KeyEvents.EXPIRY,
+            Replaces.BY_PAST_DEADLINE,
+            sent(Update.EXPIRES_AT_SECONDS).on(Members.NONE));
     table
         .write("pexpireat", "2.6.0", -3, update, EFFECTS, ExpiryCommands::pExpireAt)
         .flags(FAST)
-        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY, Replaces.BY_PAST_DEADLINE);
+        .add(
+            CHANGES,
+            ColdReads.NONE,
+            KeyEvents.EXPIRY,
+            Replaces.BY_PAST_DEADLINE,
+            sent(Update.EXPIRES_AT_MS).on(Members.NONE));
     table
         .write("persist", "2.2.0", 2, update, VERBATIM, ExpiryCommands::persist)
         .flags(FAST)
-        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY);
+        .add(CHANGES, ColdReads.NONE, KeyEvents.EXPIRY, sent(Update.PERSISTS).on(Members.NONE));
     table.read("ttl", "1.0.0", 2, read, ExpiryCommands::ttl).flags(FAST).add(READS, ColdReads.NONE);
     table
         .read("pttl", "2.6.0", 2, read, ExpiryCommands::pTtl)

@@ -9,6 +9,7 @@ import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
+import static io.engramdb.node.command.RegionRule.sent;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 import static io.engramdb.node.command.Traits.CHANGES;
@@ -26,6 +27,8 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.RegionRule.Members;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ByteRange;
@@ -86,28 +89,31 @@ final class FieldExpiryCommands implements CommandFamily {
     table
         .write("hpersist", "7.4.0", -5, update, VERBATIM, FieldExpiryCommands::persist)
         .flags(FAST)
-        .add(CHANGES, events(HASH, "hpersist"));
+        .add(CHANGES, events(HASH, "hpersist"), sent(Update.ADJUSTS));
     List<KeySpec> take = key(RW, ACCESS, DELETE);
     table
         .write("hgetdel", "8.0.0", -5, take, VERBATIM, FieldExpiryCommands::getDel)
         .flags(FAST)
-        .add(CHANGES, events(HASH, "hdel"));
+        .add(CHANGES, events(HASH, "hdel"), sent(Update.REMOVES_MEMBERS).on(Members.COUNTED));
     List<KeySpec> touch = key(RW, ACCESS, UPDATE);
     table
         .write("hgetex", "8.0.0", -5, touch, EFFECTS, FieldExpiryCommands::getEx)
         .flags(FAST)
-        .add(STORES, KeyEvents.announced(HASH));
+        .add(
+            STORES,
+            KeyEvents.announced(HASH),
+            sent(Update.EXPIRES_FIELDS).when(request -> !request.is(2, "FIELDS")));
     table
         .write("hsetex", "8.0.0", -6, update, EFFECTS, this::setEx)
         .flags(DENYOOM, FAST)
-        .add(STORES, KeyEvents.announced(HASH));
+        .add(STORES, KeyEvents.announced(HASH), sent(Update.SETS_EXPIRING_FIELDS));
   }
 
   private static void expiring(CommandTable.Builder table, String name, CommandHandler handler) {
     table
         .write(name, "7.4.0", -6, key(RW, UPDATE), EFFECTS, handler)
         .flags(DENYOOM, FAST)
-        .add(STORES, KeyEvents.announced(HASH));
+        .add(STORES, KeyEvents.announced(HASH), sent(Update.EXPIRES_FIELDS));
   }
 
   private static void telling(CommandTable.Builder table, String name, CommandHandler handler) {

@@ -9,6 +9,7 @@ import static io.engramdb.node.command.KeyFlag.OW;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
+import static io.engramdb.node.command.RegionRule.sent;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Traits.READS;
 import static io.engramdb.node.command.Traits.STORES;
@@ -26,6 +27,8 @@ import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.Numbers;
+import io.engramdb.node.command.RegionRule.Members;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.commands.GeoQuery.Form;
 import io.engramdb.node.engine.Entry;
@@ -79,7 +82,11 @@ final class GeoCommands implements CommandFamily {
     table
         .write("geoadd", "3.2.0", -5, update, EFFECTS, this::geoAdd)
         .flags(DENYOOM)
-        .add(STORES, MemoryCost.ASSEMBLED, events(SORTED_SET, "zadd"));
+        .add(
+            STORES,
+            MemoryCost.ASSEMBLED,
+            events(SORTED_SET, "zadd"),
+            sent(Update.SCORES_MEMBERS).on(Members.LOCATED));
     List<KeySpec> stored =
         List.of(KeySpec.key(1).with(OW, UPDATE), KeySpec.key(2).with(RO, ACCESS));
     table

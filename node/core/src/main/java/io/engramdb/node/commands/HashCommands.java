@@ -10,6 +10,7 @@ import static io.engramdb.node.command.KeyFlag.INSERT;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
+import static io.engramdb.node.command.RegionRule.sent;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 import static io.engramdb.node.command.Traits.CHANGES;
@@ -26,6 +27,8 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.Numbers;
+import io.engramdb.node.command.RegionRule.Members;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ByteRange;
@@ -90,28 +93,28 @@ final class HashCommands implements CommandFamily {
     table
         .write("hset", "2.0.0", -4, update, VERBATIM, this::hSet)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(HASH, "hset"));
+        .add(STORES, events(HASH, "hset"), sent(Update.SETS_FIELDS).on(Members.PAIRS));
     table
         .write("hmset", "2.0.0", -4, update, VERBATIM, this::hMSet)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(HASH, "hset"));
+        .add(STORES, events(HASH, "hset"), sent(Update.SETS_FIELDS).on(Members.PAIRS));
     table
         .write("hsetnx", "2.0.0", 4, key(RW, INSERT), VERBATIM, this::hSetNx)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(HASH, "hset"));
+        .add(STORES, events(HASH, "hset"), sent(Update.CREATES_FIELDS).on(Members.PAIRS));
     table
         .write("hdel", "2.0.0", -3, key(RW, DELETE), VERBATIM, HashCommands::hDel)
         .flags(FAST)
-        .add(CHANGES, events(HASH, "hdel"));
+        .add(CHANGES, events(HASH, "hdel"), sent(Update.REMOVES_MEMBERS).on(Members.ALL));
     List<KeySpec> count = key(RW, ACCESS, UPDATE);
     table
         .write("hincrby", "2.0.0", 4, count, VERBATIM, this::hIncrBy)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(HASH, "hincrby"));
+        .add(STORES, events(HASH, "hincrby"), sent(Update.MERGES).on(Members.PAIRS));
     table
         .write("hincrbyfloat", "2.6.0", 4, count, EFFECTS, this::hIncrByFloat)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(HASH, "hincrbyfloat"));
+        .add(STORES, events(HASH, "hincrbyfloat"), sent(Update.MERGES).on(Members.PAIRS));
   }
 
   // --- reading

@@ -10,6 +10,8 @@ import static io.engramdb.node.command.KeyFlag.ACCESS;
 import static io.engramdb.node.command.KeyFlag.INSERT;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
+import static io.engramdb.node.command.RegionRule.reported;
+import static io.engramdb.node.command.RegionRule.sent;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Traits.ON_ANCHOR;
 import static io.engramdb.node.command.Traits.READS;
@@ -25,6 +27,7 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.MemoryCost;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.Replaces;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Restriction;
@@ -82,7 +85,7 @@ public final class HyperLogLogCommands implements CommandFamily {
     table
         .write("pfadd", "2.8.9", -2, added, EFFECTS, this::pfAdd)
         .flags(DENYOOM, FAST)
-        .add(STORES, MemoryCost.PACKED, events(STRING, "pfadd"));
+        .add(STORES, MemoryCost.PACKED, events(STRING, "pfadd"), sent(Update.ADDS_TO_SKETCH));
     List<KeySpec> counted = List.of(KeySpec.keys(1, -1, 1).with(RW, ACCESS));
     table
         .read("pfcount", "2.8.9", -2, counted, HyperLogLogCommands::pfCount)
@@ -93,12 +96,17 @@ public final class HyperLogLogCommands implements CommandFamily {
     table
         .write("pfmerge", "2.8.9", -2, merged, EFFECTS, this::pfMerge)
         .flags(DENYOOM)
-        .add(STORES, events(STRING, "pfadd"));
+        .add(STORES, events(STRING, "pfadd"), reported(Update.ADJUSTS));
     List<KeySpec> shown = List.of(KeySpec.key(2).with(RW, ACCESS));
     table
         .write("pfdebug", "2.8.9", 3, shown, EFFECTS, HyperLogLogCommands::pfDebug)
         .flags(DENYOOM, ADMIN)
-        .add(STORES, KeyEvents.NONE, Restriction.NONE, Replaces.BY_ENCODING);
+        .add(
+            STORES,
+            KeyEvents.NONE,
+            Restriction.NONE,
+            Replaces.BY_ENCODING,
+            reported(Update.ADJUSTS));
     table
         .other("pfselftest", "2.8.9", 1, HyperLogLogCommands::pfSelfTest)
         .flags(ADMIN)

@@ -19,6 +19,7 @@ import static io.engramdb.node.command.KeyFlag.RM;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
+import static io.engramdb.node.command.RegionRule.reported;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 import static io.engramdb.node.command.ReplyMerge.CONCATENATE;
@@ -45,6 +46,7 @@ import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.MemoryCost;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Routing.Policy;
@@ -158,7 +160,7 @@ final class KeyCommands implements CommandFamily {
     table
         .read("touch", "3.2.1", -2, all, KeyCommands::touch)
         .flags(FAST, ALWAYS_TOUCHES)
-        .add(READS, Routing.bySlot(SUM), ColdReads.NONE);
+        .add(READS, Routing.bySlot(SUM), ColdReads.NONE, reported(Update.ADJUSTS));
     table.read("type", "1.0.0", 2, one, KeyCommands::type).flags(FAST).add(READS, ColdReads.NONE);
     table
         .read("randomkey", "1.0.0", 1, List.of(), KeyCommands::randomKey)

@@ -11,6 +11,8 @@ import static io.engramdb.node.command.KeyFlag.INSERT;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
+import static io.engramdb.node.command.RegionRule.reported;
+import static io.engramdb.node.command.RegionRule.sent;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 import static io.engramdb.node.command.Traits.CHANGES;
@@ -31,6 +33,7 @@ import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.command.MemoryCost;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ByteRange;
@@ -93,43 +96,43 @@ final class ListCommands implements CommandFamily {
     table
         .write("lpush", "1.0.0", -3, insert, VERBATIM, this::lPush)
         .flags(DENYOOM, FAST)
-        .add(STORES, MemoryCost.PACKED, events(LIST, "lpush"));
+        .add(STORES, MemoryCost.PACKED, events(LIST, "lpush"), sent(Update.MERGES));
     table
         .write("rpush", "1.0.0", -3, insert, VERBATIM, this::rPush)
         .flags(DENYOOM, FAST)
-        .add(STORES, MemoryCost.PACKED, events(LIST, "rpush"));
+        .add(STORES, MemoryCost.PACKED, events(LIST, "rpush"), sent(Update.MERGES));
     table
         .write("lpushx", "2.2.0", -3, insert, VERBATIM, this::lPushX)
         .flags(DENYOOM, FAST)
-        .add(STORES, MemoryCost.PACKED, events(LIST, "lpush"));
+        .add(STORES, MemoryCost.PACKED, events(LIST, "lpush"), sent(Update.ADJUSTS_EXISTING));
     table
         .write("rpushx", "2.2.0", -3, insert, VERBATIM, this::rPushX)
         .flags(DENYOOM, FAST)
-        .add(STORES, MemoryCost.PACKED, events(LIST, "rpush"));
+        .add(STORES, MemoryCost.PACKED, events(LIST, "rpush"), sent(Update.ADJUSTS_EXISTING));
     table
         .write("linsert", "2.2.0", 5, insert, VERBATIM, this::lInsert)
         .flags(DENYOOM)
-        .add(STORES, MemoryCost.ASSEMBLED, events(LIST, "linsert"));
+        .add(STORES, MemoryCost.ASSEMBLED, events(LIST, "linsert"), sent(Update.ADJUSTS_EXISTING));
     table
         .write("lset", "1.0.0", 4, key(RW, UPDATE), VERBATIM, this::lSet)
         .flags(DENYOOM)
-        .add(STORES, MemoryCost.ASSEMBLED, events(LIST, "lset"));
+        .add(STORES, MemoryCost.ASSEMBLED, events(LIST, "lset"), sent(Update.SETS_ELEMENT));
 
     List<KeySpec> pop = key(RW, ACCESS, DELETE);
     table
         .write("lpop", "1.0.0", -2, pop, EFFECTS, this::lPop)
         .flags(FAST)
-        .add(CHANGES, events(LIST, "lpop"));
+        .add(CHANGES, events(LIST, "lpop"), reported(Update.CONSUMES));
     table
         .write("rpop", "1.0.0", -2, pop, EFFECTS, this::rPop)
         .flags(FAST)
-        .add(CHANGES, events(LIST, "rpop"));
+        .add(CHANGES, events(LIST, "rpop"), reported(Update.CONSUMES));
     table
         .write("lrem", "1.0.0", 4, key(RW, DELETE), VERBATIM, this::lRem)
-        .add(CHANGES, events(LIST, "lrem"));
+        .add(CHANGES, events(LIST, "lrem"), sent(Update.CONSUMES));
     table
         .write("ltrim", "1.0.0", 4, key(RW, DELETE), VERBATIM, this::lTrim)
-        .add(CHANGES, events(LIST, "ltrim"));
+        .add(CHANGES, events(LIST, "ltrim"), reported(Update.CONSUMES));
 
     List<KeySpec> move =
         List.of(KeySpec.key(1).with(RW, ACCESS, DELETE), KeySpec.key(2).with(RW, INSERT));

@@ -12,6 +12,8 @@ import static io.engramdb.node.command.KeyFlag.OW;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
+import static io.engramdb.node.command.RegionRule.reported;
+import static io.engramdb.node.command.RegionRule.sent;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 import static io.engramdb.node.command.Traits.CHANGES;
@@ -30,6 +32,8 @@ import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.Numbers;
+import io.engramdb.node.command.RegionRule.Members;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ByteRange;
@@ -85,17 +89,17 @@ final class SetCommands implements CommandFamily {
     table
         .write("sadd", "1.0.0", -3, insert, VERBATIM, this::sAdd)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(SET, "sadd"));
+        .add(STORES, events(SET, "sadd"), sent(Update.ADDS_MEMBERS).on(Members.ALL));
     List<KeySpec> delete = key(RW, DELETE);
     table
         .write("srem", "1.0.0", -3, delete, VERBATIM, SetCommands::sRem)
         .flags(FAST)
-        .add(CHANGES, events(SET, "srem"));
+        .add(CHANGES, events(SET, "srem"), sent(Update.REMOVES_MEMBERS).on(Members.ALL));
     List<KeySpec> pop = key(RW, ACCESS, DELETE);
     table
         .write("spop", "1.0.0", -2, pop, EFFECTS, SetCommands::sPop)
         .flags(FAST)
-        .add(CHANGES, events(SET, "spop"));
+        .add(CHANGES, events(SET, "spop"), reported(Update.CONSUMES));
     List<KeySpec> move =
         List.of(KeySpec.key(1).with(RW, ACCESS, DELETE), KeySpec.key(2).with(RW, INSERT));
     table

@@ -11,6 +11,7 @@ import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
+import static io.engramdb.node.command.RegionRule.sent;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 import static io.engramdb.node.command.Traits.CHANGES;
@@ -30,6 +31,8 @@ import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.command.MemoryCost;
+import io.engramdb.node.command.RegionRule.Members;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ScoredVisitor;
@@ -95,17 +98,20 @@ final class SortedSetCommands implements CommandFamily {
     table
         .write("zadd", "1.2.0", -4, update, EFFECTS, this::zAdd)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(SORTED_SET, SortedSetCommands::addEvent));
+        .add(
+            STORES,
+            events(SORTED_SET, SortedSetCommands::addEvent),
+            sent(Update.SCORES_MEMBERS).on(Members.SCORED));
     List<KeySpec> count = key(RW, ACCESS, UPDATE);
     table
         .write("zincrby", "1.2.0", 4, count, EFFECTS, this::zIncrBy)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(SORTED_SET, "zincr"));
+        .add(STORES, events(SORTED_SET, "zincr"), sent(Update.MERGES).on(Members.SCORED));
     List<KeySpec> delete = key(RW, DELETE);
     table
         .write("zrem", "1.2.0", -3, delete, VERBATIM, SortedSetCommands::zRem)
         .flags(FAST)
-        .add(CHANGES, events(SORTED_SET, "zrem"));
+        .add(CHANGES, events(SORTED_SET, "zrem"), sent(Update.REMOVES_MEMBERS).on(Members.ALL));
     List<KeySpec> pop = key(RW, ACCESS, DELETE);
     table
         .write("zpopmin", "5.0.0", -2, pop, VERBATIM, SortedSetCommands::zPopMin)

@@ -10,6 +10,7 @@ import static io.engramdb.node.command.KeyFlag.OW;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
+import static io.engramdb.node.command.RegionRule.reported;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 import static io.engramdb.node.command.Traits.CHANGES;
@@ -25,6 +26,8 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.RegionRule.Members;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.commands.SortedSetRange.Kind;
 import io.engramdb.node.engine.Entry;
@@ -93,7 +96,10 @@ final class SortedSetRangeCommands implements CommandFamily {
             delete,
             VERBATIM,
             SortedSetRangeCommands::zRemRangeByRank)
-        .add(CHANGES, events(SORTED_SET, "zremrangebyrank"));
+        .add(
+            CHANGES,
+            events(SORTED_SET, "zremrangebyrank"),
+            reported(Update.ADJUSTS).on(Members.RANK_RANGE));
     table
         .write(
             "zremrangebyscore",
@@ -102,11 +108,17 @@ final class SortedSetRangeCommands implements CommandFamily {
             delete,
             VERBATIM,
             SortedSetRangeCommands::zRemRangeByScore)
-        .add(CHANGES, events(SORTED_SET, "zremrangebyscore"));
+        .add(
+            CHANGES,
+            events(SORTED_SET, "zremrangebyscore"),
+            reported(Update.ADJUSTS).on(Members.SCORE_RANGE));
     table
         .write(
             "zremrangebylex", "2.8.9", 4, delete, EFFECTS, SortedSetRangeCommands::zRemRangeByLex)
-        .add(CHANGES, events(SORTED_SET, "zremrangebylex"));
+        .add(
+            CHANGES,
+            events(SORTED_SET, "zremrangebylex"),
+            reported(Update.ADJUSTS).on(Members.LEX_RANGE));
   }
 
   /** Range and options of a request of the ZRANGE family. */

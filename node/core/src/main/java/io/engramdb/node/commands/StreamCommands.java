@@ -9,6 +9,8 @@ import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
+import static io.engramdb.node.command.RegionRule.reported;
+import static io.engramdb.node.command.RegionRule.sent;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 import static io.engramdb.node.command.Traits.CHANGES;
@@ -25,6 +27,7 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.MemoryCost;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ByteRange;
@@ -92,19 +95,19 @@ final class StreamCommands implements CommandFamily {
     table
         .write("xadd", "5.0.0", -5, update, EFFECTS, this::xAdd)
         .flags(DENYOOM, FAST)
-        .add(STORES, MemoryCost.ASSEMBLED, events(STREAM, "xadd"));
+        .add(STORES, MemoryCost.ASSEMBLED, events(STREAM, "xadd"), reported(Update.ADDS_ENTRY));
     List<KeySpec> delete = key(RW, DELETE);
     table
         .write("xdel", "5.0.0", -3, delete, VERBATIM, StreamCommands::xDel)
         .flags(FAST)
-        .add(CHANGES, events(STREAM, "xdel"));
+        .add(CHANGES, events(STREAM, "xdel"), sent(Update.CONSUMES));
     table
         .write("xtrim", "5.0.0", -4, delete, EFFECTS, this::xTrim)
-        .add(CHANGES, events(STREAM, "xtrim"));
+        .add(CHANGES, events(STREAM, "xtrim"), reported(Update.CONSUMES));
     table
         .write("xsetid", "5.0.0", -3, update, VERBATIM, StreamCommands::xSetId)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(STREAM, "xsetid"));
+        .add(STORES, events(STREAM, "xsetid"), sent(Update.CONSUMES));
   }
 
   // --- adding

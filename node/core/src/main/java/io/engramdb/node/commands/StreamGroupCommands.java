@@ -10,6 +10,7 @@ import static io.engramdb.node.command.KeyFlag.INSERT;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
+import static io.engramdb.node.command.RegionRule.reported;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 import static io.engramdb.node.command.Traits.CHANGES;
@@ -28,6 +29,7 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.PendingEntry;
@@ -90,7 +92,7 @@ final class StreamGroupCommands implements CommandFamily {
         .read("xpending", "5.0.0", -3, key(1, RO, ACCESS), StreamGroupCommands::xPending)
         .add(READS);
 
-    table.within(table.container("xgroup", "5.0.0", -2).add(ON_ANCHOR));
+    table.within(table.container("xgroup", "5.0.0", -2).add(ON_ANCHOR, reported(Update.ADJUSTS)));
     List<KeySpec> insert = key(2, RW, INSERT);
     List<KeySpec> delete = key(2, RW, DELETE);
     table

@@ -14,6 +14,8 @@ import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static io.engramdb.node.command.KeyFlag.VARIABLE_FLAGS;
+import static io.engramdb.node.command.RegionRule.reported;
+import static io.engramdb.node.command.RegionRule.sent;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 import static io.engramdb.node.command.ReplyMerge.FIRST;
@@ -36,6 +38,7 @@ import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.KeyUse;
 import io.engramdb.node.command.Numbers;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.Replaces;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Routing;
@@ -120,7 +123,8 @@ final class StringCommands implements CommandFamily {
             events(Shape.SET, STRING, "set"),
             KeyUse.SET,
             new ColdReads(SetOptions::readsOldValue),
-            Replaces.WITH_SET_OPTIONS);
+            Replaces.WITH_SET_OPTIONS,
+            reported(Update.SETS_VALUE));
     List<KeySpec> over = key(OW, UPDATE);
     table
         .write("setnx", "1.0.0", 3, key(OW, INSERT), VERBATIM, StringCommands::setNx)
@@ -162,11 +166,14 @@ final class StringCommands implements CommandFamily {
     table
         .write("getex", "6.2.0", -2, exchange, EFFECTS, StringCommands::getEx)
         .flags(FAST)
-        .add(CHANGES, KeyEvents.EXPIRY);
+        .add(
+            CHANGES,
+            KeyEvents.EXPIRY,
+            sent(Update.EXPIRES_BY_OPTION).when(request -> request.count() > 2));
     table
         .write("getdel", "6.2.0", 2, key(RW, ACCESS, DELETE), EFFECTS, StringCommands::getDel)
         .flags(FAST)
-        .add(CHANGES, KeyEvents.REMOVAL, Replaces.DELETES_STRING);
+        .add(CHANGES, KeyEvents.REMOVAL, Replaces.DELETES_STRING, reported(Update.DELETES_VALUE));
     table
         .write(
             "delex", "8.4.0", -2, key(RW, DELETE, VARIABLE_FLAGS), EFFECTS, StringCommands::delEx)
@@ -176,19 +183,20 @@ final class StringCommands implements CommandFamily {
             KeyEvents.REMOVAL,
             KeyUse.DELEX,
             new ColdReads(args -> args.count() > 2),
-            Replaces.DELETES_UNLESS_COMPARED);
+            Replaces.DELETES_UNLESS_COMPARED,
+            reported(Update.DELETES_VALUE));
     table
         .write("delifeq", "9.0.0", 3, key(RM, DELETE), EFFECTS, StringCommands::delIfEq)
         .flags(FAST)
-        .add(CHANGES, KeyEvents.REMOVAL, Replaces.DELETES_STRING);
+        .add(CHANGES, KeyEvents.REMOVAL, Replaces.DELETES_STRING, reported(Update.DELETES_VALUE));
     table
         .write("append", "2.0.0", 3, key(RW, INSERT), VERBATIM, this::append)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(STRING, "append"));
+        .add(STORES, events(STRING, "append"), sent(Update.MERGES));
     table
         .write("setrange", "2.2.0", 4, key(RW, UPDATE), VERBATIM, this::setRange)
         .flags(DENYOOM)
-        .add(STORES, events(STRING, "setrange"));
+        .add(STORES, events(STRING, "setrange"), sent(Update.SETS_BYTES));
   }
 
   private static void registerCounters(CommandTable.Builder table) {
@@ -196,27 +204,30 @@ final class StringCommands implements CommandFamily {
     table
         .write("incr", "1.0.0", 2, count, VERBATIM, StringCommands::incr)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(STRING, "incrby"));
+        .add(STORES, events(STRING, "incrby"), sent(Update.MERGES));
     table
         .write("decr", "1.0.0", 2, count, VERBATIM, StringCommands::decr)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(STRING, "incrby"));
+        .add(STORES, events(STRING, "incrby"), sent(Update.MERGES));
     table
         .write("incrby", "1.0.0", 3, count, VERBATIM, StringCommands::incrBy)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(STRING, "incrby"));
+        .add(STORES, events(STRING, "incrby"), sent(Update.MERGES));
     table
         .write("decrby", "1.0.0", 3, count, VERBATIM, StringCommands::decrBy)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(STRING, "incrby"));
+        .add(STORES, events(STRING, "incrby"), sent(Update.MERGES));
     table
         .write("incrbyfloat", "2.6.0", 3, count, EFFECTS, StringCommands::incrByFloat)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(STRING, "incrbyfloat"));
+        .add(STORES, events(STRING, "incrbyfloat"), sent(Update.MERGES));
     table
         .write("increx", "8.8.0", -2, count, EFFECTS, BoundedIncrement::incrEx)
         .flags(DENYOOM, FAST)
-        .add(STORES, new KeyEvents(Shape.UPDATE, STRING, BoundedIncrement::event));
+        .add(
+            STORES,
+            new KeyEvents(Shape.UPDATE, STRING, BoundedIncrement::event),
+            sent(Update.ADJUSTS));
   }
 
   // --- reading

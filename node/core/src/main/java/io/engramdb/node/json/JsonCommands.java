@@ -8,6 +8,7 @@ import static io.engramdb.node.command.KeyFlag.INSERT;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
+import static io.engramdb.node.command.RegionRule.sent;
 import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
 import static io.engramdb.node.command.Traits.CHANGES;
@@ -26,6 +27,8 @@ import io.engramdb.node.command.EventClass;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.RegionRule;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.Replaces;
 import io.engramdb.node.command.ReplyMerge;
 import io.engramdb.node.command.Routing;
@@ -103,7 +106,7 @@ final class JsonCommands implements CommandFamily {
   private void assignments(CommandTable.Builder table) {
     write(table, "json.set", -4, key(RW, UPDATE), WriteCommands::set)
         .flags(DENYOOM)
-        .add(STORES, UNLESS_ROOT, event("json.set"), Replaces.AT_ROOT);
+        .add(STORES, UNLESS_ROOT, event("json.set"), Replaces.AT_ROOT, belowRoot(Update.SETS_PATH));
     List<KeySpec> keys = List.of(KeySpec.keys(1, -3, 3).with(RW, UPDATE));
     table
         .write("json.mset", "2.6.0", -4, keys, VERBATIM, run("json.mset", WriteCommands::multiSet))
@@ -118,7 +121,7 @@ final class JsonCommands implements CommandFamily {
             EFFECTS,
             runWrite("json.merge", WriteCommands::merge))
         .flags(DENYOOM)
-        .add(STORES, event("json.merge"));
+        .add(STORES, event("json.merge"), sent(Update.MERGES_PATH));
     deletes(table, "json.del");
     deletes(table, "json.forget");
   }
@@ -131,7 +134,9 @@ final class JsonCommands implements CommandFamily {
     grows(table, "json.strappend", -3, key(RW, INSERT), WriteCommands::appendString);
     grows(table, "json.arrappend", -4, key(RW, INSERT), ArrayCommands::append);
     grows(table, "json.arrinsert", -5, key(RW, INSERT), ArrayCommands::insert);
-    shrinks(table, "json.clear", -2, key(RW, DELETE), WriteCommands::clear);
+    write(table, "json.clear", -2, key(RW, DELETE), WriteCommands::clear)
+        .flags(FAST)
+        .add(CHANGES, event("json.clear"), sent(Update.CLEARS_PATH));
     shrinks(table, "json.arrpop", -2, key(RW, ACCESS, DELETE), ArrayCommands::pop);
     shrinks(table, "json.arrtrim", 5, key(RW, DELETE), ArrayCommands::trim);
   }
@@ -143,7 +148,16 @@ final class JsonCommands implements CommandFamily {
   private void deletes(CommandTable.Builder table, String name) {
     write(table, name, -2, key(RW, DELETE), WriteCommands::delete)
         .flags(FAST)
-        .add(CHANGES, UNLESS_ROOT, event("json.del"), Replaces.AT_ROOT);
+        .add(
+            CHANGES,
+            UNLESS_ROOT,
+            event("json.del"),
+            Replaces.AT_ROOT,
+            belowRoot(Update.DELETES_PATH));
+  }
+
+  private static RegionRule belowRoot(Update update) {
+    return sent(update).when(request -> !Replaces.namesRoot(request));
   }
 
   private void grows(
@@ -152,7 +166,9 @@ final class JsonCommands implements CommandFamily {
       int arity,
       List<KeySpec> keys,
       Consumer<Request> handler) {
-    write(table, name, arity, keys, handler).flags(DENYOOM, FAST).add(STORES, event(name));
+    write(table, name, arity, keys, handler)
+        .flags(DENYOOM, FAST)
+        .add(STORES, event(name), sent(Update.ADJUSTS_PATH));
   }
 
   private void shrinks(
@@ -161,7 +177,9 @@ final class JsonCommands implements CommandFamily {
       int arity,
       List<KeySpec> keys,
       Consumer<Request> handler) {
-    write(table, name, arity, keys, handler).flags(FAST).add(CHANGES, event(name));
+    write(table, name, arity, keys, handler)
+        .flags(FAST)
+        .add(CHANGES, event(name), sent(Update.ADJUSTS_PATH));
   }
 
   private Row write(

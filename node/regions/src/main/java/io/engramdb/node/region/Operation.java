@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.Numbers;
+import io.engramdb.node.command.RegionRule.Members;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.commands.SortedSetSweep;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ByteRange;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * EXPIRY:   varint time, up to which the key and its fields expire
  * </pre>
  *
- * <p>A new kind, or a new command in {@link OperationCommand}, needs a new feature version.
+ * <p>A new kind, or a new {@link OperationCommand}, needs a new feature version.
  */
 public final class Operation {
   private static final byte DELETE = 1;
@@ -231,15 +233,15 @@ public final class Operation {
   public boolean mayExpireFields() {
     return command == null
         ? putsPayload()
-        : switch (command) {
-          case HEXPIRE, HPEXPIRE, HEXPIREAT, HPEXPIREAT, HGETEX, HSETEX, RESTORE -> true;
+        : switch (command.rule().update()) {
+          case EXPIRES_FIELDS, SETS_EXPIRING_FIELDS, RESTORES_VALUE -> true;
           default -> false;
         };
   }
 
   /** Whether it only says that its key was read. It has no journal and runs no command. */
   public boolean isAccessHint() {
-    return command == OperationCommand.TOUCH;
+    return is(OperationCommand.TOUCH);
   }
 
   /** Whether its result depends on its place among the key's other operations. */
@@ -253,12 +255,16 @@ public final class Operation {
   }
 
   public boolean is(OperationCommand other) {
-    return command == other;
+    return other.equals(command);
+  }
+
+  public boolean does(Update update) {
+    return command != null && command.rule().update() == update;
   }
 
   /** Whether it holds the DUMP payload of a stream. */
   public boolean restoresStream() {
-    if (command == OperationCommand.RESTORE) {
+    if (does(Update.RESTORES_VALUE)) {
       Args request = command();
       return request.count() > 3
           && request.length(3) > 0
@@ -291,13 +297,13 @@ public final class Operation {
    * journal: it runs on the live value when it arrives, whatever its stamp.
    */
   public boolean isGroupUpdate() {
-    return command == OperationCommand.XGROUP;
+    return is(OperationCommand.XGROUP);
   }
 
   /** Whether it may rewrite all of a large value, and yet leave its size about the same. */
   public boolean mayChangeAllBlocks() {
-    if (command == null || !command.name().startsWith("JSON_")) {
-      return command == OperationCommand.LREM;
+    if (command == null || !command.editsPath()) {
+      return is(OperationCommand.LREM);
     }
     Args request = command();
     return request.count() > 2 && MANY_MATCHES.matcher(request.text(2)).find();
@@ -313,7 +319,7 @@ public final class Operation {
    * concerns only the key's deadline or is a sweep, and null if it needs the whole value.
    */
   public @Nullable List<byte[]> members() {
-    if (command == null || !command.namesMembers()) {
+    if (command == null || command.rule().members() == Members.WHOLE_VALUE) {
       return null;
     }
     return command.members(command(), stamp.ms());

@@ -4,162 +4,69 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandGroup;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.RegionRule;
+import io.engramdb.node.commands.AllCommands;
 import io.engramdb.node.commands.SortedSetSweep;
+import io.engramdb.node.engine.value.ValueLimits;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands that an operation other than a PUT may contain, with the members that they name.
- * Each changes one key, and its result depends only on that key and the time. A region accepts no
- * other command from a peer.
+ * A command that an operation other than a PUT may contain: one whose row has a {@link RegionRule}.
+ * A region accepts no other command from a peer.
  */
-public enum OperationCommand {
-  INCR,
-  DECR,
-  INCRBY,
-  DECRBY,
-  INCRBYFLOAT,
-  INCREX,
-  APPEND,
-  SETRANGE,
-  SETBIT,
-  BITFIELD,
-  PFADD,
-  /** As {@code PFMERGE key hyperloglog}, with the union of the sources. */
-  PFMERGE,
-  /** The key follows the subcommand. */
-  PFDEBUG,
-
-  /** Only with an option that depends on the old value; any other SET is a PUT. */
-  SET,
-  GETDEL,
-  DELEX,
-  DELIFEQ,
-
-  EXPIRE(Members.NONE),
-  PEXPIRE(Members.NONE),
-  EXPIREAT(Members.NONE),
-  PEXPIREAT(Members.NONE),
-  PERSIST(Members.NONE),
-  GETEX,
-  /** As {@code TOUCH key frequency}; see {@link Operation#isAccessHint}. */
-  TOUCH,
-
-  HSET(Members.PAIRS),
-  HMSET(Members.PAIRS),
-  HSETNX(Members.PAIRS),
-  HINCRBY(Members.PAIRS),
-  HINCRBYFLOAT(Members.PAIRS),
-  HDEL(Members.ALL),
-  HGETDEL(Members.COUNTED),
-  HEXPIRE,
-  HPEXPIRE,
-  HEXPIREAT,
-  HPEXPIREAT,
-  HPERSIST,
-  HGETEX,
-  HSETEX,
-
-  SADD(Members.ALL),
-  SREM(Members.ALL),
-  /** As {@code SPOP key count SEED seed}. */
-  SPOP,
-
-  ZADD(Members.SCORED),
-  ZINCRBY(Members.SCORED),
-  ZREM(Members.ALL),
-  ZREMRANGEBYRANK(Members.SWEPT),
-  ZREMRANGEBYSCORE(Members.SWEPT),
-  ZREMRANGEBYLEX(Members.SWEPT),
-  GEOADD(Members.LOCATED),
-
-  LPUSH,
-  RPUSH,
-  LPUSHX,
-  RPUSHX,
-  LINSERT,
-  LSET,
-  LREM,
-  LTRIM,
-  /** As {@code LPOP key VALUES element ...}. */
-  LPOP,
-  RPOP,
-
-  /** As {@code XADD key ANYORDER id field value ...}. */
-  XADD,
-  XDEL,
-  /** Always exact, and without regard to consumer groups. */
-  XTRIM,
-  XSETID,
-  /** See {@link Operation#isGroupUpdate}. The key follows the subcommand. */
-  XGROUP,
-  /** Without REPLACE. It also creates the empty stream of a new group. */
-  RESTORE,
-
-  JSON_SET,
-  JSON_MERGE,
-  JSON_DEL,
-  JSON_FORGET,
-  JSON_NUMINCRBY,
-  JSON_NUMMULTBY,
-  JSON_TOGGLE,
-  JSON_STRAPPEND,
-  JSON_ARRAPPEND,
-  JSON_ARRINSERT,
-  JSON_ARRPOP,
-  JSON_ARRTRIM,
-  JSON_CLEAR,
-
-  BF_RESERVE,
-  BF_ADD,
-  BF_MADD,
-  BF_INSERT,
-  BF_LOADCHUNK;
-
-  /** Where a request has its members. */
-  private enum Members {
-    WHOLE_VALUE,
-    NONE,
-    ALL,
-    /** Each field is followed by a value. */
-    PAIRS,
-    /** After {@code FIELDS count}. */
-    COUNTED,
-    /** After options, each member follows its score. */
-    SCORED,
-    /** After options, each member follows its two coordinates. */
-    LOCATED,
-    /** It names none, and removes those that are in a range when it runs. */
-    SWEPT
-  }
-
+public final class OperationCommand {
   private static final List<String> OPTIONS = List.of("NX", "XX", "GT", "LT", "CH", "INCR");
   private static final int MAX_NAME_BYTES = 32;
 
-  private static final Map<Bytes, OperationCommand> BY_NAME =
-      Arrays.stream(values())
-          .collect(Collectors.toUnmodifiableMap(command -> command.wireName, Function.identity()));
+  private static final Map<Bytes, OperationCommand> BY_NAME = fromTable();
 
-  private final Members layout;
+  public static final OperationCommand PEXPIREAT = named("pexpireat");
+  public static final OperationCommand LREM = named("lrem");
 
-  @SuppressWarnings("ImmutableEnumChecker") // Bytes only caches its hash code.
-  private final Bytes wireName = Bytes.utf8(name().toLowerCase(Locale.ROOT).replace('_', '.'));
+  /** As {@code TOUCH key frequency}; see {@link Operation#isAccessHint}. */
+  public static final OperationCommand TOUCH = named("touch");
 
-  OperationCommand() {
-    this(Members.WHOLE_VALUE);
+  /** See {@link Operation#isGroupUpdate}. */
+  public static final OperationCommand XGROUP = named("xgroup");
+
+  private final CommandSpec spec;
+  private final RegionRule rule;
+
+  private OperationCommand(CommandSpec spec, RegionRule rule) {
+    this.spec = spec;
+    this.rule = rule;
   }
 
-  OperationCommand(Members layout) {
-    this.layout = layout;
+  /** Uses a table of its own, because tools decode operations without a shard. */
+  private static Map<Bytes, OperationCommand> fromTable() {
+    CommandTable.Builder table = new CommandTable.Builder();
+    AllCommands.dataFamilies(new ValueLimits()).forEach(table::include);
+    Map<Bytes, OperationCommand> commands = new HashMap<>();
+    for (CommandSpec spec : table.build().all()) {
+      if (spec.regionRule() instanceof RegionRule rule) {
+        commands.put(Bytes.wrap(spec.nameBytes()), new OperationCommand(spec, rule));
+      }
+    }
+    return commands;
   }
 
-  /** The constant with this name, in any case, or null. */
+  private static OperationCommand named(String name) {
+    return require(name.getBytes(US_ASCII), 0, name.length());
+  }
+
+  public static List<OperationCommand> all() {
+    return List.copyOf(BY_NAME.values());
+  }
+
+  /** The command with this name, in any case, or null. */
   public static @Nullable OperationCommand find(byte[] array, int offset, int length) {
     byte[] name = Arrays.copyOfRange(array, offset, offset + Math.min(length, MAX_NAME_BYTES));
     for (int i = 0; i < name.length; i++) {
@@ -180,49 +87,65 @@ public enum OperationCommand {
 
   /** The name in lower case. Must not be changed. */
   public byte[] nameBytes() {
-    return wireName.array();
+    return spec.nameBytes();
+  }
+
+  public RegionRule rule() {
+    return rule;
+  }
+
+  /** The type of value whose members it names. */
+  public CommandGroup group() {
+    return spec.group() == CommandGroup.GEO ? CommandGroup.SORTED_SET : spec.group();
   }
 
   /** Whether the request gives its key a deadline that has passed, which removes all members. */
   public boolean hasPastDeadline(Args request, long nowMs) {
-    return switch (this) {
-      case EXPIRE, PEXPIRE -> request.longOr(2, 0) <= 0;
-      case EXPIREAT -> request.longOr(2, 0) <= nowMs / 1000;
-      case PEXPIREAT -> request.longOr(2, 0) <= nowMs;
+    return switch (rule.update()) {
+      case EXPIRES_IN_SECONDS, EXPIRES_IN_MS -> request.longOr(2, 0) <= 0;
+      case EXPIRES_AT_SECONDS -> request.longOr(2, 0) <= nowMs / 1000;
+      case EXPIRES_AT_MS -> request.longOr(2, 0) <= nowMs;
       default -> false;
     };
   }
 
-  boolean namesMembers() {
-    return layout != Members.WHOLE_VALUE;
+  /** Whether it changes a part of a JSON document. */
+  public boolean editsPath() {
+    return switch (rule.update()) {
+      case SETS_PATH, MERGES_PATH, DELETES_PATH, CLEARS_PATH, ADJUSTS_PATH -> true;
+      default -> false;
+    };
   }
 
   /** See {@link Operation#isSweep}. */
   public boolean isSweep() {
-    return layout == Members.SWEPT;
+    return switch (rule.members()) {
+      case RANK_RANGE, SCORE_RANGE, LEX_RANGE -> true;
+      default -> false;
+    };
   }
 
   /** The range of a sweep. Null for a malformed request, and for other commands. */
   public @Nullable SortedSetSweep sweep(Args request) {
-    return switch (this) {
-      case ZREMRANGEBYRANK -> SortedSetSweep.ofRanks(request);
-      case ZREMRANGEBYSCORE -> SortedSetSweep.ofScores(request);
-      case ZREMRANGEBYLEX -> SortedSetSweep.ofBytes(request);
+    return switch (rule.members()) {
+      case RANK_RANGE -> SortedSetSweep.ofRanks(request);
+      case SCORE_RANGE -> SortedSetSweep.ofScores(request);
+      case LEX_RANGE -> SortedSetSweep.ofBytes(request);
       default -> null;
     };
   }
 
   /** The index of the key in a request. */
   public int keyWord() {
-    return this == XGROUP || this == PFDEBUG ? 2 : 1;
+    return spec.isContainer() ? 2 : spec.keys().getFirst().begin();
   }
 
   /** As {@link Operation#members}, for a request that may be malformed. */
   public @Nullable List<byte[]> members(Args request, long nowMs) {
-    return switch (layout) {
+    return switch (rule.members()) {
       case WHOLE_VALUE -> null;
       case NONE -> hasPastDeadline(request, nowMs) ? null : List.of();
-      case SWEPT -> List.of();
+      case RANK_RANGE, SCORE_RANGE, LEX_RANGE -> List.of();
       case ALL -> words(request, 2, 1);
       case PAIRS -> words(request, 2, 2);
       case COUNTED -> words(request, 4, 1);

@@ -74,12 +74,10 @@ class EveryOperationTest {
     writes.removeAll(withOperations);
     writes.removeAll(REGIONAL);
     assertEquals(REFUSED, writes, "commands without a sample that makes an operation");
-    for (OperationCommand command : OperationCommand.values()) {
+    for (OperationCommand command : OperationCommand.all()) {
       String name = RecordingRegion.texts(List.of(command.nameBytes())).getFirst();
       // Only a heartbeat sends the first two, and only a very large pop the third.
-      boolean isRare =
-          Set.of(OperationCommand.XGROUP, OperationCommand.TOUCH, OperationCommand.SPOP)
-              .contains(command);
+      boolean isRare = Set.of("xgroup", "touch", "spop").contains(name);
       assertTrue(sent.contains(name) || isRare, name + " is unused");
     }
   }

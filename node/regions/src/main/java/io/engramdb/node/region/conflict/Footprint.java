@@ -124,7 +124,7 @@ public final class Footprint {
   /** False if the operation is known to merge with whatever precedes it. This parses nothing. */
   public static boolean mayConflict(Operation operation) {
     OperationCommand command = operation.operationCommand();
-    return command == null || !RequestTouches.MERGING.contains(command);
+    return command == null || !RequestTouches.MERGING.contains(command.rule().update());
   }
 
   public Write write() {

@@ -33,16 +33,16 @@ final class JsonTouches {
     List<Long> cell = cellOf(text(request, PATH_WORD));
     int parent = cell.size() - 1;
     String value = text(request, VALUE_WORD);
-    switch (command) {
-      case JSON_SET -> {
+    switch (command.rule().update()) {
+      case SETS_PATH -> {
         String option = text(request, VALUE_WORD + 1);
         Mode mode = option.equalsIgnoreCase("NX") ? Mode.CREATE : Mode.ASSIGN;
         int requiredDepth = option.equalsIgnoreCase("XX") ? cell.size() : parent;
         touches.add(new Touch(cell, mode, RequestTouches.hash(value.strip()), requiredDepth));
       }
-      case JSON_MERGE -> new JsonTouches(value, touches).merge(cell, parent);
-      case JSON_DEL, JSON_FORGET -> touches.add(new Touch(cell, Mode.REMOVE, Touch.UNKNOWN));
-      case JSON_CLEAR -> touches.add(new Touch(cell, Mode.ASSIGN, RequestTouches.hash("")));
+      case MERGES_PATH -> new JsonTouches(value, touches).merge(cell, parent);
+      case DELETES_PATH -> touches.add(new Touch(cell, Mode.REMOVE, Touch.UNKNOWN));
+      case CLEARS_PATH -> touches.add(new Touch(cell, Mode.ASSIGN, RequestTouches.hash("")));
       default -> touches.add(new Touch(cell, Mode.ADJUST, Touch.UNKNOWN, cell.size()));
     }
   }

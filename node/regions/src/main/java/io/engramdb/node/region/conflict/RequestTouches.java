@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.engramdb.node.base.Xxh3;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.RegionRule.Members;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.OperationCommand;
 import io.engramdb.node.region.conflict.Touch.Mode;
@@ -18,27 +20,9 @@ import java.util.function.Predicate;
  * something are listed. Any other adjusts its members, or else the value.
  */
 final class RequestTouches {
-  /** Frequent commands that replace nothing. Leaving one out only costs time. */
-  static final Set<OperationCommand> MERGING =
-      EnumSet.of(
-          OperationCommand.INCR,
-          OperationCommand.DECR,
-          OperationCommand.INCRBY,
-          OperationCommand.DECRBY,
-          OperationCommand.INCRBYFLOAT,
-          OperationCommand.APPEND,
-          OperationCommand.PFADD,
-          OperationCommand.HINCRBY,
-          OperationCommand.HINCRBYFLOAT,
-          OperationCommand.ZINCRBY,
-          OperationCommand.LPUSH,
-          OperationCommand.RPUSH,
-          OperationCommand.LPOP,
-          OperationCommand.RPOP,
-          OperationCommand.LREM,
-          OperationCommand.XDEL,
-          OperationCommand.BF_ADD,
-          OperationCommand.BF_MADD);
+  /** These replace nothing. */
+  static final Set<Update> MERGING =
+      EnumSet.of(Update.MERGES, Update.ADDS_TO_SKETCH, Update.CONSUMES);
 
   /** The first bytes of a SETRANGE are cells. */
   private static final int MAX_RANGE_CELLS = 256;
@@ -61,7 +45,7 @@ final class RequestTouches {
     this.request = request;
     nowMs = operation.stamp().ms();
     this.hadMember = hadMember;
-    if (command.name().startsWith("JSON_")) {
+    if (command.editsPath()) {
       JsonTouches.add(command, request, touches);
     } else {
       parse();
@@ -77,34 +61,30 @@ final class RequestTouches {
   }
 
   private void parse() {
-    switch (command) {
-      case SET -> set();
-      case GETDEL, DELEX, DELIFEQ ->
-          touches.add(new Touch(Touch.VALUE, Mode.REMOVE, Touch.UNKNOWN));
-      case RESTORE -> touches.add(new Touch(Touch.VALUE, Mode.CREATE, hash(3)));
-      case SETBIT -> assign(part('b', hash(2)), hash(3));
-      case SETRANGE -> setRange();
-      case BITFIELD -> bitField();
-      case EXPIRE -> expire(nowMs + 1000 * request.longOr(2, 0));
-      case PEXPIRE -> expire(nowMs + request.longOr(2, 0));
-      case EXPIREAT -> expire(1000 * request.longOr(2, 0));
-      case PEXPIREAT -> expire(request.longOr(2, 0));
-      case PERSIST -> deadline(Mode.REMOVE, Touch.UNKNOWN);
-      case GETEX -> deadlineOption(2);
-      case HSET, HMSET -> fields(2, Mode.ASSIGN, 0);
-      case HSETNX -> fields(2, Mode.CREATE, 0);
-      case HSETEX -> setFieldsWithOptions();
-      case HDEL, HGETDEL, SREM, ZREM -> members(Mode.REMOVE);
-      case SADD -> members(Mode.ASSIGN);
-      case ZADD -> scoredMembers(1);
-      case GEOADD -> scoredMembers(2);
-      case LSET -> touches.add(new Touch(part('l', hash(2)), Mode.ASSIGN, hash(3), 1));
-      case LPUSHX, RPUSHX, LINSERT ->
-          touches.add(new Touch(Touch.VALUE, Mode.ADJUST, Touch.UNKNOWN, 1));
-      case XADD -> create(part('x', hash(3)), 4);
-      case BF_RESERVE -> create(part('f', 0), 2);
-      // These leave nothing that a later write could destroy.
-      case LPOP, RPOP, SPOP, LREM, LTRIM, XDEL, XTRIM, XSETID -> {}
+    switch (command.rule().update()) {
+      case SETS_VALUE -> set();
+      case DELETES_VALUE -> touches.add(new Touch(Touch.VALUE, Mode.REMOVE, Touch.UNKNOWN));
+      case RESTORES_VALUE -> touches.add(new Touch(Touch.VALUE, Mode.CREATE, hash(3)));
+      case SETS_BIT -> assign(part('b', hash(2)), hash(3));
+      case SETS_BYTES -> setRange();
+      case SETS_BITFIELDS -> bitField();
+      case EXPIRES_IN_SECONDS -> expire(nowMs + 1000 * request.longOr(2, 0));
+      case EXPIRES_IN_MS -> expire(nowMs + request.longOr(2, 0));
+      case EXPIRES_AT_SECONDS -> expire(1000 * request.longOr(2, 0));
+      case EXPIRES_AT_MS -> expire(request.longOr(2, 0));
+      case PERSISTS -> deadline(Mode.REMOVE, Touch.UNKNOWN);
+      case EXPIRES_BY_OPTION -> deadlineOption(2);
+      case SETS_FIELDS -> fields(2, Mode.ASSIGN, 0);
+      case CREATES_FIELDS -> fields(2, Mode.CREATE, 0);
+      case SETS_EXPIRING_FIELDS -> setFieldsWithOptions();
+      case REMOVES_MEMBERS -> members(Mode.REMOVE);
+      case ADDS_MEMBERS -> members(Mode.ASSIGN);
+      case SCORES_MEMBERS -> scoredMembers(command.rule().members() == Members.LOCATED ? 2 : 1);
+      case SETS_ELEMENT -> touches.add(new Touch(part('l', hash(2)), Mode.ASSIGN, hash(3), 1));
+      case ADJUSTS_EXISTING -> touches.add(new Touch(Touch.VALUE, Mode.ADJUST, Touch.UNKNOWN, 1));
+      case ADDS_ENTRY -> create(part('x', hash(3)), 4);
+      case CREATES_FILTER -> create(part('f', 0), 2);
+      case CONSUMES -> {}
       default -> members(Mode.ADJUST);
     }
   }
@@ -208,8 +188,7 @@ final class RequestTouches {
     if (isFull()) {
       return;
     }
-    char initial = command.name().charAt(0);
-    List<Long> cell = part(initial == 'G' ? 'Z' : initial, Xxh3.hash64(name, name.length));
+    List<Long> cell = part(command.group().name().hashCode(), Xxh3.hash64(name, name.length));
     touches.add(new Touch(cell, mode, content, requiredDepth));
     if (hadMember.test(name)) {
       existing.add(cell);
@@ -221,7 +200,7 @@ final class RequestTouches {
   }
 
   /** The kind keeps the parts of different types apart. */
-  private static List<Long> part(char kind, long name) {
+  private static List<Long> part(int kind, long name) {
     return Touch.below(Touch.VALUE, name * MULTIPLIER + kind);
   }
 

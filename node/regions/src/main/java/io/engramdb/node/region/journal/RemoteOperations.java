@@ -2,9 +2,9 @@ package io.engramdb.node.region.journal;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.SlotHash;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.commands.SortedSetSweep;
 import io.engramdb.node.region.Operation;
-import io.engramdb.node.region.OperationCommand;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.operations.AccessHints;
 import io.engramdb.node.shard.InternalWrites;
@@ -16,13 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies the operations of other regions on a primary, each exactly once. */
 final class RemoteOperations {
-  private static final List<OperationCommand> SKETCH_ADDITIONS =
-      List.of(
-          OperationCommand.PFADD,
-          OperationCommand.BF_ADD,
-          OperationCommand.BF_MADD,
-          OperationCommand.BF_INSERT);
-
   private final Shard shard;
   private final JournalState state;
   private final JournalWriter writer;
@@ -151,7 +144,7 @@ final class RemoteOperations {
    * matters, so the log gets the items, and the refresh then finds little or nothing to correct.
    */
   private void addToSketch(Journal journal, Operation operation) {
-    if (SKETCH_ADDITIONS.stream().anyMatch(operation::is)
+    if (operation.does(Update.ADDS_TO_SKETCH)
         && journal.covers(null)
         && state.entry(journal) != null) {
       run(operation);

@@ -3,10 +3,10 @@ package io.engramdb.node.region.journal;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.commands.LateEntries;
 import io.engramdb.node.engine.value.StreamId;
 import io.engramdb.node.region.Operation;
-import io.engramdb.node.region.OperationCommand;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.operations.GroupProgress;
 import io.engramdb.node.region.operations.ProgressUpdate;
@@ -83,7 +83,7 @@ final class SharedGroups implements ReceivedWrites {
 
   /** Takes each operation that the primary logs. */
   void observe(Operation operation) {
-    if (operation.is(OperationCommand.XADD)) {
+    if (operation.does(Update.ADDS_ENTRY)) {
       StreamId id =
           LateEntries.idsNamedBy(operation.command()).stream()
               .reduce(StreamId::min)

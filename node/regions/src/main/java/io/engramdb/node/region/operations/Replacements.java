@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.Replaces;
 import io.engramdb.node.engine.Keyspace;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +55,7 @@ final class Replacements {
           has(request, RESTORE_OPTIONS_WORD, "REPLACE") || exists(request, keys)
               ? List.of()
               : List.of(renamed(RESTORE, request, 1));
-      case AT_ROOT -> onlyIf(Requests.namesRoot(request), request);
+      case AT_ROOT -> onlyIf(Replaces.namesRoot(request), request);
       case BY_ENCODING -> onlyIf(request.is(1, "TODENSE") || request.is(1, "GETREG"), request);
       case UNSTATED -> List.of();
     };
