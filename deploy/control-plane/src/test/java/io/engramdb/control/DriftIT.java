@@ -9,6 +9,7 @@ import io.engramdb.control.cluster.ClusterAccess;
 import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.WaitLimit;
 import io.engramdb.node.orchestration.local.LocalCluster;
+import io.engramdb.node.replication.Replies;
 import io.engramdb.node.replication.ServerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -144,7 +145,7 @@ class DriftIT {
   }
 
   private static String value(MemberClient node, String directive) {
-    return MemberClient.text(((List<?>) node.call("CONFIG", "GET", directive)).getLast());
+    return Replies.text(((List<?>) node.call("CONFIG", "GET", directive)).getLast());
   }
 
   private static void assertContains(String expected, String text) {

@@ -1,13 +1,13 @@
 package io.engramdb.operator;
 
 import io.engramdb.node.net.HttpEndpoint;
+import io.engramdb.node.orchestration.Advice;
 import io.engramdb.node.server.ProcessDefaults;
 import io.engramdb.operator.controller.ClusterController;
 import io.engramdb.operator.controller.OperatorSettings;
 import io.engramdb.operator.task.DeleteBackupsCommand;
 import io.engramdb.operator.task.MarkRemovedCommand;
 import io.engramdb.operator.task.PrepareCommand;
-import io.engramdb.snapshot.restore.ArchiveClock;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -53,7 +53,8 @@ public final class OperatorMain implements Callable<Integer> {
   private static int fail(Exception failure, int exitCode) {
     String message = "engram: " + (exitCode == WRONG_USE ? failure.getMessage() : failure);
     System.err.println(
-        message.replace(ArchiveClock.CHOICE_ADVICE, "; choose a time outside that period"));
+        Advice.reword(
+            message, Map.of(Advice.CHOOSE_OCCURRENCE, "; choose a time outside that period")::get));
     return exitCode;
   }
 

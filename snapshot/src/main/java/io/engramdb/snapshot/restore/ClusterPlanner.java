@@ -22,6 +22,12 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ClusterPlanner {
+  /**
+   * Precedes the latest time that the archives reach. Programs without these options replace it.
+   */
+  public static final String LATEST_TIME_ADVICE =
+      ": run engram snapshot archive if the cluster is up, or restore with only --to-time";
+
   /** Commands that a client sends to each primary in turn, as one operation. */
   private static final Set<String> BROADCAST = Set.of("FLUSHALL", "FLUSHDB", "FUNCTION");
 
@@ -229,8 +235,7 @@ public final class ClusterPlanner {
         plans.add(new ShardPlan(entry.getValue(), plan));
       } else if (!shard.reaches(ms)) {
         throw new ArchiveException(
-            ("the archive in %s does not reach %s: run engram snapshot archive if the cluster"
-                    + " is up, or restore with only --to-time %s")
+            ("the archive in %s does not reach %s" + LATEST_TIME_ADVICE + " %s")
                 .formatted(
                     shard.description(),
                     Instant.ofEpochMilli(ms),

@@ -29,7 +29,7 @@ record ApplicationLogin(ClusterNodes nodes, ConsoleUser user) {
     try {
       return logIn(node, port);
     } catch (RespClient.ErrorReply refused) {
-      if (!String.valueOf(refused.getMessage()).startsWith("WRONGPASS")) {
+      if (!refused.code().equals("WRONGPASS")) {
         throw refused;
       }
     }

@@ -1,13 +1,13 @@
 package io.engramdb.control.console;
 
+import io.engramdb.node.admin.v1.MemberStatus;
+import io.engramdb.node.admin.v1.RegionLink;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -18,7 +18,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record LinkSurvey(List<Link> links, List<String> silentShards) {
-  private static final Pattern PEER_NAME = Pattern.compile("(regions_peer_\\d+_)name");
   private static final String UP = "up";
 
   /**
@@ -42,7 +41,7 @@ record LinkSurvey(List<Link> links, List<String> silentShards) {
   }
 
   /** What the primary of one shard reports. */
-  record Primary(String shard, Map<String, String> info) {}
+  record Primary(String shard, List<RegionLink> links) {}
 
   static LinkSurvey read(ClusterNodes nodes) {
     return of(nodes.shards(), nodes.survey(LinkSurvey::probe).results());
@@ -50,9 +49,9 @@ record LinkSurvey(List<Link> links, List<String> silentShards) {
 
   /** Asks the node for its role, which may have changed since the last observation. */
   private static List<Primary> probe(NodeConnection connection) throws IOException {
-    Map<String, String> info = connection.info("raft regions");
-    return "leading".equals(info.get("raft_state"))
-        ? List.of(new Primary(connection.node().shard(), info))
+    MemberStatus status = connection.status();
+    return status.getState().equals("leading")
+        ? List.of(new Primary(connection.node().shard(), status.getRegion().getLinksList()))
         : List.of();
   }
 
@@ -61,23 +60,17 @@ record LinkSurvey(List<Link> links, List<String> silentShards) {
     List<String> silent = new ArrayList<>(shards);
     for (Primary primary : primaries) {
       silent.remove(primary.shard());
-      for (String field : primary.info().keySet()) {
-        Matcher peer = PEER_NAME.matcher(field);
-        if (peer.matches()) {
-          Link link = link(primary.info(), peer.group(1));
-          links.merge(link.region(), link, Link::worse);
-        }
-      }
+      primary.links().forEach(each -> links.merge(each.getPeer(), link(each), Link::worse));
     }
     return new LinkSurvey(List.copyOf(links.values()), silent);
   }
 
-  private static Link link(Map<String, String> info, String prefix) {
+  private static Link link(RegionLink link) {
     return new Link(
-        info.getOrDefault(prefix + "name", ""),
-        info.getOrDefault(prefix + "state", ""),
-        info.getOrDefault(prefix + "reason", ""),
-        Double.parseDouble(info.getOrDefault(prefix + "lag_seconds", "0")),
-        Double.parseDouble(info.getOrDefault(prefix + "clock_skew_seconds", "0")));
+        link.getPeer(),
+        link.getState(),
+        link.getReason(),
+        link.getLagMs() / 1e3,
+        link.getClockSkewMs() / 1e3);
   }
 }

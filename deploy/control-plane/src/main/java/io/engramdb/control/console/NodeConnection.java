@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.engramdb.control.api.ApiException;
 import io.engramdb.control.cluster.ClusterAccess;
+import io.engramdb.node.admin.RespStatus;
+import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.replication.RespClient;
+import io.engramdb.node.replication.RetryPolicy;
 import io.engramdb.node.replication.ServerAddress;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /**
  * A connection to a data node for one query. It keeps only the beginning of long strings: Redis has
@@ -20,8 +22,6 @@ final class NodeConnection implements AutoCloseable {
 
   private static final int MAX_RETAINED_BYTES = 8 << 20;
   private static final int TIMEOUT_MS = 3000;
-  private static final Pattern TEMPORARY_ERROR =
-      Pattern.compile("(BUSY|CLUSTERDOWN|LOADING|MASTERDOWN|READONLY|TRYAGAIN) ");
 
   /** An error reply that a repetition would get too. */
   static final class Refusal extends IOException {
@@ -57,6 +57,10 @@ final class NodeConnection implements AutoCloseable {
 
   ClusterAccess.Node node() {
     return node;
+  }
+
+  MemberStatus status() throws IOException {
+    return RespStatus.ask(client);
   }
 
   /** Returns the fields of INFO for the blank-separated sections. */
@@ -107,7 +111,7 @@ final class NodeConnection implements AutoCloseable {
     if (error.startsWith("MOVED")) {
       throw new IOException("the key has moved; try again");
     }
-    throw TEMPORARY_ERROR.matcher(error).lookingAt() ? new IOException(error) : new Refusal(error);
+    throw RetryPolicy.isTemporary(error) ? new IOException(error) : new Refusal(error);
   }
 
   static ApiException tooLarge() {

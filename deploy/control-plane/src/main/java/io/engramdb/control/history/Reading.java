@@ -1,6 +1,7 @@
 package io.engramdb.control.history;
 
 import io.engramdb.node.orchestration.MemberClient;
+import io.engramdb.node.replication.Replies;
 import io.engramdb.node.replication.RespClient;
 import java.util.EnumMap;
 import java.util.List;
@@ -26,15 +27,15 @@ record Reading(long nanoTime, NodeInfo info, Latencies commands) {
   record Activity(Map<Metric, Double> rates, Latencies commands, Latencies commits) {}
 
   static Reading take(MemberClient client) {
-    NodeInfo info = new NodeInfo(RespClient.infoFields(MemberClient.text(client.call(INFO))));
+    NodeInfo info = new NodeInfo(RespClient.infoFields(Replies.text(client.call(INFO))));
     long nanoTime = System.nanoTime();
     Latencies commands = Latencies.NONE;
     if (client.call("LATENCY", "HISTOGRAM") instanceof List<?> byCommand) {
       for (int i = 0; i + 1 < byCommand.size(); i += 2) {
-        if (!NodeInfo.isManagement(MemberClient.text(byCommand.get(i)))
+        if (!NodeInfo.isManagement(Replies.text(byCommand.get(i)))
             && byCommand.get(i + 1) instanceof List<?> details
             && details.getLast() instanceof List<?> buckets) {
-          commands = commands.plus(histogram(buckets.stream().map(MemberClient::text)));
+          commands = commands.plus(histogram(buckets.stream().map(Replies::text)));
         }
       }
     }

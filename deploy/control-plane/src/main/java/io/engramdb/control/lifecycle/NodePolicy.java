@@ -1,20 +1,24 @@
 package io.engramdb.control.lifecycle;
 
+import static io.engramdb.node.orchestration.MemberClient.configSet;
+
 import io.engramdb.control.model.User;
 import io.engramdb.control.parameter.Parameters;
 import io.engramdb.control.user.AccessStrings;
+import io.engramdb.node.admin.AdminException;
+import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.config.ClusterParameters;
 import io.engramdb.node.config.ManagerLocks;
 import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.MemberSettings;
-import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +66,20 @@ record NodePolicy(PolicyPlan plan, @Nullable List<String> allowList, ManagementU
     return new MemberSettings(users, settings.directives());
   }
 
-  void write(MemberClient client, MemberSettings present) throws IOException {
+  /** Whether a primary that is seen for the first time should have had a setting already. */
+  boolean isExpected(String setting, boolean firstPass) {
+    if (plan.change() != null || !plan.cluster().isIdle()) {
+      return false;
+    }
+    // A new process or release lacks other directives anyway.
+    List<String> fromGroup = Objects.requireNonNullElse(plan.goal().directives(), List.of());
+    return setting.startsWith(MemberSettings.user(""))
+        || Stream.concat(fromGroup.stream(), Stream.of(ALLOW_LIST))
+            .filter(name -> firstPass || ClusterParameters.contains(name))
+            .anyMatch(name -> MemberSettings.parameter(name).equals(setting));
+  }
+
+  void write(MemberClient client, MemberSettings present) {
     List<List<String>> commands = new ArrayList<>();
     if (client.hasDirective(ManagerLocks.CONTROL_PLANE)) {
       commands.add(configSet(Map.of(ManagerLocks.CONTROL_PLANE, locks().text())));
@@ -86,16 +103,10 @@ record NodePolicy(PolicyPlan plan, @Nullable List<String> allowList, ManagementU
     if (commands.isEmpty()) {
       return;
     }
-    if (!"active".equals(client.info("catalog").get("catalog_state"))) {
-      throw new IOException("the catalog is not active yet");
+    if (!client.status().getCatalog().getActive()) {
+      throw new AdminException(Reason.UNAVAILABLE, "the catalog is not active yet");
     }
     client.changeCatalog(commands);
-  }
-
-  private static List<String> configSet(Map<String, String> directives) {
-    List<String> command = new ArrayList<>(List.of("CONFIG", "SET"));
-    directives.forEach((name, value) -> Collections.addAll(command, name, value));
-    return command;
   }
 
   private List<List<String>> userCommands(MemberSettings present, List<User> users) {
@@ -120,12 +131,11 @@ record NodePolicy(PolicyPlan plan, @Nullable List<String> allowList, ManagementU
   }
 
   private static List<String> setUser(User user) {
-    List<String> command = new ArrayList<>(List.of("ACL", "SETUSER", user.name(), "reset"));
-    command.addAll(AccessStrings.rules(user.accessString()));
-    user.passwordHashes().forEach(hash -> command.add("#" + hash));
+    List<String> rules = new ArrayList<>(AccessStrings.rules(user.accessString()));
+    user.passwordHashes().forEach(hash -> rules.add("#" + hash));
     if (user.authentication() == User.Authentication.NO_PASSWORD) {
-      command.add("nopass");
+      rules.add("nopass");
     }
-    return command;
+    return MemberClient.definition(user.name(), rules.stream());
   }
 }

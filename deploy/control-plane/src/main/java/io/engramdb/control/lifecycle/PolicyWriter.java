@@ -10,7 +10,7 @@ import io.engramdb.control.platform.ClusterHandle;
 import io.engramdb.control.platform.Topology;
 import io.engramdb.control.worker.Failures;
 import io.engramdb.node.admin.AdminException;
-import io.engramdb.node.config.ClusterParameters;
+import io.engramdb.node.orchestration.DriftRepair;
 import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.MemberSettings;
 import java.io.IOException;
@@ -47,7 +47,7 @@ final class PolicyWriter {
   private final ClusterHandle handle;
   private final Events events;
   private final Clock clock;
-  private final Map<String, MemberSettings> baselines = new HashMap<>();
+  private final Map<String, DriftRepair> baselines = new HashMap<>();
 
   /** The policy that the baselines belong to. */
   private @Nullable Policy written;
@@ -73,7 +73,7 @@ final class PolicyWriter {
     baselines.keySet().retainAll(all.stream().map(PolicyWriter::process).toList());
     if (System.nanoTime() - nextCheckNanos < 0
         && resources.policyChanges().find(clusterName).isEmpty()
-        && all.stream().allMatch(node -> !node.online() || baselines.containsKey(process(node)))) {
+        && all.stream().allMatch(node -> !node.online() || hasBaseline(node))) {
       return;
     }
     PolicyPlan plan = resources.store().transaction(() -> begin(clusterName));
@@ -148,8 +148,7 @@ final class PolicyWriter {
         all.stream()
             .filter(Topology.Member::online)
             .sorted(
-                Comparator.comparing(
-                        (Topology.Member node) -> !baselines.containsKey(process(node)))
+                Comparator.comparing((Topology.Member node) -> !hasBaseline(node))
                     .thenComparing(node -> !node.isPrimary()))
             .toList();
     if (online.isEmpty()) {
@@ -190,37 +189,39 @@ final class PolicyWriter {
     return handle.driver().clientFilter(ranges);
   }
 
-  private void converge(Topology.Member node, NodePolicy policy, boolean firstPass)
-      throws IOException {
+  private boolean hasBaseline(Topology.Member node) {
+    DriftRepair repair = baselines.get(process(node));
+    return repair != null && repair.hasBaseline();
+  }
+
+  private void converge(Topology.Member node, NodePolicy policy, boolean firstPass) {
+    String allowList = MemberSettings.parameter(NodePolicy.ALLOW_LIST);
     try (MemberClient client = handle.connect(node, TIMEOUT)) {
-      MemberSettings baseline = baselines.get(process(node));
-      MemberSettings before = policy.read(client);
-      if (before.equals(baseline)) {
-        return;
-      }
-      repairing |= baseline != null;
-      policy.write(client, before);
-      MemberSettings after = policy.read(client);
-      // Otherwise a change that follows the repair at once would become the baseline.
-      if (baseline == null || after.equals(before)) {
-        baselines.put(process(node), after);
-      }
-      PolicyPlan plan = policy.plan();
-      Set<String> directives = before.directivesThatDiffer(after);
-      if (baseline == null) {
-        // A new replica may lag, and a new process or release lacks directives anyway.
-        if (plan.change() != null || !plan.cluster().isIdle() || !node.isPrimary()) {
-          return;
-        }
-        List<String> fromGroup = Objects.requireNonNullElse(plan.goal().directives(), List.of());
-        directives.removeIf(
-            name ->
-                !(fromGroup.contains(name) || name.equals(NodePolicy.ALLOW_LIST))
-                    || !(firstPass || ClusterParameters.contains(name)));
-      }
-      before.usersThatDiffer(after).forEach(name -> drift.add("user " + name));
-      for (String name : directives) {
-        drift.add(name.equals(NodePolicy.ALLOW_LIST) ? "the allow list" : "parameter " + name);
+      DriftRepair.Policy pass =
+          new DriftRepair.Policy() {
+            @Override
+            public MemberSettings read() {
+              return policy.read(client);
+            }
+
+            @Override
+            public boolean write(MemberSettings present, @Nullable Set<String> departed) {
+              if (departed != null && departed.isEmpty()) {
+                return false;
+              }
+              repairing |= departed != null;
+              policy.write(client, present);
+              return true;
+            }
+
+            @Override
+            public boolean wasInForce(String setting, boolean hasBaseline) {
+              return hasBaseline || (node.isPrimary() && policy.isExpected(setting, firstPass));
+            }
+          };
+      for (String setting :
+          baselines.computeIfAbsent(process(node), _ -> new DriftRepair()).run(pass)) {
+        drift.add(setting.equals(allowList) ? "the allow list" : setting);
       }
     }
   }

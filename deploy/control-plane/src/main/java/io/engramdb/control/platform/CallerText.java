@@ -1,58 +1,15 @@
 package io.engramdb.control.platform;
 
-import io.engramdb.snapshot.restore.ArchiveClock;
+import io.engramdb.node.orchestration.Advice;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Rewrites the reconciler's messages for callers of the API, who have neither its command line nor
- * its files. It works on text, because on Kubernetes nothing else arrives.
- */
+/** Words messages for callers of the API, who have neither a command line nor its files. */
 public final class CallerText {
-  private record Advice(Pattern commandLine, String api) {
-    Advice(String commandLine, String api) {
-      this(Pattern.compile(commandLine), api);
-    }
-  }
-
-  private static final List<Advice> ADVICE =
-      List.of(
-          new Advice(
-              "; make it with --cluster-enabled no --databases \\d+",
-              "; move those keys to database 0 on the source server (MOVE), and save the file"
-                  + " again"),
-          new Advice(
-              "; a larger --heap holds more data, and --flash-size adds room for values",
-              "; choose a larger NodeType, more shards or DataTiering"),
-          new Advice(
-              "; --skip-modules leaves out what only modules understand",
-              "; delete the module's data on the source server, and save the file again"),
-          new Advice("; the file is damaged$", "; the file is damaged, so upload a complete copy"),
-          new Advice(
-              ": run engram snapshot archive if the cluster is up, or restore with only --to-time",
-              ": the latest Time that RestoreFrom can have is"),
-          new Advice(
-              "; to begin anew with other settings delete .*",
-              "; delete the cluster, and create it again"),
-          new Advice(ArchiveClock.CHOICE_ADVICE, "; choose a time outside that period"),
-          new Advice("; run engram upgrade first", "; apply the service update first"),
-          new Advice("; run engram up first", "; see the cluster's StatusReason"),
-          new Advice("; if its disk is lost: engram replace \\S+", ""),
-          new Advice("\\. Repeat the command to continue", ""),
-          new Advice("; list it, or remove it", "; start its cluster, or delete it"),
-          new Advice("Removing it as dead loses", "AbandonRegionalCluster loses"),
-          new Advice("; complete it first: engram scale", ""),
-          new Advice("no cluster in .*; make one with: .*", "the cluster's files are missing"),
-          new Advice("another engram command is working on", "another operation holds"),
-          new Advice("--heap\\b", "the NodeType's heap"),
-          new Advice("--flash-size\\b", "DataTiering"),
-          new Advice("\\bjava\\.nio\\.file\\.NoSuchFileException: ", "missing: "),
-          new Advice("\\bjava\\.nio\\.file\\.AccessDeniedException: ", "permission denied: "),
-          new Advice("\\bjava\\.nio\\.file\\.FileAlreadyExistsException: ", "a file blocks "),
-          new Advice("\\bjava\\.nio\\.file\\.\\w+Exception: ", "cannot use "));
+  private static final Pattern FILE_EXCEPTION =
+      Pattern.compile("\\bjava\\.nio\\.file\\.(\\w+)Exception: ");
 
   private final Pattern ownFile;
 
@@ -67,11 +24,41 @@ public final class CallerText {
   }
 
   public String rewrite(String message) {
-    String text = message;
-    for (Advice advice : ADVICE) {
-      text = advice.commandLine().matcher(text).replaceAll(advice.api());
-    }
+    String text = Advice.reword(message, CallerText::wording);
+    text = FILE_EXCEPTION.matcher(text).replaceAll(CallerText::fileProblem);
     return ownFile.matcher(text).replaceAll(file -> Matcher.quoteReplacement(describe(file)));
+  }
+
+  static String wording(Advice advice) {
+    return switch (advice) {
+      case MORE_DATABASES ->
+          "; move those keys to database 0 on the source server (MOVE), and save the file again";
+      case MORE_MEMORY -> "; choose a larger NodeType, more shards or DataTiering";
+      case SKIP_MODULES ->
+          "; delete the module's data on the source server, and save the file again";
+      case DAMAGED_FILE -> "; the file is damaged, so upload a complete copy";
+      case EARLIER_TIME -> ": the latest Time that RestoreFrom can have is";
+      case CHOOSE_OCCURRENCE -> "; choose a time outside that period";
+      case CREATE_AGAIN -> "; delete the cluster, and create it again";
+      case UPGRADE_FIRST -> "; apply the service update first";
+      case START_FIRST -> "; see the cluster's StatusReason";
+      case REPLACE_MEMBER, REPEAT, FINISH_SCALING -> "";
+      case LIST_REGION -> "; start its cluster, or delete it";
+      case ABANDONING -> "AbandonRegionalCluster";
+      case NO_CLUSTER -> "the cluster's files are missing";
+      case LOCK_HOLDER -> "another operation holds";
+      case HEAP -> "the NodeType's heap";
+      case FLASH_SIZE -> "DataTiering";
+    };
+  }
+
+  private static String fileProblem(MatchResult exception) {
+    return switch (exception.group(1)) {
+      case "NoSuchFile" -> "missing: ";
+      case "AccessDenied" -> "permission denied: ";
+      case "FileAlreadyExists" -> "a file blocks ";
+      default -> "cannot use ";
+    };
   }
 
   private static String describe(MatchResult file) {

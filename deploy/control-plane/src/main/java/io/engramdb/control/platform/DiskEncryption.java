@@ -63,8 +63,7 @@ public final class DiskEncryption {
 
   private EncryptionStatus ask(Topology.Member member) {
     try (MemberClient client = handle.connect(member, TIMEOUT)) {
-      return EncryptionProgress.parse(client.info("encryption"))
-          .orElse(EncryptionStatus.getDefaultInstance());
+      return client.status().getEncryption();
     }
   }
 }

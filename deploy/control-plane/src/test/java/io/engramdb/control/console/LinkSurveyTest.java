@@ -2,8 +2,8 @@ package io.engramdb.control.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.engramdb.node.admin.v1.RegionLink;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -14,9 +14,9 @@ class LinkSurveyTest {
         LinkSurvey.of(
             Set.of("0001", "0002", "0003", "0004"),
             List.of(
-                primary("0001", "up", "", "9.5", "0.1"),
-                primary("0002", "down", "refused", "2", "0"),
-                primary("0003", "up", "", "0.1", "-0.4")));
+                primary("0001", "up", "", 9500, 100),
+                primary("0002", "down", "refused", 2000, 0),
+                primary("0003", "up", "", 100, -400)));
     assertEquals(
         new LinkSurvey(
             List.of(new LinkSurvey.Link("us", "down", "refused", 9.5, -0.4)), List.of("0004")),
@@ -24,14 +24,16 @@ class LinkSurveyTest {
   }
 
   private static LinkSurvey.Primary primary(
-      String shard, String state, String reason, String lag, String skew) {
+      String shard, String state, String reason, long lagMs, long skewMs) {
     return new LinkSurvey.Primary(
         shard,
-        Map.of(
-            "regions_peer_2_name", "us",
-            "regions_peer_2_state", state,
-            "regions_peer_2_reason", reason,
-            "regions_peer_2_lag_seconds", lag,
-            "regions_peer_2_clock_skew_seconds", skew));
+        List.of(
+            RegionLink.newBuilder()
+                .setPeer("us")
+                .setState(state)
+                .setReason(reason)
+                .setLagMs(lagMs)
+                .setClockSkewMs(skewMs)
+                .build()));
   }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.config.ManagerLocks;
+import io.engramdb.node.orchestration.DriftRepair;
 import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.MemberSettings;
 import io.engramdb.node.orchestration.ObservedCluster;
@@ -37,7 +38,7 @@ final class AccessPolicy {
   /** The last confirmed command for each user and parameter. */
   private final Map<String, List<String>> confirmed = new HashMap<>();
 
-  private final CatalogDrift drift = new CatalogDrift();
+  private final DriftRepair drift = new DriftRepair();
   private final Publisher publisher;
   private boolean supportsLocks;
 
@@ -86,8 +87,8 @@ final class AccessPolicy {
         union(
             inventory.desired().parameters().clusterWide().keySet(), Set.of(ManagerLocks.OPERATOR));
     Set<String> known = new TreeSet<>();
-    inventory.managed().users().forEach(name -> known.add("ACL " + name));
-    inventory.managed().parameters().forEach(name -> known.add("CONFIG " + name));
+    inventory.managed().users().forEach(name -> known.add(MemberSettings.user(name)));
+    inventory.managed().parameters().forEach(name -> known.add(MemberSettings.parameter(name)));
     Supplier<MemberSettings> read =
         () -> {
           List<MemberSettings> reading = new ArrayList<>();
@@ -99,10 +100,10 @@ final class AccessPolicy {
                           .settings(MemberSettings.read(client, users::contains, directives))));
           return reading.getFirst();
         };
-    for (String subject : drift.repair(read, confirmed, known, () -> apply(primary, problems))) {
-      publisher.driftRepaired(
-          subject.replaceFirst("^ACL", "user").replaceFirst("^CONFIG", "parameter"));
-    }
+    Runnable writes = () -> apply(primary, problems);
+    drift
+        .run(new CatalogDrift(read, confirmed, Map.copyOf(confirmed), known, writes))
+        .forEach(publisher::driftRepaired);
   }
 
   private void apply(ObservedMember primary, Problems problems) {
@@ -118,9 +119,7 @@ final class AccessPolicy {
     // Locked first, so that no application can change a value after the operator has written it.
     boolean complete = problems.attempt(() -> lock(primary, all, parameters));
     for (String name : all.parameters()) {
-      complete &=
-          problems.attempt(
-              () -> send(primary, List.of("CONFIG", "SET", name, parameters.value(name))));
+      complete &= problems.attempt(() -> set(primary, name, parameters.value(name)));
     }
     for (String name : all.users()) {
       complete &=
@@ -128,6 +127,7 @@ final class AccessPolicy {
               () ->
                   send(
                       primary,
+                      MemberSettings.user(name),
                       users.getOrDefault(name, () -> MemberClient.revocation(name)).get()));
     }
     if (complete) {
@@ -155,7 +155,7 @@ final class AccessPolicy {
     ManagerLocks locks =
         new ManagerLocks(Names.ADMIN_USER, false, false, managed.users(), directives);
     try {
-      send(primary, List.of("CONFIG", "SET", ManagerLocks.OPERATOR, locks.text()));
+      set(primary, ManagerLocks.OPERATOR, locks.text());
     } catch (AdminException e) {
       // During an upgrade, the next primary may be of the earlier release again.
       supportsLocks = false;
@@ -201,15 +201,16 @@ final class AccessPolicy {
   }
 
   private static List<String> setUser(String name, String rules, Stream<String> passwords) {
-    List<String> command = new ArrayList<>(List.of("ACL", "SETUSER", name, "reset", "on"));
-    Stream.concat(passwords, Stream.of(rules.split("\\s")))
-        .filter(rule -> !rule.isEmpty())
-        .forEach(command::add);
-    return command;
+    Stream<String> all = Stream.concat(passwords, Stream.of(rules.split("\\s")));
+    return MemberClient.definition(
+        name, Stream.concat(Stream.of("on"), all.filter(rule -> !rule.isEmpty())));
   }
 
-  private void send(ObservedMember primary, List<String> command) {
-    String subject = command.getFirst() + " " + command.get(2);
+  private void set(ObservedMember primary, String name, String value) {
+    send(primary, MemberSettings.parameter(name), MemberClient.configSet(Map.of(name, value)));
+  }
+
+  private void send(ObservedMember primary, String subject, List<String> command) {
     // A command that fails may still have taken effect.
     if (!command.equals(confirmed.remove(subject))) {
       connections.onClientPort(primary, client -> client.call(command));

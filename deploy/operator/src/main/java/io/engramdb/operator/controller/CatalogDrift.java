@@ -1,59 +1,48 @@
 package io.engramdb.operator.controller;
 
+import io.engramdb.node.orchestration.DriftRepair;
 import io.engramdb.node.orchestration.MemberSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the users and cluster-wide parameters that have changed since the operator wrote them. A
- * subject is {@code ACL name} or {@code CONFIG name}.
+ * One pass of the operator over users and cluster-wide parameters. It writes only what is not
+ * confirmed, so the repetition of an unchanged command reveals drift.
+ *
+ * @param confirmed the last confirmed command of each setting
+ * @param earlier the same before this pass
+ * @param known the settings that were managed before this pass, also by an earlier operator
+ * @param writes must repeat every command that is missing from {@code confirmed}
  */
-final class CatalogDrift {
-  private @Nullable MemberSettings baseline;
+record CatalogDrift(
+    Supplier<MemberSettings> reader,
+    Map<String, List<String>> confirmed,
+    Map<String, List<String>> earlier,
+    Set<String> known,
+    Runnable writes)
+    implements DriftRepair.Policy {
 
-  /**
-   * Runs the writes, which must repeat every command that is missing from {@code confirmed}.
-   *
-   * @param confirmed the last confirmed command of each subject
-   * @param known the subjects that were managed before this pass, also by an earlier operator
-   * @return the subjects that the repetition of an unchanged command has changed
-   */
-  Set<String> repair(
-      Supplier<MemberSettings> read,
-      Map<String, List<String>> confirmed,
-      Set<String> known,
-      Runnable writes) {
-    MemberSettings before = read.get();
-    Map<String, List<String>> earlier = Map.copyOf(confirmed);
-    if (baseline != null) {
-      confirmed.keySet().removeAll(subjects(baseline, before));
-    }
-    writes.run();
-    if (before.equals(baseline) && confirmed.equals(earlier)) {
-      return Set.of();
-    }
-    MemberSettings after = read.get();
-    Set<String> repaired = subjects(before, after);
-    repaired.removeIf(
-        subject ->
-            baseline == null
-                ? !known.contains(subject)
-                : !earlier.getOrDefault(subject, List.of()).equals(confirmed.get(subject)));
-    // Otherwise a change that follows the repair at once would become the baseline.
-    if (baseline == null || repaired.isEmpty()) {
-      baseline = after;
-    }
-    return repaired;
+  @Override
+  public MemberSettings read() {
+    return reader.get();
   }
 
-  private static Set<String> subjects(MemberSettings first, MemberSettings second) {
-    Set<String> subjects = new TreeSet<>();
-    first.usersThatDiffer(second).forEach(name -> subjects.add("ACL " + name));
-    first.directivesThatDiffer(second).forEach(name -> subjects.add("CONFIG " + name));
-    return subjects;
+  @Override
+  public boolean write(MemberSettings present, @Nullable Set<String> departed) {
+    if (departed != null) {
+      confirmed.keySet().removeAll(departed);
+    }
+    writes.run();
+    return !confirmed.equals(earlier);
+  }
+
+  @Override
+  public boolean wasInForce(String setting, boolean hasBaseline) {
+    return hasBaseline
+        ? earlier.getOrDefault(setting, List.of()).equals(confirmed.get(setting))
+        : known.contains(setting);
   }
 }

@@ -1,7 +1,9 @@
 package io.engramdb.operator.controller;
 
+import io.engramdb.node.orchestration.Advice;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +15,8 @@ import org.slf4j.LoggerFactory;
 final class RegionTask {
   private static final Logger LOG = LoggerFactory.getLogger(RegionTask.class);
 
-  /** Advice for the command line. The operator repeats the change by itself. */
-  private static final String REPEAT = ". Repeat the command to continue";
+  /** The operator repeats the change by itself. */
+  private static final Map<Advice, String> WORDING = Map.of(Advice.REPEAT, "");
 
   private final RegionChange change;
   private final Thread thread;
@@ -43,7 +45,7 @@ final class RegionTask {
             progress.accept(line);
           });
     } catch (IOException e) {
-      failure = String.valueOf(e.getMessage()).replace(REPEAT, "");
+      failure = Advice.reword(String.valueOf(e.getMessage()), WORDING::get);
     } catch (RuntimeException e) {
       LOG.error("Unexpected failure", e);
       failure = e.toString();

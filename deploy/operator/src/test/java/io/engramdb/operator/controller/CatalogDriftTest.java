@@ -2,6 +2,7 @@ package io.engramdb.operator.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.engramdb.node.orchestration.DriftRepair;
 import io.engramdb.node.orchestration.MemberSettings;
 import java.util.HashMap;
 import java.util.List;
@@ -10,9 +11,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class CatalogDriftTest {
-  private static final String SUBJECT = "CONFIG timeout";
+  private static final String SUBJECT = "parameter timeout";
 
-  private final CatalogDrift drift = new CatalogDrift();
+  private final DriftRepair drift = new DriftRepair();
   private final Map<String, List<String>> confirmed = new HashMap<>();
   private String onNode = "0";
   private int writes;
@@ -36,15 +37,17 @@ class CatalogDriftTest {
   }
 
   private Set<String> pass(String value, Set<String> known) {
-    return drift.repair(
-        () -> new MemberSettings(Map.of(), Map.of("timeout", onNode)),
-        confirmed,
-        known,
-        () -> {
-          if (!List.of(value).equals(confirmed.put(SUBJECT, List.of(value)))) {
-            onNode = value;
-            writes++;
-          }
-        });
+    return drift.run(
+        new CatalogDrift(
+            () -> new MemberSettings(Map.of(), Map.of("timeout", onNode)),
+            confirmed,
+            Map.copyOf(confirmed),
+            known,
+            () -> {
+              if (!List.of(value).equals(confirmed.put(SUBJECT, List.of(value)))) {
+                onNode = value;
+                writes++;
+              }
+            }));
   }
 }

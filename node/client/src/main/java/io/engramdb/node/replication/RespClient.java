@@ -75,6 +75,40 @@ public final class RespClient implements AutoCloseable {
     ErrorReply(String message) {
       super(message);
     }
+
+    /** The first word, such as MOVED. */
+    public String code() {
+      return text().split(" ", 2)[0];
+    }
+
+    /** Whether the request may succeed later, or on another node. */
+    public boolean isTemporary() {
+      return RetryPolicy.isTemporary(text());
+    }
+
+    /** The address to which the request is redirected, or null. */
+    public @Nullable String target() {
+      boolean redirects = code().equals("MOVED") || code().equals("REDIRECT");
+      return redirects ? text().substring(text().lastIndexOf(' ') + 1) : null;
+    }
+
+    /** Whether the server's release lacks the command. */
+    public boolean isUnknownCommand() {
+      return text().startsWith("ERR unknown command");
+    }
+
+    public boolean isUnknownSubcommand() {
+      return text().startsWith("ERR unknown subcommand");
+    }
+
+    /** Whether the command becomes available when all members have been upgraded. */
+    public boolean needsFeatureVersion() {
+      return text().contains(" needs feature version ");
+    }
+
+    private String text() {
+      return String.valueOf(getMessage());
+    }
   }
 
   /**
@@ -239,6 +273,14 @@ public final class RespClient implements AutoCloseable {
       throw error;
     }
     return reply;
+  }
+
+  /** Sends one command whose reply is a binary string. */
+  public byte[] askBytes(String... words) throws IOException {
+    if (ask(words) instanceof byte[] bytes) {
+      return bytes;
+    }
+    throw new IOException("unexpected reply to " + words[0]);
   }
 
   /** Buffers a request. */

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SeedFilter implements RdbVisitor {
 
+  /** Precedes the number of databases that a file needs. */
+  public static final String DATABASES_ADVICE = "; make it with --cluster-enabled no --databases ";
+
   private final List<RdbVisitor> shards;
   private final int databases;
   private final long nowMs;
@@ -324,8 +327,7 @@ public final class SeedFilter implements RdbVisitor {
   public void end() throws IOException {
     if (neededDatabases > databases) {
       throw new RdbRefusal(
-          ("there are keys in database %d, the cluster would have %s;"
-                  + " make it with --cluster-enabled no --databases %d")
+          ("there are keys in database %d, the cluster would have %s" + DATABASES_ADVICE + "%d")
               .formatted(
                   neededDatabases - 1,
                   databases == 1 ? "only database 0" : databases,

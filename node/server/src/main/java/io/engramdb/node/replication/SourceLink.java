@@ -5,7 +5,6 @@ import io.engramdb.node.base.SlotSet;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -33,10 +32,6 @@ public final class SourceLink implements AutoCloseable {
 
   /** Most bytes of one command: the longest strings of servers, several of them. */
   private static final long MAX_COMMAND_BYTES = 1L << 30;
-
-  /** How errors begin that pass: it loads, it has lost its own primary, it has many clients. */
-  private static final List<String> FOR_NOW =
-      List.of("LOADING", "MASTERDOWN", "NOMASTERLINK", "BUSY ", "ERR max number of clients");
 
   private static final byte[] REPLCONF = ascii("REPLCONF");
   private static final byte[] ACK = ascii("ACK");
@@ -84,7 +79,7 @@ public final class SourceLink implements AutoCloseable {
 
   /** A refusal for good, or one that may be over when it is asked again. */
   private static IOException refusal(String what, String error) {
-    return FOR_NOW.stream().anyMatch(error::startsWith)
+    return RetryPolicy.isTemporary(error)
         ? new IOException(what + error)
         : new RefusedException(what + error);
   }

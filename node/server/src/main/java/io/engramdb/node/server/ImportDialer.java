@@ -59,7 +59,7 @@ record ImportDialer(
         client.call("AUTH", ImporterLogin.NAME, new String(token, UTF_8));
         return true;
       } catch (RespClient.ErrorReply e) {
-        if (!String.valueOf(e.getMessage()).startsWith(ImporterLogin.UNKNOWN_TOKEN)) {
+        if (!e.code().equals(ImporterLogin.UNKNOWN_TOKEN)) {
           return false;
         }
       }

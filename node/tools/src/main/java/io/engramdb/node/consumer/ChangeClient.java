@@ -1,15 +1,14 @@
 package io.engramdb.node.consumer;
 
-import io.engramdb.node.orchestration.Poll;
+import io.engramdb.node.replication.Replies;
 import io.engramdb.node.replication.RespClient;
+import io.engramdb.node.replication.RetryPolicy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +17,6 @@ import org.jspecify.annotations.Nullable;
  * refused for good, which is reported as a {@link RespClient.ErrorReply}. For one thread.
  */
 public final class ChangeClient {
-  private static final Set<String> TEMPORARY =
-      Set.of("TRYAGAIN", "LOADING", "CLUSTERDOWN", "MASTERDOWN", "BUSY", "MOVED", "REDIRECT");
-  private static final Duration MIN_PAUSE = Duration.ofMillis(50);
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
   private static final Duration SILENT_OUTAGE = Duration.ofSeconds(2);
 
   private final NodeConnections nodes;
@@ -96,8 +91,7 @@ public final class ChangeClient {
   }
 
   private <T> T repeat(Call<T> call) throws IOException {
-    long startNanos = System.nanoTime();
-    Duration pause = MIN_PAUSE;
+    RetryPolicy retries = new RetryPolicy(outageLimit);
     boolean reported = false;
     while (true) {
       try {
@@ -108,12 +102,13 @@ public final class ChangeClient {
         }
         return result;
       } catch (IOException e) {
-        Duration outage = Duration.ofNanos(System.nanoTime() - startNanos);
+        Duration outage = retries.elapsed();
         wasReached |= e instanceof RespClient.ErrorReply;
         if (!mayPass(e)) {
           throw e;
         }
-        if (outageLimit != null && outage.compareTo(outageLimit) >= 0) {
+        nodes.close();
+        if (!retries.pause()) {
           throw new IOException("gave up after " + outage.toSeconds() + " s: " + e.getMessage(), e);
         }
         if (!reported && outage.compareTo(SILENT_OUTAGE) >= 0) {
@@ -121,23 +116,14 @@ public final class ChangeClient {
           reported = true;
         }
       }
-      nodes.close();
-      Poll.pause(pause);
-      pause = Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE));
     }
   }
 
   /** An address that has never answered is more likely wrong than down, unless told to wait. */
   private boolean mayPass(IOException failure) {
     if (failure instanceof RespClient.ErrorReply error) {
-      return isTemporary(error);
+      return error.isTemporary();
     }
     return wasReached || outageLimit != null;
-  }
-
-  static boolean isTemporary(RespClient.ErrorReply error) {
-    String message = String.valueOf(error.getMessage());
-    return TEMPORARY.contains(message.split(" ", 2)[0])
-        || message.startsWith("ERR max number of clients");
   }
 }

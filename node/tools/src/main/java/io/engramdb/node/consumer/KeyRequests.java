@@ -1,6 +1,7 @@
 package io.engramdb.node.consumer;
 
 import io.engramdb.node.commands.CommandKeys;
+import io.engramdb.node.replication.Replies;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.ServerAddress;
 import java.io.IOException;
@@ -119,14 +120,13 @@ final class KeyRequests {
 
   private boolean redirects(ServerAddress from, byte[] key, RespClient.ErrorReply error)
       throws IOException {
-    String message = String.valueOf(error.getMessage());
-    if (!message.startsWith("MOVED ") && !message.startsWith("REDIRECT ")) {
-      if (ChangeClient.isTemporary(error)) {
+    String target = error.target();
+    if (target == null) {
+      if (error.isTemporary()) {
         throw error;
       }
       return false;
     }
-    String target = message.substring(message.lastIndexOf(' ') + 1);
     primaryBySlot.put(
         CommandKeys.slotOf(key), from.at(target.startsWith(":") ? from.host() + target : target));
     return true;

@@ -2,6 +2,7 @@ package io.engramdb.node.consumer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.engramdb.node.replication.Replies;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.ServerAddress;
 import java.io.IOException;

@@ -73,7 +73,7 @@ public final class ValueLookup {
   }
 
   private static boolean deniesCommand(RespClient.ErrorReply error) {
-    return String.valueOf(error.getMessage()).startsWith("NOPERM") && !deniesKey(error);
+    return error.code().equals("NOPERM") && !deniesKey(error);
   }
 
   private static boolean deniesKey(RespClient.ErrorReply error) {

@@ -12,16 +12,13 @@ final class BackupRules {
   /** Members take turns at archiving, up to a minute apart. */
   private static final Duration ARCHIVE_SLACK = Duration.ofMinutes(2);
 
-  private static final String REPAIR_STORE =
-      "Read the error in INFO persistence, and check the store's address, credentials and space.";
+  private static final String REPAIR_STORE = Remedy.REPAIR_STORE.text;
 
   private BackupRules() {}
 
   static Finding schedule(MemberStatus member) {
     if (!member.getDiagnostics().getDailyBackupEnabled()) {
-      return Finding.warn(
-          "takes no daily snapshots",
-          "Set snapshot-store, snapshot-window and snapshot-retention-days (docs/backup.md).");
+      return Finding.warn("takes no daily snapshots", Remedy.SCHEDULE_BACKUPS.text);
     }
     return member.getDiagnostics().getDailyBackupFailing()
         ? Finding.warn("reports an error for the daily snapshot", REPAIR_STORE)
@@ -29,7 +26,7 @@ final class BackupRules {
   }
 
   static Finding age(ObservedShard shard) {
-    String remedy = "Run engram snapshot create STORE.";
+    String remedy = Remedy.TAKE_SNAPSHOT.text;
     if (shard.verifiedBackupMs() <= 0) {
       return Finding.fail("has no verified backup", remedy);
     }
@@ -51,8 +48,7 @@ final class BackupRules {
       case "ok" -> Finding.PASS;
       case "off" ->
           Finding.warn(
-              "does not archive the log for point-in-time restores",
-              "Set snapshot-store and archive yes (docs/backup.md).");
+              "does not archive the log for point-in-time restores", Remedy.ARCHIVE_LOG.text);
       case "degraded" ->
           Finding.warn(
               "the archive has a gap",

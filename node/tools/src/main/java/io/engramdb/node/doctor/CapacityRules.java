@@ -32,10 +32,7 @@ final class CapacityRules {
       return flash(member.getFlash());
     }
     return usage(
-        "memory",
-        member.getUsedMemoryBytes(),
-        member.getMaxMemoryBytes(),
-        "Raise the heap and maxmemory, add shards, or set a maxmemory-policy (docs/sizing.md).");
+        "memory", member.getUsedMemoryBytes(), member.getMaxMemoryBytes(), Remedy.ADD_MEMORY.text);
   }
 
   /** Full memory is normal with a flash tier. */
@@ -44,10 +41,7 @@ final class CapacityRules {
       return Finding.fail("the flash tier's disk is full", "Free space there (docs/sizing.md).");
     }
     return usage(
-        "memory with flash",
-        Math.round(100 * flash.getFillRatio()),
-        100,
-        "Raise flash-size or the heap, add shards, or set a maxmemory-policy (docs/sizing.md).");
+        "memory with flash", Math.round(100 * flash.getFillRatio()), 100, Remedy.ADD_FLASH.text);
   }
 
   private static Finding usage(String resource, long used, long limit, String remedy) {
@@ -66,9 +60,7 @@ final class CapacityRules {
             .mapToLong(member -> member.answer().getHeapBytes())
             .summaryStatistics();
     if (heaps.getMin() == 0) {
-      return Finding.unknown(
-          "not every member has reported its heap",
-          "Run engram doctor again when all members answer.");
+      return Finding.unknown("not every member has reported its heap", Remedy.CHECK_AGAIN.text);
     }
     return heaps.getMax() > heaps.getMin() * HEAP_TOLERANCE
         ? Finding.warn(
@@ -77,7 +69,7 @@ final class CapacityRules {
                 "heaps range from %d to %d MB",
                 heaps.getMin() >> 20,
                 heaps.getMax() >> 20),
-            "Give its data nodes and snapshotters the same heap.")
+            Remedy.EQUALIZE_HEAPS.text)
         : Finding.PASS;
   }
 

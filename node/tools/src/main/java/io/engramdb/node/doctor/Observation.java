@@ -18,11 +18,9 @@ import java.util.stream.Stream;
  */
 public record Observation(ObservedCluster cluster, Duration duration) {
   static final Finding NO_ANSWER =
-      Finding.unknown(
-          "could not be queried",
-          "Start it or make its admin port reachable, then run engram doctor again.");
+      Finding.unknown("could not be queried", Remedy.REACH_MEMBER.text);
   private static final Finding NO_DIAGNOSTICS =
-      Finding.unknown("reports no diagnostics", "Upgrade it to this release.");
+      Finding.unknown("reports no diagnostics", Remedy.UPGRADE_MEMBER.text);
 
   Stream<ObservedMember> members() {
     return cluster.shards().stream().flatMap(shard -> shard.members().stream());

@@ -49,8 +49,7 @@ final class OperationRules {
     }
     return spread.plus(observation.duration()).compareTo(MAX_CLOCK_SKEW) > 0
         ? Finding.unknown(
-            "the answers took too long to compare clocks",
-            "Run engram doctor again, or check NTP on each machine.")
+            "the answers took too long to compare clocks", Remedy.CHECK_CLOCKS_AGAIN.text)
         : Finding.PASS;
   }
 
@@ -67,7 +66,7 @@ final class OperationRules {
     return builds.size() > 1
         ? Finding.warn(
             "members run different builds: " + String.join(", ", builds),
-            "Complete the rolling upgrade (docs/upgrading.md).")
+            Remedy.FINISH_UPGRADE.text)
         : Finding.PASS;
   }
 
@@ -80,8 +79,7 @@ final class OperationRules {
     }
     if (!catalog.getOperation().isEmpty()) {
       return Finding.warn(
-          "unfinished operation: " + catalog.getOperation(),
-          "Wait for it, or repeat its command if it was interrupted.");
+          "unfinished operation: " + catalog.getOperation(), Remedy.FINISH_OPERATION.text);
     }
     return !catalog.getActive() && shard.primaryStatus().getOtherShardsCount() > 0
         ? Finding.warn(

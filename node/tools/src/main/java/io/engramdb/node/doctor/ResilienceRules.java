@@ -34,15 +34,13 @@ final class ResilienceRules {
     for (ObservedShard shard : observation.cluster().shards()) {
       if (shard.primary().isEmpty()) {
         findings.add(
-            Finding.fail("has no primary", "Start a majority of its voters, including a data node.")
+            Finding.fail("has no primary", Remedy.START_VOTERS.text)
                 .about(Observation.subject(shard)));
       }
       for (ObservedMember member : shard.members()) {
         if (!member.up()) {
           findings.add(
-              Finding.fail(
-                      "is not serving: " + member.detail(),
-                      "Read its log and start it. If its disk is lost, run engram replace.")
+              Finding.fail("is not serving: " + member.detail(), Remedy.START_MEMBER.text)
                   .about(observation.subject(shard, member)));
         }
       }
@@ -53,9 +51,7 @@ final class ResilienceRules {
   static Finding zones(ObservedShard shard) {
     return survivesOneLoss(shard, member -> member.info().getZone())
         ? Finding.PASS
-        : Finding.fail(
-            "would stop if one zone failed",
-            "Run voters in three zones and data nodes in at least two (docs/operations.md).");
+        : Finding.fail("would stop if one zone failed", Remedy.USE_THREE_ZONES.text);
   }
 
   static Finding machines(ObservedShard shard) {
@@ -68,9 +64,7 @@ final class ResilienceRules {
     }
     return survivesOneLoss(shard, machine)
         ? Finding.PASS
-        : Finding.warn(
-            "would stop if one machine failed",
-            "Run three voters, two or more with data, on separate machines (docs/install.md).");
+        : Finding.warn("would stop if one machine failed", Remedy.USE_THREE_MACHINES.text);
   }
 
   /** Judges the placement alone: members that are down are a matter of availability. */

@@ -18,22 +18,17 @@ final class SecurityRules {
     long open = member.getDiagnostics().getUsersWithoutPassword();
     return open == 0
         ? Finding.PASS
-        : Finding.fail(
-            "users that need no password: " + open,
-            "Find nopass in ACL LIST, and give those users a password or turn them off.");
+        : Finding.fail("users that need no password: " + open, Remedy.SET_PASSWORDS.text);
   }
 
   static Finding tls(MemberStatus member) {
     if (member.getDiagnostics().getPlaintextClientPort()) {
-      return Finding.warn(
-          "accepts unencrypted clients",
-          "Set tls-port and port 0, or create the cluster with --tls (docs/security.md).");
+      return Finding.warn("accepts unencrypted clients", Remedy.USE_CLIENT_TLS.text);
     }
     return member.getDiagnostics().getLogTls()
         ? Finding.PASS
         : Finding.warn(
-            "the log port is neither encrypted nor authenticated",
-            "Set tls-cluster yes on all members (docs/security.md).");
+            "the log port is neither encrypted nor authenticated", Remedy.USE_CLUSTER_TLS.text);
   }
 
   static Finding certificates(MemberStatus member) {

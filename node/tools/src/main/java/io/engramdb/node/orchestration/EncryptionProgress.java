@@ -6,9 +6,6 @@ import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.admin.v1.MemberStatus;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -90,27 +87,6 @@ public record EncryptionProgress(
   /** Also true for the empty status of a member without a key. */
   public static boolean hasPlaintext(EncryptionStatus member) {
     return !isDone(member) && !member.getState().equals(State.ROTATING.id());
-  }
-
-  /** Reads {@code INFO encryption}. Empty if the member has no key. */
-  public static Optional<EncryptionStatus> parse(Map<String, String> info) {
-    String state = info.getOrDefault("encryption_state", State.OFF.id());
-    if (state.equals(State.OFF.id())) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        EncryptionStatus.newBuilder()
-            .setState(state)
-            .setActiveKey(String.join("", words(info, "encryption_active_key")))
-            .addAllWaitingFor(words(info, "encryption_waiting_for"))
-            .addAllMissingKeys(words(info, "encryption_missing_keys"))
-            .build());
-  }
-
-  private static List<String> words(Map<String, String> info, String field) {
-    return Stream.of(info.getOrDefault(field, "").split("[ ,]", -1))
-        .filter(Predicate.not(List.of("", "none")::contains))
-        .toList();
   }
 
   /** Describes the state in one line. */

@@ -1,6 +1,7 @@
 package io.engramdb.node.orchestration;
 
 import io.engramdb.node.admin.AdminException;
+import io.engramdb.node.admin.AdminRetry;
 import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.admin.v1.Reason;
 import java.time.Duration;
@@ -67,7 +68,7 @@ public final class Failover {
 
   private static Result attempt(ClusterAccess connection, Result result, Duration timeout) {
     String next = result.primary();
-    return Retry.within(
+    return AdminRetry.within(
         timeout,
         remaining -> {
           ObservedMember primary =

@@ -1,13 +1,16 @@
 package io.engramdb.node.orchestration;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.engramdb.node.admin.AdminException;
+import io.engramdb.node.admin.RespStatus;
+import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.replication.Replies;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.ServerAddress;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -17,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Administers a member over its client port, for operations that are ordinary commands and have no
- * call in the admin API. RESP errors have no types, so every failure is an {@link AdminException}
- * with the reason UNAVAILABLE. For one thread at a time.
+ * call in the admin API. Every failure is an {@link AdminException} with the reason UNAVAILABLE,
+ * whose cause may be the member's error reply. For one thread at a time.
  */
 @NullMarked
 public final class MemberClient implements AutoCloseable {
@@ -37,7 +40,15 @@ public final class MemberClient implements AutoCloseable {
 
   /** Returns the fields of one section of INFO. */
   public Map<String, String> info(String section) {
-    return RespClient.infoFields(text(call("INFO", section)));
+    return RespClient.infoFields(Replies.text(call("INFO", section)));
+  }
+
+  public MemberStatus status() {
+    try {
+      return RespStatus.ask(client);
+    } catch (IOException e) {
+      throw failure(Stream.of("ENGRAM", "STATUS"), e);
+    }
   }
 
   /** Returns once the store has every acknowledged write. On the primary. */
@@ -52,8 +63,20 @@ public final class MemberClient implements AutoCloseable {
 
   public List<String> userNames() {
     return call("ACL", "USERS") instanceof List<?> names
-        ? names.stream().map(MemberClient::text).toList()
+        ? names.stream().map(Replies::text).toList()
         : List.of();
+  }
+
+  /** Returns the command that gives a user exactly these rules. */
+  public static List<String> definition(String user, Stream<String> rules) {
+    return Stream.concat(Stream.of("ACL", "SETUSER", user, "reset"), rules).toList();
+  }
+
+  /** Returns the command that sets parameters together. */
+  public static List<String> configSet(Map<String, String> directives) {
+    List<String> command = new ArrayList<>(List.of("CONFIG", "SET"));
+    directives.forEach((name, value) -> Collections.addAll(command, name, value));
+    return command;
   }
 
   /** Returns the command that revokes a user. The default user can only be reset. */
@@ -92,11 +115,6 @@ public final class MemberClient implements AutoCloseable {
     } catch (IOException e) {
       throw failure(Stream.of(command), e);
     }
-  }
-
-  /** Converts a reply that is not an array. */
-  public static String text(@Nullable Object reply) {
-    return reply instanceof byte[] bytes ? new String(bytes, UTF_8) : String.valueOf(reply);
   }
 
   /** Quotes only three words of the command, because a password may follow. */

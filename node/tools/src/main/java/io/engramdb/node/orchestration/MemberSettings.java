@@ -1,5 +1,6 @@
 package io.engramdb.node.orchestration;
 
+import io.engramdb.node.replication.Replies;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -47,16 +48,24 @@ public record MemberSettings(Map<String, String> users, Map<String, String> dire
 
   private static List<String> texts(MemberClient client, List<String> command) {
     return client.call(command) instanceof List<?> reply
-        ? reply.stream().map(MemberClient::text).toList()
+        ? reply.stream().map(Replies::text).toList()
         : List.of();
   }
 
-  public Set<String> usersThatDiffer(MemberSettings other) {
-    return differences(users, other.users);
+  /** Returns the settings that differ, as {@code user NAME} and {@code parameter NAME}. */
+  public Set<String> differences(MemberSettings other) {
+    Set<String> settings = new TreeSet<>();
+    differences(users, other.users).forEach(name -> settings.add(user(name)));
+    differences(directives, other.directives).forEach(name -> settings.add(parameter(name)));
+    return settings;
   }
 
-  public Set<String> directivesThatDiffer(MemberSettings other) {
-    return differences(directives, other.directives);
+  public static String user(String name) {
+    return "user " + name;
+  }
+
+  public static String parameter(String name) {
+    return "parameter " + name;
   }
 
   private static Set<String> differences(Map<String, String> first, Map<String, String> second) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.orchestration;
 
+import io.engramdb.node.admin.AdminRetry;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -32,7 +33,8 @@ public final class Rebalance {
         };
     boolean moved;
     do {
-      moved = Retry.within(MOVE_TIMEOUT, remaining -> moveNext(connection, reportOnce, remaining));
+      moved =
+          AdminRetry.within(MOVE_TIMEOUT, remaining -> moveNext(connection, reportOnce, remaining));
     } while (moved);
     return awaitTopology(ClusterReport.of(before), () -> ClusterReport.of(connection.observe()));
   }

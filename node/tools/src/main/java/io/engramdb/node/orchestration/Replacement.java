@@ -1,6 +1,7 @@
 package io.engramdb.node.orchestration;
 
 import io.engramdb.node.admin.AdminException;
+import io.engramdb.node.admin.AdminRetry;
 import io.engramdb.node.admin.v1.MemberInfo;
 import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.admin.v1.Reason;
@@ -46,7 +47,7 @@ public final class Replacement {
           Reason.INVALID_ARGUMENT,
           "several successors match; select one: " + String.join(", ", names));
     }
-    return Retry.within(
+    return AdminRetry.within(
         timeout,
         remaining -> {
           ObservedShard shard = connection.observeDataNodes().shard(ready.getFirst().id());

@@ -2,6 +2,7 @@ package io.engramdb.node.orchestration;
 
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.replication.Replies;
 import io.engramdb.node.replication.ServerAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ public final class WritePause implements AutoCloseable {
   }
 
   private void sendToAll(String... command) {
-    askAll(nodes, client -> MemberClient.text(client.call(command)));
+    askAll(nodes, client -> Replies.text(client.call(command)));
   }
 
   private static <T> List<T> askAll(List<ServerAddress> nodes, Function<MemberClient, T> request) {

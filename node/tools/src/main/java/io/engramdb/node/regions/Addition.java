@@ -1,6 +1,7 @@
 package io.engramdb.node.regions;
 
 import io.engramdb.node.base.Endpoint;
+import io.engramdb.node.orchestration.Advice;
 import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionAccess;
 import io.engramdb.node.region.group.RegionGroup;
@@ -80,7 +81,7 @@ final class Addition {
             grouped,
             isNewcomer
                 ? "A cluster of that name is no member; remove the region before it joins again"
-                : "Every region takes part in an addition; list it, or remove it first");
+                : "Every region takes part in an addition" + Advice.LIST_REGION.text() + " first");
       }
     }
     if (clusters.reached().size() < 2 || clusters.reached().size() > RegionGroup.MAX_REGIONS) {

@@ -6,6 +6,7 @@ import io.engramdb.node.region.membership.v1.ClusterReport;
 import io.engramdb.node.region.membership.v1.ConflictReport;
 import io.engramdb.node.region.membership.v1.JobResult;
 import io.engramdb.node.replication.RespClient;
+import io.engramdb.node.replication.RetryPolicy;
 import io.engramdb.node.replication.ServerAddress;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,9 +22,6 @@ final class ClusterClient implements AutoCloseable {
 
   /** Long enough for a failover, and for a new cluster to raise its feature version. */
   private static final long FIRST_ANSWER_SECONDS = 10;
-
-  private static final List<String> PASSING_ERRORS =
-      List.of("TRYAGAIN", "LOADING", "CLUSTERDOWN", "READONLY", "UNBLOCKED", "MOVED", "BUSY");
 
   private final RegionCluster cluster;
   private final Duration limit;
@@ -78,7 +76,7 @@ final class ClusterClient implements AutoCloseable {
 
   /** Waits until all shards have the same description of the group. */
   ClusterState refresh() throws IOException {
-    Patience patience = patience();
+    RetryPolicy patience = patience();
     while (true) {
       ClusterReport report = ClusterReport.parseFrom(message(call(patience, "STATUS")));
       if (ClusterState.isUniform(report)) {
@@ -127,11 +125,11 @@ final class ClusterClient implements AutoCloseable {
     throw new IOException(this + " has sent an unexpected reply");
   }
 
-  private Patience patience() {
-    return new Patience(state == null ? Patience.atMost(limit, FIRST_ANSWER_SECONDS) : limit);
+  private RetryPolicy patience() {
+    return new RetryPolicy(state == null ? Clusters.atMost(limit, FIRST_ANSWER_SECONDS) : limit);
   }
 
-  private @Nullable Object call(Patience patience, String... arguments) throws IOException {
+  private @Nullable Object call(RetryPolicy patience, String... arguments) throws IOException {
     String[] words = new String[arguments.length + 1];
     words[0] = "REGIONS";
     System.arraycopy(arguments, 0, words, 1, arguments.length);
@@ -142,27 +140,25 @@ final class ClusterClient implements AutoCloseable {
       } catch (IOException e) {
         close();
         boolean passes =
-            e instanceof RespClient.ErrorReply
-                ? isPassing(String.valueOf(e.getMessage()))
+            e instanceof RespClient.ErrorReply error
+                ? error.isTemporary() || error.needsFeatureVersion()
                 : state != null || ++refusals < cluster.addresses().size();
         if (!passes || !patience.pause()) {
-          throw new IOException(this + ": " + explain(String.valueOf(e.getMessage())), e);
+          throw new IOException(this + ": " + explain(e), e);
         }
       }
     }
   }
 
-  private static boolean isPassing(String error) {
-    return PASSING_ERRORS.stream().anyMatch(error::startsWith)
-        || error.contains("needs feature version");
-  }
-
   /** The reply to an unknown command quotes its arguments, which may hold passwords. */
-  private static String explain(String error) {
-    if (error.startsWith("ERR unknown subcommand 'CONFLICTS'")) {
-      return "it runs release 0.3, which does not record conflicts. Upgrade it";
-    }
-    return error.startsWith("ERR unknown") ? "it runs a release without regions" : error;
+  private static String explain(IOException failure) {
+    return switch (failure) {
+      case RespClient.ErrorReply error when error.isUnknownSubcommand() ->
+          "it runs release 0.3, which does not record conflicts. Upgrade it";
+      case RespClient.ErrorReply error when error.isUnknownCommand() ->
+          "it runs a release without regions";
+      default -> String.valueOf(failure.getMessage());
+    };
   }
 
   private RespClient connection() throws IOException {

@@ -1,7 +1,9 @@
 package io.engramdb.node.regions;
 
+import io.engramdb.node.orchestration.Advice;
 import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionGroup;
+import io.engramdb.node.replication.RetryPolicy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -141,7 +143,7 @@ final class Clusters implements AutoCloseable {
       Predicate<ClusterState> done,
       ToLongFunction<ClusterState> advance)
       throws IOException {
-    Patience patience = new Patience(limit);
+    RetryPolicy patience = new RetryPolicy(limit);
     while (!done.test(cluster.refresh())) {
       patience.advanced(advance.applyAsLong(cluster.state()));
       if (!patience.pause()) {
@@ -150,15 +152,20 @@ final class Clusters implements AutoCloseable {
     }
   }
 
+  static Duration atMost(Duration limit, long seconds) {
+    return limit.toSeconds() < seconds ? limit : Duration.ofSeconds(seconds);
+  }
+
   IOException stalled(String what, List<String> problems) {
     String reasons = problems.isEmpty() ? "" : ": " + String.join("; ", problems);
     return new IOException(
         String.format(
             Locale.ROOT,
-            "%s after %d s without progress%s. Repeat the command to continue",
+            "%s after %d s without progress%s%s",
             what,
             limit.toSeconds(),
-            reasons));
+            reasons,
+            Advice.REPEAT.text()));
   }
 
   @Override

@@ -1,10 +1,12 @@
 package io.engramdb.node.regions;
 
+import io.engramdb.node.orchestration.Advice;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.group.RegionState;
 import io.engramdb.node.region.membership.v1.ShardReport;
+import io.engramdb.node.replication.RetryPolicy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -85,7 +87,9 @@ final class Removal {
         clusters.report("The region " + region.name() + " was removed before");
       } else {
         clusters.requireListed(
-            region, survivors, "Every survivor takes part in a removal; list it, or remove it too");
+            region,
+            survivors,
+            "Every survivor takes part in a removal" + Advice.LIST_REGION.text() + " too");
       }
     }
   }
@@ -104,7 +108,7 @@ final class Removal {
   private void checkLeaver(Region region) throws IOException {
     if (!dead && mayHaveUnsentWrites(region.id())) {
       clusters.requireListed(
-          region, leavers, "Removing it as dead loses the writes that it has not sent");
+          region, leavers, Advice.ABANDONING.text() + " loses the writes that it has not sent");
     }
   }
 
@@ -172,7 +176,7 @@ final class Removal {
       return;
     }
     clusters.report("Spreading the last writes of " + region.name());
-    Patience patience = new Patience(clusters.limit());
+    RetryPolicy patience = new RetryPolicy(clusters.limit());
     while (true) {
       List<List<Stamp>> marks = new ArrayList<>();
       for (ClusterClient survivor : survivors) {

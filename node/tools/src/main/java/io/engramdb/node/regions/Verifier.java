@@ -2,6 +2,7 @@ package io.engramdb.node.regions;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.region.group.Region;
+import io.engramdb.node.replication.RetryPolicy;
 import io.engramdb.snapshot.time.LogTime;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ final class Verifier {
     List<RegionDigests> all = new ArrayList<>();
     members.forEach(member -> all.add(new RegionDigests(member, slots, horizonMs)));
     // The regions work at the same time, so that few writes fall between their exports.
-    Patience pauses = new Patience(RegionDigests.MAX_DURATION);
+    RetryPolicy pauses = new RetryPolicy(RegionDigests.MAX_DURATION);
     while (true) {
       boolean complete = true;
       for (RegionDigests region : all) {
@@ -90,7 +91,7 @@ final class Verifier {
     long timeMs = Clusters.latestClockMs(members);
     Set<Integer> origins =
         Clusters.regionsOf(members).stream().map(Region::id).collect(Collectors.toSet());
-    Patience patience = new Patience(Patience.atMost(clusters.limit(), ARRIVAL_SECONDS));
+    RetryPolicy patience = new RetryPolicy(Clusters.atMost(clusters.limit(), ARRIVAL_SECONDS));
     for (ClusterClient member : members) {
       while (member.refresh().lowestMarkMs(origins) <= timeMs) {
         if (!patience.pause()) {

@@ -2,6 +2,7 @@ package io.engramdb.node.orchestration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.engramdb.node.admin.RespStatus;
 import io.engramdb.node.admin.v1.MemberInfo;
 import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.admin.v1.MemberStatus;
@@ -49,7 +50,7 @@ class EncryptionProgressTest {
     }
     String[] words = facts.split("/", -1);
     MemberStatus.Builder status = MemberStatus.newBuilder();
-    EncryptionProgress.parse(
+    RespStatus.encryption(
             Map.of(
                 "encryption_state", words[0],
                 "encryption_active_key", words[1],

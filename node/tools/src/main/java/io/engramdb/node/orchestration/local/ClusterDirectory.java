@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.orchestration.Advice;
 import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.snapshot.objects.AtomicFiles;
 import io.engramdb.snapshot.objects.DurableDirectories;
@@ -147,8 +148,7 @@ public final class ClusterDirectory {
     Path file = root.resolve(CLUSTER_FILE);
     if (!Files.isRegularFile(file)) {
       new LocalRegions(root).requireAbsent();
-      throw new AdminException(
-          Reason.NOT_FOUND, "no cluster in " + root + "; make one with: engram up --dir " + root);
+      throw new AdminException(Reason.NOT_FOUND, Advice.NO_CLUSTER.text(root, root));
     }
     ObjectNode tree = parse(file, ObjectNode.class);
     int format = tree.path("format").asInt();

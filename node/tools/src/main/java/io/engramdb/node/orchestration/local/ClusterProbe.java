@@ -3,12 +3,11 @@ package io.engramdb.node.orchestration.local;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.engramdb.node.admin.BackupRecord;
-import io.engramdb.node.admin.v1.CatalogInfo;
+import io.engramdb.node.admin.RespStatus;
 import io.engramdb.node.admin.v1.MemberInfo;
 import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.base.SlotSet;
-import io.engramdb.node.orchestration.EncryptionProgress;
 import io.engramdb.node.orchestration.ObservedCluster;
 import io.engramdb.node.orchestration.ObservedMember;
 import io.engramdb.node.orchestration.ObservedShard;
@@ -27,8 +26,7 @@ import java.util.concurrent.Executors;
 
 /**
  * Asks every member of a local cluster how it is, all at once and each for a bounded time. It uses
- * INFO and the status files of log voters, which every release has and which spare the members from
- * loading gRPC.
+ * the client ports and the status files of log voters, which spare the members from loading gRPC.
  */
 final class ClusterProbe {
 
@@ -129,56 +127,13 @@ final class ClusterProbe {
   private String askServer(ClusterMember member, MemberStatus.Builder status) throws IOException {
     try (RespClient client =
         RespClient.connect(directory.address(member, cluster.settings()), TIMEOUT_MS)) {
-      Map<String, String> facts =
-          RespClient.infoFields(
-              client.call(
-                  "INFO",
-                  "raft",
-                  "persistence",
-                  "memory",
-                  "catalog",
-                  "flash",
-                  "encryption",
-                  "regions",
-                  "changes"));
-      String state = facts.getOrDefault("raft_state", "unknown");
-      status
-          .setState(state)
-          .setTerm(number(facts, "raft_term"))
-          .setCommitIndex(number(facts, "raft_commit_index"))
-          .setAppliedIndex(number(facts, "raft_applied_index"))
-          .setSlots(facts.getOrDefault("raft_slots", cluster.shardOf(member).lastSlots()))
-          .setMovingSlots(
-              facts.getOrDefault("raft_slots_leaving", "")
-                  + " "
-                  + facts.getOrDefault("raft_slots_arriving", ""))
-          .setVerifiedBackupUnixMs(1000 * number(facts, "snapshot_store_last_time"))
-          .setMaxMemoryBytes(number(facts, "maxmemory"))
-          .setUsedMemoryBytes(number(facts, "used_memory"))
-          .setSupportedFeatureVersion(number(facts, "feature_version_supported"))
-          .setAwaitedReaders((int) Math.max(0, number(facts, "changes_awaited_readers")))
-          .setLoadedBytes(Math.max(0, number(facts, "loading_loaded_bytes")))
-          .setCatalog(catalog(facts));
-      EncryptionProgress.parse(facts).ifPresent(status::setEncryption);
-      RegionFacts.parse(facts).ifPresent(status::setRegion);
-      if (facts.containsKey("flash_size")) {
-        status
-            .getFlashBuilder()
-            .setSizeBytes(number(facts, "flash_size"))
-            .setColdMemoryBytes(number(facts, "flash_cold_memory"))
-            .setMinimumMemoryBytes(number(facts, "flash_minimum_memory"))
-            .setFillRatio(Double.parseDouble(facts.getOrDefault("flash_fill_ratio", "0")))
-            .setDiskFull("full".equals(facts.get("flash_state")));
+      MemberStatus answer = RespStatus.ask(client);
+      long pid = status.getPid();
+      status.clear().mergeFrom(answer).setName(member.name()).setPid(pid);
+      if (!cluster.settings().clusterEnabled()) {
+        status.setSlots(cluster.shardOf(member).lastSlots());
       }
-      for (int i = 0; facts.containsKey("raft_peer" + i); i++) {
-        status
-            .addMembersBuilder()
-            .setName(list(facts, "raft_peer" + i).getFirst().substring("name=".length()));
-      }
-      // Only an established primary lists its peers.
-      if (status.getMembersCount() > 0 || number(facts, "raft_members") == 1) {
-        status.addMembersBuilder().setName(member.name());
-      }
+      String state = status.getState();
       // A node that rebuilds, resolves or waits out an old lease serves nothing just now.
       if (!state.equals(LEADING) && !state.equals("following")) {
         return state;
@@ -189,30 +144,9 @@ final class ClusterProbe {
     }
   }
 
-  private static CatalogInfo catalog(Map<String, String> facts) {
-    return CatalogInfo.newBuilder()
-        .setActive("active".equals(facts.get("catalog_state")))
-        .setHomeShard(facts.getOrDefault("catalog_home_shard", ""))
-        .setVersion(number(facts, "catalog_version"))
-        .setFeatureVersion(number(facts, "feature_version"))
-        .addAllConflictShards(list(facts, "catalog_conflict_shards"))
-        .addAllConflictUsers(list(facts, "catalog_conflict_users"))
-        .build();
-  }
-
-  private static List<String> list(Map<String, String> facts, String name) {
-    String text = facts.getOrDefault(name, "");
-    return text.isEmpty() ? List.of() : List.of(text.split(",", -1));
-  }
-
   private static boolean knowsAllShards(RespClient client) throws IOException {
     return String.valueOf(client.call("CLUSTER", "INFO"))
         .contains("cluster_slots_assigned:" + SlotSet.COUNT + "\r");
-  }
-
-  private static long number(Map<String, String> facts, String name) {
-    String text = facts.get(name);
-    return text != null && text.matches("-?[0-9]{1,18}") ? Long.parseLong(text) : -1;
   }
 
   private String readStatus(ClusterMember member, MemberStatus.Builder status) throws IOException {

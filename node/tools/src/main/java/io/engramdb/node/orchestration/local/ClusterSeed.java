@@ -4,6 +4,7 @@ import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.base.DataCapacity;
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.orchestration.Advice;
 import io.engramdb.node.orchestration.Progress;
 import io.engramdb.node.restore.ClusterDisk;
 import io.engramdb.node.restore.Restore;
@@ -116,9 +117,9 @@ public final class ClusterSeed {
       return failure.getCause() == null ? "" : hint(failure.getCause());
     }
     return switch (rdb.fault()) {
-      case LIMIT -> "; a larger --heap holds more data, and --flash-size adds room for values";
-      case MODULE -> ModulePolicy.SKIP_HINT;
-      case TRUNCATED, CHECKSUM -> "; the file is damaged";
+      case LIMIT -> Advice.MORE_MEMORY.text();
+      case MODULE -> Advice.SKIP_MODULES.text();
+      case TRUNCATED, CHECKSUM -> Advice.DAMAGED_FILE.text();
       default -> "";
     };
   }

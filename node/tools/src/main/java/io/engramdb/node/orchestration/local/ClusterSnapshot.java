@@ -32,7 +32,7 @@ record ClusterSnapshot(ClusterDirectory files, ClusterSettings settings, Cluster
   }
 
   private long make(MemberClient client, long minIndex, Duration limit) {
-    if (!Poll.until(CATCH_UP, () -> appliedIndex(client) >= minIndex)) {
+    if (!Poll.until(CATCH_UP, () -> client.status().getAppliedIndex() >= minIndex)) {
       throw new AdminException(
           Reason.UNAVAILABLE, member.name() + " has not applied index " + minIndex);
     }
@@ -61,10 +61,6 @@ record ClusterSnapshot(ClusterDirectory files, ClusterSettings settings, Cluster
 
   private static long saves(Map<String, String> persistence) {
     return Long.parseLong(persistence.getOrDefault("rdb_saves", "0"));
-  }
-
-  private static long appliedIndex(MemberClient client) {
-    return Long.parseLong(client.info("raft").getOrDefault("raft_applied_index", "-1"));
   }
 
   Path directory() {

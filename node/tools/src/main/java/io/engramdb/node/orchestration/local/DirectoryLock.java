@@ -2,6 +2,7 @@ package io.engramdb.node.orchestration.local;
 
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.orchestration.Advice;
 import io.engramdb.node.orchestration.Poll;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -48,7 +49,7 @@ public final class DirectoryLock implements AutoCloseable {
       if (!lock.tryLock(root, COMMAND_FILE)
           || (awaitStep && !Poll.until(STEP_WAIT, () -> lock.tryLock(root, STEP_FILE)))) {
         throw new AdminException(
-            Reason.BUSY, "another engram command is working on " + root + "; wait until it ends");
+            Reason.BUSY, Advice.LOCK_HOLDER.text() + " " + root + "; wait until it ends");
       }
       return lock;
     } catch (AdminException e) {

@@ -4,6 +4,7 @@ import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.ObservedShard;
 import io.engramdb.node.orchestration.Poll;
+import io.engramdb.node.replication.Replies;
 import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.node.spreading.Placement;
 import io.engramdb.node.spreading.Site;
@@ -78,7 +79,7 @@ record InitialPrimaries(LocalAccess access, ClusterFile cluster) {
 
   private List<String> primariesKnownTo(ClusterMember member) {
     try (MemberClient client = new MemberClient(address(member), TIMEOUT)) {
-      return MemberClient.text(client.call("CLUSTER", "NODES"))
+      return Replies.text(client.call("CLUSTER", "NODES"))
           .lines()
           .map(line -> line.split(" ", 4))
           .filter(fields -> fields.length == 4 && fields[2].endsWith("master"))

@@ -4,6 +4,7 @@ import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.config.MemberSetting.HostPort;
+import io.engramdb.node.orchestration.Advice;
 import io.engramdb.node.orchestration.ClusterAccess;
 import io.engramdb.node.orchestration.ClusterBackup;
 import io.engramdb.node.orchestration.ClusterConnection;
@@ -420,7 +421,7 @@ public final class LocalCluster {
   private void requireNoScaling() {
     if (files.operation().scale()) {
       throw new AdminException(
-          Reason.FAILED_PRECONDITION, "a scaling is unfinished; complete it first: engram scale");
+          Reason.FAILED_PRECONDITION, "a scaling is unfinished" + Advice.FINISH_SCALING.text());
     }
   }
 

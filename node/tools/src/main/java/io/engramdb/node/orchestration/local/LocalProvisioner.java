@@ -1,5 +1,6 @@
 package io.engramdb.node.orchestration.local;
 
+import io.engramdb.node.orchestration.Advice;
 import io.engramdb.node.orchestration.Phase;
 import io.engramdb.node.orchestration.Placement.Position;
 import io.engramdb.node.orchestration.Progress;
@@ -142,12 +143,12 @@ record LocalProvisioner(ClusterDirectory files, Progress progress) implements Pr
     String cause =
         new MemberProcess(files, member).lastLine() + " (see " + files.logFile(member) + ")";
     if (cluster.shards().stream().allMatch(shard -> shard.phase() == Phase.NEW)) {
-      return cause + "; to begin anew with other settings delete " + files.root();
+      return cause + Advice.CREATE_AGAIN.text(files.root());
     }
     boolean lost =
         member.phase() == Phase.ACTIVE
             && cluster.shardOf(member).phase() == Phase.ACTIVE
             && !processes(cluster).hasLog(member);
-    return lost ? cause + "; if its disk is lost: engram replace " + name : cause;
+    return lost ? cause + Advice.REPLACE_MEMBER.text(name) : cause;
   }
 }

@@ -5,6 +5,7 @@ import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.Poll;
+import io.engramdb.node.replication.Replies;
 import io.engramdb.node.replication.ServerAddress;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -54,7 +55,7 @@ record RespAdmin(ServerAddress address) {
       command.add(Integer.toString(range.last()));
     }
     try (MemberClient client = connect()) {
-      String id = MemberClient.text(client.call(command));
+      String id = Replies.text(client.call(command));
       Object task =
           Poll.value(
               ChronoUnit.FOREVER.getDuration(),
@@ -88,12 +89,6 @@ record RespAdmin(ServerAddress address) {
 
   /** Looks a name up in a reply of names and values. */
   private static String value(@Nullable Object reply, String name) {
-    List<?> fields = reply instanceof List<?> list ? list : List.of();
-    for (int i = 0; i + 1 < fields.size(); i += 2) {
-      if (MemberClient.text(fields.get(i)).equals(name)) {
-        return MemberClient.text(fields.get(i + 1));
-      }
-    }
-    return "";
+    return Replies.text(Replies.fields(reply).getOrDefault(name, ""));
   }
 }

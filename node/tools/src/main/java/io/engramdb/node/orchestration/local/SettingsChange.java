@@ -3,6 +3,7 @@ package io.engramdb.node.orchestration.local;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.base.DataCapacity;
+import io.engramdb.node.orchestration.Advice;
 import io.engramdb.node.orchestration.ObservedCluster;
 import io.engramdb.node.orchestration.ObservedShard;
 import io.engramdb.node.orchestration.Poll;
@@ -27,7 +28,8 @@ record SettingsChange(
     Processes processes = new Processes(files, before, progress);
     if (processes.includeEarlierRelease()) {
       throw new AdminException(
-          Reason.FAILED_PRECONDITION, "members run an earlier release; run engram upgrade first");
+          Reason.FAILED_PRECONDITION,
+          "members run an earlier release" + Advice.UPGRADE_FIRST.text());
     }
     processes.requireNoNewerRelease();
     ClusterFile after = before.withSettings(desired);
@@ -49,7 +51,8 @@ record SettingsChange(
     if (measures && !hasPrimaries(observed)) {
       throw new AdminException(
           Reason.UNAVAILABLE,
-          "cannot check that the data fits while a shard has no primary; run engram up first");
+          "cannot check that the data fits while a shard has no primary"
+              + Advice.START_FIRST.text());
     }
     for (ShardEntry shard : before.currentShards()) {
       ObservedShard state = observed.shard(shard.id());

@@ -7,6 +7,7 @@ import static io.engramdb.node.orchestration.setup.SettingRules.reserve;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.base.FlashSizing;
+import io.engramdb.node.orchestration.Advice;
 import io.engramdb.node.orchestration.setup.DataKeyRules;
 import io.engramdb.node.orchestration.setup.SettingRules;
 import java.util.HashMap;
@@ -50,18 +51,20 @@ public final class SettingsCheck {
     require(
         size == null
             || (size.matches("[0-9]{1,18}") && Long.parseLong(size) >= FlashSizing.MIN_SIZE_BYTES),
-        "--flash-size is 0, or " + (FlashSizing.MIN_SIZE_BYTES >> 20) + "m or more");
+        Advice.FLASH_SIZE.text() + " is 0, or " + (FlashSizing.MIN_SIZE_BYTES >> 20) + "m or more");
     require(
         size != null || !directives.getOrDefault("flash-spill-all", "no").equalsIgnoreCase("yes"),
-        "--set flash-spill-all needs --flash-size");
+        "--set flash-spill-all needs " + Advice.FLASH_SIZE.text());
   }
 
   /** Checks the heap of one data node. */
   public static void heap(String heap) {
     try {
-      require(HeapSize.bytes(heap) >= HeapSize.MIN_BYTES, "--heap is 128m or more, not " + heap);
+      require(
+          HeapSize.bytes(heap) >= HeapSize.MIN_BYTES,
+          Advice.HEAP.text() + " is 128m or more, not " + heap);
     } catch (IllegalArgumentException e) {
-      throw new AdminException(Reason.INVALID_ARGUMENT, "--heap", e);
+      throw new AdminException(Reason.INVALID_ARGUMENT, Advice.HEAP.text(), e);
     }
   }
 
@@ -99,7 +102,7 @@ public final class SettingsCheck {
         settings.shardsPerNode() == 1
             || HeapSize.bytes(settings.heap())
                 < SettingRules.MAX_SHARED_HEAP / settings.shardsPerNode(),
-        "--heap times --shards-per-node must be below 32g");
+        Advice.HEAP.text() + " times --shards-per-node must be below 32g");
     require(
         !settings.clusterEnabled()
             || settings.directives().getOrDefault(ClusterSettings.DATABASES, "1").equals("1"),

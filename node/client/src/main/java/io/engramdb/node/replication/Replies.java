@@ -1,18 +1,20 @@
-package io.engramdb.node.consumer;
+package io.engramdb.node.replication;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** Converts RESP2 replies. */
-final class Replies {
+@NullMarked
+public final class Replies {
   private Replies() {}
 
   /** Converts a flat array of names and values. */
-  static Map<String, Object> fields(@Nullable Object reply) {
+  public static Map<String, Object> fields(@Nullable Object reply) {
     List<?> flat = reply instanceof List<?> list ? list : List.of();
     Map<String, Object> fields = new LinkedHashMap<>();
     for (int i = 0; i + 1 < flat.size(); i += 2) {
@@ -21,11 +23,11 @@ final class Replies {
     return fields;
   }
 
-  static String text(@Nullable Object reply) {
+  public static String text(@Nullable Object reply) {
     return reply instanceof byte[] bytes ? new String(bytes, UTF_8) : String.valueOf(reply);
   }
 
-  static byte[] word(String text) {
+  public static byte[] word(String text) {
     return text.getBytes(UTF_8);
   }
 }

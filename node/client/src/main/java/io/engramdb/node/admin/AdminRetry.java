@@ -1,40 +1,35 @@
-package io.engramdb.node.orchestration;
+package io.engramdb.node.admin;
 
-import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.replication.RetryPolicy;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
 
 /** Repeats an idempotent step through failovers and conflicting operations. */
-final class Retry {
-
-  private static final Duration PAUSE = Duration.ofMillis(200);
+@NullMarked
+public final class AdminRetry {
 
   /** An outage ends the step after this long, whereas a conflicting operation may take longer. */
   private static final Duration MAX_OUTAGE = Duration.ofSeconds(30);
 
-  private Retry() {}
+  private AdminRetry() {}
 
   /** Runs the step, which receives the remaining time, until it succeeds or fails for good. */
-  static <T> T within(Duration timeout, Function<Duration, T> step) {
-    long start = System.nanoTime();
-    long outageStart = start;
+  public static <T> T within(Duration timeout, Function<Duration, T> step) {
+    RetryPolicy retries = new RetryPolicy(timeout);
+    long outageStart = System.nanoTime();
     while (true) {
       long attemptStart = System.nanoTime();
       try {
-        return step.apply(timeout.minus(since(start)));
+        return step.apply(timeout.minus(retries.elapsed()));
       } catch (AdminException e) {
         if (e.reason() == Reason.BUSY || since(attemptStart).compareTo(MAX_OUTAGE) > 0) {
           outageStart = System.nanoTime();
         }
-        if (!e.isRetryable()
-            || since(start).plus(PAUSE).compareTo(timeout) >= 0
-            || since(outageStart).compareTo(MAX_OUTAGE) > 0
-            || Thread.currentThread().isInterrupted()) {
+        if (!e.isRetryable() || since(outageStart).compareTo(MAX_OUTAGE) > 0 || !retries.pause()) {
           throw e;
         }
-        LockSupport.parkNanos(PAUSE.toNanos());
       }
     }
   }
