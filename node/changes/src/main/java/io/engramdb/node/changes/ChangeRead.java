@@ -175,7 +175,7 @@ final class ChangeRead extends ChangeCommand {
         node.metrics().restarted();
       } else if (status == Status.MISSING
           || status == Status.FOREIGN
-          || (status == Status.UNKNOWN_SHARD && node.host().clusterView() == null)) {
+          || (status == Status.UNKNOWN_SHARD && !node.host().peers().isClusterEnabled())) {
         throw ChangeErrors.of(part.shard(), reply);
       } else if (status == Status.RETRY && part.export() != null && part.incarnation() == null) {
         // The slots may have left the shard that was to export them.

@@ -10,7 +10,6 @@ public final class ChangesFeature implements ServerFeature {
   public List<CommandFamily> install(Host host) {
     ShardService service = new ShardService(host, "changes.call", null);
     ChangesNode node = ChangesNode.install(host, service);
-    host.shard().limits().awaitedReaders = new DrainWait(host, service.pins());
     if (!host.isSnapshotter()) {
       Retention.install(host);
     }

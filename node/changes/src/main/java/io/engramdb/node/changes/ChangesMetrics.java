@@ -1,12 +1,13 @@
 package io.engramdb.node.changes;
 
+import io.engramdb.node.admin.StatusSource;
+import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.command.CommandError;
-import io.engramdb.node.metrics.MetricSource;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /** The reads that clients have sent to this node, and what it holds for readers. Shard thread. */
-final class ChangesMetrics implements MetricSource {
+final class ChangesMetrics implements StatusSource {
   private final ShardService service;
   private final LongSupplier appliedIndex;
   private final IntSupplier awaitedReaders;
@@ -41,6 +42,11 @@ final class ChangesMetrics implements MetricSource {
 
   void blocked(int change) {
     blocked += change;
+  }
+
+  @Override
+  public void describe(MemberStatus.Builder status) {
+    status.setAwaitedReaders(awaitedReaders.getAsInt());
   }
 
   @Override

@@ -13,8 +13,6 @@ record ChangesNode(
 
   /** Lets other nodes call the service, until the shard stops. */
   static ChangesNode install(ServerFeature.Host host, ShardService service) {
-    host.memberMessages().serve(service.call(), request -> service.handle(request.body()));
-    host.clusterMessages().serve(service.call(), request -> service.handle(request.body()));
     host.onStop(service::close);
     String digest = Sha256.hex(host.config().configuration().text("cluster-id"));
     return new ChangesNode(
@@ -22,9 +20,7 @@ record ChangesNode(
         Long.parseUnsignedLong(digest, 0, 16, 16),
         new ShardCalls(host, service),
         new ChangesMetrics(
-            service,
-            host.durable()::appliedInOrder,
-            () -> host.shard().limits().awaitedReaders.getAsInt()));
+            service, host.durable()::appliedInOrder, new DrainWait(host, service.pins())));
   }
 
   /** Parses a cursor of this cluster, or throws the client's error. */

@@ -1,11 +1,7 @@
 package io.engramdb.node.changes;
 
-import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.extension.ServerFeature;
-import io.engramdb.node.shard.ReadBarrier;
-import io.engramdb.node.shard.Shard;
-import io.engramdb.node.shard.ShardState;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /** Waits for conditions that only a commit can make true. Shard thread only. */
-public final class CommitWatch {
+final class CommitWatch {
   private static final long CONFIRM_MS = 1000;
 
   private record Waiter(BooleanSupplier condition, CompletableFuture<Boolean> result) {}
@@ -23,7 +19,7 @@ public final class CommitWatch {
   private final Set<Waiter> waiters = new LinkedHashSet<>();
   private boolean scheduled;
 
-  public CommitWatch(ServerFeature.Host host) {
+  CommitWatch(ServerFeature.Host host) {
     this.host = host;
     durable = host.durable();
     durable.onApplied(this::applied);
@@ -79,29 +75,13 @@ public final class CommitWatch {
   }
 
   /** Completes when everything that this shard has executed by now is applied on this node. */
-  public CompletableFuture<Void> confirm() {
-    Shard shard = host.shard();
-    CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
-    if (shard.state() == ShardState.LEADING) {
-      long epoch = shard.pipeline().epoch();
-      ShardControl.ReadPoint point = shard.leaseKeeper().readPoint();
-      BooleanSupplier mayTell =
-          () -> {
-            shard.beginTurn();
-            return shard.pipeline().epoch() == epoch && shard.leaseKeeper().mayTell(point);
-          };
-      var _ = await(mayTell, CONFIRM_MS).thenAccept(confirmed::complete);
-    } else if (shard.state() == ShardState.FOLLOWING) {
-      ReadBarrier barrier = host.readBarriers().get();
-      barrier.whenDone(() -> confirmed.complete(barrier.isConfirmed()));
-    } else {
-      confirmed.complete(false);
-    }
-    return confirmed.thenAccept(
-        yes -> {
-          if (!yes) {
-            throw Refusal.retry("no primary has confirmed the end of the log");
-          }
-        });
+  CompletableFuture<Boolean> confirm() {
+    return host.shard()
+        .reads()
+        .read(() -> true, CONFIRM_MS)
+        .exceptionally(
+            _ -> {
+              throw Refusal.retry("no primary has confirmed the end of the log");
+            });
   }
 }

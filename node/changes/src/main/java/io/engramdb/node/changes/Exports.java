@@ -86,7 +86,7 @@ final class Exports implements AutoCloseable {
 
   /** Exports give way well before writes would be refused. */
   private boolean isDiskShort() {
-    return host.disk().freeBytes() / 2 < host.disk().reserveBytes();
+    return host.storage().disk().freeBytes() / 2 < host.storage().disk().reserveBytes();
   }
 
   private void sweep() {
@@ -197,7 +197,7 @@ final class Exports implements AutoCloseable {
         entries.values().stream().filter(each -> each.finished).forEach(Exports.this::drop);
         throw new Refusal(Status.PENDING, "the snapshot waits for memory");
       }
-      open = new ExportReader(file, host.directory());
+      open = new ExportReader(file, host.storage().directory());
       reader = open;
       return open;
     }

@@ -50,7 +50,7 @@ final class Retention {
 
   private HistoryPin hold() {
     if (pin == null) {
-      pin = new HistoryPin(host.disk());
+      pin = new HistoryPin(host.storage().disk());
       host.durable().retain(pin);
     }
     return pin;

@@ -56,7 +56,7 @@ final class Rewind {
         command.elapsedMs(),
         reply -> {
           Part past = Part.of(reply.getPart());
-          if (command.node.host().clusterView() == null) {
+          if (!command.node.host().peers().isClusterEnabled()) {
             results.accept(past);
             ended();
           } else {

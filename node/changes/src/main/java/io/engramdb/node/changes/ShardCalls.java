@@ -8,12 +8,11 @@ import io.engramdb.node.changes.v1.ShardReply.Status;
 import io.engramdb.node.changes.v1.ShardRequest;
 import io.engramdb.node.changes.v1.ShardRequest.Kind;
 import io.engramdb.node.changes.v1.ShardRequest.Source;
-import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ClusterView;
-import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.command.CatalogPort;
-import io.engramdb.node.command.ShardMember;
 import io.engramdb.node.engine.ShardSlots.Move;
+import io.engramdb.node.extension.Peers;
+import io.engramdb.node.extension.PrimaryCall;
 import io.engramdb.node.extension.ServerFeature;
 import io.engramdb.node.peer.Peer;
 import java.util.ArrayList;
@@ -21,9 +20,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,27 +33,30 @@ final class ShardCalls {
   private static final int MESSAGE_BYTES = 512 << 10;
 
   private static final long TIMEOUT_MS = 15_000;
-  private static final long WATCH_MS = 200;
 
   private final ServerFeature.Host host;
   private final ShardService local;
+  private final Peers peers;
+  private final PrimaryCall<ShardRequest, ShardReply> remote;
 
   /** Blocked readers at the same position share one call. */
   private final Map<String, CompletableFuture<ShardReply>> waits = new HashMap<>();
 
+  /** Also lets other nodes call the local service. */
   ShardCalls(ServerFeature.Host host, ShardService local) {
     this.host = host;
     this.local = local;
+    peers = host.peers();
+    remote = peers.serve(local.call(), local::handle);
   }
 
   Map<String, SlotSet> owners() {
-    return host.slotOwners();
+    return peers.slotOwners();
   }
 
   boolean isRemoved(String shard) {
     CatalogPort catalog = host.shard().limits().catalog;
-    return !shard.equals(host.shardId())
-        && describe(shard) == null
+    return peers.route(shard) == null
         && catalog != null
         && catalog.state().removedShards().contains(shard);
   }
@@ -84,7 +84,7 @@ final class ShardCalls {
           ? local.handle(request.toBuilder().setSource(Source.ARCHIVE).build())
           : completedFuture(Archives.notArchived().toReply());
     }
-    if (shard.equals(host.shardId())) {
+    if (shard.equals(peers.shardId())) {
       return local
           .handle(request)
           .thenCompose(
@@ -98,7 +98,7 @@ final class ShardCalls {
                     default -> completedFuture(reply);
                   });
     }
-    if (describe(shard) == null) {
+    if (peers.route(shard) == null) {
       Status status = mayExist(part) ? Status.NO_PRIMARY : Status.UNKNOWN_SHARD;
       return completedFuture(new Refusal(status, "this node does not know it").toReply());
     }
@@ -107,7 +107,7 @@ final class ShardCalls {
 
   private boolean mayExist(Part part) {
     CatalogPort catalog = host.shard().limits().catalog;
-    ClusterView view = view();
+    ClusterView view = peers.view();
     return view != null
         && (part.incarnation() == null
             || view.assignedSlots() < SlotSet.COUNT
@@ -115,7 +115,7 @@ final class ShardCalls {
   }
 
   private CompletableFuture<ShardReply> askPrimary(String shard, ShardRequest request) {
-    Peer primary = host.primaryOf(shard);
+    Peer primary = peers.primaryOf(shard);
     if (primary == null) {
       return completedFuture(new Refusal(Status.NO_PRIMARY, "it has no primary").toReply());
     }
@@ -177,67 +177,13 @@ final class ShardCalls {
             .setMaxBytes(Math.min(request.getMaxBytes(), MESSAGE_BYTES))
             .setMaxTransferBytes(Math.max(0, host.shard().memory().budget().workingBytes() / 4))
             .build();
-    CompletableFuture<ShardReply> reply =
-        peer.router()
-            .call(peer.address(), local.call(), limited, TIMEOUT_MS)
-            .exceptionally(failure -> Refusal.of(failure).toReply());
-    // The timer holds this instead of the reply, whose events would outlive their use.
-    AtomicReference<@Nullable CompletableFuture<ShardReply>> open = new AtomicReference<>(reply);
-    var _ = reply.thenRun(() -> open.set(null));
-    watch(shard, host.primaryOf(shard), open);
-    return reply;
-  }
-
-  /** A call to a node that has failed gets no answer, so a change of primary ends it. */
-  private void watch(
-      String shard,
-      @Nullable Peer primary,
-      AtomicReference<@Nullable CompletableFuture<ShardReply>> open) {
-    Runnable check =
-        () -> {
-          CompletableFuture<ShardReply> reply = open.get();
-          if (reply != null && Objects.equals(primary, host.primaryOf(shard))) {
-            watch(shard, primary, open);
-          } else if (reply != null) {
-            reply.complete(Refusal.retry("its primary is changing").toReply());
-          }
-        };
-    host.scheduler().schedule(check, WATCH_MS);
+    return remote
+        .callNode(shard, peer, limited, TIMEOUT_MS)
+        .exceptionally(failure -> Refusal.of(failure).toReply());
   }
 
   /** The shard's data nodes that seem to run, apart from this one and another. */
   private List<Peer> others(String shard, @Nullable Peer asked) {
-    List<Peer> peers = new ArrayList<>();
-    ShardDescriptor known = describe(shard);
-    if (shard.equals(host.shardId())) {
-      for (ShardMember member : host.status().members()) {
-        if (member.holdsData()
-            && !member.equals(host.status().self())
-            && host.online().test(member)) {
-          peers.add(host.peer(member));
-        }
-      }
-    } else if (known != null) {
-      for (ClusterNode node : known.nodes()) {
-        Peer peer = host.peer(known, node);
-        if (node.online() && peer != null) {
-          peers.add(peer);
-        }
-      }
-    }
-    peers.remove(asked);
-    return peers;
-  }
-
-  private @Nullable ShardDescriptor describe(String shard) {
-    ClusterView view = view();
-    return view != null
-        ? view.shards().stream().filter(each -> each.id().equals(shard)).findAny().orElse(null)
-        : null;
-  }
-
-  private @Nullable ClusterView view() {
-    Supplier<ClusterView> views = host.clusterView();
-    return views == null ? null : views.get();
+    return peers.onlineNodes(shard).stream().filter(peer -> !peer.equals(asked)).toList();
   }
 }

@@ -77,7 +77,8 @@ final class ShardService implements AutoCloseable {
     commits = new CommitWatch(host);
     pins = new ReaderPins(host.scheduler(), durable::retain);
     exports = new Exports(host);
-    archives = new Archives(host.config().configuration().text("snapshot-store"), host.stores());
+    archives =
+        new Archives(host.config().configuration().text("snapshot-store"), host.storage().stores());
   }
 
   private static ExecutorService workers(String name) {
@@ -118,7 +119,7 @@ final class ShardService implements AutoCloseable {
 
   private CompletableFuture<ShardReply> dispatch(ShardRequest request) {
     Part part = Part.of(request.getPart());
-    if (!part.shard().equals(host.shardId())) {
+    if (!part.shard().equals(host.peers().shardId())) {
       return readRemoved(request, part);
     }
     Genesis genesis = durable.genesis();
@@ -167,7 +168,7 @@ final class ShardService implements AutoCloseable {
                 throw Refusal.retry("slots are moving");
               }
               // The applied index is later only if it lies inside a split batch.
-              long index = shard.pipeline().indexOf(shard.pipeline().committedSequence());
+              long index = shard.committedBatchIndex();
               Integer checksum =
                   index == durable.appliedIndex() ? shard.replay().runningChecksum() : null;
               Part placed = part.placed(incarnation, new Position(index + 1, 0, checksum), slots);
@@ -215,7 +216,7 @@ final class ShardService implements AutoCloseable {
           archiveWorkers,
           request,
           memory -> {
-            ArchivedLog whole = archives.open(host.logId(), local.incarnation(), log);
+            ArchivedLog whole = archives.open(host.storage().logId(), local.incarnation(), log);
             LogView view = new LogView(whole, local.incarnation(), local.endIndex());
             return scan.run(part, view, memory);
           });
@@ -365,7 +366,7 @@ final class ShardService implements AutoCloseable {
 
     private long locate(Part part, LogView view) throws IOException {
       ClockHistory steps =
-          part.shard().equals(host.shardId())
+          part.shard().equals(host.peers().shardId())
               ? ownClock
               : archives.clockOf(StorageNames.uuidOf(part.shard()), view.incarnation());
       Eras eras = Eras.read(steps.over(new LoggedTimes(view)), host.shard().time().currentMs());

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  */
 public final class CommandError extends RuntimeException {
 
-  public static final CommandError NO_SOURCE_IN_REGION =
+  public static final CommandError NO_SOURCE_ALLOWED =
       err("REPLICAOF is not allowed in a region. Use 'engram import' to copy another server");
   public static final CommandError SYNTAX = err("syntax error");
   public static final CommandError NOT_AN_INTEGER = err("value is not an integer or out of range");

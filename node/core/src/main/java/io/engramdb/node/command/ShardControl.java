@@ -122,25 +122,11 @@ public interface ShardControl {
   }
 
   /**
-   * When something was read.
-   *
-   * @param newest the newest record then, sent or not: what was read may come from it
-   * @param next the first record that was submitted later
+   * Completes with true once what this primary has read so far may leave by another way than a
+   * reply, and with false if it stops taking commands before that.
    */
-  record ReadPoint(long newest, long next) {}
-
-  /** For {@link #mayTell}: now. */
-  default ReadPoint readPoint() {
-    return new ReadPoint(0, 0);
-  }
-
-  /**
-   * Whether what was read then may leave this node by another way than a reply: the newest record
-   * is committed and the lease is valid now, or the next one is committed, which shows as well that
-   * nobody else was primary when it was read. If not, it soon will be. Only in the same term.
-   */
-  default boolean mayTell(ReadPoint point) {
-    return true;
+  default CompletableFuture<Boolean> confirmRead() {
+    return CompletableFuture.completedFuture(true);
   }
 
   /** Moves slots between this shard and others. */

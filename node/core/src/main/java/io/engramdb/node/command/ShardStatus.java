@@ -123,8 +123,8 @@ public interface ShardStatus {
   /** Whether the log disk is below its reserve. */
   boolean logDiskLow();
 
-  /** Whether the cluster is copying the data of a group of regions. */
-  default boolean joinsRegions() {
+  /** Whether a feature is filling the shard, as when its cluster joins a group of regions. */
+  default boolean holdsIncompleteCopy() {
     return false;
   }
 

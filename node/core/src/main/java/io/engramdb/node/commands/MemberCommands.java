@@ -59,7 +59,9 @@ final class MemberCommands implements CommandFamily {
           "REPLACE <lost> <new>",
           "    Gives the place of a lost member to one that asks to join. Answers when that is"
               + " done;",
-          "    to ask again does no harm. Only on the primary.");
+          "    to ask again does no harm. Only on the primary.",
+          "STATUS",
+          "    Returns the member's status for tools, as a MemberStatus in Protocol Buffers.");
 
   private final ShardStatus status;
   private final ShardControl control;

@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -250,7 +251,7 @@ public final class MigrateCommands implements CommandFamily {
     private final long client;
     private final int database;
     private final long bytes;
-    private final ShardControl.ReadPoint readPoint;
+    private CompletableFuture<Boolean> confirmed;
     private final long takenMs;
     private final TransactionPort transactions;
     private final List<Bytes> keys;
@@ -270,7 +271,7 @@ public final class MigrateCommands implements CommandFamily {
       this.client = cx.client().id;
       this.database = cx.db().index();
       this.bytes = delivery.items().stream().mapToLong(item -> item.payload().length).sum();
-      this.readPoint = control.readPoint();
+      this.confirmed = control.confirmRead();
       this.takenMs = cx.nowMs();
       this.transactions = cx.transactions();
       this.keys = copy ? List.of() : delivery.items().stream().map(Item::key).toList();
@@ -296,7 +297,11 @@ public final class MigrateCommands implements CommandFamily {
       KeyTransfers.Transfer begun = transfer;
       if (begun == null) {
         givenUp |= expired;
-        if (!givenUp && control.mayTell(readPoint)) {
+        if (!confirmed.getNow(true)) {
+          // A rollback or a failed leadership transfer passes. A demotion ends the command.
+          confirmed = control.confirmRead();
+        }
+        if (!givenUp && confirmed.getNow(false)) {
           transfer = transfers.begin(delivery);
         }
         return givenUp;
@@ -354,6 +359,7 @@ public final class MigrateCommands implements CommandFamily {
     @Override
     public void ended() {
       running.remove(client);
+      confirmed.cancel(false);
       if (!isOver()) {
         leaving.add(this);
       }

@@ -140,9 +140,9 @@ final class ReplicationCommands implements CommandFamily {
     if (services.cluster() != null) {
       throw CommandError.err("REPLICAOF not allowed in cluster mode.");
     }
-    boolean isRegion = context.operations() != null || services.status().joinsRegions();
+    boolean isRegion = context.operations() != null || services.status().holdsIncompleteCopy();
     if (isRegion && !(args.is(1, "NO") && args.is(2, "ONE"))) {
-      throw CommandError.NO_SOURCE_IN_REGION;
+      throw CommandError.NO_SOURCE_ALLOWED;
     }
     if (services.status().failover() != ShardStatus.Failover.NONE) {
       throw CommandError.err("REPLICAOF not allowed while failing over.");

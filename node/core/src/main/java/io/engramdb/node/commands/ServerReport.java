@@ -22,7 +22,6 @@ import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.command.SnapshotStoreStatus;
 import io.engramdb.node.command.SnapshotTraffic;
 import io.engramdb.node.command.SourceStatus;
-import io.engramdb.node.engine.ColdTier;
 import io.engramdb.node.engine.KeyCounts;
 import io.engramdb.node.engine.KeyspaceStats;
 import io.engramdb.node.engine.Keyspaces;
@@ -116,14 +115,6 @@ final class ServerReport {
     section(wanted, "cluster", "Cluster", this::cluster);
     if (!seesOneShard) {
       section(wanted, "keyspace", "Keyspace", this::keyspace);
-    }
-    ColdTier tier = keyspaces.tier();
-    if (tier != null) {
-      section(
-          wanted,
-          "flash",
-          "Flash",
-          () -> FlashInfo.write(tier.stats(), metrics.flashReadLatency.snapshot(), this::line));
     }
     for (MetricSource source : services.metrics().sources()) {
       SourceInfo info = new SourceInfo(source, this::line);

@@ -56,6 +56,16 @@ record SourceInfo(MetricSource source, String prefix, BiConsumer<String, Object>
     return new SourceInfo(source, prefix + kind + '_' + id + '_', lines);
   }
 
+  @Override
+  public void onlyInfo(String field, Object value) {
+    lines.accept(field, value);
+  }
+
+  @Override
+  public MetricSource.Sink onlyMetrics(String ignoredPrefix, String... labels) {
+    return new SourceInfo(source, (_, _) -> {});
+  }
+
   private void line(String name, Object value) {
     lines.accept(source.infoField(prefix + name), value);
   }

@@ -43,5 +43,11 @@ public interface MetricSource {
      * KIND} in Prometheus, which gets only its gauges and counters.
      */
     Sink of(String kind, String id);
+
+    /** Adds a field to INFO under exactly this name, and nothing to Prometheus. */
+    default void onlyInfo(String field, Object value) {}
+
+    /** Returns a sink for {@code engram_PREFIX_NAME} that INFO omits. Labels come in pairs. */
+    Sink onlyMetrics(String prefix, String... labels);
   }
 }

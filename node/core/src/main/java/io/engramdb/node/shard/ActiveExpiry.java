@@ -97,7 +97,7 @@ final class ActiveExpiry {
 
   private boolean isSuspended() {
     return shard.limits().dataStill
-        || shard.limits().copiesRegion()
+        || shard.admission().isIncomplete()
         || shard.keyspaces().source().exists();
   }
 

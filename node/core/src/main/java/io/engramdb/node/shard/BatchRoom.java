@@ -64,7 +64,7 @@ final class BatchRoom {
   private boolean evicts;
   private long evictionsLeft;
   private long checkedBytes;
-  private @Nullable WriteRecorder region;
+  private @Nullable WriteRecorder reserving;
 
   BatchRoom(
       Keyspaces keyspaces,
@@ -88,7 +88,7 @@ final class BatchRoom {
     evicts = budget.roomMaker().evicts();
     checkedBytes = progressBytes();
     if (evicts) {
-      region = recorder;
+      reserving = recorder;
       evictionsLeft = recorder == null ? Long.MAX_VALUE : recorder.reserveEvictions();
       declared.add(new Queued(spec, args));
       declared.addAll(queue);
@@ -158,9 +158,9 @@ final class BatchRoom {
       evictions.addFirst(batch.takeEarlierEffects());
       pipeline.endRecordAfter(evictions);
     }
-    if (region != null) {
-      region.releaseEvictions();
-      region = null;
+    if (reserving != null) {
+      reserving.releaseEvictions();
+      reserving = null;
     }
     active = false;
     tracker.collectKeys(null);

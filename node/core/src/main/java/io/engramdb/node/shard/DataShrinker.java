@@ -64,7 +64,7 @@ final class DataShrinker implements RoomMaker {
     return keyspaces.access().policy != EvictionPolicy.NOEVICTION
         && (shard.limits().maxMemoryBytes > 0 || keyspaces.tier() != null)
         && !shard.limits().dataStill
-        && shard.limits().regionTransition == null
+        && !shard.admission().isReadOnly()
         && shard.state() == ShardState.LEADING
         && !keyspaces.source().exists();
   }

@@ -62,7 +62,7 @@ final class EvictionCycle {
         || limitBytes() == 0
         || keyspaces.access().policy == EvictionPolicy.NOEVICTION
         || !keyspaces.exceeds(limitBytes())
-        || limits.regionTransition != null
+        || limits.admission.isReadOnly()
         || !turn.mayRemove()) {
       return;
     }

@@ -38,7 +38,7 @@ abstract class HandlerContext implements ExecutionContext {
   /** The client of the running command; a stand-in where commands have none. */
   ClientState client = new ClientState(0, "", "", 0);
 
-  /** Null unless the commands are the own writes of a region. */
+  /** Null unless a feature records the clients' writes. */
   @Nullable WriteRecorder recorder;
 
   HandlerContext(

@@ -1,6 +1,5 @@
 package io.engramdb.node.shard;
 
-import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.shard.EffectLog.Kind;
 import java.util.function.Supplier;
 
@@ -8,6 +7,14 @@ import java.util.function.Supplier;
 public final class LeaseKeeper {
 
   private static final byte[] NO_BYTES = new byte[0];
+
+  /**
+   * When something was read.
+   *
+   * @param newest the newest record that it may show
+   * @param next the first record that was submitted later
+   */
+  record ReadPoint(long newest, long next) {}
 
   private final Lease lease;
   private final CommitPipeline pipeline;
@@ -40,16 +47,11 @@ public final class LeaseKeeper {
     wanted = true;
   }
 
-  /** Returns the current position, for {@link #mayTell}. */
-  public ShardControl.ReadPoint readPoint() {
-    return new ShardControl.ReadPoint(pipeline.newestSequence(), pipeline.openSequence());
-  }
-
   /**
    * Whether data read at that point may leave by another way than a reply. Call within a turn;
    * without a lease, this requests a renewal.
    */
-  public boolean mayTell(ShardControl.ReadPoint point) {
+  boolean mayTell(ReadPoint point) {
     boolean valid = lease.isValid(scheduler.nanoTime());
     wanted |= !valid;
     if (point.newest() == pipeline.openSequence()) {

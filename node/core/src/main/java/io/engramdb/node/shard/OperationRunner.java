@@ -15,8 +15,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the commands of regions' operations, each at its stamp's time. No configured limit and no
- * shortage of memory refuses one, because every region must reach the same result. One thread.
+ * Runs the commands of recorded operations, each at its stamp's time. No configured limit and no
+ * shortage of memory refuses one, because every cluster must reach the same result. One thread.
  */
 @NullMarked
 public final class OperationRunner extends HandlerContext {
@@ -81,7 +81,7 @@ public final class OperationRunner extends HandlerContext {
     costs.require(spec, args);
   }
 
-  /** Any other failure would not occur in every region, so it must not be ignored. */
+  /** Any other failure would not occur in every cluster, so it must not be ignored. */
   @Override
   CommandError recover(
       CommandSpec spec, Args args, RuntimeException thrown, boolean begun, boolean changed) {

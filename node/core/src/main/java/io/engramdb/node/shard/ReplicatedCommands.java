@@ -41,8 +41,8 @@ public final class ReplicatedCommands extends HandlerContext {
   private ExecutionListener listener = ExecutionListener.NONE;
   private long nowMs;
 
-  /** Null outside a region. */
-  @Nullable WriteRecorder regionRecorder;
+  /** Null unless a feature records writes. */
+  @Nullable WriteRecorder writeRecorder;
 
   ReplicatedCommands(
       Shard.Parts parts,
@@ -74,8 +74,8 @@ public final class ReplicatedCommands extends HandlerContext {
    * @return why one of them can't be run, or null
    */
   public @Nullable CommandError run(List<Effect> commands, List<String> known, long turnMs) {
-    if (regionRecorder != null || limits.copiesRegion()) {
-      return CommandError.NO_SOURCE_IN_REGION;
+    if (writeRecorder != null || limits.admission.isIncomplete()) {
+      return CommandError.NO_SOURCE_ALLOWED;
     }
     int effectsBefore = pipeline.recorder().effectCount();
     CommandError failure = runAll(commands, turnMs, List.of());
@@ -91,7 +91,7 @@ public final class ReplicatedCommands extends HandlerContext {
   /** As {@link #run}, for commands that do not come from the replication source. */
   public @Nullable CommandError runFor(Provenance provenance, List<Effect> commands, long turnMs) {
     int effectsBefore = pipeline.recorder().effectCount();
-    recorder = provenance.cause() == Provenance.Cause.CLIENT ? regionRecorder : null;
+    recorder = provenance.cause() == Provenance.Cause.CLIENT ? writeRecorder : null;
     boolean movesSlots = provenance.cause() == Provenance.Cause.SLOT_MOVE;
     CommandError failure = runAll(commands, turnMs, movesSlots ? keyedStates : List.of());
     recorder = null;

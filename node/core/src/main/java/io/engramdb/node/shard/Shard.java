@@ -80,6 +80,7 @@ public final class Shard {
   private final EvictionCycle eviction;
   private final Lease lease;
   private final LeaseKeeper leaseKeeper;
+  private final ReadConfirmer reads;
   private final LossWindow lossWindow;
   private final CommandMemory memory;
   private final ReplayExecutor replay;
@@ -135,6 +136,7 @@ public final class Shard {
             new PipelineEvents());
     lossWindow = new LossWindow(this, scheduler);
     leaseKeeper = new LeaseKeeper(lease, pipeline, lossWindow, clients, scheduler, this::state);
+    reads = new ReadConfirmer(this, scheduler);
     replay = new ReplayExecutor(commands.table(), keyspaces, memory, changes());
     deferrals = new Deferrals(scheduler, new DeferralHost());
     expiry = new ActiveExpiry(this, scheduler);
@@ -201,12 +203,12 @@ public final class Shard {
     return maxBytes > 0 ? maxBytes : memory().budget().dataLimitBytes();
   }
 
-  /** Makes the shard part of a region, or with null an ordinary one. Only between commands. */
+  /** Installs the recorder of writes, or with null removes it. Only between commands. */
   public void recordOperations(@Nullable WriteRecorder recorder) {
-    if (replicated.regionRecorder != null) {
-      changes().unsubscribe(replicated.regionRecorder);
+    if (replicated.writeRecorder != null) {
+      changes().unsubscribe(replicated.writeRecorder);
     }
-    replicated.regionRecorder = recorder;
+    replicated.writeRecorder = recorder;
     executor.recordOperations(recorder);
     if (recorder != null) {
       changes().subscribe(recorder);
@@ -282,6 +284,35 @@ public final class Shard {
 
   public LeaseKeeper leaseKeeper() {
     return leaseKeeper;
+  }
+
+  public ReadConfirmer reads() {
+    return reads;
+  }
+
+  /** The epoch in which this node leads, or has led last. */
+  public long epoch() {
+    return pipeline.epoch();
+  }
+
+  /** The newest record of a primary: what it has executed so far is in it or before it. */
+  public RecordPosition position() {
+    return new RecordPosition(pipeline.epoch(), pipeline.newestSequence());
+  }
+
+  /** False for a record of an earlier epoch. */
+  public boolean isCommitted(RecordPosition record) {
+    return record.epoch() == pipeline.epoch() && record.sequence() <= pipeline.committedSequence();
+  }
+
+  /** The log index at which the primary's newest committed batch ends. */
+  public long committedBatchIndex() {
+    return pipeline.indexOf(pipeline.committedSequence());
+  }
+
+  /** Where features register what they refuse. */
+  public Admission admission() {
+    return limits.admission;
   }
 
   public LossWindow lossWindow() {
@@ -571,6 +602,7 @@ public final class Shard {
       keyspaces.database(i).rehash(REHASHED_PER_TICK);
     }
     deferrals.poll();
+    reads.checkSoon();
     time.publish();
     listener.tick(time.steadyMs());
   }
@@ -592,6 +624,7 @@ public final class Shard {
         newState != ShardState.LEADING || pipeline.epoch() > 0, "LEADING without epoch");
     state = newState;
     executor.enter(newState);
+    reads.checkSoon();
     if (newState != ShardState.WAITING_OUT && newState != ShardState.HANDING_OVER) {
       scheduler.execute(this::resumeStalled);
     }
@@ -604,10 +637,10 @@ public final class Shard {
    */
   public void lead(long epoch, byte @Nullable [] genesis) {
     replay.dropOpenRun();
-    if (replicated.regionRecorder == null) {
+    if (replicated.writeRecorder == null) {
       clock.restart();
     } else {
-      // Other regions would hold back this shard's writes until they reach a wrong wall time.
+      // Readers of the recorded writes would hold them back until a wrong wall time comes.
       clock.readMs();
     }
     clock.step(LogTime.era(replay.logTime()), 0);
@@ -737,6 +770,7 @@ public final class Shard {
       return false;
     }
     leaseKeeper.releaseLeaseless();
+    reads.checkSoon();
     if (state.leads()) {
       pipeline.submit();
       runIfSent();

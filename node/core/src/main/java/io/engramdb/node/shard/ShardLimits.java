@@ -4,7 +4,6 @@ import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.EndpointScope;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Limits that change while the shard runs. Shard thread only. */
@@ -43,11 +42,7 @@ public final class ShardLimits {
   /** Slots are being imported: commands without key arguments do not delete expired keys. */
   public boolean slotsArrive;
 
-  /** Null unless the cluster is joining or leaving a group of regions. */
-  public @Nullable RegionTransition regionTransition;
-
-  /** Returns null unless the cluster is a region. */
-  public Supplier<@Nullable RegionHealth> regionHealth = () -> null;
+  final Admission admission = new Admission();
 
   /** Scripts may call every command. */
   public boolean scriptsMayAll;
@@ -57,9 +52,6 @@ public final class ShardLimits {
 
   /** How many do. */
   public IntSupplier replicasOnline = () -> 0;
-
-  /** The readers of changes that must finish before this drained shard is removed. */
-  public IntSupplier awaitedReaders = () -> 0;
 
   /** While this shard follows another server its clients may not write. */
   public boolean readOnlyReplica = true;
@@ -72,9 +64,4 @@ public final class ShardLimits {
 
   /** The log's disk is below its reserve: only reads and removals are taken. */
   public boolean logDiskLow;
-
-  /** Whether the keys are an incomplete copy of another region, which must not lose any. */
-  public boolean copiesRegion() {
-    return regionTransition == RegionTransition.JOINING;
-  }
 }

@@ -62,9 +62,9 @@ final class StateCheck {
     if (!state.showsData() || (keyspaces.source().isLoading() && !spec.isLogged())) {
       return CommandError.LOADING;
     }
-    RegionTransition transition = limits.regionTransition;
-    if (transition != null && transition.refuses(spec, client)) {
-      return transition.error();
+    CommandError ofFeature = limits.admission.refuse(spec, client);
+    if (ofFeature != null) {
+      return ofFeature;
     }
     boolean writes =
         spec.isWrite() || spec.isLogged() || (spec.isExec() && client.transaction.writes());
@@ -102,7 +102,8 @@ final class StateCheck {
     // Whoever may write beside a source must not take a key for absent that is there.
     boolean writesBeside = !limits.readOnlyReplica && !spec.onlyReads();
     // DEBUG and its like can reach keys that are being copied from another shard.
-    boolean meetsOthers = (limits.slotsArrive && spec.keys().isEmpty()) || limits.copiesRegion();
+    boolean meetsOthers =
+        (limits.slotsArrive && spec.keys().isEmpty()) || limits.admission.isIncomplete();
     boolean decides =
         state == ShardState.LEADING && !meetsOthers && (!followsSource() || writesBeside);
     return decides ? ExpiryMode.PRIMARY : ExpiryMode.REPLICA_READ;
@@ -132,7 +133,7 @@ final class StateCheck {
   /** What keeps the commands of a script from writing. */
   Obstacle obstacle() {
     if (state != ShardState.LEADING
-        || limits.regionTransition != null
+        || limits.admission.isReadOnly()
         || (followsSource() && limits.readOnlyReplica)) {
       return Obstacle.NOT_PRIMARY;
     }

@@ -8,13 +8,13 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the commands of a region's clients, to derive the operations that other regions run. A
- * transaction or script calls these methods again for each of its commands. Shard thread only.
+ * Follows the commands of clients, to derive the operations that other clusters run. A transaction
+ * or script calls these methods again for each of its commands. Shard thread only.
  */
 @NullMarked
 public interface WriteRecorder extends OperationRecorder, KeyChangeListener {
 
-  /** Why a region cannot run the command, or null. */
+  /** Why the command cannot be recorded, or null. */
   @Nullable CommandError refuse(CommandSpec spec);
 
   /**

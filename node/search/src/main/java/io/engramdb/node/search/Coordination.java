@@ -19,7 +19,6 @@ import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.SearchErrors;
 import io.engramdb.node.security.AclLog;
 import io.engramdb.node.security.PrefixCheck;
-import io.engramdb.node.shard.ReadBarrier;
 import io.engramdb.node.shard.ShardState;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -126,16 +125,20 @@ final class Coordination implements AsyncReply {
       fail(error);
       return;
     }
-    ReadBarrier barrier = node.host().readBarriers().get();
-    barrier.whenDone(
-        () -> {
-          caughtUp = barrier.isConfirmed();
-          if (caughtUp) {
-            node.host().scheduler().execute(() -> guarded(this::plan));
-          } else {
-            planLater();
-          }
-        });
+    var _ =
+        node.host()
+            .shard()
+            .reads()
+            .read(() -> true, REPLAN_MS)
+            .whenComplete(
+                (_, failure) -> {
+                  caughtUp = failure == null;
+                  if (caughtUp) {
+                    node.host().scheduler().execute(() -> guarded(this::plan));
+                  } else {
+                    planLater();
+                  }
+                });
   }
 
   private void planLater() {
@@ -156,7 +159,7 @@ final class Coordination implements AsyncReply {
     }
     Attempt<P> attempt = new Attempt<>(operation, planned, budget, timeoutMs > 0);
     boolean answersHere = freshness != Freshness.PRIMARY || node.state() == ShardState.LEADING;
-    if (answersHere && node.topology().hasAllSlots()) {
+    if (answersHere && node.hasAllSlots()) {
       attempt.runAlone();
     } else {
       attempt.gather();
@@ -290,7 +293,8 @@ final class Coordination implements AsyncReply {
 
     void gather() {
       Gather.Options options = new Gather.Options(freshness != Freshness.PRIMARY, timed);
-      Gather<P> started = new Gather<>(node.topology(), node.client(), this, limits, options);
+      Gather<P> started =
+          new Gather<>(node.host().peers()::routes, node.client(), this, limits, options);
       gather = started;
       then(
           started.start(),

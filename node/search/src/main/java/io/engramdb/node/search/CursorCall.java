@@ -65,7 +65,7 @@ final class CursorCall implements AsyncReply, Ticker.Task {
         notHere = error;
       }
     }
-    candidates.addAll(node.topology().nodes(id -> NodeCursors.mayOwn(id, cursor.id())));
+    candidates.addAll(node.host().peers().dataNodes(id -> NodeCursors.mayOwn(id, cursor.id())));
     node.client().ticker().add(this);
     askNext(notHere);
   }

@@ -60,7 +60,7 @@ record CursorCommands(SearchNode node) implements CommandFamily {
   private void executeInline(
       CursorRequest cursor, @Nullable IndexDefinition index, ReplyWriter reply, ReplyShape shape) {
     if (!node.cursors().mayOwn(cursor.id())
-        && !node.topology().nodes(id -> NodeCursors.mayOwn(id, cursor.id())).isEmpty()) {
+        && !node.host().peers().dataNodes(id -> NodeCursors.mayOwn(id, cursor.id())).isEmpty()) {
       throw CommandError.err("A transaction or script cannot use the cursor of another node");
     }
     Reply result = node.cursors().use(cursor, index, _ -> {});

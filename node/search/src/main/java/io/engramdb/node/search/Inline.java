@@ -45,7 +45,7 @@ final class Inline {
 
   /** Refuses unless this node can give the whole answer by itself. */
   static void requireAllData(SearchNode node, ExecutionContext context) {
-    if (!node.topology().hasAllSlots()) {
+    if (!node.hasAllSlots()) {
       throw new CommandError(
           "CROSSSLOT",
           "A transaction or script cannot use an index that spans several shards."

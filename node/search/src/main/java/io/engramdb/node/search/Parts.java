@@ -28,7 +28,7 @@ final class Parts {
     if (freshness == Freshness.PRIMARY && !node.state().leads()) {
       return CompletableFuture.failedFuture(notPrimary());
     }
-    if (!node.topology().knowsOwnSlots()) {
+    if (!node.knowsOwnSlots()) {
       return CompletableFuture.failedFuture(new RetryException("their shard is starting"));
     }
     return operation

@@ -56,8 +56,7 @@ public final class SearchFeature implements ServerFeature {
     SearchNode node = SearchNode.create(host);
     PartServer server =
         new PartServer(node.client().ticker(), node.indexes()::memory, new ShardService(node));
-    server.serve(host.memberMessages());
-    server.serve(host.clusterMessages());
+    host.peers().routers().forEach(server::serve);
     host.metrics().sources().add(node.metrics());
     return List.of(
         new ReadCommands(node),

@@ -1,12 +1,13 @@
 package io.engramdb.node.search;
 
+import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.ClientLibraries;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.extension.ServerFeature;
 import io.engramdb.node.search.definitions.Definitions;
 import io.engramdb.node.search.definitions.SearchParameters;
-import io.engramdb.node.search.fanout.NodeTopology;
 import io.engramdb.node.search.fanout.PartClient;
 import io.engramdb.node.search.fanout.Ticker;
 import io.engramdb.node.search.live.ShardIndexes;
@@ -23,7 +24,6 @@ record SearchNode(
     ShardIndexes indexes,
     NodeCursors cursors,
     SearchParameters parameters,
-    NodeTopology topology,
     PartClient client,
     SearchMetrics metrics) {
 
@@ -42,13 +42,23 @@ record SearchNode(
         indexes,
         cursors,
         new SearchParameters(host.config().configuration()),
-        new NodeTopology(host),
         client,
         new SearchMetrics(indexes, cursors, client));
   }
 
   ShardState state() {
     return host.shard().state();
+  }
+
+  /** Whether this node's log has said which slots the shard owns, or there are no slots. */
+  boolean knowsOwnSlots() {
+    Keyspaces keyspaces = host.shard().keyspaces();
+    return !keyspaces.hasSlots() || keyspaces.slots().owned() != null;
+  }
+
+  /** Whether every key belongs to this node's shard. */
+  boolean hasAllSlots() {
+    return knowsOwnSlots() && host.shard().keyspaces().slots().visible().equals(SlotSet.ALL);
   }
 
   long timeoutMs(Operation<?> operation) {

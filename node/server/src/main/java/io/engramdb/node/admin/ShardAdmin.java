@@ -15,7 +15,6 @@ public record ShardAdmin(
     Configuration configuration,
     AccessPolicy access,
     PeerCalls peers,
-    StatusReader reader,
     HealthReader health,
     DiagnosticsReader diagnostics,
     MemberOperations members,
@@ -41,7 +40,7 @@ public record ShardAdmin(
     access.authorize(caller, permission);
     if (permission != Permission.STATUS) {
       // A loading node lacks the users from its log, so the check counts only after loading.
-      if (reader.isLoading()) {
+      if (health.isLoading()) {
         throw new AdminException(Reason.UNAVAILABLE, "the member is loading its data");
       }
       access.authorize(caller, permission);
@@ -51,14 +50,14 @@ public record ShardAdmin(
   @Override
   public MemberStatus status() {
     return health
-        .addTo(reader.read())
+        .read()
         .setDiagnostics(diagnostics.read())
         .setVerifiedBackupUnixMs(snapshots.verifiedBackupMs())
         .build();
   }
 
   AdminEndpoint locateVoter(String name) {
-    if (reader.read().getMembersList().stream()
+    if (health.invoker().call(health.reader()::read).getMembersList().stream()
         .noneMatch(each -> each.getName().equals(name) && each.getRole() == MemberRole.LOG_VOTER)) {
       throw new AdminException(Reason.NOT_FOUND, "there is no log voter " + name);
     }
@@ -66,7 +65,7 @@ public record ShardAdmin(
         PeerMessage.newBuilder()
             .setOpenPort(PeerMessage.OpenPort.newBuilder().setHasPassword(hasPassword()));
     return peers
-        .call(name, request, VOTER_TIMEOUT, () -> reader.isSilent(name))
+        .call(name, request, VOTER_TIMEOUT, () -> health.isSilent(name))
         .orElseThrow(() -> new AdminException(Reason.NO_ADMIN_API, "the voter does not answer"))
         .getEndpoint();
   }

@@ -1,20 +1,37 @@
 package io.engramdb.node.admin;
 
+import static io.engramdb.node.command.CommandFlag.ADMIN;
+import static io.engramdb.node.command.CommandFlag.LOADING;
+import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
+import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.CommandFlag.WHILE_REPLAYING;
+
+import io.engramdb.node.admin.v1.CatalogInfo;
 import io.engramdb.node.admin.v1.MemberInfo;
 import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.admin.v1.ShardInfo;
 import io.engramdb.node.base.BuildInfo;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ClusterView;
 import io.engramdb.node.cluster.ShardDescriptor;
+import io.engramdb.node.command.ArchiveStatus;
+import io.engramdb.node.command.CatalogPort;
+import io.engramdb.node.command.CatalogState;
+import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.command.CommandGroup;
+import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.LoadStatus;
+import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.ShardMember;
 import io.engramdb.node.command.ShardStatus;
+import io.engramdb.node.command.Traits;
 import io.engramdb.node.config.MemberSetting;
 import io.engramdb.node.config.MemberSetting.HostPort;
 import io.engramdb.node.engine.ShardSlots.Move;
+import io.engramdb.node.metrics.MetricSource;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.txlog.api.Member;
 import io.engramdb.txlog.ratis.RatisTxLog;
@@ -23,65 +40,75 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Builds the status of a data node or snapshotter.
+ * Builds the status of a data node or snapshotter, for the admin API and {@code ENGRAM STATUS}.
+ * Shard thread only.
  *
- * @param views the cluster view, also with cluster mode off; called on the shard thread
- * @param silent the members that do not answer the primary; called on the shard thread
+ * @param views the cluster view, also with cluster mode off
+ * @param silent the members that do not answer the primary
  */
 public record StatusReader(
-    ShardInvoker invoker,
     Shard shard,
     ShardStatus status,
     RatisTxLog log,
     Supplier<ClusterView> views,
     Supplier<List<MemberSetting>> members,
     Supplier<List<MemberSetting>> joining,
-    Supplier<Set<String>> silent) {
+    Supplier<Set<String>> silent,
+    List<MetricSource> sources)
+    implements CommandFamily {
 
-  /** Immutable values taken on the shard thread. */
-  private record Sample(
-      boolean serving,
-      String state,
-      String primary,
-      long term,
-      long commitIndex,
-      long appliedIndex,
-      ClusterView view,
-      SlotSet moving,
-      Set<String> silent,
-      int awaitedReaders,
-      long loadedBytes) {}
+  @Override
+  public void register(CommandTable.Builder table) {
+    table.group(CommandGroup.SERVER, FeatureVersion.INITIAL).within("engram");
+    table
+        .other("status", "7.2.0", 2, (_, _, reply) -> reply.bulk(read().build().toByteArray()))
+        .flags(ADMIN, NOSCRIPT, LOADING, STALE, WHILE_REPLAYING)
+        .add(Traits.ON_ANCHOR, Restriction.NONE);
+    table.topLevel();
+  }
 
   MemberStatus.Builder read() {
-    Sample sample = invoker.call(this::sample);
-    ShardDescriptor own = sample.view().ownShard();
+    ClusterView view = views.get();
+    ShardDescriptor own = view.ownShard();
     boolean recovering = log.isRecovering();
+    String primary = primaryName();
+    LoadStatus load = status.loadStatus();
+    ArchiveStatus archive = status.archive();
     MemberStatus.Builder result =
         ofProcess()
-            .addAllRetired(log.membership().retired())
             .setShardId(own.id())
             .setName(status.self().name())
-            .setServing(sample.serving() && !recovering)
-            .setState(recovering ? "recovering" : sample.state())
-            .setPrimary(sample.primary())
-            .setTerm(sample.term())
-            .setCommitIndex(sample.commitIndex())
-            .setAppliedIndex(sample.appliedIndex())
-            .setAwaitedReaders(sample.awaitedReaders())
-            .setLoadedBytes(sample.loadedBytes())
+            .setServing(shard.state().showsData() && !recovering)
+            .setState(recovering ? "recovering" : status.stateName())
+            .setPrimary(primary)
+            .setTerm(status.term())
+            .setCommitIndex(status.commitIndex())
+            .setAppliedIndex(status.appliedIndex())
+            .setLoadedBytes(load == null ? 0 : load.loadedBytes())
             .setSlots(own.slots().toString())
-            .setMovingSlots(sample.moving().toString());
+            .setMovingSlots(movingSlots().toString())
+            .setUsedMemoryBytes(shard.keyspaces().usedBytes())
+            .setMaxMemoryBytes(shard.dataLimitBytes())
+            .setHeapBytes(shard.memory().budget().heapBytes())
+            .setArchiveState(archive.word())
+            .setArchiveLagMs(archive.lagMs())
+            .setVerifiedBackupUnixMs(status.snapshotStore().newestMs())
+            .setCatalog(catalog());
+    Set<String> unheard = silent.get();
     for (MemberSetting member : members.get()) {
-      MemberInfo.Builder info =
-          describe(member, log.members())
-              .setOnline(!sample.primary().isEmpty() && !sample.silent().contains(member.name()));
-
-      result.addMembers(info);
+      result.addMembers(
+          describe(member, List.of())
+              .setOnline(!primary.isEmpty() && !unheard.contains(member.name())));
     }
     joining.get().forEach(member -> result.addJoining(describe(member, List.of())));
-    for (ShardDescriptor other : sample.view().shards()) {
+    for (ShardDescriptor other : view.shards()) {
       if (!other.id().equals(own.id())) {
         result.addOtherShards(describe(other));
+      }
+    }
+    for (MetricSource source : sources) {
+      if (source instanceof StatusSource part) {
+        part.describe(result);
       }
     }
     return result;
@@ -96,37 +123,38 @@ public record StatusReader(
         .setSupportedFeatureVersion(BuildInfo.FEATURE_VERSION);
   }
 
-  /** Includes a node that was elected before it had replayed its log. */
-  boolean isLoading() {
-    return invoker.call(() -> status.loading() || status.stateName().equals("catching-up"));
-  }
-
-  boolean isSilent(String member) {
-    return invoker.call(() -> silent.get().contains(member));
-  }
-
-  private Sample sample() {
+  private String primaryName() {
     ShardMember primary = status.primary();
-    if (status.self().equals(primary) && !shard.state().elected()) {
-      // A deposed primary remains its own last known leader until the election ends.
-      primary = null;
-    }
+    // A deposed primary remains its own last known leader until the election ends.
+    boolean deposed = status.self().equals(primary) && !shard.state().elected();
+    return primary == null || deposed ? "" : primary.name();
+  }
+
+  private SlotSet movingSlots() {
     Move leaving = shard.keyspaces().slots().leaving();
     Move arriving = shard.keyspaces().slots().arriving();
     SlotSet moving = leaving == null ? SlotSet.NONE : leaving.slots();
-    LoadStatus load = status.loadStatus();
-    return new Sample(
-        shard.state().showsData(),
-        status.stateName(),
-        primary == null ? "" : primary.name(),
-        status.term(),
-        status.commitIndex(),
-        status.appliedIndex(),
-        views.get(),
-        arriving == null ? moving : moving.plus(arriving.slots()),
-        silent.get(),
-        shard.limits().awaitedReaders.getAsInt(),
-        load == null ? 0 : load.loadedBytes());
+    return arriving == null ? moving : moving.plus(arriving.slots());
+  }
+
+  private CatalogInfo.Builder catalog() {
+    CatalogPort port = shard.limits().catalog;
+    if (port == null) {
+      return CatalogInfo.newBuilder()
+          .setFeatureVersion(shard.keyspaces().features().current().number());
+    }
+    CatalogState catalog = port.state();
+    return CatalogInfo.newBuilder()
+        .setActive(catalog.version() > 0)
+        .setVersion(catalog.version())
+        .setFeatureVersion(catalog.featureVersion())
+        .setHomeShard(catalog.homeShard())
+        .addAllShards(catalog.shards())
+        .addAllRemovedShards(catalog.removedShards())
+        .addAllPendingShards(catalog.pendingShards())
+        .addAllConflictShards(catalog.conflictShards())
+        .addAllConflictUsers(catalog.conflictUsers())
+        .setOperation(catalog.operation());
   }
 
   static MemberInfo.Builder describe(MemberSetting member, List<Member> logMembers) {
@@ -145,11 +173,14 @@ public record StatusReader(
         .setHost(client == null ? member.log().host() : client.host())
         .setClientPort(client == null ? 0 : client.port())
         .setLogPort(member.log().port())
-        .addAllReplaced(
-            logMembers.stream()
-                .filter(each -> each.name().equals(member.name()))
-                .flatMap(each -> each.replaced().stream())
-                .toList());
+        .addAllReplaced(replacedBy(member.name(), logMembers));
+  }
+
+  static List<String> replacedBy(String name, List<Member> logMembers) {
+    return logMembers.stream()
+        .filter(each -> each.name().equals(name))
+        .flatMap(each -> each.replaced().stream())
+        .toList();
   }
 
   private static ShardInfo describe(ShardDescriptor shard) {

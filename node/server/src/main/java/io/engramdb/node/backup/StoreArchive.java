@@ -9,6 +9,7 @@ import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.feed.CommittedLog;
+import io.engramdb.node.shard.RecordPosition;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardQuestion;
 import io.engramdb.node.shard.ShardScheduler;
@@ -169,22 +170,18 @@ public final class StoreArchive implements AutoCloseable {
    * be archived, so this waits for both.
    */
   private boolean commitTimeMark(long limitMs) {
-    record Mark(boolean submitted, long epoch, long sequence) {}
+    record Mark(boolean submitted, RecordPosition position) {}
     Shard own = durable.shard();
     Mark mark =
         shard.ask(
             () -> {
               own.submitTime();
-              return new Mark(
-                  own.state() == ShardState.LEADING,
-                  own.pipeline().epoch(),
-                  own.leaseKeeper().readPoint().newest());
+              return new Mark(own.state() == ShardState.LEADING, own.position());
             });
     Supplier<Boolean> delivered =
         () ->
-            own.pipeline().epoch() == mark.epoch
-                && own.pipeline().committedSequence() >= mark.sequence
-                && durable.appliedInOrder() >= own.pipeline().indexOf(mark.sequence);
+            own.isCommitted(mark.position)
+                && durable.appliedInOrder() >= own.pipeline().indexOf(mark.position.sequence());
     return mark.submitted
         && await(() -> delivered.get() || !own.state().leads(), limitMs)
         && shard.ask(delivered);

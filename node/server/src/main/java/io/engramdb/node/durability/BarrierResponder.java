@@ -1,12 +1,10 @@
 package io.engramdb.node.durability;
 
-import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.peer.MessageRouter;
 import io.engramdb.node.peer.ShardMessages;
 import io.engramdb.node.peer.v1.BarrierAnswer;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
-import java.util.ArrayDeque;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -20,13 +18,10 @@ final class BarrierResponder {
   /** Further queries are dropped, and their senders repeat them. */
   private static final int MAX_PENDING = 1024;
 
-  private record Query(
-      String replica, long id, long epoch, ShardControl.ReadPoint point, long timeMs) {}
-
   private final DurableShard durable;
   private final Shard shard;
   private final MessageRouter messages;
-  private final ArrayDeque<Query> pending = new ArrayDeque<>();
+  private int pending;
 
   BarrierResponder(DurableShard durable, MessageRouter messages) {
     this.durable = durable;
@@ -35,37 +30,23 @@ final class BarrierResponder {
   }
 
   void received(String replica, long id) {
-    if (shard.state() == ShardState.LEADING && pending.size() < MAX_PENDING) {
-      long timeMs = shard.expireForRead();
-      shard.leaseKeeper().want();
-      ShardControl.ReadPoint point = shard.leaseKeeper().readPoint();
-      pending.add(new Query(replica, id, shard.pipeline().epoch(), point, timeMs));
+    if (shard.state() != ShardState.LEADING || pending >= MAX_PENDING) {
+      return;
     }
-  }
-
-  boolean isIdle() {
-    return pending.isEmpty();
-  }
-
-  /** Answers the queries that are safe to answer, and drops those of an ended epoch. */
-  void advance() {
-    while (!pending.isEmpty()) {
-      Query query = pending.getFirst();
-      if (shard.state() == ShardState.LEADING && shard.pipeline().epoch() == query.epoch()) {
-        shard.beginTurn();
-        if (!shard.leaseKeeper().mayTell(query.point())) {
-          return;
-        }
-        messages.send(
-            query.replica(),
-            ShardMessages.BARRIER_ANSWER,
-            BarrierAnswer.newBuilder()
-                .setId(query.id())
-                .setIndex(durable.appliedIndex())
-                .setTimeMs(query.timeMs())
-                .build());
-      }
-      pending.removeFirst();
-    }
+    BarrierAnswer.Builder answer =
+        BarrierAnswer.newBuilder().setId(id).setTimeMs(shard.expireForRead());
+    pending++;
+    var _ =
+        shard
+            .reads()
+            .confirm()
+            .thenAccept(
+                confirmed -> {
+                  pending--;
+                  if (confirmed) {
+                    answer.setIndex(durable.appliedIndex());
+                    messages.send(replica, ShardMessages.BARRIER_ANSWER, answer.build());
+                  }
+                });
   }
 }

@@ -41,7 +41,6 @@ public final class ReadBarriers {
   private final ShardScheduler scheduler;
   private final MessageRouter messages;
   private final LongSupplier timeoutMs;
-  private final BarrierResponder responder;
   private final ArrayDeque<Round> rounds = new ArrayDeque<>();
 
   /** Starts at random, so that an answer to an earlier process matches no round. */
@@ -61,12 +60,13 @@ public final class ReadBarriers {
     this.scheduler = scheduler;
     this.messages = messages;
     this.timeoutMs = timeoutMs;
-    responder = new BarrierResponder(durable, messages);
+    BarrierResponder responder = new BarrierResponder(durable, messages);
+    durable.shard().reads().useBarriers(this::request);
     durable.onApplied(this::scheduleStep);
     // A query deletes expired keys, so a failure must end the member.
     messages.onShardThread(
         ShardMessages.BARRIER_QUERY,
-        (replica, query) -> scheduler.execute(() -> queried(replica, query.getId())));
+        (replica, query) -> scheduler.execute(() -> responder.received(replica, query.getId())));
     messages.onShardThread(ShardMessages.BARRIER_ANSWER, (_, answer) -> answered(answer));
   }
 
@@ -78,11 +78,6 @@ public final class ReadBarriers {
       scheduleStep();
     }
     return rounds.getLast().barrier;
-  }
-
-  private void queried(String replica, long id) {
-    responder.received(replica, id);
-    scheduleStep();
   }
 
   /** An answer also holds for all earlier rounds. */
@@ -103,7 +98,7 @@ public final class ReadBarriers {
   }
 
   private void scheduleStep() {
-    if (!stepScheduled && !(rounds.isEmpty() && responder.isIdle())) {
+    if (!stepScheduled && !rounds.isEmpty()) {
       stepScheduled = true;
       scheduler.execute(this::step);
     }
@@ -111,7 +106,6 @@ public final class ReadBarriers {
 
   private void step() {
     stepScheduled = false;
-    responder.advance();
     if (hasUnsentRound() && !awaitsAnswer) {
       sendQuery();
     }

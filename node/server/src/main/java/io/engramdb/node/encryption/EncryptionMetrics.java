@@ -1,11 +1,12 @@
 package io.engramdb.node.encryption;
 
-import io.engramdb.node.metrics.MetricSource;
+import io.engramdb.node.admin.StatusSource;
+import io.engramdb.node.admin.v1.MemberStatus;
 import java.util.List;
 import java.util.Locale;
 
-/** INFO encryption, and the same in Prometheus. */
-public record EncryptionMetrics(DataKeys keys) implements MetricSource {
+/** INFO encryption, and the same in Prometheus and the member's status. */
+public record EncryptionMetrics(DataKeys keys) implements StatusSource {
   @Override
   public String section() {
     return "encryption";
@@ -26,6 +27,20 @@ public record EncryptionMetrics(DataKeys keys) implements MetricSource {
           "key_file_ok",
           "1 if the key file is valid and has all needed keys",
           status.keyFileError().isEmpty() && status.missingKeys().isEmpty() ? 1 : 0);
+    }
+  }
+
+  @Override
+  public void describe(MemberStatus.Builder member) {
+    if (keys.isEnabled()) {
+      EncryptionStatus status = keys.status();
+      member
+          .getEncryptionBuilder()
+          .setState(status.state().name().toLowerCase(Locale.ROOT))
+          .setActiveKey(status.activeKey())
+          .addAllWaitingFor(status.waitingFor())
+          .addAllMissingKeys(status.missingKeys())
+          .setKeyFileError(status.keyFileError());
     }
   }
 

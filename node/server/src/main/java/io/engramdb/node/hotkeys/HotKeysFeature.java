@@ -12,8 +12,8 @@ public final class HotKeysFeature implements ServerFeature {
     Shard shard = host.shard();
     TrafficMeter traffic = new TrafficMeter(shard, host.scheduler(), host.process());
     SizeScanner sizes = new SizeScanner(shard, host.scheduler());
-    SlotStats slotStats = new SlotStats(host.clusterView(), traffic, sizes);
-    if (host.clusterView() != null) {
+    SlotStats slotStats = new SlotStats(host.peers()::view, traffic, sizes);
+    if (host.peers().isClusterEnabled()) {
       host.config()
           .followText(
               "cluster-slot-stats-enabled",

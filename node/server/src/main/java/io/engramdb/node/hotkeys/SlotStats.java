@@ -67,7 +67,7 @@ final class SlotStats implements CommandFamily {
    */
   private record Query(SlotSet slots, @Nullable Metric order, boolean ascending, int limit) {}
 
-  private final @Nullable Supplier<ClusterView> views;
+  private final Supplier<@Nullable ClusterView> views;
   private final TrafficMeter traffic;
   private final SizeScanner sizes;
   private List<Metric> enabled = List.of(Metric.KEY_COUNT);
@@ -75,7 +75,7 @@ final class SlotStats implements CommandFamily {
   /**
    * @param views null outside cluster mode
    */
-  SlotStats(@Nullable Supplier<ClusterView> views, TrafficMeter traffic, SizeScanner sizes) {
+  SlotStats(Supplier<@Nullable ClusterView> views, TrafficMeter traffic, SizeScanner sizes) {
     this.views = views;
     this.traffic = traffic;
     this.sizes = sizes;
@@ -99,10 +99,11 @@ final class SlotStats implements CommandFamily {
   }
 
   private void reply(ExecutionContext context, Args args, ReplyWriter reply) {
-    if (views == null) {
+    ClusterView view = views.get();
+    if (view == null) {
       throw ClusterCommands.DISABLED;
     }
-    Query query = parse(args, views.get().ownShard().slots());
+    Query query = parse(args, view.ownShard().slots());
     Map<Metric, IntToLongFunction> columns = counters(context.keyspaces().database(0));
     if (!enabled.contains(Metric.MEMORY_BYTES)) {
       write(query, columns, reply);

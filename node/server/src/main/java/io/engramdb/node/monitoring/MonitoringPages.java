@@ -10,7 +10,6 @@ import io.engramdb.node.command.ProcessStatus;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.command.SnapshotStoreStatus;
 import io.engramdb.node.commands.ShardServices;
-import io.engramdb.node.engine.ColdTier;
 import io.engramdb.node.engine.KeyCounts;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.metrics.CommandStats;
@@ -214,10 +213,6 @@ public final class MonitoringPages {
     for (MemoryBudget.Use use : MemoryBudget.Use.values()) {
       text.gauge(
           "engram_memory_used_bytes", "Memory by use", budget.usedBytes(use), "use", use.label());
-    }
-    ColdTier tier = all.tier();
-    if (tier != null) {
-      FlashMetrics.addTo(text, tier.stats(), services.metrics().node().flashReadLatency.snapshot());
     }
     text.counter("redis_keyspace_hits", "Keys found", all.stats().hits);
     text.counter("redis_keyspace_misses", "Keys not found", all.stats().misses);

@@ -42,4 +42,9 @@ record SourceMetrics(MetricsText text, String prefix, List<String> labels)
   public MetricSource.Sink of(String kind, String id) {
     return new SourceMetrics(text, prefix + kind + '_', List.of(kind, id));
   }
+
+  @Override
+  public MetricSource.Sink onlyMetrics(String newPrefix, String... newLabels) {
+    return new SourceMetrics(text, "engram_" + newPrefix + '_', List.of(newLabels));
+  }
 }

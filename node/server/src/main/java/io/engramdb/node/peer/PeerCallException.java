@@ -13,6 +13,10 @@ public final class PeerCallException extends RuntimeException {
     this.code = code;
   }
 
+  public static PeerCallException unavailable(String message) {
+    return new PeerCallException(CallError.Code.UNAVAILABLE, message);
+  }
+
   public CallError.Code code() {
     return code;
   }

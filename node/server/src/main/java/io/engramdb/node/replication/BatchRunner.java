@@ -17,10 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Runs on the shard what its source has said, a batch at a time, as long as that source is to be
  * followed and this node is the primary. Shard thread only, but for {@link #appliedOffset}.
  */
-final class BatchRunner implements CommitWaiter {
-  /** How long a batch waits for room in the log before it looks again. */
-  private static final long LOOK_AGAIN_MS = 5;
-
+final class BatchRunner implements CommitWaiter, BatchLoader.Job {
   /** Nothing more of this source is wanted here. */
   static final class EndedException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -33,12 +30,7 @@ final class BatchRunner implements CommitWaiter {
    * @param offset of the source, behind them; -1: none is known
    * @param logIndex position of its log that it has told so far; -1: none
    */
-  record Batch(
-      List<Effect> commands,
-      List<String> known,
-      long offset,
-      long logIndex,
-      CompletableFuture<Void> done) {}
+  record Batch(List<Effect> commands, List<String> known, long offset, long logIndex) {}
 
   /**
    * Where data stand in the history of their source.
@@ -79,6 +71,10 @@ final class BatchRunner implements CommitWaiter {
     this.allDataGo = allDataGo;
     version = shard.keyspaces().source().version();
     shard.join(this);
+  }
+
+  BatchLoader loader(long batchBytes) {
+    return new BatchLoader(shard, scheduler, this, batchBytes);
   }
 
   /** The source's offset up to which everything is committed here; -1 if none is known. */
@@ -129,19 +125,20 @@ final class BatchRunner implements CommitWaiter {
     shard.leave(this);
   }
 
-  void run(Batch batch) {
+  @Override
+  public void check() throws EndedException {
     if (!isWanted()) {
-      batch.done.completeExceptionally(new EndedException());
-      return;
+      throw new EndedException();
     }
-    boolean room = shard.hasRoomForInternalWrites();
-    // CLIENT PAUSE stops what changes data; a copy is taken to its end, since nobody may read it.
-    boolean paused = shard.limits().dataStill && !shard.keyspaces().source().isLoading();
-    if (shard.state() != ShardState.LEADING || !room || paused) {
-      scheduler.schedule(() -> run(batch), LOOK_AGAIN_MS);
-      return;
-    }
-    shard.beginTurn();
+  }
+
+  /** CLIENT PAUSE stops what changes data; a copy is taken to its end, since nobody may read it. */
+  @Override
+  public boolean isPaused() {
+    return shard.limits().dataStill && !shard.keyspaces().source().isLoading();
+  }
+
+  void run(Batch batch) throws IOException {
     boolean loaded = shard.keyspaces().source().isLoading();
     CommandError failure = shard.replicated().run(batch.commands, batch.known, shard.nowMs());
     if (!loaded && shard.keyspaces().source().isLoading()) {
@@ -155,29 +152,22 @@ final class BatchRunner implements CommitWaiter {
       // A part of it has run: from here nothing can go on.
       follow(shard, source.host(), source.port());
     }
-    shard.runEnded();
-    shard.serveBlocked();
     if (failure != null) {
       IOException refusal =
           new IOException("what the source sent can't be run: " + failure.getMessage());
       if (shard.state() == ShardState.ROLLING_BACK) {
         rollback = refusal;
       }
-      batch.done.completeExceptionally(refusal);
-      return;
+      throw refusal;
     }
     // maxmemory does not count for what a source sends.
     if (shard.keyspaces().usedBytes() > shard.memory().budget().dataCeilingBytes()) {
-      batch.done.completeExceptionally(
-          new IOException("the source's data do not fit into the heap of this server"));
-      return;
+      throw new IOException("the source's data do not fit into the heap of this server");
     }
-    reached.addLast(
-        new Reached(shard.leaseKeeper().readPoint().newest(), loads, batch.offset, batch.logIndex));
+    reached.addLast(new Reached(shard.position().sequence(), loads, batch.offset, batch.logIndex));
     if (reached.size() == 1) {
       recordCommitted();
     }
-    batch.done.complete(null);
   }
 
   /** Logs that this server is to be followed, and that the data here are not its data. */

@@ -93,7 +93,7 @@ public final class Follower implements AutoCloseable {
             node::announced,
             source.offset(),
             runner,
-            new ShardTarget(address, shard.keyspaces().count(), runner, scheduler),
+            new ShardTarget(address, shard.keyspaces().count(), runner),
             clock);
     if (rolledBack != null) {
       reader.inherit(rolledBack.reader, Objects.requireNonNull(rolledBack.runner.rollback()));

@@ -2,14 +2,8 @@ package io.engramdb.node.replication;
 
 import io.engramdb.node.engine.ReplicationSource;
 import io.engramdb.node.replication.BatchRunner.Batch;
-import io.engramdb.node.shard.EffectReader.Effect;
-import io.engramdb.node.shard.ShardScheduler;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,18 +17,12 @@ final class ShardTarget implements CommandTarget {
   /** From this size on a batch is full; one command, or transaction, may exceed it. */
   private static final long BATCH_BYTES = 64 << 10;
 
-  private static final int BATCH_COMMANDS = 256;
-
   private static final Logger LOG = LoggerFactory.getLogger(ShardTarget.class);
 
   private final ServerAddress source;
   private final int databases;
   private final BatchRunner runner;
-  private final ShardScheduler scheduler;
-
-  private List<Effect> batch = new ArrayList<>();
-  private long batchBytes;
-  private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
+  private final BatchLoader batch;
 
   /** The history that the data here are of; null while they are a part of it. */
   private @Nullable String replicationId;
@@ -44,17 +32,16 @@ final class ShardTarget implements CommandTarget {
   private long submittedOffset = -1;
   private long logIndex = -1;
 
-  ShardTarget(ServerAddress source, int databases, BatchRunner runner, ShardScheduler scheduler) {
+  ShardTarget(ServerAddress source, int databases, BatchRunner runner) {
     this.source = source;
     this.databases = databases;
     this.runner = runner;
-    this.scheduler = scheduler;
+    batch = runner.loader(BATCH_BYTES);
   }
 
   /** Forgets what was not handed over; the data here stay as they are. */
   void reset() {
-    batch = new ArrayList<>();
-    batchBytes = 0;
+    batch.discard();
     sentOffset = submittedOffset;
   }
 
@@ -101,7 +88,7 @@ final class ShardTarget implements CommandTarget {
   @Override
   public void sendEverywhere(int database, long offset, byte[]... words) throws IOException {
     add(database, words);
-    if (isFull()) {
+    if (batch.isFull()) {
       flush();
     }
   }
@@ -123,19 +110,14 @@ final class ShardTarget implements CommandTarget {
       throw new ImportException(
           "the source uses database " + database + ", and here are " + databases + " of them");
     }
-    batch.add(new Effect(database, words));
-    batchBytes += StreamPlayer.Command.sizeBytes(words);
-  }
-
-  private boolean isFull() {
-    return batchBytes >= BATCH_BYTES || batch.size() >= BATCH_COMMANDS;
+    batch.add(database, words);
   }
 
   @Override
   public void sent(long offset, long newSelected) throws IOException {
     sentOffset = offset;
     selected = newSelected;
-    if (isFull()) {
+    if (batch.isFull()) {
       flush();
     }
   }
@@ -164,12 +146,10 @@ final class ShardTarget implements CommandTarget {
   }
 
   private void submit(List<String> known) throws IOException {
-    finish();
-    Batch full = new Batch(batch, known, sentOffset, logIndex, new CompletableFuture<>());
-    scheduler.execute(() -> runner.run(full));
-    running = full.done();
-    submittedOffset = sentOffset;
-    reset();
+    long offset = sentOffset;
+    long index = logIndex;
+    batch.submit(commands -> runner.run(new Batch(commands, known, offset, index)));
+    submittedOffset = offset;
   }
 
   /**
@@ -178,9 +158,7 @@ final class ShardTarget implements CommandTarget {
    * @throws IOException if it could not
    */
   void finish() throws IOException {
-    CompletableFuture<Void> awaited = running;
-    running = CompletableFuture.completedFuture(null);
-    result(awaited);
+    batch.finish();
   }
 
   /** Waits until nothing of ours is on its way, whatever became of it. */
@@ -192,21 +170,6 @@ final class ShardTarget implements CommandTarget {
     } catch (IOException e) {
       // That was said when it happened, or the connection broke at the same time.
       LOG.debug("before the connection was lost: {}", e.getMessage());
-    }
-  }
-
-  /** What the shard answers. */
-  static <T> T result(CompletableFuture<T> answer) throws IOException {
-    try {
-      return answer.get();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the node ends");
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof BatchRunner.EndedException) {
-        throw new BatchRunner.EndedException();
-      }
-      throw new IOException(e.getCause().getMessage(), e);
     }
   }
 }

@@ -166,7 +166,7 @@ final class SourceReader implements Runnable {
       heardMs = clock.millis();
       state = Link.SYNC;
       target.settle();
-      Position here = ShardTarget.result(runner.position());
+      Position here = BatchLoader.result(runner.position());
       long selected = here.selected();
       if (connected.resumeOrBegin(here.offset() < 0 ? "?" : here.replicationId(), here.offset())) {
         LOG.info("following {} from offset {} on", source, here.offset());

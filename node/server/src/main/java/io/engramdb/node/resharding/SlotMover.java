@@ -12,9 +12,11 @@ import io.engramdb.node.command.SlotMoves;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.ShardSlots.Move;
+import io.engramdb.node.replication.BatchLoader;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.shard.EffectReader.Effect;
 import io.engramdb.node.shard.Provenance;
+import io.engramdb.node.shard.RecordPosition;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
@@ -99,10 +101,9 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
   private @Nullable SlotImport current;
   private long currentEpoch;
 
-  /** The newest record when the slots changed last, and in which epoch that was. */
-  private long changedSequence;
+  /** The newest record when the slots changed last. */
+  private RecordPosition changed = new RecordPosition(0, 0);
 
-  private long changedEpoch;
   private long seenVersion;
   private SlotSet ownedBefore = SlotSet.NONE;
 
@@ -200,12 +201,11 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
   }
 
   private void noteChange(ShardSlots slots, boolean leads) {
-    if (slots.version() == seenVersion && shard.pipeline().epoch() == changedEpoch) {
+    if (slots.version() == seenVersion && shard.epoch() == changed.epoch()) {
       return;
     }
     seenVersion = slots.version();
-    changedEpoch = shard.pipeline().epoch();
-    changedSequence = shard.leaseKeeper().readPoint().newest();
+    changed = shard.position();
     SlotSet owned = slots.visible();
     SlotSet lost = ownedBefore.minus(owned).plus(slots.drainReleased());
     ownedBefore = owned;
@@ -280,9 +280,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
 
   /** Whether others may be told which slots this shard has: the log's word of it is committed. */
   public boolean isSettled() {
-    return changedEpoch == shard.pipeline().epoch()
-        && seenVersion == shard.keyspaces().slots().version()
-        && shard.pipeline().committedSequence() >= changedSequence;
+    return seenVersion == shard.keyspaces().slots().version() && shard.isCommitted(changed);
   }
 
   private void decide(SlotSet owned, @Nullable Move arriving, boolean taken) {
@@ -363,8 +361,9 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     return ask(
         task,
         () -> {
-          if (shard.limits().copiesRegion()) {
-            throw new IOException("the cluster is joining a group of regions");
+          String refusal = shard.admission().incompleteBecause();
+          if (refusal != null) {
+            throw new IOException(refusal);
           }
           CatalogPort catalog = shard.limits().catalog;
           if (catalog != null && catalog.awaitsFirstCopy()) {
@@ -382,54 +381,57 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
   /** Completes when everything executed so far is committed, and commands of the source can run. */
   CompletableFuture<Boolean> settled(SlotImport task) {
     CompletableFuture<Boolean> settled = new CompletableFuture<>();
-    scheduler.execute(() -> settled(task, shard.leaseKeeper().readPoint().newest(), settled));
+    scheduler.execute(() -> settled(task, shard.position(), settled));
     return settled;
   }
 
-  private void settled(SlotImport task, long sequence, CompletableFuture<Boolean> settled) {
+  private void settled(SlotImport task, RecordPosition newest, CompletableFuture<Boolean> settled) {
     if (!isWanted(task)) {
       settled.completeExceptionally(new EndedException());
-    } else if (shard.pipeline().committedSequence() < sequence
+    } else if (!shard.isCommitted(newest)
         || shard.limits().slotImportsPaused
         || shard.limits().logDiskLow) {
-      scheduler.schedule(() -> settled(task, sequence, settled), COMMIT_POLL_MS);
+      scheduler.schedule(() -> settled(task, newest, settled), COMMIT_POLL_MS);
     } else {
       settled.complete(true);
     }
   }
 
-  /** Runs commands of the source, together. */
-  void run(SlotImport task, List<Effect> commands, CompletableFuture<Boolean> done) {
-    scheduler.execute(() -> runHere(task, commands, done));
+  /** Returns the loader for the commands of the task's source. Any thread. */
+  BatchLoader loader(SlotImport task, long batchBytes) {
+    BatchLoader.Job job =
+        new BatchLoader.Job() {
+          @Override
+          public void check() throws IOException {
+            if (!isWanted(task)) {
+              throw new EndedException();
+            } else if (task.isLate()) {
+              throw new IOException("canceled, or the last changes took too long");
+            }
+          }
+
+          @Override
+          public boolean isPaused() {
+            return shard.limits().slotImportsPaused;
+          }
+
+          @Override
+          public void await(CompletableFuture<Void> batch) throws IOException {
+            task.result(batch);
+          }
+        };
+    return new BatchLoader(shard, scheduler, job, batchBytes);
   }
 
-  private void runHere(SlotImport task, List<Effect> commands, CompletableFuture<Boolean> done) {
-    if (!isWanted(task)) {
-      done.completeExceptionally(new EndedException());
-      return;
-    }
-    if (task.isLate()) {
-      done.completeExceptionally(new IOException("canceled, or the last changes took too long"));
-      return;
-    }
-    boolean room = shard.hasRoomForInternalWrites();
-    if (shard.state() != ShardState.LEADING || !room || shard.limits().slotImportsPaused) {
-      scheduler.schedule(() -> runHere(task, commands, done), LOOK_AGAIN_MS);
-      return;
-    }
-    shard.beginTurn();
+  /** Runs commands of the source, together. */
+  void run(SlotImport task, List<Effect> commands) throws IOException {
     Provenance provenance = Provenance.slotMove(task.move().shard());
     CommandError failure = shard.replicated().runFor(provenance, commands, shard.nowMs());
-    shard.runEnded();
-    shard.serveBlocked();
     long limit = shard.limits().maxMemoryBytes;
     if (failure != null) {
-      done.completeExceptionally(
-          new IOException("what the source sent can't be run: " + failure.getMessage()));
+      throw new IOException("what the source sent can't be run: " + failure.getMessage());
     } else if (limit > 0 && shard.keyspaces().exceeds(limit)) {
-      done.completeExceptionally(new IOException("the keys do not fit into maxmemory"));
-    } else {
-      done.complete(true);
+      throw new IOException("the keys do not fit into maxmemory");
     }
   }
 

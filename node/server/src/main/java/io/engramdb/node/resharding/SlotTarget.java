@@ -5,18 +5,16 @@ import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.ShardSlots.Move;
 import io.engramdb.node.rdb.SavedStates;
+import io.engramdb.node.replication.BatchLoader;
 import io.engramdb.node.replication.CommandTarget;
 import io.engramdb.node.replication.ImportException;
 import io.engramdb.node.replication.SourceLink;
 import io.engramdb.node.replication.StreamPlayer;
-import io.engramdb.node.shard.EffectReader.Effect;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
@@ -28,7 +26,6 @@ final class SlotTarget implements CommandTarget {
   /** From this size on a batch is full; one command, or transaction, may exceed it. */
   private static final long BATCH_BYTES = 256 << 10;
 
-  private static final int COPY_BATCH_COMMANDS = 256;
   private static final Set<String> ALL_KEYS = Set.of("FLUSHALL", "FLUSHDB");
 
   private final SlotMover mover;
@@ -36,11 +33,9 @@ final class SlotTarget implements CommandTarget {
   private final Function<byte[][], List<byte[]>> keysOf;
   private final LibraryCopy libraries;
   private final List<KeyedState> states;
-  private List<Effect> batch = new ArrayList<>();
-  private long batchBytes;
+  private final BatchLoader batch;
   private long sentOffset;
   private boolean released;
-  private CompletableFuture<Boolean> running = CompletableFuture.completedFuture(true);
 
   SlotTarget(SlotMover mover, SlotImport task, LibraryCopy libraries) {
     this.libraries = libraries;
@@ -48,6 +43,7 @@ final class SlotTarget implements CommandTarget {
     this.task = task;
     keysOf = mover.node().keyFinder();
     states = mover.keyedStates();
+    batch = mover.loader(task, BATCH_BYTES);
   }
 
   /** Queues an AUX field of the initial copy, if it is a row of a state that moves with keys. */
@@ -69,7 +65,7 @@ final class SlotTarget implements CommandTarget {
   /** Queues a command of the initial copy, which needs no filtering. */
   void enqueue(byte[]... command) throws IOException {
     add(command);
-    if (batchBytes >= BATCH_BYTES || batch.size() >= COPY_BATCH_COMMANDS) {
+    if (batch.isFull()) {
       flush();
       task.yieldToClients();
     }
@@ -143,14 +139,13 @@ final class SlotTarget implements CommandTarget {
   }
 
   private void add(byte[]... words) {
-    batch.add(new Effect(0, words));
-    batchBytes += StreamPlayer.Command.sizeBytes(words);
+    batch.add(0, words);
   }
 
   @Override
   public void sent(long offset, long selected) throws IOException {
     sentOffset = offset;
-    if (batchBytes >= BATCH_BYTES) {
+    if (batch.isFull()) {
       submit();
     }
   }
@@ -161,11 +156,7 @@ final class SlotTarget implements CommandTarget {
   }
 
   private void submit() throws IOException {
-    task.result(running);
-    running = new CompletableFuture<>();
-    mover.run(task, batch, running);
-    batch = new ArrayList<>();
-    batchBytes = 0;
+    batch.submit(commands -> mover.run(task, commands));
   }
 
   /** Everything that was said has run when this returns. */
@@ -173,6 +164,6 @@ final class SlotTarget implements CommandTarget {
     if (!batch.isEmpty()) {
       submit();
     }
-    task.result(running);
+    batch.finish();
   }
 }

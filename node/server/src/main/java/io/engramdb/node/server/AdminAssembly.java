@@ -2,6 +2,7 @@ package io.engramdb.node.server;
 
 import io.engramdb.node.admin.AccessPolicy;
 import io.engramdb.node.admin.DiagnosticsReader;
+import io.engramdb.node.admin.FlashReport;
 import io.engramdb.node.admin.HealthReader;
 import io.engramdb.node.admin.MemberOperations;
 import io.engramdb.node.admin.PeerCalls;
@@ -13,16 +14,40 @@ import io.engramdb.node.admin.StatusReader;
 import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.durability.DurableShard;
+import io.engramdb.node.engine.Keyspaces;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 
 /** A shard's side of the admin API. The port belongs to the process. */
 record AdminAssembly(ShardAdmin backend, ShardInvoker invoker) {
+
+  static StatusReader statusReader(
+      ShardContext context, StorageAssembly storage, PeerAssembly peers, ShardPicture status) {
+    Keyspaces keyspaces = storage.shard().keyspaces();
+    if (keyspaces.tier() != null) {
+      FlashReport flash =
+          new FlashReport(
+              () -> Objects.requireNonNull(keyspaces.tier()).stats(),
+              () -> context.metrics().node().flashReadLatency.snapshot());
+      context.metrics().sources().addFirst(flash);
+    }
+    return new StatusReader(
+        storage.shard(),
+        status,
+        storage.log(),
+        status::view,
+        () -> storage.members().now().members(),
+        storage.members()::newcomers,
+        () -> peers.silent().names(peers.sampler().newest().leading(), storage.durable().leader()),
+        context.metrics().sources());
+  }
 
   static AdminAssembly create(
       ShardContext context,
       StorageAssembly storage,
       PeerAssembly peers,
+      StatusReader reader,
       ClientAssembly clients,
       SlotAssembly slots,
       ShardPicture status,
@@ -31,25 +56,13 @@ record AdminAssembly(ShardAdmin backend, ShardInvoker invoker) {
     Configuration configuration = context.configuration();
     DurableShard durable = storage.durable();
     ShardInvoker invoker = new ShardInvoker(context.scheduler()::execute);
-    StatusReader reader =
-        new StatusReader(
-            invoker,
-            storage.shard(),
-            status,
-            storage.log(),
-            status::view,
-            () -> storage.members().now().members(),
-            storage.members()::newcomers,
-            () -> peers.silent().names(peers.sampler().newest().leading(), durable.leader()));
     ShardAdmin backend =
         new ShardAdmin(
             configuration,
             new AccessPolicy(
                 configuration, clients.users(), clients.allowList(), context.scheduler()::execute),
             new PeerCalls(storage.log().messages()::send),
-            reader,
-            new HealthReader(
-                invoker, durable, status, storage.log().membership(), context.dataKeys()),
+            new HealthReader(invoker, durable, reader),
             new DiagnosticsReader(
                 configuration,
                 invoker,

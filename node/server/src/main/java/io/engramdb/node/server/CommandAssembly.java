@@ -2,6 +2,7 @@ package io.engramdb.node.server;
 
 import io.engramdb.node.cluster.SlotCheck;
 import io.engramdb.node.command.AdmissionCheck;
+import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.commands.ShardServices;
@@ -31,6 +32,7 @@ record CommandAssembly(ShardServices services, CommandSet commands) {
       ClientAssembly clients,
       RestoreSockets restoreSockets,
       ShardPicture status,
+      CommandFamily statusCommand,
       ShardControl control)
       throws ConfigException {
     Configuration configuration = context.configuration();
@@ -49,12 +51,15 @@ record CommandAssembly(ShardServices services, CommandSet commands) {
             cluster ? status::view : null);
 
     SentinelViews sentinel = new SentinelViews(configuration, shard, status, peers.endpoints());
+    List<CommandFamily> added = new ArrayList<>(List.of(statusCommand));
+    added.addAll(
+        FeatureAssembly.install(context, storage, peers, clients, status, services.process()));
     CommandTable original =
         ShardCommands.table(
             services,
             storage.valueLimits(),
             context.features(),
-            FeatureAssembly.install(context, storage, peers, clients, status, services.process()),
+            added,
             restoreSockets,
             users,
             clients.sessions(),

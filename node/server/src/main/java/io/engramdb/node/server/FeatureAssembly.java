@@ -1,14 +1,14 @@
 package io.engramdb.node.server;
 
-import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.ProcessStatus;
+import io.engramdb.node.extension.Peers;
 import io.engramdb.node.extension.ServerFeature;
+import io.engramdb.node.extension.Storage;
 import io.engramdb.node.feature.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** Connects the server-side parts of the features to a shard. */
 @NullMarked
@@ -27,24 +27,29 @@ final class FeatureAssembly {
         new ServerFeature.Host(
             storage.shard(),
             storage.durable(),
-            status.shardId(),
-            context.settings().log().shardId(),
             context.scheduler(),
             context.scope(),
             clients.users(),
             status,
-            member -> isOnline(status.view().find(member.nodeId())),
             context.metrics(),
             process,
-            context.clusterEnabled() ? status::view : null,
-            peers.news(),
-            peers.barriers()::request,
-            peers.memberMessages(),
-            peers.clusterMessages(),
-            context.settings().log().directory().resolveSibling("."),
-            storage.diskWatch(),
-            context.dataKeys()::openStore,
-            context.dataKeys()::ring,
+            new Peers(
+                new Peers.Parts(
+                    storage.shard(),
+                    context.scheduler(),
+                    status.shardId(),
+                    status,
+                    status::view,
+                    context.clusterEnabled(),
+                    peers.news(),
+                    peers.memberMessages(),
+                    peers.clusterMessages())),
+            new Storage(
+                context.settings().log().directory().resolveSibling("."),
+                storage.diskWatch(),
+                context.dataKeys()::ring,
+                context.dataKeys()::openStore,
+                context.settings().log().shardId()),
             context.isSnapshotter(),
             context.stopTasks()::add);
     List<CommandFamily> commands = new ArrayList<>();
@@ -56,9 +61,5 @@ final class FeatureAssembly {
       }
     }
     return commands;
-  }
-
-  private static boolean isOnline(@Nullable ClusterNode node) {
-    return node != null && node.online();
   }
 }

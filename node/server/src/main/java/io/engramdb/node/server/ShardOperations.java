@@ -198,13 +198,8 @@ final class ShardOperations implements ShardControl {
   }
 
   @Override
-  public ReadPoint readPoint() {
-    return durable.shard().leaseKeeper().readPoint();
-  }
-
-  @Override
-  public boolean mayTell(ReadPoint point) {
-    return durable.shard().leaseKeeper().mayTell(point);
+  public CompletableFuture<Boolean> confirmRead() {
+    return durable.shard().reads().confirm();
   }
 
   @Override

@@ -388,8 +388,8 @@ public final class ShardPicture implements ShardStatus {
   }
 
   @Override
-  public boolean joinsRegions() {
-    return shard().limits().copiesRegion();
+  public boolean holdsIncompleteCopy() {
+    return shard().admission().isIncomplete();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.engramdb.node.server;
 
 import io.engramdb.node.admin.AdminBackend;
 import io.engramdb.node.admin.AdminListener;
+import io.engramdb.node.admin.StatusReader;
 import io.engramdb.node.base.BuildInfo;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
@@ -93,10 +94,19 @@ final class ShardRuntime {
             slots.mover(),
             backups.archive(),
             adminListener);
+    StatusReader reader = AdminAssembly.statusReader(context, storage, peers, status);
     commands =
         CommandAssembly.create(
-            context, storage, peers, clients, replication.restoreSockets(), status, control);
-    admin = AdminAssembly.create(context, storage, peers, clients, slots, status, control, tls);
+            context,
+            storage,
+            peers,
+            clients,
+            replication.restoreSockets(),
+            status,
+            reader,
+            control);
+    admin =
+        AdminAssembly.create(context, storage, peers, reader, clients, slots, status, control, tls);
     SpreadingAssembly.install(context, storage, peers, status, stopper);
     // From here on the event loop uses the memory budget: register gauges above this line.
     RespServer server = clients.newServer(context);

@@ -34,6 +34,6 @@ public final class TallyFeature implements ServerFeature {
   public List<CommandFamily> install(Host host) {
     EditCounter edits = new EditCounter();
     host.shard().changes().subscribe(edits);
-    return List.of(EditQuery.serve(host.memberMessages(), edits));
+    return List.of(EditQuery.serve(host, edits));
   }
 }

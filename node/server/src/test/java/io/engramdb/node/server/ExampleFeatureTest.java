@@ -56,6 +56,7 @@ class ExampleFeatureTest {
       check(client, "TALLY.ADD t 2 1; TALLY.UNIT", ":7|$4|cars|");
       awaitEqual(cluster, second, first);
       check(replica, "TALLY.EDITS n" + first, ":4|");
+      cluster.await(first, "TALLY.SHARDEDITS 0", ":4|");
 
       cluster.stop(first);
       check(client, "TALLY.ADD u 2 2", ":8|");

@@ -1,6 +1,5 @@
 package io.engramdb.node.sim;
 
-import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.node.sim.SimWorld.Shape;
 import io.engramdb.txlog.api.SnapshotFloor;
@@ -621,8 +620,7 @@ final class Schedules {
   void valuesAreSentWithoutALease() {
     begin(Shape.plain(), SimOptions.defaults().withFlush(new SimOptions.Span(300 * MS, 350 * MS)));
     for (int i = 0; i < 3; i++) {
-      ShardControl.ReadPoint point = primary.shard().leaseKeeper().readPoint();
-      check(isToldWithin(point, 2_000), "what was read leaves on a slow disk");
+      check(isConfirmedWithin(2_000), "what was read leaves on a slow disk");
     }
   }
 
@@ -632,20 +630,18 @@ final class Schedules {
     world.log().isolate("n1");
     promote(second);
     check(call(second, "SET", "x", "b").equals("+OK"), "the new primary takes writes");
-    check(!isToldWithin(primary.shard().leaseKeeper().readPoint(), 4_000), "a stale value left");
+    check(!isConfirmedWithin(4_000), "a stale value left");
   }
 
-  /** Asks every 2 ms, each time in a turn. */
-  private boolean isToldWithin(ShardControl.ReadPoint point, int withinMs) {
+  private boolean isConfirmedWithin(int withinMs) {
     AtomicBoolean told = new AtomicBoolean();
+    primary
+        .scheduler()
+        .execute(
+            () -> {
+              var _ = primary.shard().reads().confirm().thenAccept(told::set);
+            });
     for (int ms = 0; ms < withinMs && !told.get(); ms += 2) {
-      primary
-          .scheduler()
-          .execute(
-              () -> {
-                primary.shard().beginTurn();
-                told.set(primary.shard().leaseKeeper().mayTell(point));
-              });
       world.runFor(2);
     }
     return told.get();

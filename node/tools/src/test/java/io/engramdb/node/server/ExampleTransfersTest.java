@@ -71,6 +71,11 @@ class ExampleTransfersTest {
 
       check(client, "TALLY.ADD a 3 1; TALLY.ADD b 3 2", ":1|:2|");
       check(client, "TALLY.MGET a b absent a 3", "*4|:1|:2|$-1|:1|");
+      // Each node asks itself and the other shard.
+      check(cluster.direct(0), "TALLY.SHARDEDITS 16383", ":1|");
+      check(cluster.direct(1), "TALLY.SHARDEDITS 16383", ":1|");
+      assertEquals(
+          cluster.direct(0).ask("TALLY.SHARDEDITS 0"), cluster.direct(1).ask("TALLY.SHARDEDITS 0"));
 
       FutureTask<Boolean> move = new FutureTask<>(() -> cluster.move("b", 1));
       Thread.ofPlatform().start(move);

@@ -9,10 +9,10 @@ import io.engramdb.node.region.journal.Reread;
 import io.engramdb.node.region.journal.Reread.Slice;
 import io.engramdb.node.region.link.OperationLog;
 import io.engramdb.node.region.link.Segment;
+import io.engramdb.node.replication.RetryPolicy;
 import io.engramdb.node.shard.Workers;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -27,9 +27,8 @@ final class HistoryPass {
   private static final int BATCH_BYTES = 512 << 10;
 
   /** A failover or a slot move must not discard what was read so far. */
-  private static final Set<String> TRANSIENT_ERRORS = Set.of("TRYAGAIN", "CLUSTERDOWN");
-
   private static final int MAX_ATTEMPTS = 20;
+
   private static final long RETRY_PAUSE_MS = 250;
 
   private final ServerFeature.Host host;
@@ -55,7 +54,8 @@ final class HistoryPass {
     if (reread.isEmpty()) {
       return;
     }
-    try (ExternalSort sort = new ExternalSort(host.directory(), host.disk(), sortBytes)) {
+    try (ExternalSort sort =
+        new ExternalSort(host.storage().directory(), host.storage().disk(), sortBytes)) {
       SortedOperations operations = new SortedOperations(sort);
       read(operations);
       while (true) {
@@ -101,7 +101,7 @@ final class HistoryPass {
       } catch (ExecutionException failed) {
         if (!(failed.getCause() instanceof CommandError error)) {
           throw new IllegalStateException(failed);
-        } else if (!TRANSIENT_ERRORS.contains(error.code()) || attempt == MAX_ATTEMPTS) {
+        } else if (!RetryPolicy.isTemporary(error.code()) || attempt == MAX_ATTEMPTS) {
           throw error;
         }
         Workers.SYSTEM.pause(RETRY_PAUSE_MS);

@@ -42,12 +42,12 @@ final class Backlog {
   /** Begins a new generation if one is needed, and returns the current one. Primary only. */
   int update() {
     ShardSlots slots = state.keyspaces.slots();
-    if (epoch != shard.pipeline().epoch()
+    if (epoch != shard.epoch()
         || era != shard.time().era()
         || reloads != state.reloads
         || (slotsVersion != slots.version() && haveChanged(slots))) {
       clear();
-      epoch = shard.pipeline().epoch();
+      epoch = shard.epoch();
       era = shard.time().era();
       reloads = state.reloads;
       owned = slots.visible();

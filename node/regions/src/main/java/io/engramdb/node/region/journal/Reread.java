@@ -8,6 +8,7 @@ import io.engramdb.node.engine.dict.ByteHash;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.shard.Provenance;
+import io.engramdb.node.shard.RecordPosition;
 import io.engramdb.node.shard.Shard;
 import java.util.BitSet;
 import java.util.List;
@@ -41,9 +42,8 @@ public final class Reread {
   private final Spiller spiller;
   private final Shard shard;
   private final JournalState state;
-  private final long epoch;
   private final int reloads;
-  private final long sequence;
+  private final RecordPosition began;
   private final SlotSet slots;
   private final long notBeforeMs;
   private final JournalTable.Scan scan;
@@ -51,7 +51,7 @@ public final class Reread {
       new PagedJournals.Position(JournalSummary.AFTER_REREAD);
   private final GapConflicts conflicts;
 
-  /** The log has all operations up to these marks, once the record {@link #sequence} commits. */
+  /** The log has all operations up to these marks, once the record {@link #began} commits. */
   private final Marks marks = new Marks();
 
   private final Stamp ownMark;
@@ -71,9 +71,8 @@ public final class Reread {
     this.notBeforeMs = Math.max(0, notBeforeMs);
     shard = spiller.shard;
     state = spiller.state;
-    epoch = shard.pipeline().epoch();
     reloads = state.reloads;
-    sequence = shard.pipeline().newestSequence();
+    began = shard.position();
     slots = spiller.backlog.owned();
     scan = state.journals.scan();
     filterBits = Math.clamp(FILTER_BITS_PER_KEY * spiller.waitingKeys(), 1, MAX_FILTER_BITS);
@@ -84,7 +83,7 @@ public final class Reread {
   /** False once the primary has changed or rebuilt its memory. The attempt is over then. */
   public boolean isValid() {
     return shard.state().leads()
-        && shard.pipeline().epoch() == epoch
+        && shard.epoch() == began.epoch()
         && state.reloads == reloads
         && !spiller.writes.isStopped();
   }
@@ -92,10 +91,7 @@ public final class Reread {
   /** Looks for keys with a gap, and returns true once the log can be read. */
   public boolean prepare() {
     scan.step(JOURNALS_PER_STEP, this::consider);
-    return scan.isDone()
-        && prepareOnDisk()
-        && isValid()
-        && shard.pipeline().committedSequence() >= sequence;
+    return scan.isDone() && prepareOnDisk() && isValid() && shard.isCommitted(began);
   }
 
   /** A journal that moves back to memory meanwhile is left to the next attempt. */

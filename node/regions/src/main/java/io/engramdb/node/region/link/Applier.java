@@ -74,7 +74,7 @@ final class Applier {
     scheduled = false;
     long startNs = scheduler.nanoTime();
     while (!pages.isEmpty()) {
-      if (!shard.state().leads() || shard.pipeline().epoch() != plan.epoch()) {
+      if (!shard.state().leads() || shard.epoch() != plan.epoch()) {
         fail("this node is no longer the primary");
       }
       Segment next = pages.getFirst().segments().peekFirst();

@@ -22,7 +22,7 @@ public final class LinkTerms {
   /** The terms of this node, by name. Shard thread only. */
   public static Map<String, String> of(ServerFeature.Host host) {
     Map<String, String> terms = new TreeMap<>();
-    terms.put("cluster-enabled", host.clusterView() == null ? "no" : "yes");
+    terms.put("cluster-enabled", host.peers().isClusterEnabled() ? "yes" : "no");
     int version = host.shard().keyspaces().features().current().number();
     terms.put("feature-version", Integer.toString(Math.min(version, OPERATIONS_VERSION.number())));
     terms.put("databases", Integer.toString(host.shard().keyspaces().count()));

@@ -59,7 +59,6 @@ public final class Links {
     retention = new RegionRetention(host);
     metrics = new RegionMetrics(shard, this, counters, retention);
     host.metrics().sources().add(metrics);
-    shard.limits().regionHealth = metrics::health;
     host.onStop(
         () -> {
           stopped = true;
@@ -144,7 +143,7 @@ public final class Links {
     Tenure now =
         new Tenure(
             shard.state().leads(),
-            shard.pipeline().epoch(),
+            shard.epoch(),
             shard.keyspaces().slots().version(),
             shard.keyspaces().features().current());
     if (!now.equals(tenure)) {
@@ -186,7 +185,7 @@ public final class Links {
     if (current == null || peer == null || current.find(origin) == null) {
       return null;
     }
-    long epoch = shard.pipeline().epoch();
+    long epoch = shard.epoch();
     return new LinkPlan(
         current.id(),
         current.own(),

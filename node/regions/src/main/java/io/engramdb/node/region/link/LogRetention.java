@@ -23,7 +23,7 @@ final class LogRetention implements AutoCloseable {
 
   LogRetention(ServerFeature.Host host) {
     this.host = host;
-    pin = new HistoryPin(host.disk());
+    pin = new HistoryPin(host.storage().disk());
     host.durable().retain(pin);
   }
 

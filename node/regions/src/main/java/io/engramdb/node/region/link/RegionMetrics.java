@@ -1,11 +1,12 @@
 package io.engramdb.node.region.link;
 
-import io.engramdb.node.metrics.MetricSource;
+import io.engramdb.node.admin.StatusSource;
+import io.engramdb.node.admin.v1.MemberStatus;
+import io.engramdb.node.admin.v1.RegionStatus;
 import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.journal.JournalStats;
 import io.engramdb.node.region.journal.RegionJournal;
-import io.engramdb.node.shard.RegionHealth;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.snapshot.time.LogTime;
 import java.util.ArrayList;
@@ -13,10 +14,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** {@code INFO regions}. Only a primary with slots reports on links. Shard thread only. */
-final class RegionMetrics implements MetricSource {
+final class RegionMetrics implements StatusSource {
   private static final JournalStats NO_JOURNALS =
       new JournalStats(0, 0, false, 0, 0, 0, 0, 0, 0, 0);
 
@@ -47,20 +47,24 @@ final class RegionMetrics implements MetricSource {
   }
 
   /** The facts for the admin API; null outside a group. */
-  @Nullable RegionHealth health() {
-    return links.group() == null
-        ? null
-        : new RegionHealth(
-            links.pulledPeers().stream().map(this::describe).toList(),
-            RegionJournal.of(shard).lostKeys(),
-            retention.delaysRemoval());
-  }
-
-  private RegionHealth.Link describe(Region peer) {
-    PeerStatus status = links.status(peer.id());
-    PeerStatus.Condition condition = status.condition();
-    return new RegionHealth.Link(
-        peer.name(), condition.state().text(), condition.reason(), lagMs(peer), status.skewMs);
+  @Override
+  public void describe(MemberStatus.Builder member) {
+    if (links.group() == null) {
+      return;
+    }
+    RegionStatus.Builder region = member.getRegionBuilder();
+    region.setLostKeys(RegionJournal.of(shard).lostKeys()).setKeepsLog(retention.delaysRemoval());
+    for (Region peer : links.pulledPeers()) {
+      PeerStatus status = links.status(peer.id());
+      PeerStatus.Condition condition = status.condition();
+      region
+          .addLinksBuilder()
+          .setPeer(peer.name())
+          .setState(condition.state().text())
+          .setReason(condition.reason())
+          .setLagMs(lagMs(peer))
+          .setClockSkewMs(status.skewMs);
+    }
   }
 
   private long lagMs(Region peer) {

@@ -37,8 +37,7 @@ final class RegionRetention {
 
   RegionRetention(ServerFeature.Host host) {
     this.host = host;
-    host.memberMessages().onShardThread(REPORT, (_, report) -> add(report));
-    host.clusterMessages().onShardThread(REPORT, (_, report) -> add(report));
+    host.peers().routers().forEach(each -> each.onShardThread(REPORT, (_, report) -> add(report)));
   }
 
   void follow(@Nullable RegionGroup group) {
@@ -107,7 +106,7 @@ final class RegionRetention {
 
   private void publish(RetentionReport report) {
     add(report);
-    for (Peer node : host.dataNodes(_ -> true)) {
+    for (Peer node : host.peers().dataNodes(_ -> true)) {
       node.router().send(node.address(), REPORT, report);
     }
   }

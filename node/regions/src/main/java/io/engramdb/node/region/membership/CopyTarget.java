@@ -7,6 +7,7 @@ import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionGroup;
+import io.engramdb.node.replication.BatchLoader;
 import io.engramdb.node.replication.CommandTarget;
 import io.engramdb.node.replication.SourceLink;
 import io.engramdb.node.replication.StreamPlayer;
@@ -14,12 +15,9 @@ import io.engramdb.node.shard.EffectReader.Effect;
 import io.engramdb.node.shard.Provenance;
 import io.engramdb.node.shard.Shard;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 
 /**
  * Writes a copy into this primary's shard: one batch runs on the shard thread while the copying
@@ -28,14 +26,8 @@ import java.util.concurrent.ExecutionException;
  */
 final class CopyTarget implements CommandTarget {
   private static final long BATCH_BYTES = 256 << 10;
-  private static final int BATCH_ITEMS = 256;
+  private static final int MAX_DELETIONS = 256;
   private static final int SCAN_STEPS = 1024;
-  private static final long RETRY_MS = 2;
-
-  @FunctionalInterface
-  private interface Step {
-    void run() throws IOException;
-  }
 
   private final LocalShard local;
   private final Shard shard;
@@ -44,11 +36,9 @@ final class CopyTarget implements CommandTarget {
   private final long epoch;
   private final long slotsVersion;
   private final int databases;
+  private final BatchLoader loader;
   private SlotSet slots = SlotSet.NONE;
-  private List<Effect> commands = new ArrayList<>();
   private List<byte[]> rows = new ArrayList<>();
-  private long batchBytes;
-  private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
 
   /** Of {@link #deleteKeys}; the wait for each step publishes it. */
   private long cursor;
@@ -58,13 +48,14 @@ final class CopyTarget implements CommandTarget {
     this.group = group;
     shard = local.shard();
     provenance = new Provenance(Provenance.Cause.REPLICATION, source.name());
-    epoch = shard.pipeline().epoch();
+    epoch = shard.epoch();
     slotsVersion = shard.keyspaces().slots().version();
     databases = shard.keyspaces().count();
+    loader = new BatchLoader(shard, local.host().scheduler(), this::checkWanted, BATCH_BYTES);
   }
 
   Path directory() {
-    return local.host().directory();
+    return local.host().storage().directory();
   }
 
   /** Deletes what an interrupted attempt has left. An export's first row resets the journals. */
@@ -72,8 +63,8 @@ final class CopyTarget implements CommandTarget {
     for (int database = 0; database < databases; database++) {
       int scanned = database;
       do {
-        submit(() -> deleteSome(scanned, doomed));
-        awaitRunning();
+        loader.submit(_ -> deleteSome(scanned, doomed));
+        loader.finish();
       } while (cursor != 0);
     }
   }
@@ -96,7 +87,7 @@ final class CopyTarget implements CommandTarget {
                           new Effect(database, new byte[][] {SourceLink.ascii("DEL"), key}));
                     }
                   });
-    } while (cursor != 0 && ++steps < SCAN_STEPS && deletions.size() < BATCH_ITEMS);
+    } while (cursor != 0 && ++steps < SCAN_STEPS && deletions.size() < MAX_DELETIONS);
     keyspaces.endCommand();
     execute(deletions);
   }
@@ -108,16 +99,17 @@ final class CopyTarget implements CommandTarget {
 
   void addJournalRow(byte[] row) throws IOException {
     rows.add(row);
-    added(row.length);
+    loader.count(row.length);
+    flushIfFull();
   }
 
   /** The export is complete. */
   void finish() throws IOException {
     flush();
     SlotSet copied = slots;
-    submit(
-        () -> shard.replicated().changeStates(List.of(local.copyProgress().adding(group, copied))));
-    awaitRunning();
+    loader.submit(
+        _ -> shard.replicated().changeStates(List.of(local.copyProgress().adding(group, copied))));
+    loader.finish();
   }
 
   @Override
@@ -128,8 +120,8 @@ final class CopyTarget implements CommandTarget {
 
   @Override
   public void send(int database, long offset, byte[]... words) throws IOException {
-    commands.add(new Effect(database, words));
-    added(StreamPlayer.Command.sizeBytes(words));
+    loader.add(database, words);
+    flushIfFull();
   }
 
   /** Leaves out function libraries, which are regional. */
@@ -149,24 +141,20 @@ final class CopyTarget implements CommandTarget {
     return 0;
   }
 
-  private void added(long bytes) throws IOException {
-    batchBytes += bytes;
-    if (batchBytes >= BATCH_BYTES || commands.size() + rows.size() >= BATCH_ITEMS) {
+  private void flushIfFull() throws IOException {
+    if (loader.isFull()) {
       flush();
     }
   }
 
   private void flush() throws IOException {
-    List<Effect> fullCommands = commands;
     List<byte[]> fullRows = rows;
     SlotSet exported = slots;
-    commands = new ArrayList<>();
     rows = new ArrayList<>();
-    batchBytes = 0;
-    submit(
-        () -> {
+    loader.submit(
+        commands -> {
           importRows(exported, fullRows);
-          execute(fullCommands);
+          execute(commands);
           checkMemory();
         });
   }
@@ -198,49 +186,16 @@ final class CopyTarget implements CommandTarget {
     }
   }
 
-  private void submit(Step step) throws IOException {
-    awaitRunning();
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    running = done;
-    local.host().scheduler().execute(() -> runOnShard(step, done));
-  }
-
-  private void runOnShard(Step step, CompletableFuture<Void> done) {
+  private void checkWanted() throws IOException {
     RegionGroup current = local.group();
     if (current == null
         || current.hasJoined()
         || !current.id().equals(group.id())
         || current.ownId() != group.ownId()
         || !shard.state().leads()
-        || shard.pipeline().epoch() != epoch
+        || shard.epoch() != epoch
         || shard.keyspaces().slots().version() != slotsVersion) {
-      done.completeExceptionally(new IOException("the primary, its slots or its group changed"));
-      return;
-    }
-    if (!local.isPrimary() || !shard.hasRoomForInternalWrites()) {
-      local.host().scheduler().schedule(() -> runOnShard(step, done), RETRY_MS);
-      return;
-    }
-    shard.beginTurn();
-    try {
-      step.run();
-      done.complete(null);
-    } catch (IOException e) {
-      done.completeExceptionally(e);
-    } finally {
-      shard.runEnded();
-    }
-  }
-
-  private void awaitRunning() throws IOException {
-    try {
-      running.get();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the node is stopping");
-    } catch (ExecutionException e) {
-      throw new IOException(
-          String.valueOf(e.getCause() == null ? e : e.getCause().getMessage()), e);
+      throw new IOException("the primary, its slots or its group changed");
     }
   }
 }

@@ -125,7 +125,7 @@ final class ExportJobs {
   }
 
   private boolean isDiskShort() {
-    return host.disk().freeBytes() / 2 < host.disk().reserveBytes();
+    return host.storage().disk().freeBytes() / 2 < host.storage().disk().reserveBytes();
   }
 
   private CompletableFuture<JobResult> read(Job job, SeekableByteChannel file, long offset)

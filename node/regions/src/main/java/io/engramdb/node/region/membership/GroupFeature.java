@@ -7,7 +7,7 @@ import io.engramdb.node.engine.LoggedState;
 import io.engramdb.node.extension.ServerFeature;
 import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionGroup;
-import io.engramdb.node.shard.RegionTransition;
+import io.engramdb.node.shard.Admission;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,12 @@ public final class GroupFeature implements ServerFeature {
         host.shard().keyspaces().catalog(),
         group -> {
           host.users().setInternal(group == null ? Map.of() : linkUsers(group));
-          host.shard().limits().regionTransition = group == null ? null : transition(group);
+          Admission admission = host.shard().admission();
+          List.of(RegionTransition.values()).forEach(admission::remove);
+          RegionTransition transition = group == null ? null : transition(group);
+          if (transition != null) {
+            admission.add(transition);
+          }
         });
     return List.of(new GroupCommands());
   }

@@ -1,6 +1,5 @@
 package io.engramdb.node.region.membership;
 
-import io.engramdb.node.changes.CommitWatch;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.extension.ServerFeature;
@@ -22,9 +21,7 @@ public final class Membership {
     primaries = new Primaries(host, this::answer);
     RegionCopy copy = new RegionCopy(shard, primaries);
     Relays relays = new Relays(shard, links);
-    reporter =
-        new ShardReporter(
-            shard, new CommitWatch(host), links, () -> copy.problem() + relays.problem());
+    reporter = new ShardReporter(shard, links, () -> copy.problem() + relays.problem());
     jobs = new ExportJobs(shard);
     conflicts = new ConflictReports(shard, primaries);
     links.addMetrics(

@@ -3,16 +3,15 @@ package io.engramdb.node.region.membership;
 import io.engramdb.node.base.Failures;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.extension.PrimaryCall;
 import io.engramdb.node.extension.ServerFeature;
 import io.engramdb.node.peer.CallType;
-import io.engramdb.node.peer.Peer;
 import io.engramdb.node.region.membership.v1.ClusterReport;
 import io.engramdb.node.region.membership.v1.JobResult;
 import io.engramdb.node.region.membership.v1.PrimaryReply;
 import io.engramdb.node.region.membership.v1.PrimaryRequest;
 import io.engramdb.node.region.membership.v1.ShardReport;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -26,14 +25,12 @@ final class Primaries {
   private static final long TIMEOUT_MS = 3000;
 
   private final ServerFeature.Host host;
-  private final Function<PrimaryRequest, CompletableFuture<PrimaryReply>> handler;
+  private final PrimaryCall<PrimaryRequest, PrimaryReply> primary;
 
   Primaries(
       ServerFeature.Host host, Function<PrimaryRequest, CompletableFuture<PrimaryReply>> handler) {
     this.host = host;
-    this.handler = handler;
-    host.memberMessages().serve(CALL, request -> answerHere(request.body()));
-    host.clusterMessages().serve(CALL, request -> answerHere(request.body()));
+    primary = host.peers().serve(CALL, request -> answer(request, handler));
   }
 
   /** Collects the reports of the shards that have slots. */
@@ -45,9 +42,9 @@ final class Primaries {
 
   /** Sends a request to each shard that has slots. */
   List<CompletableFuture<PrimaryReply>> askAll(PrimaryRequest request) {
-    return host.slotOwners().entrySet().stream()
+    return host.peers().slotOwners().entrySet().stream()
         .filter(owner -> !owner.getValue().isEmpty())
-        .map(owner -> call(owner.getKey(), request))
+        .map(owner -> checked(primary.call(owner.getKey(), request, TIMEOUT_MS)))
         .toList();
   }
 
@@ -64,24 +61,11 @@ final class Primaries {
   /** Sends a job's request to the owner of the first of its slots. */
   CompletableFuture<JobResult> job(SlotSet slots, PrimaryRequest.Builder request) {
     int first = slots.ranges().getFirst().first();
-    for (Map.Entry<String, SlotSet> owner : host.slotOwners().entrySet()) {
-      if (owner.getValue().contains(first)) {
-        return call(owner.getKey(), request.setSlots(slots.toString()).build())
-            .thenApply(PrimaryReply::getResult);
-      }
-    }
-    return CompletableFuture.failedFuture(Membership.tryAgain("slot " + first + " has no shard"));
+    return checked(primary.callOwner(first, request.setSlots(slots.toString()).build(), TIMEOUT_MS))
+        .thenApply(PrimaryReply::getResult);
   }
 
-  private CompletableFuture<PrimaryReply> call(String shard, PrimaryRequest request) {
-    Peer primary = host.primaryOf(shard);
-    if (primary == null && !shard.equals(host.shardId())) {
-      return CompletableFuture.failedFuture(Membership.tryAgain("a shard has no primary"));
-    }
-    CompletableFuture<PrimaryReply> answer =
-        primary == null
-            ? answerHere(request)
-            : primary.router().call(primary.address(), CALL, request, TIMEOUT_MS);
+  private static CompletableFuture<PrimaryReply> checked(CompletableFuture<PrimaryReply> answer) {
     return answer.thenApply(
         reply -> {
           if (!reply.getErrorCode().isEmpty()) {
@@ -91,8 +75,9 @@ final class Primaries {
         });
   }
 
-  private CompletableFuture<PrimaryReply> answerHere(PrimaryRequest request) {
-    // In a task of its own, because the caller may be a command.
+  /** An error travels in the reply, so that it keeps its code. */
+  private CompletableFuture<PrimaryReply> answer(
+      PrimaryRequest request, Function<PrimaryRequest, CompletableFuture<PrimaryReply>> handler) {
     return CompletableFuture.completedFuture(request)
         .thenComposeAsync(handler, host.scheduler()::execute)
         .exceptionally(
@@ -110,6 +95,6 @@ final class Primaries {
     Throwable cause = Failures.unwrap(failure);
     return cause instanceof CommandError error
         ? error
-        : Membership.tryAgain("a shard has not answered: " + cause);
+        : Membership.tryAgain("a shard has not answered: " + cause.getMessage());
   }
 }

@@ -1,7 +1,6 @@
 package io.engramdb.node.region.membership;
 
 import io.engramdb.node.base.SlotSet;
-import io.engramdb.node.changes.CommitWatch;
 import io.engramdb.node.checkpoint.Genesis;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.region.Stamp;
@@ -21,21 +20,13 @@ import java.util.function.Supplier;
  * Describes a primary's shard. A report leaves like a read, once it is committed: a removal drops a
  * region because of the marks in it. Shard thread only.
  */
-record ShardReporter(LocalShard local, CommitWatch commits, Links links, Supplier<String> problem) {
+record ShardReporter(LocalShard local, Links links, Supplier<String> problem) {
+
+  private static final long CONFIRM_MS = 1000;
 
   CompletableFuture<ShardReport> report() {
     local.requirePrimary();
-    local.shard().beginTurn();
-    ShardReport report = describe();
-    return commits
-        .confirm()
-        .handle(
-            (_, failure) -> {
-              if (failure != null) {
-                throw Membership.tryAgain("a shard cannot commit");
-              }
-              return report;
-            });
+    return local.shard().reads().read(this::describe, CONFIRM_MS);
   }
 
   private ShardReport describe() {

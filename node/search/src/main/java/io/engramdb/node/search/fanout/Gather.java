@@ -6,8 +6,8 @@ import io.engramdb.node.base.Excerpt;
 import io.engramdb.node.base.Failures;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.extension.Route;
 import io.engramdb.node.peer.Peer;
-import io.engramdb.node.search.fanout.Topology.Route;
 import io.engramdb.node.search.fanout.v1.PartRequest;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.SearchErrors;
@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +67,7 @@ public final class Gather<P> implements Ticker.Task {
    */
   public record Options(boolean readsReplica, boolean timed) {}
 
-  private final Topology topology;
+  private final Supplier<List<Route>> routes;
   private final PartClient client;
   private final Source<P> source;
   private final QueryBudget budget;
@@ -81,8 +82,12 @@ public final class Gather<P> implements Ticker.Task {
   private long inTimeNs;
 
   public Gather(
-      Topology topology, PartClient client, Source<P> source, QueryBudget budget, Options options) {
-    this.topology = topology;
+      Supplier<List<Route>> routes,
+      PartClient client,
+      Source<P> source,
+      QueryBudget budget,
+      Options options) {
+    this.routes = routes;
     this.client = client;
     this.source = source;
     this.budget = budget;
@@ -127,8 +132,8 @@ public final class Gather<P> implements Ticker.Task {
   }
 
   private void askAll(long nowNs) {
-    asks.values().forEach(ask -> ask.route = Route.removed(ask.route.shard()));
-    for (Route route : topology.routes()) {
+    asks.values().forEach(ask -> ask.route = removed(ask.route));
+    for (Route route : routes.get()) {
       asks.computeIfAbsent(route.shard(), _ -> new Ask(route, nowNs)).route = route;
     }
     for (Ask ask : asks.values()) {
@@ -136,6 +141,10 @@ public final class Gather<P> implements Ticker.Task {
         ask.advance(nowNs);
       }
     }
+  }
+
+  private static Route removed(Route former) {
+    return new Route(former.shard(), SlotSet.NONE, false, false, null);
   }
 
   private @Nullable CommandError problem(long nowNs) {

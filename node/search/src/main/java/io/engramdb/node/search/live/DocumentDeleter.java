@@ -48,7 +48,7 @@ final class DocumentDeleter {
     this.indexes = indexes;
     this.definition = definition;
     documents = new Documents(definition, context.keyspaces());
-    role = context.confirmer().role();
+    role = context.roles().role();
     slots = context.keyspaces().slots().visible();
   }
 
@@ -125,8 +125,8 @@ final class DocumentDeleter {
   }
 
   private @Nullable RuntimeException refusal() {
-    if (role == ReadConfirmer.REPLICA || role != context.confirmer().role()) {
-      return context.confirmer().unavailable();
+    if (role == ReadRoles.REPLICA || role != context.roles().role()) {
+      return context.roles().unavailable();
     }
     if (!slots.equals(context.keyspaces().slots().visible())) {
       return IndexUnavailableException.because("Slots are moving");
@@ -161,8 +161,8 @@ final class DocumentDeleter {
     if (more) {
       startRound(0);
     } else {
-      long newest = context.shard().leaseKeeper().readPoint().newest();
-      context.confirmer().confirm(role, newest, result, new Answer<>(deleted, slots, true, false));
+      long newest = context.shard().position().sequence();
+      context.roles().confirm(role, newest, result, new Answer<>(deleted, slots, true, false));
     }
   }
 }

@@ -203,8 +203,8 @@ final class IndexFeed implements HeldKeys.Throttle {
         new Batch.Version(
             newest.number() + 1,
             !inTransaction && noted.isEmpty(),
-            leads ? shard.pipeline().epoch() : 0,
-            leads ? shard.leaseKeeper().readPoint().newest() : 0,
+            leads ? shard.epoch() : 0,
+            leads ? shard.position().sequence() : 0,
             account.totals());
     shared.offer(new Batch(newest, changes, paced, endsBackfill));
   }

@@ -12,7 +12,7 @@ record LiveContext(
     ShardScheduler scheduler,
     IndexThread thread,
     QueryPool pool,
-    ReadConfirmer confirmer,
+    ReadRoles roles,
     ChangeRouter router) {
 
   Keyspaces keyspaces() {

@@ -37,7 +37,7 @@ abstract class LiveQuery<S, T> {
   /**
    * What held when an attempt started.
    *
-   * @param role see {@link ReadConfirmer#role}
+   * @param role see {@link ReadRoles#role}
    */
   record Attempt(IndexFeed feed, long role, SlotSet slots, long slotsVersion, long hiddenCount) {}
 
@@ -102,14 +102,14 @@ abstract class LiveQuery<S, T> {
     }
     // Expiry may have woken blocked clients, whose commands can change anything.
     feed = index.open();
-    long role = context.confirmer().role();
+    long role = context.roles().role();
     CommandError failure = index.failure();
     if (index.isClosed()) {
       throw IndexUnavailableException.definitionChanged();
-    } else if (role != ReadConfirmer.NONE && failure != null) {
+    } else if (role != ReadRoles.NONE && failure != null) {
       indexFailed(role, failure);
-    } else if (role == ReadConfirmer.NONE || feed == null) {
-      throw context.confirmer().unavailable();
+    } else if (role == ReadRoles.NONE || feed == null) {
+      throw context.roles().unavailable();
     } else {
       long hiddenCount = feed.documents.hiddenCount();
       feed.documents.moveHorizon(deletes ? Documents.NO_HORIZON : shard.nowMs(), feed::changing);
@@ -190,12 +190,12 @@ abstract class LiveQuery<S, T> {
     if (!attempt.feed().equals(index.feed())
         || attempt.feed().shared.hasFailed()
         || attempt.slotsVersion() != context.keyspaces().slots().version()
-        || attempt.role() != context.confirmer().role()) {
+        || attempt.role() != context.roles().role()) {
       start();
       return;
     }
     long changes = version.epoch() == attempt.role() ? version.sequence() : 0;
-    sequence = Math.max(changes, context.confirmer().slotsSequence());
+    sequence = Math.max(changes, context.roles().slotsSequence());
     hidExpired = attempt.feed().documents.hiddenCount() != attempt.hiddenCount();
     selected(attempt, version.number(), selection);
   }
@@ -245,8 +245,8 @@ abstract class LiveQuery<S, T> {
 
   final void finish(long role, SlotSet slots, T value) {
     endAttempt();
-    Answer<T> answer = new Answer<>(value, slots, role != ReadConfirmer.REPLICA, hidExpired);
-    context.confirmer().confirm(role, sequence, result, answer);
+    Answer<T> answer = new Answer<>(value, slots, role != ReadRoles.REPLICA, hidExpired);
+    context.roles().confirm(role, sequence, result, answer);
   }
 
   final void fail(Throwable cause) {

@@ -86,10 +86,9 @@ public final class ShardIndexes {
             scheduler,
             new IndexThread(files, shard.tier() != null),
             QueryPool.SHARED,
-            new ReadConfirmer(shard, scheduler),
+            new ReadRoles(shard),
             router);
     context.memory().track(MemoryBudget.Use.TEMPORARY, this::temporaryBytes);
-    shard.join(context.confirmer());
     mayHaveOrphans = files.exist();
     keepTicking();
   }
@@ -98,7 +97,11 @@ public final class ShardIndexes {
   public static ShardIndexes install(ServerFeature.Host host) {
     ShardIndexes indexes =
         new ShardIndexes(
-            host.shard(), host.scheduler(), host.directory(), host.disk(), host.dataKeys());
+            host.shard(),
+            host.scheduler(),
+            host.storage().directory(),
+            host.storage().disk(),
+            host.storage().dataKeys());
     indexes.builds = !host.isSnapshotter();
     host.onStop(indexes::stop);
     return indexes;
@@ -291,7 +294,6 @@ public final class ShardIndexes {
     }
     List.copyOf(indexes.values()).forEach(LiveIndex::tick);
     List.copyOf(queries).forEach(LiveQuery::checkTime);
-    context.confirmer().advance();
     context.pool().wakeIfNeeded();
     maintainFiles();
   }

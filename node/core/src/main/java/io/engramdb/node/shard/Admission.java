@@ -1,0 +1,53 @@
+package io.engramdb.node.shard;
+
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandSpec;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The admission checks of a shard's features. Every command runs them, so a feature registers one
+ * only while it refuses something. Shard thread only.
+ */
+@NullMarked
+public final class Admission implements AdmissionCheck {
+  private final List<AdmissionCheck> checks = new ArrayList<>();
+
+  public void add(AdmissionCheck check) {
+    checks.add(check);
+  }
+
+  public void remove(AdmissionCheck check) {
+    checks.remove(check);
+  }
+
+  @Override
+  public @Nullable CommandError refuse(CommandSpec spec, ClientState client) {
+    CommandError refusal = null;
+    for (int i = 0; i < checks.size() && refusal == null; i++) {
+      refusal = checks.get(i).refuse(spec, client);
+    }
+    return refusal;
+  }
+
+  @Override
+  public boolean isReadOnly() {
+    return !checks.isEmpty() && checks.stream().anyMatch(AdmissionCheck::isReadOnly);
+  }
+
+  @Override
+  public @Nullable String incompleteBecause() {
+    String reason = null;
+    for (int i = 0; i < checks.size() && reason == null; i++) {
+      reason = checks.get(i).incompleteBecause();
+    }
+    return reason;
+  }
+
+  public boolean isIncomplete() {
+    return incompleteBecause() != null;
+  }
+}
