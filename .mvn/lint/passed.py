@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import hashlib
 import os
+import zipfile
+import zlib
 from functools import cache
 from pathlib import Path
 
@@ -24,14 +26,26 @@ def _digest(directory: Path) -> str:
     return digest.hexdigest()
 
 
+@cache
+def _compiled(entry: Path) -> str:
+    """Identifies a jar or a directory of classes by its contents."""
+    if entry.is_dir():
+        classes = sorted(entry.rglob("*.class"))
+        return str([zlib.crc32(path.read_bytes()) for path in classes])
+    if not entry.is_relative_to(ROOT):
+        return f"{entry} {entry.stat().st_mtime_ns}"
+    with zipfile.ZipFile(entry) as jar:
+        return str(sorted(each.CRC for each in jar.infolist() if each.filename.endswith(".class")))
+
+
 def fingerprint(module: Path) -> str:
-    """Covers the linters, the libraries, and the sources of the module and of those below it."""
-    class_path = (module / "target/test.classpath").read_text()
-    entries = map(Path, class_path.split(os.pathsep))
-    built = [entry.relative_to(ROOT) for entry in entries if entry.is_relative_to(ROOT)]
-    sources = [module / "src", *(entry.parent.parent / "src" for entry in built)]
-    inputs = [Path(".mvn/lint"), Path("pom.xml"), *sources]
-    return hashlib.sha256(os.fsencode(class_path + "".join(map(_digest, inputs)))).hexdigest()
+    """Covers the linters, the module's sources, and all classes that they are checked against."""
+    target = module / "target"
+    libraries = map(Path, (target / "test.classpath").read_text().split(os.pathsep))
+    entries = [target / "classes", target / "test-classes", *libraries]
+    inputs = [_compiled(entry) for entry in entries if entry.exists()]
+    inputs += map(_digest, [Path(".mvn/lint"), Path("pom.xml"), module / "src"])
+    return hashlib.sha256(os.fsencode("".join(inputs))).hexdigest()
 
 
 def has_passed(module: Path, expected: str) -> bool:
