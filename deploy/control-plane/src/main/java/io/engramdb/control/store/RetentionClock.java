@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The time by which the control plane deletes old entries and files. It follows a forward jump of
@@ -11,6 +13,7 @@ import java.util.function.LongSupplier;
  * is corrected. An outage looks like such a jump, and only delays deletions.
  */
 public final class RetentionClock implements InstantSource {
+  private static final Logger LOG = LoggerFactory.getLogger(RetentionClock.class);
   private static final String NAME = "retention";
   private static final Duration TOLERANCE = Duration.ofMinutes(10);
   private static final Duration CONFIRMATION = Duration.ofDays(1);
@@ -18,9 +21,10 @@ public final class RetentionClock implements InstantSource {
   /**
    * The stored state, in milliseconds.
    *
-   * @param aheadForMs for how long the machine's clock has been ahead of this one
+   * @param aheadMs how far the machine's clock is ahead of this one
+   * @param aheadForMs for how long it has been that far ahead
    */
-  record Reading(String name, long timeMs, long aheadForMs) implements Named {}
+  record Reading(String name, long timeMs, long aheadMs, long aheadForMs) implements Named {}
 
   private final Table<Reading> readings;
   private final InstantSource machine;
@@ -39,16 +43,29 @@ public final class RetentionClock implements InstantSource {
   public synchronized Instant instant() {
     long nowNanos = nanoTime.getAsLong();
     long elapsedMs = Duration.ofNanos(nowNanos - readAtNanos).toMillis();
-    Reading ofMachine = new Reading(NAME, machine.millis(), 0);
+    long machineMs = machine.millis();
     Reading next =
         readings
             .find(NAME)
-            .map(last -> new Reading(NAME, last.timeMs + elapsedMs, last.aheadForMs + elapsedMs))
-            .filter(steady -> ofMachine.timeMs > steady.timeMs + TOLERANCE.toMillis())
+            .map(last -> advance(last, elapsedMs, machineMs))
+            .filter(steady -> steady.aheadMs > TOLERANCE.toMillis())
             .filter(steady -> steady.aheadForMs < CONFIRMATION.toMillis())
-            .orElse(ofMachine);
-    readings.put(next);
-    readAtNanos = nowNanos;
+            .orElse(new Reading(NAME, machineMs, 0, 0));
+    try {
+      readings.put(next);
+      readAtNanos = nowNanos;
+    } catch (IllegalStateException e) {
+      // On a full disk, retention must go on to free space.
+      LOG.warn("Cannot store the time of the retention: {}", e.getMessage());
+    }
     return Instant.ofEpochMilli(next.timeMs);
+  }
+
+  /** An outage adds to the machine's lead like a jump, but only a large one restarts the wait. */
+  private static Reading advance(Reading last, long elapsedMs, long machineMs) {
+    long timeMs = last.timeMs + elapsedMs;
+    long aheadMs = machineMs - timeMs;
+    boolean jumped = last.aheadMs > 0 && aheadMs > 2 * last.aheadMs;
+    return new Reading(NAME, timeMs, aheadMs, jumped ? 0 : last.aheadForMs + elapsedMs);
   }
 }

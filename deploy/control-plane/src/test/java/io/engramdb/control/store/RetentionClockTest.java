@@ -58,6 +58,15 @@ class RetentionClockTest {
   }
 
   @Test
+  void theTimeSinceAnOutageDoesNotConfirmALaterJump() {
+    error = HOUR;
+    assertEquals(after(Duration.ofHours(23)), trueTime);
+    error = YEARS;
+    assertEquals(after(HOUR), trueTime);
+    assertEquals(after(HOUR), trueTime);
+  }
+
+  @Test
   void followsAClockThatIsSetBack() {
     error = YEARS.negated();
     assertEquals(after(HOUR), trueTime.minus(YEARS));
