@@ -2,6 +2,7 @@ package io.engramdb.node.admin;
 
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.replication.RetryPolicy;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -27,10 +28,19 @@ public final class AdminRetry {
         if (e.reason() == Reason.BUSY || since(attemptStart).compareTo(MAX_OUTAGE) > 0) {
           outageStart = System.nanoTime();
         }
-        if (!e.isRetryable() || since(outageStart).compareTo(MAX_OUTAGE) > 0 || !retries.pause()) {
+        if (!e.isRetryable() || since(outageStart).compareTo(MAX_OUTAGE) > 0 || !pause(retries)) {
           throw e;
         }
       }
+    }
+  }
+
+  /** After an interrupt, the caller reports the last failure. */
+  private static boolean pause(RetryPolicy retries) {
+    try {
+      return retries.pause();
+    } catch (InterruptedIOException interrupted) {
+      return false;
     }
   }
 

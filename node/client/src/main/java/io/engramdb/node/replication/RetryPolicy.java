@@ -1,5 +1,6 @@
 package io.engramdb.node.replication;
 
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
@@ -23,7 +24,10 @@ public final class RetryPolicy {
           "READONLY",
           "UNBLOCKED");
 
-  private static final long MAX_PAUSE_MS = 200;
+  private static final long MAX_PAUSE_MS = 1000;
+
+  /** Beyond this, a pause is at most a fifth of the time without progress. */
+  private static final long SHORT_PAUSE_MS = 200;
 
   private final @Nullable Duration limit;
   private long sinceNanos = System.nanoTime();
@@ -54,14 +58,18 @@ public final class RetryPolicy {
     return Duration.ofNanos(System.nanoTime() - sinceNanos);
   }
 
-  /** Waits before the next attempt. Returns false if no time would be left, or on an interrupt. */
-  public boolean pause() {
+  /** Waits before the next attempt. Returns false if no time would be left. */
+  public boolean pause() throws InterruptedIOException {
     Duration pause = Duration.ofMillis(pauseMs);
     if (limit != null && elapsed().plus(pause).compareTo(limit) >= 0) {
       return false;
     }
     LockSupport.parkNanos(pause.toNanos());
-    pauseMs = Math.min(pauseMs * 3 / 2, MAX_PAUSE_MS);
-    return !Thread.currentThread().isInterrupted();
+    if (Thread.currentThread().isInterrupted()) {
+      throw new InterruptedIOException("interrupted");
+    }
+    long longestMs = Math.clamp(elapsed().toMillis() / 5, SHORT_PAUSE_MS, MAX_PAUSE_MS);
+    pauseMs = Math.min(pauseMs * 3 / 2, longestMs);
+    return true;
   }
 }

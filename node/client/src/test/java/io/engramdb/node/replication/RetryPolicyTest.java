@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.replication.RespClient.ErrorReply;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ class RetryPolicyTest {
   }
 
   @Test
-  void onlyALimitEndsTheAttempts() {
+  void onlyALimitEndsTheAttempts() throws IOException {
     assertFalse(new RetryPolicy(Duration.ZERO).pause());
     assertTrue(new RetryPolicy(Duration.ofHours(1)).pause());
     assertTrue(new RetryPolicy(null).pause());

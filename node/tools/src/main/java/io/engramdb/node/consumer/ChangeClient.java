@@ -109,7 +109,8 @@ public final class ChangeClient {
         }
         nodes.close();
         if (!retries.pause()) {
-          throw new IOException("gave up after " + outage.toSeconds() + " s: " + e.getMessage(), e);
+          long seconds = Objects.requireNonNull(outageLimit).toSeconds();
+          throw new IOException("gave up after " + seconds + " s: " + e.getMessage(), e);
         }
         if (!reported && outage.compareTo(SILENT_OUTAGE) >= 0) {
           notes.accept("waiting for the cluster: " + e.getMessage());

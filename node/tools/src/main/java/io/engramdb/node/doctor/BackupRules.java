@@ -12,8 +12,6 @@ final class BackupRules {
   /** Members take turns at archiving, up to a minute apart. */
   private static final Duration ARCHIVE_SLACK = Duration.ofMinutes(2);
 
-  private static final String REPAIR_STORE = Remedy.REPAIR_STORE.text;
-
   private BackupRules() {}
 
   static Finding schedule(MemberStatus member) {
@@ -21,7 +19,7 @@ final class BackupRules {
       return Finding.warn("takes no daily snapshots", Remedy.SCHEDULE_BACKUPS.text);
     }
     return member.getDiagnostics().getDailyBackupFailing()
-        ? Finding.warn("reports an error for the daily snapshot", REPAIR_STORE)
+        ? Finding.warn("reports an error for the daily snapshot", Remedy.REPAIR_STORE.text)
         : Finding.PASS;
   }
 
@@ -42,7 +40,8 @@ final class BackupRules {
     long allowedMs = 2 * member.getDiagnostics().getArchiveIntervalMs() + ARCHIVE_SLACK.toMillis();
     if (member.getArchiveLagMs() > allowedMs) {
       return Finding.fail(
-          "the archive lags by " + member.getArchiveLagMs() / 1000 + " s", REPAIR_STORE);
+          "the archive lags by " + member.getArchiveLagMs() / 1000 + " s",
+          Remedy.REPAIR_STORE.text);
     }
     return switch (member.getArchiveState()) {
       case "ok" -> Finding.PASS;
@@ -53,7 +52,7 @@ final class BackupRules {
           Finding.warn(
               "the archive has a gap",
               "Check the store, take a snapshot and consider a larger archive-log-limit.");
-      default -> Finding.fail("archiving is " + member.getArchiveState(), REPAIR_STORE);
+      default -> Finding.fail("archiving is " + member.getArchiveState(), Remedy.REPAIR_STORE.text);
     };
   }
 }

@@ -144,18 +144,20 @@ final class ClusterClient implements AutoCloseable {
                 ? error.isTemporary() || error.needsFeatureVersion()
                 : state != null || ++refusals < cluster.addresses().size();
         if (!passes || !patience.pause()) {
-          throw new IOException(this + ": " + explain(e), e);
+          throw new IOException(this + ": " + explain(arguments[0], e), e);
         }
       }
     }
   }
 
   /** The reply to an unknown command quotes its arguments, which may hold passwords. */
-  private static String explain(IOException failure) {
+  private static String explain(String subcommand, IOException failure) {
     return switch (failure) {
-      case RespClient.ErrorReply error when error.isUnknownSubcommand() ->
+      case RespClient.ErrorReply error
+          when error.isUnknownSubcommand() && subcommand.equals("CONFLICTS") ->
           "it runs release 0.3, which does not record conflicts. Upgrade it";
-      case RespClient.ErrorReply error when error.isUnknownCommand() ->
+      case RespClient.ErrorReply error
+          when error.isUnknownCommand() || error.isUnknownSubcommand() ->
           "it runs a release without regions";
       default -> String.valueOf(failure.getMessage());
     };
