@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  * only while it refuses something. Shard thread only.
  */
 @NullMarked
-public final class Admission implements AdmissionCheck {
-  private final List<AdmissionCheck> checks = new ArrayList<>();
+public final class Admission implements FeatureCheck {
+  private final List<FeatureCheck> checks = new ArrayList<>();
 
-  public void add(AdmissionCheck check) {
+  public void add(FeatureCheck check) {
     checks.add(check);
   }
 
-  public void remove(AdmissionCheck check) {
+  public void remove(FeatureCheck check) {
     checks.remove(check);
   }
 
@@ -35,7 +35,7 @@ public final class Admission implements AdmissionCheck {
 
   @Override
   public boolean isReadOnly() {
-    return !checks.isEmpty() && checks.stream().anyMatch(AdmissionCheck::isReadOnly);
+    return !checks.isEmpty() && checks.stream().anyMatch(FeatureCheck::isReadOnly);
   }
 
   @Override

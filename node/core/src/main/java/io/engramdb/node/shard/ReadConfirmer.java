@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * R16). Shard thread only; results complete there, and a caller may cancel them.
  */
 @NullMarked
+@SuppressWarnings("StaticAssignmentOfThrowable") // A CommandError has no stack trace.
 public final class ReadConfirmer {
   /** A read could not be confirmed, and may be repeated. */
   public static final CommandError UNCONFIRMED =

@@ -51,7 +51,8 @@ public final class OperationCommand {
     AllCommands.dataFamilies(new ValueLimits()).forEach(table::include);
     Map<Bytes, OperationCommand> commands = new HashMap<>();
     for (CommandSpec spec : table.build().all()) {
-      if (spec.regionRule() instanceof RegionRule rule) {
+      RegionRule rule = spec.regionRule();
+      if (rule != null) {
         commands.put(Bytes.wrap(spec.nameBytes()), new OperationCommand(spec, rule));
       }
     }

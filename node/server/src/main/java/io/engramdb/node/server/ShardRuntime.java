@@ -66,19 +66,7 @@ final class ShardRuntime {
     backups = BackupAssembly.create(context, storage);
     encryption = EncryptionAssembly.create(context, storage, peers);
     replication = ReplicationAssembly.create(context, storage, clients);
-    ShardPicture status =
-        new ShardPicture(
-            storage.durable(),
-            clients.sessions(),
-            peers.sampler(),
-            peers.silent(),
-            peers.endpoints(),
-            backups.daily(),
-            backups.archive(),
-            replication.follower(),
-            context.configuration(),
-            storage.members(),
-            peers.news());
+    ShardPicture status = newStatus();
     storage.shard().limits().replicasOnline = status::replicasOnline;
     slots =
         SlotAssembly.create(context, storage, peers, clients, replication.sources(), status, tls);
@@ -127,6 +115,21 @@ final class ShardRuntime {
     monitoring =
         MonitoringAssembly.create(
             context, storage, peers, status, commands.services(), server, tls);
+  }
+
+  private ShardPicture newStatus() {
+    return new ShardPicture(
+        storage.durable(),
+        clients.sessions(),
+        peers.sampler(),
+        peers.silent(),
+        peers.endpoints(),
+        backups.daily(),
+        backups.archive(),
+        replication.follower(),
+        context.configuration(),
+        storage.members(),
+        peers.news());
   }
 
   /** Accepts clients, which get -LOADING. A port conflict fails here, before a log is created. */

@@ -3,11 +3,11 @@ package io.engramdb.node.region.membership;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
-import io.engramdb.node.shard.AdmissionCheck;
+import io.engramdb.node.shard.FeatureCheck;
 import org.jspecify.annotations.Nullable;
 
 /** What a shard refuses while its cluster joins or leaves a group of regions. */
-enum RegionTransition implements AdmissionCheck {
+enum RegionTransition implements FeatureCheck {
   /** The keys are an incomplete copy, so clients neither read nor write. */
   JOINING,
   /** The other regions would not receive a further write. */

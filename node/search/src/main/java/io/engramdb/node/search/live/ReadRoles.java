@@ -64,7 +64,7 @@ final class ReadRoles {
     var _ =
         confirmed.thenApply(
             yes ->
-                yes && role == role()
+                (yes && role == role())
                     ? result.complete(value)
                     : result.completeExceptionally(unavailable()));
     if (!confirmed.isDone()) {

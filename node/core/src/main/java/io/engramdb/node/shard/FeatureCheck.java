@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What a feature refuses on a shard, while it is registered in {@link Admission}. */
 @NullMarked
-public interface AdmissionCheck {
+public interface FeatureCheck {
 
   /** Returns why a client may not run this command on data now, or null. */
   @Nullable CommandError refuse(CommandSpec spec, ClientState client);
