@@ -28,11 +28,11 @@ def _digest(directory: Path) -> str:
 
 @cache
 def _compiled(entry: Path) -> str:
-    """Identifies a jar or a directory of classes by its contents."""
+    """Identifies built classes by their contents, and any other file by its time."""
     if entry.is_dir():
         classes = sorted(entry.rglob("*.class"))
         return str([zlib.crc32(path.read_bytes()) for path in classes])
-    if not entry.is_relative_to(ROOT):
+    if not entry.is_relative_to(ROOT) or entry.suffix != ".jar":
         return f"{entry} {entry.stat().st_mtime_ns}"
     with zipfile.ZipFile(entry) as jar:
         return str(sorted(each.CRC for each in jar.infolist() if each.filename.endswith(".class")))
@@ -41,7 +41,7 @@ def _compiled(entry: Path) -> str:
 def fingerprint(module: Path) -> str:
     """Covers the linters, the module's sources, and all classes that they are checked against."""
     target = module / "target"
-    libraries = map(Path, (target / "test.classpath").read_text().split(os.pathsep))
+    libraries = map(Path, filter(None, (target / "test.classpath").read_text().split(os.pathsep)))
     entries = [target / "classes", target / "test-classes", *libraries]
     inputs = [_compiled(entry) for entry in entries if entry.exists()]
     inputs += map(_digest, [Path(".mvn/lint"), Path("pom.xml"), module / "src"])
