@@ -37,6 +37,11 @@ public final class Builds {
     return launcher;
   }
 
+  /** The release at feature version 2, which added JSON, search, change capture and regions. */
+  public static Path withFeatures(Path parent) throws IOException {
+    return release("a0c9d0f5", "ENGRAM_WITH_FEATURES", parent);
+  }
+
   /** Builds a commit from git history once, unless the variable names a built checkout. */
   private static Path release(String commit, String variable, Path parent) throws IOException {
     String built = System.getenv(variable);

@@ -1,0 +1,175 @@
+package io.engramdb.it.scenario;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.it.harness.Await;
+import io.engramdb.it.harness.Builds;
+import io.engramdb.it.harness.Cluster;
+import io.engramdb.it.harness.Command;
+import io.engramdb.it.harness.Endpoint;
+import io.engramdb.it.harness.ManagedCluster;
+import io.engramdb.it.harness.ManagedRegions;
+import io.engramdb.it.harness.Reply;
+import io.engramdb.it.harness.Settings;
+import io.engramdb.it.harness.SlotClient;
+import io.engramdb.it.harness.Worker;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Search, change capture and regions of release 0.3 keep working through an upgrade. */
+@NullMarked
+@Tag("long")
+@Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class FeatureUpgradeScenario {
+  @TempDir static Path releases;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path temp;
+
+  @Test
+  void anIndexAndACursorFollowEveryWriteOfARollingUpgrade() throws IOException {
+    try (ManagedCluster cluster = new ManagedCluster(temp.resolve("cluster"))) {
+      cluster.useLauncher(Builds.withFeatures(releases));
+      cluster.up("--shards 2 --replicas 1 --heap 192m");
+      cluster.useLauncher(Settings.launcher());
+      assertEquals("ok", cluster.json("status").path("state").asText());
+      try (SlotClient client = client(cluster.port(), 4);
+          CheckedLoad load = new CheckedLoad(cluster)) {
+        ask(client, "FT.CREATE docs ON JSON PREFIX 1 doc: SCHEMA $.n AS n NUMERIC").orFail();
+        Documents documents = new Documents(client);
+        try (Worker writer = Worker.start("documents", 1, _ -> documents.add())) {
+          documents.awaitMore(writer);
+          assertEquals(3, cluster.json("upgrade --wait-seconds 60").get("featureVersion").asInt());
+          documents.awaitMore(writer);
+          writer.stop();
+        }
+        load.finish(cluster);
+      }
+    }
+  }
+
+  /** Checks after each new document that a search and a change cursor find all of them. */
+  private static final class Documents {
+    private final SlotClient client;
+    private final AtomicInteger count = new AtomicInteger();
+    private final Set<String> captured = new HashSet<>();
+    private String cursor;
+
+    Documents(SlotClient client) {
+      this.client = client;
+      cursor = ask(client, "CHANGES START NOW MATCH doc:*").text();
+    }
+
+    void add() {
+      int number = count.get() + 1;
+      ask(client, "JSON.SET doc:" + number + " $ {\"n\":" + number + "}").orFail();
+      assertEquals(number, ask(client, "FT.SEARCH docs * LIMIT 0 0").items().getFirst().number());
+      Await.until("the cursor has doc:" + number, Cluster.HEAL_LIMIT, () -> read() == number);
+      count.set(number);
+      Await.pause(Duration.ofMillis(50).toNanos());
+    }
+
+    private int read() {
+      List<Reply> page = ask(client, "CHANGES READ " + cursor).items();
+      cursor = page.getFirst().text();
+      for (Reply event : page.get(1).items()) {
+        List<Reply> fields = event.items();
+        for (int i = 0; i < fields.size(); i += 2) {
+          if (fields.get(i).text().equals("keys")) {
+            captured.addAll(fields.get(i + 1).texts());
+          }
+        }
+      }
+      return captured.size();
+    }
+
+    void awaitMore(Worker writer) {
+      int goal = count.get() + 20;
+      Await.until(
+          "documents are added",
+          Cluster.HEAL_LIMIT,
+          () -> {
+            writer.checkHealthy();
+            return count.get() >= goal;
+          });
+    }
+  }
+
+  @Test
+  void regionsAgreeWhileOnlyOneIsUpgraded() throws IOException {
+    try (ManagedRegions regions = new ManagedRegions(temp.resolve("regions"))) {
+      regions.all().useLauncher(Builds.withFeatures(releases));
+      regions.all().run(regions.up("--regions 2 --single-node"));
+      regions.all().useLauncher(Settings.launcher());
+      writeInBoth(regions, 1);
+      regions.region(1).run("upgrade --wait-seconds 60");
+      writeInBoth(regions, 2);
+      regions.region(2).run("upgrade --wait-seconds 60");
+      writeInBoth(regions, 3);
+    }
+  }
+
+  private static void writeInBoth(ManagedRegions regions, int round) {
+    try (SlotClient first = client(regions.port(1), 1);
+        SlotClient second = client(regions.port(2), 1)) {
+      for (SlotClient client : List.of(first, second)) {
+        // Finds the primary, so that each write is sent once.
+        ask(client, "EXISTS n");
+        List.of(
+                "INCR n",
+                "RPUSH list a b c",
+                "LTRIM list 1 -1",
+                "SADD set a b c d" + round,
+                "SPOP set 2",
+                "XADD stream * field value",
+                "BF.ADD filter item" + round,
+                "JSON.SET doc $ {\"list\":[]}",
+                "JSON.ARRAPPEND doc $.list 1",
+                "SET brief value PX 50")
+            .forEach(command -> ask(client, command));
+      }
+      for (SlotClient client : List.of(first, second)) {
+        Await.until(
+            "both increments have arrived",
+            Cluster.HEAL_LIMIT,
+            () -> ask(client, "GET n").number() == 2L * round);
+      }
+    }
+    Await.until(
+        "the regions agree",
+        Cluster.HEAL_LIMIT,
+        () -> {
+          Command.Result result = regions.all().attempt("region verify");
+          assertTrue(result.exitCode() != 1, result::toString);
+          return result.exitCode() == 0;
+        });
+  }
+
+  private static SlotClient client(int firstPort, int nodes) {
+    List<Integer> ports = IntStream.range(firstPort, firstPort + nodes).boxed().toList();
+    return new SlotClient(Endpoint.plain(firstPort), ports, Cluster.HEAL_LIMIT);
+  }
+
+  /** Repeats the command until a node answers it without an error. */
+  private static Reply ask(SlotClient client, String command) {
+    return Await.value(
+        () -> command + " is answered",
+        Cluster.HEAL_LIMIT,
+        () -> Optional.ofNullable(client.call(command.split(" ", -1))));
+  }
+}
