@@ -70,9 +70,9 @@ final class Exports implements AutoCloseable {
     if (entries.size() >= MAX_EXPORTS) {
       entries.values().stream().filter(each -> each.finished).findAny().ifPresent(this::drop);
     }
-    if (entries.size() >= MAX_EXPORTS || isDiskShort()) {
+    if (entries.size() >= MAX_EXPORTS || host.storage().isShort()) {
       throw Refusal.retry(
-          isDiskShort() ? "the disk is nearly full" : "too many snapshots are open");
+          host.storage().isShort() ? "the disk is nearly full" : "too many snapshots are open");
     }
     Entry entry = new Entry(id, slots);
     entries.put(id, entry);
@@ -84,15 +84,10 @@ final class Exports implements AutoCloseable {
     return entry;
   }
 
-  /** Exports give way well before writes would be refused. */
-  private boolean isDiskShort() {
-    return host.storage().disk().freeBytes() / 2 < host.storage().disk().reserveBytes();
-  }
-
   private void sweep() {
     long nowNs = host.scheduler().nanoTime();
     for (Entry entry : entries.values()) {
-      if (nowNs - entry.dropNs >= 0 || isDiskShort()) {
+      if (nowNs - entry.dropNs >= 0 || host.storage().isShort()) {
         drop(entry);
       }
     }

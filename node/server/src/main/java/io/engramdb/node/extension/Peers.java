@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The shards and nodes that a feature can reach. Shard thread only. */
@@ -85,20 +86,20 @@ public final class Peers {
 
   /** All shards, beginning with this node's. */
   public List<Route> routes() {
+    return Stream.concat(Stream.of(ownRoute()), otherRoutes().stream()).toList();
+  }
+
+  private Route ownRoute() {
     boolean leads = parts.shard().state().elected();
     ShardMember member = leads ? null : parts.status().primary();
     Peer primary = member == null || member.equals(parts.status().self()) ? null : peer(member);
     ClusterView view = view();
     SlotSet slots = view == null ? SlotSet.ALL : view.ownShard().slots();
-    List<Route> routes = new ArrayList<>();
-    routes.add(new Route(shardId(), slots, true, leads, primary));
-    if (view != null) {
-      routes.addAll(otherRoutes(view));
-    }
-    return routes;
+    return new Route(shardId(), slots, true, leads, primary);
   }
 
-  private List<Route> otherRoutes(ClusterView view) {
+  private List<Route> otherRoutes() {
+    ClusterView view = view();
     @SuppressWarnings("ReferenceEquality") // A view is replaced whenever it changes.
     boolean current = view == routedView;
     if (!current) {
@@ -116,7 +117,12 @@ public final class Peers {
 
   /** Null if this node does not know the shard. */
   public @Nullable Route route(String shard) {
-    return routes().stream().filter(each -> each.shard().equals(shard)).findAny().orElse(null);
+    return find(route -> route.shard().equals(shard));
+  }
+
+  @Nullable Route find(Predicate<Route> wanted) {
+    Route own = ownRoute();
+    return wanted.test(own) ? own : otherRoutes().stream().filter(wanted).findAny().orElse(null);
   }
 
   /** A shard's primary; null if it is unknown or this node. */

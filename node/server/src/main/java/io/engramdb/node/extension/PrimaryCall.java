@@ -37,16 +37,17 @@ public final class PrimaryCall<Q extends MessageLite, R extends MessageLite> {
 
   /** Calls the primary of the shard that owns a slot. */
   public CompletableFuture<R> callOwner(int slot, Q request, long timeoutMs) {
-    for (Route route : peers.routes()) {
-      if (route.slots().contains(slot)) {
-        return call(route.shard(), request, timeoutMs);
-      }
-    }
-    return failed("slot " + slot + " has no shard");
+    Route route = peers.find(each -> each.slots().contains(slot));
+    return route == null
+        ? failed("slot " + slot + " has no shard")
+        : callPrimary(route, request, timeoutMs);
   }
 
   public CompletableFuture<R> call(String shard, Q request, long timeoutMs) {
-    Route route = peers.route(shard);
+    return callPrimary(peers.route(shard), request, timeoutMs);
+  }
+
+  private CompletableFuture<R> callPrimary(@Nullable Route route, Q request, long timeoutMs) {
     if (route != null && route.leadsHere()) {
       // In a task of its own, because the caller may be a command.
       return CompletableFuture.completedFuture(request)
@@ -54,7 +55,7 @@ public final class PrimaryCall<Q extends MessageLite, R extends MessageLite> {
     }
     return route == null || route.primary() == null
         ? failed("a shard has no primary")
-        : callNode(shard, route.primary(), request, timeoutMs);
+        : callNode(route.shard(), route.primary(), request, timeoutMs);
   }
 
   /** Calls another node of a shard. A failed node gives no answer, so a failover ends the call. */

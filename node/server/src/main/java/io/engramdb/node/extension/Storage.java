@@ -16,4 +16,9 @@ import java.util.function.Supplier;
  * @param logId the name of the shard in logs and stores
  */
 public record Storage(
-    Path directory, DiskSpace disk, Supplier<KeyRing> dataKeys, StoreOpener stores, UUID logId) {}
+    Path directory, DiskSpace disk, Supplier<KeyRing> dataKeys, StoreOpener stores, UUID logId) {
+  /** Whether a feature must give up its temporary files, well before writes would be refused. */
+  public boolean isShort() {
+    return disk.freeBytes() / 2 < disk.reserveBytes();
+  }
+}

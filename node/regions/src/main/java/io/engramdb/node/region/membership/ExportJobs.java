@@ -102,8 +102,9 @@ final class ExportJobs {
     if (slots.isEmpty() || request.getExportOffset() > 0) {
       throw Membership.tryAgain("the slots or their primary have changed");
     }
-    if (jobs.size() >= MAX_JOBS || isDiskShort()) {
-      throw Membership.tryAgain(isDiskShort() ? "the disk is nearly full" : "too many exports");
+    if (jobs.size() >= MAX_JOBS || host.storage().isShort()) {
+      throw Membership.tryAgain(
+          host.storage().isShort() ? "the disk is nearly full" : "too many exports");
     }
     Job job = new Job(request.getJob(), slots);
     jobs.put(job.id, job);
@@ -122,10 +123,6 @@ final class ExportJobs {
     if (request.hasDigestHorizonMs()) {
       versions.watch();
     }
-  }
-
-  private boolean isDiskShort() {
-    return host.storage().disk().freeBytes() / 2 < host.storage().disk().reserveBytes();
   }
 
   private CompletableFuture<JobResult> read(Job job, SeekableByteChannel file, long offset)
@@ -192,7 +189,7 @@ final class ExportJobs {
   }
 
   private void sweep(Job job) {
-    if (host.scheduler().nanoTime() - job.usedNs > IDLE_NS || isDiskShort()) {
+    if (host.scheduler().nanoTime() - job.usedNs > IDLE_NS || host.storage().isShort()) {
       drop(job);
     } else if (jobs.containsValue(job)) {
       host.scheduler().schedule(() -> sweep(job), SWEEP_MS);

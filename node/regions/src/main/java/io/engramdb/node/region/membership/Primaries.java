@@ -76,10 +76,10 @@ final class Primaries {
   }
 
   /** An error travels in the reply, so that it keeps its code. */
-  private CompletableFuture<PrimaryReply> answer(
+  private static CompletableFuture<PrimaryReply> answer(
       PrimaryRequest request, Function<PrimaryRequest, CompletableFuture<PrimaryReply>> handler) {
     return CompletableFuture.completedFuture(request)
-        .thenComposeAsync(handler, host.scheduler()::execute)
+        .thenCompose(handler)
         .exceptionally(
             failure -> {
               CommandError error = errorOf(failure);
