@@ -100,7 +100,7 @@ final class EventCommands {
     return words.size() == 1 ? null : Args.of(words.toArray(byte[][]::new));
   }
 
-  private static byte[][] words(Args command) {
+  static byte[][] words(Args command) {
     return IntStream.range(0, command.count()).mapToObj(command::copy).toArray(byte[][]::new);
   }
 

@@ -6,7 +6,6 @@ import io.engramdb.node.commands.InsertionRuns;
 import io.engramdb.node.commands.InsertionScript;
 import io.engramdb.node.shard.RecordBatches;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Joins the late stream entries of one batch into few events. One thread. */
@@ -17,10 +16,14 @@ final class LateEntryEvents {
   private final RecordBatches effects;
   private final InsertionRuns runs = new InsertionRuns(MAX_EVENT_BYTES);
 
-  /** Reads the batch from its first late entry on, which changes the selected effect. */
-  LateEntryEvents(RecordBatches effects, int first, CommandTable table) {
+  /**
+   * Reads the whole batch of an effect, so that a reply that resumes within it finds the runs that
+   * the previous reply has begun. That changes the selected effect.
+   */
+  LateEntryEvents(RecordBatches effects, int member, CommandTable table) {
     this.effects = effects;
-    for (int position = first; position < effects.batchEnd(first); position++) {
+    int end = effects.batchEnd(member);
+    for (int position = effects.batchStart(member); position < end; position++) {
       Args effect = effects.select(position);
       if (table.resolve(effect) != null) {
         runs.add(position, effects.database(), effect);
@@ -33,12 +36,8 @@ final class LateEntryEvents {
     if (!runs.contains(position)) {
       return effects.select(position);
     }
-    List<byte[][]> run = runs.endingAt(position).stream().map(this::words).toList();
+    List<byte[][]> run =
+        runs.endingAt(position).stream().map(effects::select).map(EventCommands::words).toList();
     return run.isEmpty() ? null : Args.of(InsertionScript.call(run));
-  }
-
-  private byte[][] words(int position) {
-    Args effect = effects.select(position);
-    return IntStream.range(0, effect.count()).mapToObj(effect::copy).toArray(byte[][]::new);
   }
 }
