@@ -10,6 +10,7 @@ import java.util.function.IntUnaryOperator;
 /** Divides a large command on one key into smaller ones that have the same result in order. */
 final class CommandSplitter {
   private static final Set<String> ZADD_OPTIONS = Set.of("NX", "XX", "GT", "LT", "CH");
+  private static final int FIRST_CLAIMED_ID = 5;
 
   private final List<byte[]> command;
   private final long maxBytes;
@@ -37,6 +38,7 @@ final class CommandSplitter {
       case "PFADD", "BF.MADD" -> elements(2, at -> 1);
       case "BF.INSERT" -> elements(placeAfter("ITEMS"), at -> 1);
       case "XACK" -> elements(3, at -> 1);
+      case "XCLAIM" -> claimedIds();
       case "HSET", "HMSET" -> elements(2, at -> 2);
       case "ZADD" -> elements(firstScore(), at -> 2);
       case "HPEXPIREAT", "HPERSIST" -> countedFields(1);
@@ -99,6 +101,20 @@ final class CommandSplitter {
     for (List<byte[]> piece : pieces) {
       piece.set(first - 1, Nodes.bytes(Integer.toString((piece.size() - first) / wordsPerField)));
     }
+    return pieces;
+  }
+
+  /** For {@code XCLAIM key group consumer idle id … option …}. Each piece repeats the options. */
+  private List<List<byte[]>> claimedIds() {
+    int end = FIRST_CLAIMED_ID;
+    while (end < command.size() && Character.isDigit(command.get(end)[0])) {
+      end++;
+    }
+    List<byte[]> options = command.subList(end, command.size());
+    List<List<byte[]>> pieces =
+        new CommandSplitter(command.subList(0, end), maxBytes - RecordLimit.sizeOf(options))
+            .elements(FIRST_CLAIMED_ID, at -> 1);
+    pieces.forEach(piece -> piece.addAll(options));
     return pieces;
   }
 

@@ -69,6 +69,17 @@ class RecordLimitTest {
   }
 
   @Test
+  void eachPieceOfAClaimHasItsOptions() {
+    String id = "1".repeat(5000);
+
+    assertEquals(
+        List.of("XCLAIM k g c 0 *5000 2-0 TIME 7 FORCE", "XCLAIM k g c 0 *5000 TIME 7 FORCE"),
+        changes("k", "XCLAIM k g c 0 " + id + " 2-0 " + id + " TIME 7 FORCE").stream()
+            .map(RecordLimitTest::describe)
+            .toList());
+  }
+
+  @Test
   void eachPieceHasAnIdOfItsOwn() {
     assertEquals(
         List.of("s:1:0", "s:1:0/1", "s:1:0/2"),

@@ -41,6 +41,7 @@ class SourceTaskIT {
   private Copy copy;
   private int port;
   private int ends;
+  private int omittedRecords;
   private long largestPollBytes;
 
   @BeforeEach
@@ -80,13 +81,16 @@ class SourceTaskIT {
   private void pollUntil(BooleanSupplier done) throws Exception {
     long deadlineNanos = System.nanoTime() + LIMIT.toNanos();
     while (!done.getAsBoolean()) {
-      assertTrue(System.nanoTime() < deadlineNanos, "the records did not arrive");
+      assertTrue(
+          System.nanoTime() < deadlineNanos,
+          () -> "only " + copy.records.size() + " records arrived");
       long bytes = 0;
       for (SourceRecord record : Objects.requireNonNullElse(task.poll(), List.<SourceRecord>of())) {
         if (record.topic().equals("t")) {
           Received change = Received.of((Struct) record.value());
           List<String> data = change.data();
           bytes += data == null ? 0 : data.stream().mapToLong(String::length).sum();
+          omittedRecords += change.omitted() ? 1 : 0;
           copy.apply(change);
         } else {
           heartbeats.add(record);
@@ -184,6 +188,37 @@ class SourceTaskIT {
         List.of("PEXPIRETIME set", "HPEXPIRETIME x FIELDS 2 member1999 member3999")) {
       assertEquals(copy.source.call(read.split(" ", -1)), copy.target.call(read.split(" ", -1)));
     }
+  }
+
+  @Test
+  void theStreamsOfASnapshotFitIntoRecordsOfTheDefaultSize() throws Exception {
+    fillStream("medium", 900, letters(1000));
+    // The copy skips this database, whose many records would each take a durable write.
+    copy.write("SELECT", "2");
+    fillStream("backlog", 20_000, "v");
+    copy.write("XREADGROUP", "GROUP", "g", "c", "STREAMS", "backlog", ">");
+    copy.write("SELECT", "0");
+    start();
+    catchUp();
+    assertEquals(0, omittedRecords);
+    copy.assertExact("*");
+  }
+
+  @Test
+  void aConsumerMayReadALargeBacklogAtOnce() throws Exception {
+    start("record.max.bytes", "16384");
+    fillStream("backlog", 700, "v");
+    copy.write("XREADGROUP", "GROUP", "g", "c", "STREAMS", "backlog", ">");
+    catchUp();
+    assertEquals(0, omittedRecords);
+    assertEquals(
+        copy.source.call("XPENDING", "backlog", "g"), copy.target.call("XPENDING", "backlog", "g"));
+  }
+
+  private void fillStream(String key, int entries, String value) throws IOException {
+    String fill = "for i = 1, ARGV[1] do redis.call('XADD', KEYS[1], '*', 'f', ARGV[2]) end";
+    copy.write("EVAL", fill, "1", key, Integer.toString(entries), value);
+    copy.write("XGROUP", "CREATE", key, "g", "0");
   }
 
   @Test

@@ -25,6 +25,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class SnapshotCommands implements CommandTarget {
   private static final byte[] DEL = "DEL".getBytes(StandardCharsets.US_ASCII);
 
+  /** A stream's RESTORE then fits Kafka's default limit of 1 MB, also in Base64. */
+  private static final int MAX_RESTORED_PENDING = 8192;
+
   /** Receives the commands. */
   @FunctionalInterface
   interface Sink {
@@ -46,7 +49,8 @@ final class SnapshotCommands implements CommandTarget {
     try (CommandSpool entries = new CommandSpool(spoolDirectory);
         CommandSpool claims = new CommandSpool(spoolDirectory)) {
       keys.copyStreamsExactly(
-          new LargeStreamWriter(entries, claims, words -> sink.accept(keys.database(), words)));
+          new LargeStreamWriter(entries, claims, words -> sink.accept(keys.database(), words))
+              .restoringAtMost(MAX_RESTORED_PENDING));
       RdbReader.of(file, RdbLimits.TRUSTED, ModulePolicy.FAIL).acceptModules(_ -> true).read(keys);
     }
   }

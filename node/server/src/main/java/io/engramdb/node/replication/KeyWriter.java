@@ -33,6 +33,9 @@ public final class KeyWriter implements RdbVisitor {
   /** Elements of one; each takes some memory of its own. */
   private static final int HELD_EVENTS = 1 << 14;
 
+  /** Divides both limits for a stream whose RESTORE must fit into a message of a megabyte. */
+  private static final int SMALL_PAYLOAD_DIVISOR = 8;
+
   /**
    * How long a key lives here at least while the commands since the snapshot are to follow: the
    * source says when it expires, or that it lives on.
@@ -308,7 +311,8 @@ public final class KeyWriter implements RdbVisitor {
     }
     held.add(event);
     heldBytes += bytes;
-    if (heldBytes > HELD_BYTES || held.size() > HELD_EVENTS) {
+    int divisor = avoidsPayloads ? SMALL_PAYLOAD_DIVISOR : 1;
+    if (heldBytes > HELD_BYTES / divisor || held.size() > HELD_EVENTS / divisor) {
       inPieces = true;
       for (Event each : held) {
         each.say(large);

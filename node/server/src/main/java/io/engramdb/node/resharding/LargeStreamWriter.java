@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class LargeStreamWriter extends KeyVisitor {
-  /** Bounds the RESTORE. XCLAIM adds further pending entries, and resets their consumer's times. */
-  private static final int MAX_RESTORED_PENDING = 1 << 16;
-
   private static final StreamState EMPTY =
       new StreamState(0, StreamId.ZERO, StreamId.ZERO, StreamId.ZERO, 0);
 
@@ -38,6 +35,7 @@ public final class LargeStreamWriter extends KeyVisitor {
   private long expireAtMs;
   private StreamState state = EMPTY;
   private int restoredPending;
+  private int maxRestoredPending = 1 << 16;
   private byte[] group = {};
 
   /** Null for pending entries that XNACK has released. */
@@ -49,6 +47,12 @@ public final class LargeStreamWriter extends KeyVisitor {
     this.entries = entries;
     this.claims = claims;
     this.target = target;
+  }
+
+  /** Bounds the RESTORE. XCLAIM adds further pending entries, and resets their consumer's times. */
+  public LargeStreamWriter restoringAtMost(int pendingEntries) {
+    maxRestoredPending = pendingEntries;
+    return this;
   }
 
   @Override
@@ -96,7 +100,7 @@ public final class LargeStreamWriter extends KeyVisitor {
 
   @Override
   public void pending(long ms, long sequence, long deliveryMs, long deliveries) throws IOException {
-    if (restoredPending < MAX_RESTORED_PENDING) {
+    if (restoredPending < maxRestoredPending) {
       restoredPending++;
       metadata.add(to -> to.pending(ms, sequence, deliveryMs, deliveries));
     } else {
