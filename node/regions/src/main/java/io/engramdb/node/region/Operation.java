@@ -262,6 +262,16 @@ public final class Operation {
     return command != null && command.rule().update() == update;
   }
 
+  /** Whether it is a request that restores a stream with entries, which it does not name. */
+  public boolean restoresEntries() {
+    if (!does(Update.RESTORES_VALUE) || !restoresStream()) {
+      return false;
+    }
+    // The number of the stream's nodes follows the payload's type.
+    Args request = command();
+    return request.length(3) > 1 && request.array()[request.offset(3) + 1] != 0;
+  }
+
   /** Whether it holds the DUMP payload of a stream. */
   public boolean restoresStream() {
     if (does(Update.RESTORES_VALUE)) {

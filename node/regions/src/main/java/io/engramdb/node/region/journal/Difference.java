@@ -196,7 +196,7 @@ final class Difference {
 
   private boolean patchStream(StreamValue live, StreamValue stream) {
     List<byte[][]> changes =
-        causes == null
+        causes == null || causes.stream().anyMatch(Operation::restoresEntries)
             ? StreamDifference.commands(key, live, stream)
             : StreamDifference.commands(key, live, stream, causes);
     changes.forEach(patch::addCommand);
