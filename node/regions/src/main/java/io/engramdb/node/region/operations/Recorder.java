@@ -38,6 +38,12 @@ public final class Recorder implements WriteRecorder {
 
   private static final int MAX_BATCH_EVICTIONS = 1 << 20;
 
+  /**
+   * Reservations halve as a millisecond's stamps are used, which then last for millions of batches.
+   * A stamp of the next millisecond would give the peers another deadline for a relative TTL.
+   */
+  private static final int STAMPS_PER_HALVING = 1 << 27;
+
   /** A PUT holds a value as payload, as operation and in the log. */
   private static final int PUT_COPIES = 3;
 
@@ -230,8 +236,9 @@ public final class Recorder implements WriteRecorder {
 
   @Override
   public int reserveEvictions() {
-    reserved = sink.reserveStamps(MAX_BATCH_EVICTIONS);
-    return MAX_BATCH_EVICTIONS;
+    int count = MAX_BATCH_EVICTIONS >> (sink.nextStamp().counter() / STAMPS_PER_HALVING);
+    reserved = sink.reserveStamps(count);
+    return count;
   }
 
   @Override

@@ -13,6 +13,21 @@ import org.junit.jupiter.api.Test;
 /** The evictions for a transaction precede it in the log, and so must their stamps. */
 class BatchEvictionStampsTest {
   @Test
+  void aTurnWithManyTransactionsGivesThePeerTheSameDeadline() {
+    RegionPair pair = new RegionPair();
+    pair.a.primary.keyspaces().access().policy = EvictionPolicy.ALLKEYS_RANDOM;
+    pair.a.primary.limitMemory(Long.MAX_VALUE);
+    for (int i = 0; i < 20_000; i++) {
+      List.of("MULTI", "GET k", "EXEC").forEach(pair.a::run);
+    }
+    List.of("MULTI", "INCR k", "EXPIRE k 100", "EXEC").forEach(pair.a::run);
+
+    pair.converge();
+
+    assertEquals(pair.a.run("PEXPIRETIME k"), pair.b.run("PEXPIRETIME k"));
+  }
+
+  @Test
   void thePeerGetsTheEvictionsAndTheTransaction() {
     RegionPair pair = new RegionPair();
     RegionShard a = pair.a;
