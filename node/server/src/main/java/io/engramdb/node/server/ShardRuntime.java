@@ -143,6 +143,8 @@ final class ShardRuntime {
 
   /** Loads the newest snapshot, then starts the log and the background services. */
   void start() throws IOException {
+    // Loading may move journals to the disk, and must leave its reserve.
+    storage.diskWatch().start();
     try {
       storage.durable().start();
     } catch (ColdReadException e) {
@@ -153,7 +155,6 @@ final class ShardRuntime {
     }
     peers.sampler().start();
     monitoring.start();
-    storage.diskWatch().start();
     backups.start();
     encryption.start();
     Configuration configuration = context.configuration();

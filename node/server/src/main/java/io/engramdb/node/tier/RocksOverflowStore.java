@@ -122,17 +122,16 @@ public final class RocksOverflowStore implements OverflowStore, AutoCloseable {
   }
 
   private synchronized <T> T call(NativeCall<T> call) {
-    if (database == null) {
-      throw new ColdReadException(directory + " is closed", null);
+    // After one failure its content may lack a change.
+    if (database == null || failed) {
+      throw new ColdReadException(directory + (failed ? " has failed" : " is closed"), null);
     }
     try {
       return call.run(database);
     } catch (RocksDBException | IOException e) {
-      if (!failed) {
-        failed = true;
-        LOG.error("The shard restarts, because {} has failed: {}", directory, e.toString());
-        onFailure.run();
-      }
+      failed = true;
+      LOG.error("The shard restarts, because {} has failed: {}", directory, e.toString());
+      onFailure.run();
       throw new ColdReadException("cannot use " + directory, e);
     }
   }

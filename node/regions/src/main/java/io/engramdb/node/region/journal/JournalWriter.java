@@ -5,6 +5,7 @@ import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.EffectRecorder;
+import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.value.Value;
@@ -208,16 +209,28 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
 
   @Override
   public void record(Operation operation) {
-    if (operation.needsJournal()) {
-      Journal journal = open(operation);
-      if (operation.isPut()) {
-        conflicts.putting(journal, operation);
-      }
-      accept(journal, operation, true);
-      noteLiveChange(journal, operation);
-      state.pager.run();
-    } else {
+    Journal journal = operation.needsJournal() ? openIfReadable(operation) : null;
+    if (journal == null) {
       log(operation);
+      return;
+    }
+    if (operation.isPut()) {
+      conflicts.putting(journal, operation);
+    }
+    accept(journal, operation, true);
+    noteLiveChange(journal, operation);
+    state.pager.run();
+  }
+
+  /**
+   * Null if the disk has failed. The write has run and commits, so its operation must be logged all
+   * the same. The shard is about to restart, and replay then adds it to the journal.
+   */
+  private @Nullable Journal openIfReadable(Operation operation) {
+    try {
+      return open(operation);
+    } catch (ColdReadException restarting) {
+      return null;
     }
   }
 

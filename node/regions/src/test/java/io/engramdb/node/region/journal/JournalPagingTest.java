@@ -75,6 +75,25 @@ class JournalPagingTest {
   }
 
   @Test
+  void writesAndEvictionsAfterAFailureOfTheDiskReachThePeer() {
+    a.resize(HEAP_BYTES, 200_000);
+    a.primary.keyspaces().access().policy = EvictionPolicy.ALLKEYS_RANDOM;
+    write(a, 5000, "SET page:# v");
+    assertTrue(a.journal.stats().journalsOnDisk() > 0);
+    long evicted = a.primary.keyspaces().stats().evictedKeys;
+
+    a.disk().hasFailed = true;
+    assertEquals("+OK", a.run("SET large " + KILOBYTE.repeat(20)));
+    assertEquals("+OK", a.run("SET page:0 new"));
+    assertTrue(a.primary.keyspaces().stats().evictedKeys > evicted);
+    a.commit();
+    a.failOver(a.primary.nowMs());
+
+    pair.converge();
+    assertEquals("new", b.run("GET page:0"));
+  }
+
+  @Test
   void aLargeJournalLeavesMemoryWhenItIsIdle() {
     write(a, 350, "RPUSH audit " + KILOBYTE);
     pair.converge();

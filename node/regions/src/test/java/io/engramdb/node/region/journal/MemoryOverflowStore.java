@@ -1,6 +1,7 @@
 package io.engramdb.node.region.journal;
 
 import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.OverflowStore;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -11,6 +12,7 @@ import java.util.TreeMap;
 final class MemoryOverflowStore implements OverflowStore {
   private final MemoryBudget budget;
   boolean isFull;
+  boolean hasFailed;
   long readBytes;
 
   MemoryOverflowStore(MemoryBudget budget) {
@@ -24,7 +26,7 @@ final class MemoryOverflowStore implements OverflowStore {
 
   @Override
   public boolean hasRoom() {
-    return !isFull;
+    return !isFull && !hasFailed;
   }
 
   @Override
@@ -33,6 +35,9 @@ final class MemoryOverflowStore implements OverflowStore {
     return new Table() {
       @Override
       public byte[] get(byte[] key) {
+        if (hasFailed) {
+          throw new ColdReadException("the disk has failed", null);
+        }
         byte[] value = entries.get(key);
         readBytes += value == null ? 0 : value.length;
         return value;
