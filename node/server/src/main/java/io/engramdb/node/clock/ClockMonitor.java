@@ -60,7 +60,9 @@ public final class ClockMonitor implements PromotionCheck {
       probes.discard();
     }
     followQuorum();
-    boolean urgent = !hasEverAgreed || confirming || isFarOff(scheduler.wallMs());
+    boolean awaitsPromotion = shard.state().elected() && !shard.state().leads();
+    boolean urgent =
+        !hasEverAgreed || confirming || awaitsPromotion || isFarOff(scheduler.wallMs());
     if (polls++ % POLLS_PER_PROBE == 0 || urgent) {
       voters.get().stream().filter(voter -> !voter.equals(self)).forEach(probes::ask);
     }
@@ -78,6 +80,12 @@ public final class ClockMonitor implements PromotionCheck {
     return !hasEverAgreed
         && shard.time().supportsSteps()
         && votersClocks().size() < ClockQuorum.size(voters.get().size());
+  }
+
+  @Override
+  public boolean confirmsClock() {
+    return agreedMs().stream()
+        .anyMatch(ms -> Math.abs(ms - scheduler.wallMs()) <= LogTime.TOLERANCE_MS);
   }
 
   /** The promotion has moved the clock to the time of the last record, which may be wrong. */

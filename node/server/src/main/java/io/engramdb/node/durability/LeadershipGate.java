@@ -35,7 +35,7 @@ final class LeadershipGate {
   private static final int MAX_HAND_BACKS = 3;
 
   /** The pause before each further one, since another node may have become ready. */
-  private static final long HAND_BACK_PAUSE_MS = 5000;
+  private static final long HAND_BACK_PAUSE_MS = 2000;
 
   /** How long a handing back may take before this node tries to lead after all. */
   private static final long HAND_BACK_TIMEOUT_MS = 1000;
@@ -209,7 +209,10 @@ final class LeadershipGate {
     if (state != ShardState.CATCHING_UP) {
       return;
     }
-    if (clock.aheadMs() > MAX_CLOCK_AHEAD_MS && handBack(electedTerm, "its clock is ahead")) {
+    // A node that has applied the last records late seems to be ahead by that delay.
+    if (clock.aheadMs() > MAX_CLOCK_AHEAD_MS
+        && !check.confirmsClock()
+        && handBack(electedTerm, "its clock is ahead")) {
       return;
     }
     shard.enter(ShardState.WAITING_OUT);

@@ -12,6 +12,11 @@ public interface PromotionCheck {
     return false;
   }
 
+  /** Whether a quorum's clocks agree with this member's, however old the records are. */
+  default boolean confirmsClock() {
+    return false;
+  }
+
   /** Runs on the new primary before its first command. */
   default void promoted() {}
 }

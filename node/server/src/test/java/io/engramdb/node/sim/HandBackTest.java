@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.clock.ClockMonitor;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.txlog.sim.SimOptions;
 import java.util.List;
@@ -11,12 +12,49 @@ import org.junit.jupiter.api.Test;
 
 /** A node that cannot lead gives way to one that becomes ready later. */
 class HandBackTest {
-  @Test
-  void nodeThatIsReadyLeadsAfterTheFirstTransfersWereInVain() {
+  private final SimWorld world = newWorld();
+
+  private static SimWorld newWorld() {
     SimOptions.Span quick = new SimOptions.Span(100_000, 1_000_000);
     SimOptions.Span election = new SimOptions.Span(300_000_000, 600_000_000);
     SimOptions options = new SimOptions(quick, quick, quick, election, 75_000_000, 64, true);
-    SimWorld world = new SimWorld(7, SimWorld.Shape.plain(), options, (_, log) -> log);
+    return new SimWorld(7, SimWorld.Shape.plain(), options, (_, log) -> log);
+  }
+
+  @Test
+  void nodeThatHasLaggedLeadsAtOnceIfAQuorumConfirmsItsClock() {
+    world.startAll();
+    assertTrue(world.runUntil(() -> world.leading() != null, 20_000));
+    world.nodes().forEach(this::monitorClock);
+    SimNode primary = world.leading();
+    SimNode replica = world.nodes().stream().filter(node -> node != primary).findFirst().get();
+    replica.scheduler().stall(true);
+    assertEquals("+OK", new TestClient(world, primary).call("SET", "k", "1"));
+    primary.scheduler().stall(true);
+    world.runFor(8_000);
+    replica.scheduler().stall(false);
+    world.runFor(1_200);
+
+    world.log().forceElection(replica.name());
+
+    assertTrue(world.runUntil(() -> replica.shard().state().leads(), 1_000), world::states);
+  }
+
+  private void monitorClock(SimNode node) {
+    List<String> voters = world.nodes().stream().map(SimNode::name).toList();
+    ClockMonitor monitor =
+        new ClockMonitor(node.shard(), node.scheduler(), node.router(), node.name(), () -> voters);
+    node.durable().checkPromotions(monitor);
+    poll(node, monitor);
+  }
+
+  private static void poll(SimNode node, ClockMonitor monitor) {
+    monitor.poll();
+    node.scheduler().schedule(() -> poll(node, monitor), 100);
+  }
+
+  @Test
+  void nodeThatIsReadyLeadsAfterTheFirstTransfersWereInVain() {
     world.startAll();
     assertTrue(world.runUntil(() -> world.leading() != null, 20_000));
     SimNode primary = world.leading();
