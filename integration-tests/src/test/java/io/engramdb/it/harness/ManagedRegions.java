@@ -1,8 +1,13 @@
 package io.engramdb.it.harness;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.engramdb.testing.FreePorts;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -42,6 +47,22 @@ public final class ManagedRegions implements AutoCloseable {
   /** Returns a region's first client port. */
   public int port(int number) {
     return firstPort + (number - 1) * PORT_DISTANCE;
+  }
+
+  /**
+   * A comparison may be incomplete while writes are in flight, but must never find a difference.
+   */
+  public void awaitAgreement(Duration limit) {
+    AtomicReference<Command.Result> last = new AtomicReference<>();
+    Await.value(
+        () -> "the regions agree: " + last,
+        limit,
+        () -> {
+          Command.Result result = all.attempt("region verify");
+          last.set(result);
+          assertTrue(result.exitCode() != 1, result::toString);
+          return Optional.of(result).filter(_ -> result.exitCode() == 0);
+        });
   }
 
   @Override

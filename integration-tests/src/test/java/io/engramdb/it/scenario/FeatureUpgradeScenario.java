@@ -1,12 +1,10 @@
 package io.engramdb.it.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Builds;
 import io.engramdb.it.harness.Cluster;
-import io.engramdb.it.harness.Command;
 import io.engramdb.it.harness.Endpoint;
 import io.engramdb.it.harness.ManagedCluster;
 import io.engramdb.it.harness.ManagedRegions;
@@ -150,14 +148,7 @@ class FeatureUpgradeScenario {
             () -> ask(client, "GET n").number() == 2L * round);
       }
     }
-    Await.until(
-        "the regions agree",
-        Cluster.HEAL_LIMIT,
-        () -> {
-          Command.Result result = regions.all().attempt("region verify");
-          assertTrue(result.exitCode() != 1, result::toString);
-          return result.exitCode() == 0;
-        });
+    regions.awaitAgreement(Cluster.HEAL_LIMIT);
   }
 
   private static SlotClient client(int firstPort, int nodes) {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.it.harness.Await;
-import io.engramdb.it.harness.Command;
 import io.engramdb.it.harness.Endpoint;
 import io.engramdb.it.harness.LinkRelay;
 import io.engramdb.it.harness.ManagedRegions;
@@ -185,14 +184,7 @@ class RegionOutageScenario {
           }
           return true;
         });
-    Await.until(
-        "the regions agree",
-        LIMIT,
-        () -> {
-          Command.Result result = regions.all().attempt("region verify");
-          assertTrue(result.exitCode() != 1, result::toString);
-          return result.exitCode() == 0;
-        });
+    regions.awaitAgreement(LIMIT);
   }
 
   private double field(int number, String name) throws IOException {

@@ -25,7 +25,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -317,19 +316,7 @@ class RegionsScenario {
     }
   }
 
-  /**
-   * A comparison may be incomplete while writes are in flight, but must never find a difference.
-   */
   private void awaitAgreement() {
-    AtomicReference<Command.Result> last = new AtomicReference<>();
-    Await.value(
-        () -> "the regions agree: " + last,
-        LIMIT,
-        () -> {
-          Command.Result result = regions.all().attempt("region verify");
-          last.set(result);
-          assertTrue(result.exitCode() != 1, result::toString);
-          return Optional.of(result).filter(_ -> result.exitCode() == 0);
-        });
+    regions.awaitAgreement(LIMIT);
   }
 }
