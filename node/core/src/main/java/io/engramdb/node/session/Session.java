@@ -295,7 +295,9 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
       shard.heldKeys().await(this);
       return WaitReason.HELD_KEYS;
     }
-    return WaitReason.NONE;
+    return shard.turnLimiter().postpones(spec, client, this)
+        ? WaitReason.ADMISSION
+        : WaitReason.NONE;
   }
 
   /** Returns what an admitted request still lacks. Each source of a wait resumes the session. */
@@ -428,6 +430,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     }
     endExecution();
     Outcome outcome = executor.outcome();
+    shard.turnLimiter().charge(outcome.elapsedNanos);
     if (outcome.missingBytes > 0) {
       awaitMemory(spec, outcome.missingBytes);
       return;

@@ -519,6 +519,7 @@ public final class CommandExecutor implements TransactionPort {
     }
     clockNanos = System.nanoTime();
     long elapsedNanos = clockNanos - startNanos;
+    outcome.elapsedNanos = elapsedNanos;
     if (repeats()) {
       return elapsedNanos;
     }

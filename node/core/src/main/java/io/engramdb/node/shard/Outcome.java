@@ -48,6 +48,9 @@ public final class Outcome {
   /** The command did not fit, has done nothing and is to be submitted again; 0 otherwise. */
   public long missingBytes;
 
+  /** How long the command ran. */
+  public long elapsedNanos;
+
   /** A change for the catalog, and the reply writer's mark at which its reply belongs. */
   public record CatalogCall(CatalogChange change, int replyMark) {}
 
@@ -64,6 +67,7 @@ public final class Outcome {
   void clear() {
     catalogCalls = null;
     missingBytes = 0;
+    elapsedNanos = 0;
     neededSequence = 0;
     needsLease = false;
     alwaysSync = false;

@@ -65,6 +65,11 @@ public final class Shard {
 
     /** A record of ours is committed, or everything in flight is. */
     void progressed();
+
+    /** Whether committed records wait to be replayed. */
+    default boolean hasReplayBacklog() {
+      return false;
+    }
   }
 
   private final ShardScheduler scheduler;
@@ -87,6 +92,7 @@ public final class Shard {
   private final ReplicatedCommands replicated;
   private final ClientScheduler clients = new ClientScheduler();
   private final ScriptScheduler scripts;
+  private final TurnLimiter turnLimiter;
   private final ActiveExpiry expiry;
   private final Rollback rollback;
   private final Deferrals deferrals;
@@ -151,6 +157,7 @@ public final class Shard {
     CommandMemory detached = new CommandMemory(new MemoryBudget(parts.budget().heapBytes()));
     busyDesk = new BusyDesk(executor(parts, unused, detached));
     scripts = new ScriptScheduler(scheduler, clients, busyDesk);
+    turnLimiter = new TurnLimiter(scheduler, () -> !hasBudget() || listener.hasReplayBacklog());
     nowMs = clock.readMs();
   }
 
@@ -327,6 +334,10 @@ public final class Shard {
     return scripts;
   }
 
+  public TurnLimiter turnLimiter() {
+    return turnLimiter;
+  }
+
   public ShardLimits limits() {
     return limits;
   }
@@ -384,6 +395,7 @@ public final class Shard {
 
   public void leave(ShardClient client) {
     clients.remove(client);
+    turnLimiter.forget(client);
     heldKeys.forget(client);
     deferrals.forget(client);
     blocked.forget(client);
@@ -518,6 +530,7 @@ public final class Shard {
       turnCount++;
       turnStartNanos = scheduler.nanoTime();
       pipeline.beginTurn(turnStartNanos);
+      turnLimiter.beginTurn(turnStartNanos);
       readClock();
       scheduler.execute(endTurnTask);
     }

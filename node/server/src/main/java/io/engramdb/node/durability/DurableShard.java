@@ -490,9 +490,10 @@ public final class DurableShard {
   }
 
   /** Sets which replicas a transfer without a target chooses only as a last resort. */
-  public void avoidAsSuccessor(Predicate<String> lagging) {
-    handOver.avoid(lagging);
-    gate.lagging = lagging;
+  public void chooseSuccessorsBy(ReplicaProgress progress) {
+    handOver.avoid(progress::isLagging);
+    gate.lagging = progress::isLagging;
+    gate.loading = progress::isLoading;
   }
 
   /** How many hand-overs this node has begun. */
@@ -818,6 +819,11 @@ public final class DurableShard {
     @Override
     public void progressed() {
       handOver.progressed();
+    }
+
+    @Override
+    public boolean hasReplayBacklog() {
+      return feed.queuedBytes() > 0;
     }
   }
 }

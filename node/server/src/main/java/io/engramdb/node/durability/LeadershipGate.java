@@ -1,5 +1,6 @@
 package io.engramdb.node.durability;
 
+import java.util.List;
 import io.engramdb.node.checkpoint.Genesis;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
@@ -48,6 +49,9 @@ final class LeadershipGate {
 
   /** The members to which an election is handed back only as a last resort. */
   Predicate<String> lagging = _ -> false;
+
+  /** The members that have no data to serve, and so could not lead sooner than this one. */
+  Predicate<String> loading = _ -> false;
 
   private final Shard shard;
   private final TxLog log;
@@ -280,13 +284,24 @@ final class LeadershipGate {
     if (electedTerm != term || state.leads()) {
       return;
     }
-    if (waitsForOthers) {
+    if (waitsForOthers || allOthersLoad()) {
       scheduler.schedule(() -> handBackIfNotLeading(term), settings.readyWithinMs());
     } else if (handBacks == MAX_HAND_BACKS) {
       scheduler.schedule(() -> allowAnotherHandBack(term), HAND_BACK_PAUSE_MS);
     } else {
       handBack(term, "it is not ready, state " + shard.state());
     }
+  }
+
+  private boolean allOthersLoad() {
+    List<String> others = settings.otherDataMembers().get();
+    return others.stream().anyMatch(loading) && successor() == null;
+  }
+
+  private @Nullable String successor() {
+    List<String> others = settings.otherDataMembers().get();
+    return Successor.readiest(
+        log.status(), others.stream().filter(loading.negate()).toList(), lagging);
   }
 
   private void allowAnotherHandBack(long term) {
@@ -310,7 +325,10 @@ final class LeadershipGate {
     handBacks++;
     LOG.info("elected in term {} but {}: handing leadership over", term, why);
     transferTerm = term;
-    String target = Successor.readiest(log.status(), settings.otherDataMembers().get(), lagging);
+    String target = successor();
+    if (target == null) {
+      target = Successor.furthest(log.status(), settings.otherDataMembers().get());
+    }
     log.transferLeadership(target, HAND_BACK_TIMEOUT_MS)
         .whenComplete((unused, failure) -> scheduler.execute(() -> handBackEnded(term)));
     return true;

@@ -37,6 +37,7 @@ public final class ReplicaProgress {
 
   private static final class Replica {
     long reportedIndex = -1;
+    boolean loading;
     long queriedIndex = -1;
     long queriedAtNs;
 
@@ -99,6 +100,12 @@ public final class ReplicaProgress {
         && scheduler.nanoTime() - replica.unansweredSinceNs >= LAGGING_NS;
   }
 
+  /** Whether a replica's last report says that it has no data in memory. */
+  public boolean isLoading(String member) {
+    Replica replica = replicas.get(member);
+    return replica != null && replica.loading;
+  }
+
   /** Whether some data replicas are up, but none has served reads since this node was elected. */
   public boolean areAllLoading(Predicate<String> isUp) {
     List<String> running = dataReplicas.get().stream().filter(isUp).toList();
@@ -128,17 +135,18 @@ public final class ReplicaProgress {
     Replica replica = replicas.get(from);
     if (replica != null) {
       replica.reportedIndex = Math.max(replica.reportedIndex, report.getIndex());
+      replica.loading = report.getIndex() < 0;
     }
   }
 
   private void reportWhenReadable(String primary, long index, long queriedAtNs) {
     long readable = readableIndex.getAsLong();
-    if (readable >= index) {
+    if (readable >= index || readable < 0) {
       messages.send(
           primary,
           ShardMessages.PROGRESS_REPORT,
           ProgressReport.newBuilder().setIndex(readable).build());
-    } else if (readable >= 0 && scheduler.nanoTime() - queriedAtNs < QUERY_LIFETIME_NS) {
+    } else if (scheduler.nanoTime() - queriedAtNs < QUERY_LIFETIME_NS) {
       scheduler.schedule(() -> reportWhenReadable(primary, index, queriedAtNs), POLL_MS);
     }
   }

@@ -78,7 +78,7 @@ record PeerAssembly(
             members::otherDataMembers,
             () -> durable.shard().state().showsData() ? durable.appliedIndex() : -1);
     context.tasks().add(() -> progress.refresh(sampler.newest()));
-    durable.avoidAsSuccessor(progress::isLagging);
+    durable.chooseSuccessorsBy(progress);
     guardLastCopy(context, storage, progress, silent);
     RollbackFailover.install(durable, context.scheduler(), progress, members::otherDataMembers);
     ClusterNews news =

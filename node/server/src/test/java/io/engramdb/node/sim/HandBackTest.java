@@ -40,6 +40,41 @@ class HandBackTest {
     assertTrue(world.runUntil(() -> replica.shard().state().leads(), 1_000), world::states);
   }
 
+  @Test
+  void nodeThatLagsKeepsItsElectionWhileTheOthersLoad() {
+    world.startAll();
+    assertTrue(world.runUntil(() -> world.leading() != null, 20_000));
+    SimNode primary = world.leading();
+    List<SimNode> replicas = world.nodes().stream().filter(node -> node != primary).toList();
+    SimNode lagging = replicas.get(0);
+    SimNode loading = replicas.get(1);
+    loading.crash();
+    world.log().stallApply(lagging.name(), true);
+    assertEquals("+OK", new TestClient(world, primary).call("SET", "k", "1"));
+    world.start(loading);
+    world.log().stallApply(loading.name(), true);
+    world.runFor(500);
+    assertEquals(ShardState.LOADING, loading.shard().state());
+    primary.crash();
+
+    world.log().forceElection(lagging.name());
+    assertTrue(world.runUntil(() -> lagging.durable().log().status().leading(), 1_000));
+    long term = lagging.durable().log().status().term();
+    for (int i = 0; i < 30; i++) {
+      lagging.refreshReplicaProgress();
+      world.runFor(100);
+    }
+    assertEquals(term, lagging.durable().log().status().term(), world::states);
+
+    world.log().stallApply(loading.name(), false);
+    for (int i = 0; i < 15; i++) {
+      lagging.refreshReplicaProgress();
+      world.runFor(100);
+    }
+    assertEquals(loading, world.leading(), world::states);
+    assertEquals(List.of(), world.violations());
+  }
+
   private void monitorClock(SimNode node) {
     List<String> voters = world.nodes().stream().map(SimNode::name).toList();
     ClockMonitor monitor =

@@ -225,7 +225,7 @@ final class SimNode {
             settings.otherDataMembers(),
             () -> own.shard().state().showsData() ? own.appliedIndex() : -1);
     progress = tracker;
-    own.avoidAsSuccessor(tracker::isLagging);
+    own.chooseSuccessorsBy(tracker);
     RollbackFailover.install(own, thread, tracker, settings.otherDataMembers());
   }
 

@@ -1,0 +1,107 @@
+package io.engramdb.node.shard;
+
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandSpec;
+import org.jspecify.annotations.Nullable;
+import java.util.LinkedHashSet;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Keeps a queue of slow commands from monopolizing the shard thread.
+ *
+ * <p>Once commands have used up a turn's time, further data commands wait through a short gap. The
+ * event loop meanwhile submits records, delivers commits and elections, and answers commands such
+ * as {@code PING} and {@code ROLE}. The waiting clients then continue in order of arrival. Shard
+ * thread only.
+ */
+@NullMarked
+public final class TurnLimiter {
+  static final long TURN_NANOS = 250_000_000;
+
+  /** A gap takes this share of the turn before it, which allows for several loop iterations. */
+  private static final int GAP_DIVISOR = 32;
+
+  private static final long MAX_GAP_MS = 100;
+  private static final long POLL_MS = 1;
+
+  private final ShardScheduler scheduler;
+  private final BooleanSupplier hasLogBacklog;
+  private final LinkedHashSet<ShardClient> waiting = new LinkedHashSet<>();
+
+  private long turnStartNanos;
+  private long commandNanos;
+  private boolean inGap;
+
+  /** Whether the last gap ended before the log's backlog did. */
+  private boolean backlogRemains;
+
+  /**
+   * Creates the limiter of one shard.
+   *
+   * @param hasLogBacklog whether records wait to be replayed or sent, which takes many iterations
+   */
+  TurnLimiter(ShardScheduler scheduler, BooleanSupplier hasLogBacklog) {
+    this.scheduler = scheduler;
+    this.hasLogBacklog = hasLogBacklog;
+  }
+
+  void beginTurn(long nowNanos) {
+    turnStartNanos = nowNanos;
+    commandNanos = 0;
+  }
+
+  /** Charges a client's command to the current turn. */
+  public void charge(long elapsedNanos) {
+    commandNanos += elapsedNanos;
+    if (commandNanos >= TURN_NANOS && !inGap) {
+      // Commands are timed by the system's clock, which must not decide anything in a simulation.
+      long turnNanos = scheduler.nanoTime() - turnStartNanos;
+      if (turnNanos >= TURN_NANOS) {
+        inGap = true;
+        scheduler.execute(() -> beginGap(turnNanos));
+      }
+    }
+  }
+
+  /** Returns whether the command must wait, and then resumes its client after the gap. */
+  public boolean postpones(@Nullable CommandSpec spec, ClientState state, ShardClient client) {
+    if (!inGap || spec == null || !CommandExecutor.usesData(spec, state)) {
+      return false;
+    }
+    await(client);
+    return true;
+  }
+
+  boolean isInGap() {
+    return inGap;
+  }
+
+  void await(ShardClient client) {
+    waiting.add(client);
+  }
+
+  void forget(ShardClient client) {
+    waiting.remove(client);
+  }
+
+  private void beginGap(long turnNanos) {
+    // A backlog that outlasts a gap gets as much time as the commands, or it might never end.
+    long deadlineNanos = scheduler.nanoTime() + (backlogRemains ? turnNanos : 0);
+    long gapMs = Math.min(MAX_GAP_MS, turnNanos / GAP_DIVISOR / 1_000_000);
+    scheduler.schedule(() -> endGap(deadlineNanos), gapMs);
+  }
+
+  private void endGap(long deadlineNanos) {
+    backlogRemains = hasLogBacklog.getAsBoolean();
+    if (backlogRemains && scheduler.nanoTime() - deadlineNanos < 0) {
+      scheduler.schedule(() -> endGap(deadlineNanos), POLL_MS);
+      return;
+    }
+    inGap = false;
+    commandNanos = 0;
+    while (!inGap && !waiting.isEmpty()) {
+      waiting.removeFirst().resume();
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package io.engramdb.node.shard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.node.sim.ManualScheduler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class TurnLimiterTest {
+  private static final long SLOW_MS = 2000;
+
+  private final ManualScheduler scheduler = new ManualScheduler(0);
+  private final List<String> executed = new ArrayList<>();
+  private boolean backlog;
+  private final TurnLimiter limiter = new TurnLimiter(scheduler, () -> backlog);
+
+  @Test
+  void quickCommandsShareATurnUntilTheirSumIsTooLong() {
+    limiter.beginTurn(scheduler.nanoTime());
+    for (int i = 0; i < 249; i++) {
+      execute(1);
+    }
+    assertFalse(limiter.isInGap());
+    execute(1);
+    assertTrue(limiter.isInGap());
+  }
+
+  @Test
+  void eachTurnHasItsOwnTime() {
+    for (int i = 0; i < 10; i++) {
+      limiter.beginTurn(scheduler.nanoTime());
+      execute(200);
+    }
+    assertFalse(limiter.isInGap());
+  }
+
+  @Test
+  void clientsWithSlowPipelinesTakeTurns() {
+    slowTurn();
+    ShardClient gone = slowClient("gone");
+    List.of(slowClient("a"), gone, slowClient("b"), slowClient("c")).forEach(limiter::await);
+    limiter.forget(gone);
+
+    for (int gap = 1; gap <= 6; gap++) {
+      scheduler.runTimers();
+      assertEquals(gap, executed.size());
+    }
+    assertEquals(List.of("a", "b", "c", "a", "b", "c"), executed);
+  }
+
+  @Test
+  void backlogThatOutlastsAGapGetsAsMuchTimeAsTheCommands() {
+    backlog = true;
+    slowTurn();
+    scheduler.runTimers();
+    assertFalse(limiter.isInGap());
+
+    slowTurn();
+    scheduler.advance(SLOW_MS - 1);
+    scheduler.runTimers();
+    assertTrue(limiter.isInGap());
+    scheduler.advance(1);
+    scheduler.runTimers();
+    assertFalse(limiter.isInGap());
+
+    slowTurn();
+    backlog = false;
+    scheduler.runTimers();
+    assertFalse(limiter.isInGap());
+  }
+
+  private void slowTurn() {
+    limiter.beginTurn(scheduler.nanoTime());
+    execute(SLOW_MS);
+    scheduler.runReady();
+  }
+
+  private void execute(long ms) {
+    scheduler.advance(ms);
+    limiter.charge(ms * 1_000_000);
+  }
+
+  /** A client that always has another slow command. */
+  private ShardClient slowClient(String name) {
+    return (ShardClient)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {ShardClient.class},
+            (self, method, _) -> {
+              if (method.getName().equals("hashCode")) {
+                return name.hashCode();
+              }
+              executed.add(name);
+              limiter.beginTurn(scheduler.nanoTime());
+              execute(SLOW_MS);
+              limiter.await((ShardClient) self);
+              return null;
+            });
+  }
+}
