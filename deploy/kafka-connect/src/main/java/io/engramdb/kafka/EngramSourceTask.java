@@ -41,11 +41,18 @@ public final class EngramSourceTask extends SourceTask {
 
   @Override
   public void start(Map<String, String> properties) {
-    SourceConfig config = new SourceConfig(properties);
+    SourceConfig given = new SourceConfig(properties);
     List<SlotRange> ranges =
         SlotRange.parseAll(Objects.requireNonNull(properties.get(SourceConfig.TASK_SLOTS)));
-    StoredOffsets offsets = new StoredOffsets(config, context.offsetStorageReader());
+    StoredOffsets offsets = new StoredOffsets(given, context.offsetStorageReader());
     Map<SlotRange, String> cursors = offsets.cursors();
+    SourceConfig config = offsets.predateRecordLimit() ? given.withoutDefaultRecordLimit() : given;
+    if (config.keepsRecordsWhole()) {
+      LOG.warn(
+          "Release 0.3 started this connector, so its records have no limit, and one that Kafka"
+              + " refuses fails the task. Set {} to split or omit large commands",
+          SourceConfig.RECORD_MAX_BYTES);
+    }
     replies = new ArrayBlockingQueue<>(ranges.size(), true);
     for (SlotRange range : ranges) {
       RangeReader reader =

@@ -204,7 +204,7 @@ final class RangeReader implements Runnable {
   private @Nullable ReplyValues valuesOf(List<Change> changes, int events, long commandBytes) {
     boolean canShrink =
         count > 1 && !changes.get(0).batch().equals(changes.get(changes.size() - 1).batch());
-    long budgetBytes = commandBytes + (canShrink ? VALUE_BUDGET_BYTES : BATCH_VALUE_BUDGET_BYTES);
+    long budgetBytes = commandBytes + (canShrink ? VALUE_BUDGET_BYTES : batchBudgetBytes());
     ReplyValues current =
         new ReplyValues(changes, values.read(changes, budgetBytes), limit, budgetBytes);
     if (canShrink && !current.isComplete()) {
@@ -215,5 +215,9 @@ final class RangeReader implements Runnable {
       count = Math.min(2 * count, config.getInt(SourceConfig.BATCH_SIZE));
     }
     return current;
+  }
+
+  private long batchBudgetBytes() {
+    return config.keepsRecordsWhole() ? Integer.MAX_VALUE : BATCH_VALUE_BUDGET_BYTES;
   }
 }

@@ -55,8 +55,25 @@ final class SourceConfig extends AbstractConfig {
   private static final Pattern ADDRESS =
       Pattern.compile("(?:\\[([0-9a-fA-F:.]+)]|([\\w.-]+)):(\\d{1,5})");
 
+  private final boolean wholeRecords;
+
   SourceConfig(Map<String, String> properties) {
+    this(properties, false);
+  }
+
+  private SourceConfig(Map<String, ?> properties, boolean wholeRecords) {
     super(definition(), properties, false);
+    this.wholeRecords = wholeRecords;
+  }
+
+  /** Returns these settings without a default limit for records, as in release 0.3. */
+  SourceConfig withoutDefaultRecordLimit() {
+    return new SourceConfig(originals(), getInt(RECORD_MAX_BYTES) == null);
+  }
+
+  /** Whether records are passed on however large they are. */
+  boolean keepsRecordsWhole() {
+    return wholeRecords;
   }
 
   static ConfigDef definition() {
@@ -193,7 +210,7 @@ final class SourceConfig extends AbstractConfig {
             "The largest record that the producer and the topic accept. Larger commands are split"
                 + " or marked as omitted. By default "
                 + MAX_REQUEST_SIZE
-                + ", or else 1 MiB.")
+                + ", or else 1 MiB. A connector that release 0.3 has started has no default.")
         .define(
             VALUES_MAX_BYTES,
             ConfigDef.Type.INT,
@@ -285,6 +302,9 @@ final class SourceConfig extends AbstractConfig {
   }
 
   int maxRecordBytes() {
+    if (wholeRecords) {
+      return Integer.MAX_VALUE;
+    }
     int requestBytes =
         Math.max(MIN_RECORD_BYTES, connectNumber(MAX_REQUEST_SIZE, DEFAULT_REQUEST_BYTES));
     return Objects.requireNonNullElse(getInt(RECORD_MAX_BYTES), requestBytes);

@@ -3,6 +3,7 @@ package io.engramdb.kafka;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** The form of the offsets, and those that Connect has stored. Any thread. */
 final class StoredOffsets {
   private static final String CURSOR = "cursor";
+  private static final String WHOLE_RECORDS = "whole.records";
 
   private final SourceConfig config;
   private final OffsetStorageReader reader;
@@ -21,13 +23,32 @@ final class StoredOffsets {
 
   /** An offset also names the settings that its cursor keeps. */
   static Map<String, String> offset(SourceConfig config, String cursor) {
-    return Map.of(
-        CURSOR,
-        cursor,
-        SourceConfig.MATCH,
-        config.text(SourceConfig.MATCH),
-        SourceConfig.COPY,
-        config.text(SourceConfig.COPY));
+    Map<String, String> offset = new HashMap<>();
+    offset.put(CURSOR, cursor);
+    offset.put(SourceConfig.MATCH, config.text(SourceConfig.MATCH));
+    offset.put(SourceConfig.COPY, config.text(SourceConfig.COPY));
+    if (config.keepsRecordsWhole()) {
+      offset.put(WHOLE_RECORDS, "true");
+    }
+    return offset;
+  }
+
+  /**
+   * Whether the connector has never limited its records. Its worker may then accept larger ones
+   * than a task can know of, and its consumers may depend on them.
+   */
+  boolean predateRecordLimit() {
+    List<Map<String, String>> partitions =
+        SlotRange.split(config.getInt(SourceConfig.SLOT_RANGES)).stream()
+            .map(SlotRange::sourcePartition)
+            .toList();
+    return reader.offsets(partitions).values().stream()
+        .filter(Objects::nonNull)
+        .anyMatch(offset -> offset.containsKey(WHOLE_RECORDS) || isFromRelease03(offset));
+  }
+
+  private static boolean isFromRelease03(Map<String, Object> offset) {
+    return offset.containsKey(SourceConfig.MATCH) && !offset.containsKey(SourceConfig.COPY);
   }
 
   /**

@@ -237,6 +237,36 @@ class SourceTaskIT {
   }
 
   @Test
+  void aConnectorOfRelease03KeepsWholeRecordsUntilItGetsALimit() throws Exception {
+    start();
+    SourceRecord first = heartbeats.getFirst();
+    offsets.store(
+        first.sourcePartition(), Map.of("cursor", first.sourceOffset().get("cursor"), "match", ""));
+    // The second task starts from an offset of the first.
+    for (String key : List.of("first", "second")) {
+      start("values", "true");
+      storeFirstOffset();
+      copy.write("HSET", key, "f", letters(1_000_000));
+      copy.write("SET", key + "-string", letters(1_000_000));
+      catchUp();
+      assertEquals(1, copy.recordsOf(key + "-string").size());
+      assertEquals(0, omittedRecords);
+    }
+    copy.assertExact("*");
+
+    start("record.max.bytes", "1000000");
+    catchUp();
+    assertEquals(
+        List.of("first", "second"),
+        copy.records.stream()
+            .filter(Received::omitted)
+            .map(Received::key)
+            .distinct()
+            .sorted()
+            .toList());
+  }
+
+  @Test
   void aValueAboveTheLimitIsMarked() throws Exception {
     start("values", "true", "values.max.bytes", "1000");
     copy.write("SET", "fits", letters(1000));
