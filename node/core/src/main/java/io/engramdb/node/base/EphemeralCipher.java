@@ -50,12 +50,19 @@ public final class EphemeralCipher {
 
   /** Fails if the block was changed, or was encrypted for another place. */
   public byte[] decrypt(byte[] place, byte[] block) throws IOException {
-    if (block.length < OVERHEAD_BYTES) {
+    byte[] plain = new byte[Math.max(0, block.length - OVERHEAD_BYTES)];
+    decrypt(place, block, block.length, plain);
+    return plain;
+  }
+
+  /** Decrypts the block at the start of an array into another, and returns the plain length. */
+  public int decrypt(byte[] place, byte[] block, int length, byte[] plain) throws IOException {
+    if (length < OVERHEAD_BYTES) {
       throw new IOException("an encrypted block is truncated");
     }
     try {
       return start(Cipher.DECRYPT_MODE, ByteBuffer.wrap(block).getLong(), place)
-          .doFinal(block, Long.BYTES, block.length - Long.BYTES);
+          .doFinal(block, Long.BYTES, length - Long.BYTES, plain);
     } catch (GeneralSecurityException e) {
       throw new IOException("an encrypted block is damaged", e);
     }

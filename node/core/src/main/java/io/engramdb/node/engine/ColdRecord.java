@@ -31,8 +31,13 @@ public record ColdRecord(
    * @throws ColdReadException if that is something else
    */
   public Value decode(byte[] record) {
-    if (record.length != recordBytes) {
-      throw new ColdReadException(this + " has " + record.length + " bytes", null);
+    return decode(record, record.length);
+  }
+
+  /** As {@link #decode(byte[])}, for a record at the start of a longer array. */
+  public Value decode(byte[] record, int length) {
+    if (length != recordBytes) {
+      throw new ColdReadException(this + " has " + length + " bytes", null);
     }
     try {
       return moduleType == null ? ValueCodec.decode(record) : ValueCodec.decode(record, moduleType);

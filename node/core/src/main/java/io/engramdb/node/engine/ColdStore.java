@@ -1,8 +1,6 @@
 package io.engramdb.node.engine;
 
 import java.util.List;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Disposable storage for the values that do not fit into memory. Records are immutable and their
@@ -21,6 +19,13 @@ public interface ColdStore {
     BUSY,
     /** Not until records are deleted or the disk gains free space. */
     FULL
+  }
+
+  /** Receives the records of a batch, on several threads at once. */
+  @FunctionalInterface
+  interface Sink {
+    /** The record with that index starts the array, which is valid only during the call. */
+    void accept(int index, byte[] array, int length);
   }
 
   /** Returns an unused, positive partition number. */
@@ -57,10 +62,10 @@ public interface ColdStore {
   List<byte[]> read(List<Key> keys);
 
   /**
-   * Reads records on another thread and calls back there, once. A record that is missing or
-   * unreadable yields null: it may have been deleted in the meantime.
+   * Reads records on other threads, and then calls back there, once. A record that is missing or
+   * unreadable is skipped: it may have been deleted in the meantime.
    */
-  void readAsync(List<Key> keys, Consumer<List<byte @Nullable []>> whenRead);
+  void readAsync(List<ColdRecord> records, Sink sink, Runnable whenDone);
 
   /** Deletes a record of that length. */
   void delete(Key key, int length);

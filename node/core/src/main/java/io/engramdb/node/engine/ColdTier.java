@@ -212,9 +212,9 @@ public final class ColdTier {
   }
 
   /** See {@link ColdStore#readAsync}. */
-  public void readAsync(List<ColdStore.Key> keys, Consumer<List<byte @Nullable []>> whenRead) {
-    asyncReads += keys.size();
-    store.readAsync(keys, whenRead);
+  public void readAsync(List<ColdRecord> records, ColdStore.Sink sink, Runnable whenDone) {
+    asyncReads += records.size();
+    store.readAsync(records, sink, whenDone);
   }
 
   Value read(ColdRecord record) {

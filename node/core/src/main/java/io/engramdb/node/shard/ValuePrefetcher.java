@@ -23,6 +23,12 @@ final class ValuePrefetcher {
   private static final int BATCH_READS = 16;
   private static final int BATCH_BYTES = 1 << 20;
 
+  /**
+   * Enough to keep every reading thread busy. Further reads would only wait in memory, and the
+   * shard would serve their clients in bursts that delay all others.
+   */
+  private static final int MAX_READS_IN_FLIGHT = 256;
+
   /** The objects that track one read. */
   private static final int READ_OVERHEAD_BYTES = 256;
 
@@ -67,6 +73,7 @@ final class ValuePrefetcher {
 
   private List<Read> unsent = new ArrayList<>();
   private long unsentBytes;
+  private int readsInFlight;
   private long usedBytes;
   private long unclaimedBytes;
 
@@ -109,7 +116,9 @@ final class ValuePrefetcher {
       send();
     }
     for (ColdRecord record : records) {
-      if (queue.isEmpty() && usedBytes + cost(record) <= limitBytes) {
+      if (queue.isEmpty()
+          && readsInFlight < MAX_READS_IN_FLIGHT
+          && usedBytes + cost(record) <= limitBytes) {
         start(record);
       }
     }
@@ -137,7 +146,7 @@ final class ValuePrefetcher {
 
   /** Admits each waiter as a whole, so that waiters cannot deadlock over the memory. */
   private void admitWaiters() {
-    while (!queue.isEmpty() && fits(queue.getFirst())) {
+    while (!queue.isEmpty() && readsInFlight < MAX_READS_IN_FLIGHT && fits(queue.getFirst())) {
       Waiter waiter = queue.removeFirst();
       for (ColdRecord record : waiter.records) {
         Read read = start(record);
@@ -170,6 +179,7 @@ final class ValuePrefetcher {
     read = new Read(record);
     reads.put(record.key(), read);
     usedBytes += cost(record);
+    readsInFlight++;
     unsent.add(read);
     unsentBytes += record.recordBytes();
     if (unsent.size() == BATCH_READS || unsentBytes >= BATCH_BYTES) {
@@ -186,25 +196,19 @@ final class ValuePrefetcher {
       unsent = new ArrayList<>(BATCH_READS);
       unsentBytes = 0;
       tier.readAsync(
-          batch.stream().map(read -> read.record.key()).toList(),
-          records -> decode(batch, records));
+          batch.stream().map(read -> read.record).toList(),
+          (index, array, length) -> decode(batch.get(index), array, length),
+          () -> scheduler.execute(() -> completed(batch)));
     }
   }
 
-  /** Runs on the reading thread. */
-  private void decode(List<Read> batch, List<byte @Nullable []> records) {
-    try {
-      for (int i = 0; i < batch.size(); i++) {
-        Read read = batch.get(i);
-        byte[] record = records.get(i);
-        read.value = record == null ? null : read.record.decode(record);
-      }
-    } finally {
-      scheduler.execute(() -> completed(batch));
-    }
+  /** Runs on a reading thread. */
+  private static void decode(Read read, byte[] array, int length) {
+    read.value = read.record.decode(array, length);
   }
 
   private void completed(List<Read> batch) {
+    readsInFlight -= batch.size();
     List<Waiter> ready = new ArrayList<>();
     for (Read read : batch) {
       read.done = true;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -76,9 +76,21 @@ public final class MemoryColdStore implements ColdStore {
   }
 
   @Override
-  public void readAsync(List<Key> keys, Consumer<List<byte @Nullable []>> whenRead) {
+  public void readAsync(List<ColdRecord> wanted, Sink sink, Runnable whenDone) {
     asyncBatches++;
-    reader.execute(() -> whenRead.accept(keys.stream().map(this::find).toList()));
+    reader.execute(
+        () -> {
+          for (int i = 0; i < wanted.size(); i++) {
+            byte[] record = find(wanted.get(i).key());
+            if (record != null) {
+              // The real store reuses its array.
+              byte[] array = Arrays.copyOf(record, record.length + 1);
+              sink.accept(i, array, record.length);
+              Arrays.fill(array, (byte) -1);
+            }
+          }
+          whenDone.run();
+        });
   }
 
   private synchronized byte @Nullable [] find(Key key) {

@@ -1,15 +1,10 @@
 package io.engramdb.node.tier;
 
-import io.engramdb.node.engine.ColdStore;
-import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.function.IntConsumer;
 
 /**
  * The threads that read batches of records. While the page cache serves the reads, one thread takes
@@ -32,15 +27,13 @@ final class ReaderPool implements AutoCloseable {
 
   private static final int ALL_SLOW = 1 << 16;
 
-  private final Function<ColdStore.Key, byte @Nullable []> reader;
   private final ThreadPoolExecutor threads;
 
   /** The share of slow reads among the recent ones, out of {@link #ALL_SLOW}. */
   private final AtomicInteger slowShare = new AtomicInteger();
 
-  ReaderPool(Function<ColdStore.Key, byte @Nullable []> reader) {
-    this.reader = reader;
-    // The prefetcher's memory limit bounds this queue. Reads after closing are dropped.
+  ReaderPool() {
+    // The prefetcher bounds this queue. Reads after closing are dropped.
     threads =
         new ThreadPoolExecutor(
             THREADS,
@@ -60,20 +53,22 @@ final class ReaderPool implements AutoCloseable {
     slowShare.compareAndSet(share, share + (sample - share) / RECENT_READS);
   }
 
-  /** Calls back once, on the thread that finishes last. */
-  void read(List<ColdStore.Key> keys, Consumer<List<byte @Nullable []>> whenRead) {
-    int tasks = slowShare.get() > ALL_SLOW / 4 ? Math.clamp(keys.size(), 1, THREADS) : 1;
-    List<byte @Nullable []> found = Arrays.asList(new byte[keys.size()][]);
+  /** Calls the reader with each index, and then calls back on the thread that finishes last. */
+  void read(int count, IntConsumer reader, Runnable whenDone) {
+    int tasks = slowShare.get() > ALL_SLOW / 4 ? Math.clamp(count, 1, THREADS) : 1;
     AtomicInteger running = new AtomicInteger(tasks);
     for (int task = 0; task < tasks; task++) {
       int first = task;
       threads.execute(
           () -> {
-            for (int i = first; i < keys.size(); i += tasks) {
-              found.set(i, reader.apply(keys.get(i)));
-            }
-            if (running.decrementAndGet() == 0) {
-              whenRead.accept(found);
+            try {
+              for (int i = first; i < count; i += tasks) {
+                reader.accept(i);
+              }
+            } finally {
+              if (running.decrementAndGet() == 0) {
+                whenDone.run();
+              }
             }
           });
     }

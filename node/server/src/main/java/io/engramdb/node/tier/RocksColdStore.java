@@ -1,6 +1,7 @@
 package io.engramdb.node.tier;
 
 import io.engramdb.node.engine.ColdReadException;
+import io.engramdb.node.engine.ColdRecord;
 import io.engramdb.node.engine.ColdStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -8,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +24,7 @@ public final class RocksColdStore implements ColdStore, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RocksColdStore.class);
 
   private static final long SPACE_WAIT_MS = 10;
+  private static final ThreadLocal<ReadBuffer> BUFFERS = ThreadLocal.withInitial(ReadBuffer::new);
 
   private final FlashSettings settings;
   private final RocksRecords records;
@@ -52,7 +53,7 @@ public final class RocksColdStore implements ColdStore, AutoCloseable {
     writerThread = Thread.ofPlatform().name("flash-write").daemon().unstarted(writer);
     FlashCompactor compactor = new FlashCompactor(records, ledger, writer::isFull, this::fail);
     compactorThread = Thread.ofPlatform().name("flash-compact").daemon().unstarted(compactor);
-    readers = new ReaderPool(this::findOrFail);
+    readers = new ReaderPool();
   }
 
   /**
@@ -159,16 +160,29 @@ public final class RocksColdStore implements ColdStore, AutoCloseable {
   }
 
   @Override
-  public void readAsync(List<Key> keys, Consumer<List<byte @Nullable []>> whenRead) {
-    readers.read(keys, whenRead);
+  public void readAsync(List<ColdRecord> wanted, Sink sink, Runnable whenDone) {
+    readers.read(wanted.size(), index -> readInto(sink, index, wanted.get(index)), whenDone);
   }
 
-  private byte @Nullable [] findOrFail(Key key) {
+  private void readInto(Sink sink, int index, ColdRecord wanted) {
     try {
-      return find(key);
+      Key key = wanted.key();
+      if (wanted.recordBytes() > ReadBuffer.MAX_RECORD_BYTES || queue.find(key) != null) {
+        byte[] record = find(key);
+        if (record != null) {
+          sink.accept(index, record, record.length);
+        }
+        return;
+      }
+      ReadBuffer buffer = BUFFERS.get();
+      long startNanos = System.nanoTime();
+      int length = records.get(key, buffer);
+      recordLatency(startNanos);
+      if (length >= 0) {
+        sink.accept(index, buffer.array(), length);
+      }
     } catch (IOException e) {
       fail(e);
-      return null;
     }
   }
 
@@ -177,10 +191,14 @@ public final class RocksColdStore implements ColdStore, AutoCloseable {
     long startNanos = System.nanoTime();
     byte[] queued = queue.find(key);
     byte[] record = queued != null ? queued : records.get(key);
+    recordLatency(startNanos);
+    return record;
+  }
+
+  private void recordLatency(long startNanos) {
     long nanos = System.nanoTime() - startNanos;
     readers.recordLatency(nanos);
     onRead.accept(nanos);
-    return record;
   }
 
   @Override

@@ -31,7 +31,7 @@ final class RocksRecords implements AutoCloseable {
 
   static final int PART_BYTES = 256 << 10;
 
-  private static final int KEY_BYTES = 2 * Long.BYTES + Short.BYTES;
+  static final int KEY_BYTES = 2 * Long.BYTES + Short.BYTES;
 
   /** A write failed for lack of disk space, and may succeed later. */
   static final class DiskFullException extends IOException {
@@ -106,6 +106,11 @@ final class RocksRecords implements AutoCloseable {
   /** Returns null if there is no such record. */
   byte @Nullable [] get(ColdStore.Key key) throws IOException {
     return call(() -> Optional.ofNullable(find(key))).orElse(null);
+  }
+
+  /** Reads a record that fits into the buffer. Returns its length, or -1 if there is none. */
+  int get(ColdStore.Key key, ReadBuffer buffer) throws IOException {
+    return call(() -> buffer.read(database, options.nextRead(), encode(key, 0), cipher));
   }
 
   private byte @Nullable [] find(ColdStore.Key key) throws RocksDBException, IOException {

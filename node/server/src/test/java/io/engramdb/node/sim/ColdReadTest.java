@@ -146,6 +146,24 @@ class ColdReadTest {
   }
 
   @Test
+  void readsInFlightAreLimited() {
+    int keys = 400;
+    IntStream.range(0, keys).forEach(i -> node.call("SET k" + i + " v" + i));
+    node.readsStalled = true;
+    List<Client> clients = Stream.generate(node::connect).limit(keys / 2).toList();
+    IntStream.range(0, keys / 2)
+        .forEach(i -> clients.get(i).send("GET k" + 2 * i, "GET k" + (2 * i + 1)));
+    assertEquals(256, node.stats().reads());
+    node.readsStalled = false;
+    node.settle();
+    for (int i = 0; i < keys / 2; i++) {
+      assertEquals(List.of("v" + 2 * i, "v" + (2 * i + 1)), clients.get(i).replies());
+    }
+    assertEquals(0, node.stats().blockingReads());
+    node.verify();
+  }
+
+  @Test
   void undeclaredKeysAreReadOnTheSpot() {
     assertEquals("[2, 1]", node.call("SORT list BY * DESC GET *"));
     assertEquals("4", node.call("EVAL return(redis.call('incr','c')) 0"));

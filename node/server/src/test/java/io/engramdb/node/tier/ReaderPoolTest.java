@@ -2,12 +2,14 @@ package io.engramdb.node.tier;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.engramdb.node.engine.ColdStore;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Phaser;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -22,42 +24,39 @@ class ReaderPoolTest {
     IntStream.range(0, 200).forEach(_ -> pool.recordLatency(nanos));
   }
 
-  private static List<Integer> read(ReaderPool pool) {
-    CompletableFuture<List<Integer>> lengths = new CompletableFuture<>();
+  /** Returns the indexes that were read before the callback, in ascending order. */
+  private static List<Integer> read(ReaderPool pool, IntConsumer reader) {
+    Queue<Integer> read = new ConcurrentLinkedQueue<>();
+    CompletableFuture<List<Integer>> done = new CompletableFuture<>();
     pool.read(
-        IDS.stream().map(id -> new ColdStore.Key(1, id)).toList(),
-        found -> lengths.complete(found.stream().map(record -> record.length).toList()));
-    return lengths.join();
+        IDS.size(),
+        reader.andThen(read::add),
+        () -> done.complete(read.stream().sorted().toList()));
+    return done.join();
   }
 
   @Test
-  void slowReadsOfABatchOverlapAndKeepTheirOrder() {
+  void slowReadsOfABatchOverlap() {
     Phaser firstFour = new Phaser(4);
-    try (ReaderPool pool =
-        new ReaderPool(
-            key -> {
-              if (key.id() < 4) {
-                firstFour.arriveAndAwaitAdvance();
-              }
-              return new byte[(int) key.id()];
-            })) {
+    try (ReaderPool pool = new ReaderPool()) {
       record(pool, 1_000_000);
-      assertEquals(IDS, read(pool));
+      IntConsumer reader =
+          index -> {
+            if (index < 4) {
+              firstFour.arriveAndAwaitAdvance();
+            }
+          };
+      assertEquals(IDS, read(pool, reader));
     }
   }
 
   @Test
   void oneThreadReadsABatchOnceReadsAreFastAgain() {
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
-    try (ReaderPool pool =
-        new ReaderPool(
-            key -> {
-              threads.add(Thread.currentThread());
-              return new byte[(int) key.id()];
-            })) {
+    try (ReaderPool pool = new ReaderPool()) {
       record(pool, 1_000_000);
       record(pool, 10_000);
-      assertEquals(IDS, read(pool));
+      assertEquals(IDS, read(pool, _ -> threads.add(Thread.currentThread())));
       assertEquals(1, threads.size());
     }
   }

@@ -7,13 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import io.engramdb.node.base.FlashSizing;
 import io.engramdb.node.engine.ColdReadException;
+import io.engramdb.node.engine.ColdRecord;
 import io.engramdb.node.engine.ColdStore;
 import io.engramdb.node.engine.ColdStore.Space;
+import io.engramdb.node.engine.value.ValueType;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -96,10 +102,21 @@ class RocksColdStoreTest {
     }
   }
 
+  private static ColdRecord describe(ColdStore.Key key, int length) {
+    return new ColdRecord(key, ValueType.STRING, null, length, length);
+  }
+
   private byte @Nullable [] readAsync(ColdStore.Key key) {
-    CompletableFuture<List<byte @Nullable []>> result = new CompletableFuture<>();
-    store.readAsync(List.of(key), result::complete);
-    return result.join().getFirst();
+    return readAsync(key, RECORD_BYTES);
+  }
+
+  private byte @Nullable [] readAsync(ColdStore.Key key, int length) {
+    CompletableFuture<byte @Nullable []> result = new CompletableFuture<>();
+    store.readAsync(
+        List.of(describe(key, length)),
+        (_, array, found) -> result.complete(Arrays.copyOf(array, found)),
+        () -> result.complete(null));
+    return result.join();
   }
 
   private static void await(BooleanSupplier condition) throws InterruptedException {
@@ -126,21 +143,44 @@ class RocksColdStoreTest {
       throws Exception {
     reopen(withEncryption);
     int part = RocksRecords.PART_BYTES;
-    int[] lengths = {0, 1, part - 1, part, part + 1, 3 * part, 9 << 20};
+    int buffer = ReadBuffer.MAX_RECORD_BYTES;
+    int[] lengths = {0, 1, buffer, buffer + 1, part - 1, part, part + 1, 3 * part, 9 << 20};
     for (int id = 0; id < lengths.length; id++) {
       ColdStore.Key key = new ColdStore.Key(1, id);
       byte[] expected = record(id, lengths[id]);
       write(key, lengths[id]);
       assertArrayEquals(expected, store.read(List.of(key)).getFirst());
       await(() -> store.queuedBytes() == 0);
-      assertArrayEquals(expected, readAsync(key));
+      assertArrayEquals(expected, readAsync(key, lengths[id]));
       store.delete(key, lengths[id]);
     }
     await(() -> store.queuedBytes() == 0);
     for (int id = 0; id < lengths.length; id++) {
-      assertNull(readAsync(new ColdStore.Key(1, id)));
+      assertNull(readAsync(new ColdStore.Key(1, id), lengths[id]));
     }
     assertEquals(0, failures.get());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBackgroundReadAllocatesNoCopyOfItsRecord(boolean withEncryption) throws Exception {
+    reopen(withEncryption);
+    ColdStore.Key key = new ColdStore.Key(1, 1);
+    int length = 16_000;
+    write(key, length);
+    await(() -> store.queuedBytes() == 0);
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long[] allocated = new long[100];
+    CompletableFuture<Void> done = new CompletableFuture<>();
+
+    store.readAsync(
+        Collections.nCopies(allocated.length, describe(key, length)),
+        (index, _, _) -> allocated[index] = threads.getCurrentThreadAllocatedBytes(),
+        () -> done.complete(null));
+    done.join();
+
+    long lastRead = allocated[allocated.length - 1] - allocated[allocated.length - 2];
+    assertTrue(lastRead < length / 4, lastRead + " bytes");
   }
 
   @Test
