@@ -34,7 +34,7 @@ public final class DumpPayload {
 
   /** Says what a value is, as it would be said about a key of a file. */
   public interface Value {
-    /** Makes the calls of one key; which key, is not looked at. */
+    /** Makes the calls of one key, whose name is ignored. The visitor is a {@link NodeWriter}. */
     void visit(RdbVisitor visitor) throws IOException;
   }
 
@@ -247,7 +247,7 @@ public final class DumpPayload {
   }
 
   /** Writes one value and nothing around it but its type. */
-  private static final class Writer extends ValueWriter {
+  private static final class Writer extends ValueWriter implements NodeWriter {
     Writer(RdbOutput output, int version) {
       super(output, version);
     }

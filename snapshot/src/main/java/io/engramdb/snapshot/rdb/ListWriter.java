@@ -44,6 +44,20 @@ final class ListWriter {
     node.clear();
   }
 
+  /** Begins a list whose nodes the caller has packed. */
+  void beginNodes(int nodeCount) throws IOException {
+    holds = false;
+    writer.writePrefix(RdbValueType.LIST_QUICKLIST_2);
+    output.writeLength(nodeCount);
+  }
+
+  void writeNode(byte[] blob, int sizeBytes) throws IOException {
+    if (hasListpacks) {
+      output.writeLength(PACKED_NODE);
+    }
+    output.writeBlob(blob, sizeBytes);
+  }
+
   void add(byte[] element) throws IOException {
     // A large element is not packed first: that would copy it three times.
     if (holds && count >= 0 && element.length > MAX_PACKED_ELEMENT_BYTES) {
@@ -102,10 +116,7 @@ final class ListWriter {
     writer.writePrefix(hasListpacks ? RdbValueType.LIST_QUICKLIST_2 : RdbValueType.LIST_QUICKLIST);
     output.writeLength(nodes.size());
     for (byte[] each : nodes) {
-      if (hasListpacks) {
-        output.writeLength(PACKED_NODE);
-      }
-      output.writeBlob(each, each.length);
+      writeNode(each, each.length);
     }
     nodes.clear();
   }

@@ -1,5 +1,8 @@
 package io.engramdb.snapshot.rdb;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -21,16 +24,31 @@ final class Lzf {
   private static final int MIN_MATCH = 3;
   private static final int MAX_MATCH = 264;
   private static final int LONG_LENGTH = 7;
-  private static final int HASH_BITS = 14;
+  private static final int MIN_HASH_BITS = 8;
+  private static final int MAX_HASH_BITS = 14;
+  private static final int THREE_BYTES = 0xffffff;
 
-  /** The step grows by one with every 64 bytes without a match, so random data passes quickly. */
-  private static final int SKIP_SHIFT = 6;
+  /** The step grows by one with every 32 misses, so random data passes quickly. */
+  private static final int SKIP_SHIFT = 5;
 
-  /** Small enough to find matches again where compressible data follows. */
-  private static final int MAX_SKIP = 62;
+  /** Keeps the step small enough to find matches again where compressible data follows. */
+  private static final int MAX_MISSES = 62 << SKIP_SHIFT;
+
+  /**
+   * The misses that each byte saved by a match cancels. The short headers between random values do
+   * not cancel enough of them to keep the step small.
+   */
+  private static final int MISSES_PER_SAVED_BYTE = 4;
+
+  private static final VarHandle LITTLE_INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final VarHandle LITTLE_LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   /** Where a hash was seen last, plus {@link #base}; smaller numbers are of earlier inputs. */
-  private final int[] lastPosition = new int[1 << HASH_BITS];
+  private int[] lastPosition = {};
+
+  private long missedProbes;
 
   private int base = 1;
 
@@ -49,7 +67,11 @@ final class Lzf {
         if (literals > inSize - from || literals > outSize - to) {
           return false;
         }
-        System.arraycopy(in, from, out, to, literals);
+        if (literals <= Long.BYTES && Math.min(inSize - from, outSize - to) >= Long.BYTES) {
+          copyWord(in, from, out, to);
+        } else {
+          System.arraycopy(in, from, out, to, literals);
+        }
         from += literals;
         to += literals;
         continue;
@@ -66,10 +88,20 @@ final class Lzf {
       if (distance > to || length > outSize - to) {
         return false;
       }
-      copyWithin(out, to, distance, length);
+      if (length <= 2 * Long.BYTES && distance >= Long.BYTES && outSize - to >= 2 * Long.BYTES) {
+        copyWord(out, to - distance, out, to);
+        copyWord(out, to - distance + Long.BYTES, out, to + Long.BYTES);
+      } else {
+        copyWithin(out, to, distance, length);
+      }
       to += length;
     }
     return to == outSize;
+  }
+
+  /** Copies eight bytes, which is quicker than copying fewer. */
+  private static void copyWord(byte[] in, int from, byte[] out, int to) {
+    LITTLE_LONG.set(out, to, (long) LITTLE_LONG.get(in, from));
   }
 
   private static void copyWithin(byte[] out, int to, int distance, int length) {
@@ -78,8 +110,11 @@ final class Lzf {
     } else if (distance == 1) {
       Arrays.fill(out, to, to + length, out[to - 1]);
     } else {
-      for (int i = 0; i < length; i++) {
-        out[to + i] = out[to + i - distance];
+      // Each copy doubles the part that repeats.
+      for (int done = 0; done < length; ) {
+        int piece = Math.min(length - done, distance + done);
+        System.arraycopy(out, to - distance, out, to + done, piece);
+        done += piece;
       }
     }
   }
@@ -96,50 +131,81 @@ final class Lzf {
       Arrays.fill(lastPosition, 0);
       base = 1;
     }
-    int size = compressFrom(base - inOffset, in, inOffset, inOffset + inSize, out, maxSize);
+    // A short input does not pay for clearing a large table.
+    int sizeBits = Integer.SIZE - Integer.numberOfLeadingZeros(inSize);
+    int hashBits = Math.clamp(sizeBits + 1L, MIN_HASH_BITS, MAX_HASH_BITS);
+    if (lastPosition.length < 1 << hashBits) {
+      lastPosition = new int[1 << hashBits];
+    }
+    int size = compressFrom(Integer.SIZE - hashBits, in, inOffset, inOffset + inSize, out, maxSize);
     base += inSize;
     return Math.max(0, size);
   }
 
-  private int compressFrom(int bias, byte[] in, int start, int end, byte[] out, int maxSize) {
+  /** The positions at which this compressor has looked for a match without finding one. */
+  long missedProbes() {
+    return missedProbes;
+  }
+
+  private int compressFrom(int shift, byte[] in, int start, int end, byte[] out, int maxSize) {
+    int[] table = lastPosition;
+    int bias = base - start;
+    int last = end - Integer.BYTES;
     int at = start;
     int literalStart = at;
     int to = 0;
-    while (at <= end - MIN_MATCH) {
-      int slot = hash(in, at);
-      int before = lastPosition[slot] - bias;
-      lastPosition[slot] = at + bias;
-      boolean usable = before >= start && at - before <= MAX_DISTANCE;
-      int length = usable ? matchLength(in, before, at, end) : 0;
-      if (length < MIN_MATCH) {
-        at += 1 + Math.min(MAX_SKIP, (at - literalStart) >> SKIP_SHIFT);
+    int misses = 0;
+    while (at <= last) {
+      int three = three(in, at);
+      int slot = hash(three, shift);
+      int before = table[slot] - bias;
+      table[slot] = at + bias;
+      if (before < start || at - before > MAX_DISTANCE || three(in, before) != three) {
+        at += 1 + (misses >> SKIP_SHIFT);
+        misses = Math.min(MAX_MISSES, misses + 1);
+        missedProbes++;
         continue;
       }
       to = literals(in, literalStart, at, out, to, maxSize);
       if (to < 0 || to + 3 > maxSize) {
         return -1;
       }
+      int length = matchLength(in, before, at, end);
       to = match(at - before - 1, length - 2, out, to);
-      // What lies within the match may be the start of a later one.
-      int stop = Math.min(at + length, end - MIN_MATCH + 1);
-      for (int i = at + 1; i < stop; i++) {
-        lastPosition[hash(in, i)] = i + bias;
-      }
+      misses = Math.max(0, misses - MISSES_PER_SAVED_BYTE * (length - 2));
       at += length;
       literalStart = at;
+      if (at <= last) {
+        // Entering every position within the match would cost more than all other work.
+        table[hash(three(in, at - 2), shift)] = at - 2 + bias;
+        table[hash(three(in, at - 1), shift)] = at - 1 + bias;
+      }
     }
     return literals(in, literalStart, end, out, to, maxSize);
   }
 
-  private static int hash(byte[] in, int at) {
-    int three = (in[at] & 0xff) << 16 | (in[at + 1] & 0xff) << 8 | in[at + 2] & 0xff;
-    return three * 0x9E3779B1 >>> Integer.SIZE - HASH_BITS;
+  private static int three(byte[] in, int at) {
+    return (int) LITTLE_INT.get(in, at) & THREE_BYTES;
+  }
+
+  private static int hash(int three, int shift) {
+    return three * 0x9E3779B1 >>> shift;
   }
 
   private static int matchLength(byte[] in, int before, int at, int end) {
     int longest = Math.min(MAX_MATCH, end - at);
-    int same = Arrays.mismatch(in, before, before + longest, in, at, at + longest);
-    return same < 0 ? longest : same;
+    int same = MIN_MATCH;
+    for (; same <= longest - Long.BYTES; same += Long.BYTES) {
+      long differing =
+          (long) LITTLE_LONG.get(in, before + same) ^ (long) LITTLE_LONG.get(in, at + same);
+      if (differing != 0) {
+        return same + Long.numberOfTrailingZeros(differing) / Byte.SIZE;
+      }
+    }
+    while (same < longest && in[before + same] == in[at + same]) {
+      same++;
+    }
+    return same;
   }
 
   private static int match(int distance, int length, byte[] out, int offset) {
@@ -156,14 +222,18 @@ final class Lzf {
 
   /** Writes literal bytes in runs; -1 if there is no room for them. */
   private static int literals(byte[] in, int from, int end, byte[] out, int offset, int maxSize) {
+    if (end - from > maxSize - offset - Math.ceilDiv(end - from, MAX_LITERALS)) {
+      return -1;
+    }
     int to = offset;
     for (int at = from; at < end; ) {
       int run = Math.min(MAX_LITERALS, end - at);
-      if (run + 1 > maxSize - to) {
-        return -1;
-      }
       out[to++] = (byte) (run - 1);
-      System.arraycopy(in, at, out, to, run);
+      if (run <= Long.BYTES && Math.min(in.length - at, out.length - to) >= Long.BYTES) {
+        copyWord(in, at, out, to);
+      } else {
+        System.arraycopy(in, at, out, to, run);
+      }
       to += run;
       at += run;
     }

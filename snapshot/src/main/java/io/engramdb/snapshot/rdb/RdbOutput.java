@@ -36,6 +36,7 @@ final class RdbOutput {
   private @Nullable Lzf lzf;
 
   private byte[] compressed = new byte[0];
+  private int maxKeptBytes = MAX_KEPT_SIZE_BYTES;
   private int at;
   private long checksum;
   private long written;
@@ -53,6 +54,8 @@ final class RdbOutput {
   /** An output with a buffer of that size, at least {@value #MIN_BUFFER_SIZE_BYTES} bytes. */
   RdbOutput(OutputStream out, boolean compresses, int bufferSizeBytes) {
     this(out, compresses, true, bufferSizeBytes);
+    // It writes one payload, whose caller has allowed for the largest string.
+    maxKeptBytes = Integer.MAX_VALUE;
   }
 
   private RdbOutput(OutputStream out, boolean compresses, boolean sums, int bufferSizeBytes) {
@@ -194,7 +197,7 @@ final class RdbOutput {
       writeLength(size);
       writeRaw(compressed, result);
     }
-    if (compressed.length > MAX_KEPT_SIZE_BYTES) {
+    if (compressed.length > maxKeptBytes) {
       compressed = new byte[0];
     }
     return result > 0;

@@ -89,6 +89,12 @@ final class StreamWriter {
 
   // Entries.
 
+  /** Announces nodes that the caller has packed, and passes to {@link #writeNode}. */
+  void beginNodes(int nodeCount) throws IOException {
+    nodeEntries = Packing.STREAM_NODE_ENTRIES;
+    writeNodes(nodeCount);
+  }
+
   void entry(long ms, long sequence, byte[][] fieldsAndValues) throws IOException {
     long entryBytes = 0;
     for (byte[] each : fieldsAndValues) {
@@ -165,7 +171,7 @@ final class StreamWriter {
     };
   }
 
-  private void writeNode(StreamId id, byte[] blob, int sizeBytes) throws IOException {
+  void writeNode(StreamId id, byte[] blob, int sizeBytes) throws IOException {
     output.writeLength(2 * Long.BYTES);
     writeRawId(id);
     output.writeBlob(blob, sizeBytes);

@@ -145,6 +145,19 @@ abstract class ValueWriter implements RdbVisitor {
     lists.add(element);
   }
 
+  /** As {@link NodeWriter#beginListNodes}. */
+  public final void beginListNodes(RdbKey key, long elements, int nodes) throws IOException {
+    Invariant.check(hasListpacks(), "version %d has no listpacks", version);
+    begin(key, Form.LIST, elements);
+    lists.beginNodes(nodes);
+  }
+
+  /** As {@link NodeWriter#listNode}. */
+  public final void listNode(byte[] listpack, int sizeBytes, int elements) throws IOException {
+    seen += elements;
+    lists.writeNode(listpack, sizeBytes);
+  }
+
   @Override
   public final void beginSet(RdbKey key, long expected) throws IOException {
     begin(key, Form.SET, expected);
@@ -293,6 +306,19 @@ abstract class ValueWriter implements RdbVisitor {
       throws IOException {
     seen++;
     streams.entry(ms, sequence, fieldsAndValues);
+  }
+
+  /** As {@link NodeWriter#beginStreamNodes}. */
+  public final void beginStreamNodes(RdbKey key, long entries, int nodes) throws IOException {
+    beginStream(key, entries);
+    streams.beginNodes(nodes);
+  }
+
+  /** As {@link NodeWriter#streamNode}. */
+  public final void streamNode(StreamId id, byte[] listpack, int sizeBytes, int entries)
+      throws IOException {
+    seen += entries;
+    streams.writeNode(id, listpack, sizeBytes);
   }
 
   @Override

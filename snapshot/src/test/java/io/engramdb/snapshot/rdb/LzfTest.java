@@ -64,6 +64,18 @@ class LzfTest {
   }
 
   @Test
+  void randomValuesAreSkippedAlthoughTheirHeadersRepeat() {
+    byte[] text = new byte[1_000_000];
+    new Random(3).nextBytes(text);
+    for (int i = 0; i < text.length; i += 500) {
+      System.arraycopy(new byte[] {2, 1, 7, 1, 9}, 0, text, i, 5);
+    }
+    Lzf lzf = new Lzf();
+    lzf.compress(text, 0, text.length, new byte[text.length], text.length);
+    assertTrue(lzf.missedProbes() < text.length / 20, lzf.missedProbes() + " probes");
+  }
+
+  @Test
   void whatDoesNotFitIsNotCompressed() {
     byte[] noise = new byte[1000];
     new Random(1).nextBytes(noise);

@@ -202,9 +202,7 @@ final class StreamCommands implements CommandFamily {
   }
 
   private static boolean wouldTrim(StreamValue stream, StreamTrim trim) {
-    return trim.references() == References.KEEP
-        ? stream.wouldTrim(trim)
-        : !stream.trimmable(trim).isEmpty();
+    return trim.references() == References.KEEP ? stream.wouldTrim(trim) : stream.hasTrimmable(trim);
   }
 
   /**
@@ -216,7 +214,7 @@ final class StreamCommands implements CommandFamily {
       ExecutionContext cx, Args args, StreamValue stream, StreamTrim trim) {
     List<StreamId> unneeded = stream.trimmable(trim);
     if (!unneeded.isEmpty()) {
-      unneeded.forEach(stream::delete);
+      stream.deleteAll(unneeded);
       StreamEffects.delete(cx, args, unneeded);
     }
     return unneeded.size();
@@ -227,6 +225,11 @@ final class StreamCommands implements CommandFamily {
       ExecutionContext cx, Args args, Entry entry, StreamValue stream, StreamTrim trim) {
     if (trim.references() == References.KEEP) {
       return stream.trim(trim);
+    }
+    if (!stream.hasPending()) {
+      // With this option, an approximate trim also removes part of a block.
+      return stream.trim(
+          new StreamTrim(trim.maxLength(), trim.minId(), false, trim.limit(), References.KEEP));
     }
     List<StreamId> gone = stream.trimmable(trim);
     stream.removeAll(gone);
@@ -380,7 +383,8 @@ final class StreamCommands implements CommandFamily {
     if (stream == null || trim == null) {
       return;
     }
-    if (trim.references() == References.KEEP) {
+    if (trim.references() == References.KEEP
+        || (trim.references() != References.RESPECT && !stream.hasPending())) {
       return;
     }
     long entries =

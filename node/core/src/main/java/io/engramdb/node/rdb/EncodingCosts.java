@@ -5,6 +5,7 @@ import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.IdempotentMessages;
 import io.engramdb.node.engine.value.ListValue;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.PackedNodes;
 import io.engramdb.node.engine.value.SetValue;
 import io.engramdb.node.engine.value.SortedSetValue;
 import io.engramdb.node.engine.value.StreamGroup;
@@ -39,11 +40,19 @@ final class EncodingCosts {
         return (copied ? 2 : 1) * HeapCost.ofTable(string.length());
       }
       case ListValue list -> {
+        int nodeBytes = PackedNodes.largestBytes(list);
+        if (nodeBytes != PackedNodes.UNSUITABLE) {
+          return 2 * HeapCost.ofTable(nodeBytes);
+        }
         // The largest element is also copied out of its chunk.
         list.forEach(largest);
         return heldNodeBytes(list) + 2 * largest.cost();
       }
       case StreamValue stream -> {
+        int nodeBytes = PackedNodes.largestBytes(stream);
+        if (nodeBytes != PackedNodes.UNSUITABLE) {
+          return 2 * HeapCost.ofTable(nodeBytes) + metadataBytes(stream);
+        }
         // The largest entry is also copied out of its block, and into a node.
         stream.visitRange(StreamId.MIN, StreamId.MAX, 0, largest);
         return heldNodeBytes(stream) + 3 * largest.cost() + metadataBytes(stream);

@@ -17,6 +17,7 @@ import io.engramdb.node.engine.value.StreamValue;
 import io.engramdb.node.engine.value.StreamVisitor;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
+import io.engramdb.snapshot.rdb.NodeWriter;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.rdb.StreamProducers;
@@ -91,8 +92,10 @@ public final class ValueToRdb {
   }
 
   private static void sayList(RdbKey key, ListValue list, RdbVisitor to) throws IOException {
-    to.beginList(key, list.size());
-    list.visitRange(0, list.size(), elements(to::element));
+    if (!(to instanceof NodeWriter writer && ValueNodes.write(key, list, writer))) {
+      to.beginList(key, list.size());
+      list.visitRange(0, list.size(), elements(to::element));
+    }
     to.endKey();
   }
 
@@ -144,9 +147,10 @@ public final class ValueToRdb {
   // --- streams
 
   private static void sayStream(RdbKey key, StreamValue stream, RdbVisitor to) throws IOException {
-    to.beginStream(key, stream.length());
-    EntryEvents entries = new EntryEvents(to);
-    stream.visitRange(StreamId.MIN, StreamId.MAX, 0, entries);
+    if (!(to instanceof NodeWriter writer && ValueNodes.write(key, stream, writer))) {
+      to.beginStream(key, stream.length());
+      stream.visitRange(StreamId.MIN, StreamId.MAX, 0, new EntryEvents(to));
+    }
     to.streamState(
         new StreamState(
             stream.length(),

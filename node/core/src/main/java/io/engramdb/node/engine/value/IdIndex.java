@@ -3,6 +3,8 @@ package io.engramdb.node.engine.value;
 import io.engramdb.node.base.Invariant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Nobody keeps a place in it: a walk asks for the next id, and may therefore remove as it goes.
  * Shard thread only.
  */
-final class IdIndex<T extends IdIndex.Keyed> {
+final class IdIndex<T extends IdIndex.Keyed> implements Iterable<T> {
 
   /** Bytes that an object costs here, half-full leaves included. */
   static final int BYTES_PER_ITEM = 8;
@@ -150,6 +152,50 @@ final class IdIndex<T extends IdIndex.Keyed> {
   @Nullable T before(T item) {
     int leaf = leafOf(item.ms, item.seq);
     return at(leaf, leaves.get(leaf).place(item.ms, item.seq) - 1);
+  }
+
+  /** Walks the objects in order without searching. The index must not change meanwhile. */
+  @Override
+  public Iterator<T> iterator() {
+    return new Iterator<>() {
+      private int leaf;
+      private int place;
+
+      @Override
+      public boolean hasNext() {
+        return leaf < leaves.size();
+      }
+
+      @Override
+      public T next() {
+        T item = at(leaf, place);
+        if (item == null) {
+          throw new NoSuchElementException();
+        }
+        if (++place == leaves.get(leaf).count) {
+          leaf++;
+          place = 0;
+        }
+        return item;
+      }
+    };
+  }
+
+  /** Removes that many objects from the front. O(leaves). */
+  void removeFirst(int count) {
+    int whole = 0;
+    int left = count;
+    while (left > 0 && left >= leaves.get(whole).count) {
+      left -= leaves.get(whole++).count;
+    }
+    leaves.subList(0, whole).clear();
+    if (left > 0) {
+      Leaf leaf = leaves.getFirst();
+      leaf.count -= left;
+      System.arraycopy(leaf.items, left, leaf.items, 0, leaf.count);
+      Arrays.fill(leaf.items, leaf.count, leaf.count + left, null);
+    }
+    size -= count;
   }
 
   /** Adds an object whose id is not there. */

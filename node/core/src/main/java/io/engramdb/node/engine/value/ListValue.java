@@ -57,6 +57,10 @@ public final class ListValue extends Value {
     return chunks.count();
   }
 
+  Listpack chunk(int number) {
+    return chunks.get(number);
+  }
+
   /** Bytes of all chunks in the layout of files, without spare room. */
   public long formatBytes() {
     long total = 0;

@@ -1,6 +1,7 @@
 package io.engramdb.node.engine.value;
 
 import io.engramdb.node.base.Invariant;
+import java.util.List;
 
 /**
  * Entries of a stream, one behind the other in one listpack, in the layout of Redis' stream nodes
@@ -25,6 +26,9 @@ final class StreamBlock extends IdIndex.Keyed {
 
   private final Listpack pack;
 
+  /** Bytes of entries at the front that are known to be deleted. */
+  private int deletedFrontBytes;
+
   StreamBlock(StreamId id, StreamFields fields) {
     super(id.ms(), id.seq());
     pack = new Listpack();
@@ -45,6 +49,10 @@ final class StreamBlock extends IdIndex.Keyed {
   /** See {@link Listpack#array}. */
   byte[] array() {
     return pack.array();
+  }
+
+  Listpack pack() {
+    return pack;
   }
 
   StreamBlock copy() {
@@ -112,6 +120,11 @@ final class StreamBlock extends IdIndex.Keyed {
     return at;
   }
 
+  /** A place before which all entries are deleted: where a walk over the others may begin. */
+  int firstCandidate() {
+    return firstEntry() + deletedFrontBytes;
+  }
+
   int end() {
     return pack.end();
   }
@@ -143,7 +156,7 @@ final class StreamBlock extends IdIndex.Keyed {
   }
 
   /** Elements of an entry without the last one, which counts them. */
-  private int elements(int place) {
+  int elements(int place) {
     if ((flags(place) & SAME_FIELDS) != 0) {
       return FIXED_ELEMENTS + fieldCount();
     }
@@ -175,7 +188,7 @@ final class StreamBlock extends IdIndex.Keyed {
   /** Entries that are not deleted and precede the id. */
   int countBefore(StreamId id) {
     int count = 0;
-    for (int at = firstEntry(); at < end() && idAt(at).compareTo(id) < 0; at = nextEntry(at)) {
+    for (int at = firstCandidate(); at < end() && idAt(at).compareTo(id) < 0; at = nextEntry(at)) {
       count += isDeleted(at) ? 0 : 1;
     }
     return count;
@@ -248,6 +261,20 @@ final class StreamBlock extends IdIndex.Keyed {
     countDeleted(1);
   }
 
+  /** Deletes the entries with the first of these ascending ids, and returns their number. */
+  int deleteAll(List<StreamId> ids) {
+    int deleted = 0;
+    for (int at = firstCandidate(); at < end() && deleted < ids.size(); at = nextEntry(at)) {
+      StreamId id = ids.get(deleted);
+      if (!isDeleted(at) && msAt(at) == id.ms() && seqAt(at) == id.seq()) {
+        mark(at);
+        deleted++;
+      }
+    }
+    countDeleted(deleted);
+    return deleted;
+  }
+
   /** Marks one of several; {@link #countDeleted} must follow before anything else. */
   void mark(int place) {
     pack.replace(place, flags(place) | DELETED);
@@ -257,6 +284,12 @@ final class StreamBlock extends IdIndex.Keyed {
     pack.replace(pack.first(), (long) count() - entries);
     int deleted = pack.next(pack.first());
     pack.replace(deleted, pack.integerAt(deleted) + entries);
+    int first = firstEntry();
+    int at = first + deletedFrontBytes;
+    while (at < end() && isDeleted(at)) {
+      at = nextEntry(at);
+    }
+    deletedFrontBytes = at - first;
   }
 
   void validate() {
@@ -267,6 +300,7 @@ final class StreamBlock extends IdIndex.Keyed {
       if (isDeleted(at)) {
         deleted++;
       } else {
+        Invariant.check(at >= firstCandidate(), "an entry is skipped as deleted");
         valid++;
       }
       Invariant.check(previousEntry(nextEntry(at)) == at, "an entry is broken from behind");

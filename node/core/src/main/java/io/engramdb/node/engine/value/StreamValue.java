@@ -5,7 +5,9 @@ import io.engramdb.node.base.Invariant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,9 @@ public final class StreamValue extends Value {
   private static final long PENDING_SERIALIZING_BYTES = 128;
 
   private static final int OWN_BYTES = 288;
+
+  /** Updating {@link #radixTreeNodes} for one block costs as much as counting this many. */
+  private static final int COUNTED_BLOCKS_PER_UPDATE = 16;
 
   /** Bytes of an id as upstream keeps it. */
   private static final int ID_BYTES = 16;
@@ -224,7 +229,7 @@ public final class StreamValue extends Value {
     long seen = 0;
     StreamBlock block = blockOf(from);
     while (block != null) {
-      for (int at = block.firstEntry(); at < block.end(); at = block.nextEntry(at)) {
+      for (int at = block.firstCandidate(); at < block.end(); at = block.nextEntry(at)) {
         long ms = block.msAt(at);
         long seq = block.seqAt(at);
         if (StreamId.compare(ms, seq, to.ms(), to.seq()) > 0) {
@@ -280,7 +285,7 @@ public final class StreamValue extends Value {
 
   /** Place of an entry in its block, or -1. */
   private static int find(StreamBlock block, StreamId id) {
-    for (int at = block.firstEntry(); at < block.end(); at = block.nextEntry(at)) {
+    for (int at = block.firstCandidate(); at < block.end(); at = block.nextEntry(at)) {
       int order = StreamId.compare(block.msAt(at), block.seqAt(at), id.ms(), id.seq());
       if (order >= 0) {
         return order == 0 && !block.isDeleted(at) ? at : -1;
@@ -315,7 +320,7 @@ public final class StreamValue extends Value {
   public List<StreamId> ids(StreamId from, StreamId to, long limit) {
     List<StreamId> ids = new ArrayList<>();
     for (StreamBlock block = blockOf(from); block != null; block = blocks.after(block)) {
-      for (int at = block.firstEntry(); at < block.end(); at = block.nextEntry(at)) {
+      for (int at = block.firstCandidate(); at < block.end(); at = block.nextEntry(at)) {
         if (ids.size() == limit || block.idAt(at).compareTo(to) > 0) {
           return ids;
         }
@@ -453,27 +458,41 @@ public final class StreamValue extends Value {
   /** Removes entries from the front; returns how many. */
   public long trim(StreamTrim trim) {
     long removed = 0;
-    StreamBlock block = blocks.first();
-    while (block != null) {
+    int wholeBlocks = 0;
+    StreamBlock partial = null;
+    for (StreamBlock block : blocks) {
       int entries = block.count();
       if (trim.limit() > 0 && removed + entries > trim.limit()) {
         break;
       }
       if (!goesWhole(block, trim)) {
-        if (!trim.approximate()) {
-          removed += trimWithin(block, trim);
-        }
+        partial = trim.approximate() ? null : block;
         break;
       }
-      removeBlock(block);
+      contentBytes -= block.sizeBytes();
       length -= entries;
       removed += entries;
-      block = blocks.first();
+      wholeBlocks++;
+    }
+    unindexFirst(wholeBlocks);
+    if (partial != null) {
+      removed += trimWithin(partial, trim);
     }
     if (removed > 0) {
       firstId = length == 0 ? StreamId.MIN : edge(true);
     }
     return removed;
+  }
+
+  private void unindexFirst(int count) {
+    if (count > blocks.size() / COUNTED_BLOCKS_PER_UPDATE) {
+      blocks.removeFirst(count);
+      radixTreeNodes = countedNodes();
+      return;
+    }
+    for (int i = 0; i < count; i++) {
+      unindex(Objects.requireNonNull(blocks.first()));
+    }
   }
 
   /**
@@ -482,10 +501,19 @@ public final class StreamValue extends Value {
    * upstream.
    */
   public List<StreamId> trimmable(StreamTrim trim) {
+    return trimmable(trim, Integer.MAX_VALUE);
+  }
+
+  /** Whether {@link #trimmable} would find anything. */
+  public boolean hasTrimmable(StreamTrim trim) {
+    return !trimmable(trim, 1).isEmpty();
+  }
+
+  private List<StreamId> trimmable(StreamTrim trim, int enough) {
     List<StreamId> goes = new ArrayList<>();
     boolean goesOn = true;
     StreamBlock block = blocks.first();
-    while (goesOn && block != null) {
+    while (goesOn && block != null && goes.size() < enough) {
       int entries = block.count();
       if (trim.limit() > 0 && goes.size() + entries > trim.limit()) {
         break;
@@ -495,14 +523,24 @@ public final class StreamValue extends Value {
               ? length - goes.size() - entries >= trim.maxLength()
               : block.idAt(block.previousEntry(block.end())).compareTo(trim.minId()) < 0;
       addTrimmable(block, trim, goes);
-      goesOn = whole;
+      goesOn = whole && !(trim.references() == References.RESPECT && isUnread(block));
       block = blocks.after(block);
     }
     return goes;
   }
 
+  /** Whether a group has yet to read this block, and so all later ones. */
+  private boolean isUnread(StreamBlock block) {
+    for (StreamGroup group : groups.values()) {
+      if (StreamId.compare(block.ms, block.seq, group.lastId.ms(), group.lastId.seq()) > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private void addTrimmable(StreamBlock block, StreamTrim trim, List<StreamId> goes) {
-    for (int at = block.firstEntry(); at < block.end(); at = block.nextEntry(at)) {
+    for (int at = block.firstCandidate(); at < block.end(); at = block.nextEntry(at)) {
       StreamId id = block.idAt(at);
       boolean isNeeded =
           trim.minId() == null
@@ -518,15 +556,45 @@ public final class StreamValue extends Value {
     }
   }
 
-  /** Removes entries as {@link #trim} does. */
+  /** Removes entries as {@link #trim} does. They must be present, and their ids must ascend. */
   public void removeAll(List<StreamId> ids) {
-    ids.forEach(this::remove);
+    for (int from = 0; from < ids.size(); ) {
+      from += removeFromBlock(ids, from);
+    }
+    firstId = length == 0 ? StreamId.MIN : edge(true);
+  }
+
+  /** As {@link #removeAll}, but the entries count as deleted one by one. */
+  public void deleteAll(List<StreamId> ids) {
+    removeAll(ids);
+    maxDeletedId = ids.isEmpty() ? maxDeletedId : StreamId.max(maxDeletedId, ids.getLast());
+  }
+
+  /** Removes the ids from that index on which share its block, and returns their number. */
+  private int removeFromBlock(List<StreamId> ids, int from) {
+    StreamBlock block = Objects.requireNonNull(blockOf(ids.get(from)));
+    int removed = block.count();
+    if (removed <= ids.size() - from && blockOf(ids.get(from + removed - 1)) == block) {
+      removeBlock(block);
+    } else {
+      contentBytes -= block.sizeBytes();
+      removed = block.deleteAll(ids.subList(from, ids.size()));
+      Invariant.check(removed > 0, "an entry to remove is absent");
+      contentBytes += block.sizeBytes();
+    }
+    length -= removed;
+    return removed;
+  }
+
+  /** Whether any group has pending entries. */
+  public boolean hasPending() {
+    return pendingCount > 0;
   }
 
   private int trimWithin(StreamBlock block, StreamTrim trim) {
     contentBytes -= block.sizeBytes();
     int removed = 0;
-    for (int at = block.firstEntry(); at < block.end(); at = block.nextEntry(at)) {
+    for (int at = block.firstCandidate(); at < block.end(); at = block.nextEntry(at)) {
       if (!isNeeded(block.idAt(at), trim)) {
         break;
       }
@@ -652,6 +720,10 @@ public final class StreamValue extends Value {
     return blocks.size();
   }
 
+  Iterable<StreamBlock> blocks() {
+    return blocks;
+  }
+
   private void index(StreamBlock block) {
     radixTreeNodes += nodesFor(block);
     blocks.add(block);
@@ -699,16 +771,17 @@ public final class StreamValue extends Value {
 
   /** The same as {@link #radixTreeNodes}, counted. O(blocks). */
   private long countedNodes() {
-    StreamBlock block = blocks.first();
-    if (block == null) {
+    Iterator<StreamBlock> walk = blocks.iterator();
+    if (!walk.hasNext()) {
       return 1;
     }
+    StreamBlock block = walk.next();
     long nodes = 0;
     int[] open = new int[ID_BYTES + 1];
     int openCount = 0;
     int before = -1;
     while (block != null) {
-      StreamBlock next = blocks.after(block);
+      StreamBlock next = walk.hasNext() ? walk.next() : null;
       int common = next == null ? -1 : commonBytes(block, next);
       // The way to this key begins at the deepest place where it parts from a neighbour.
       nodes += 1 + chain(Math.max(before, common), ID_BYTES);
@@ -784,11 +857,12 @@ public final class StreamValue extends Value {
   @Override
   public Value copy() {
     StreamValue copy = new StreamValue();
-    for (StreamBlock block = blocks.first(); block != null; block = blocks.after(block)) {
+    for (StreamBlock block : blocks) {
       StreamBlock twin = block.copy();
-      copy.index(twin);
+      copy.blocks.add(twin);
       copy.contentBytes += twin.sizeBytes();
     }
+    copy.radixTreeNodes = radixTreeNodes;
     copy.length = length;
     copy.firstId = firstId;
     copy.set(lastId, entriesAdded, maxDeletedId);
@@ -799,7 +873,7 @@ public final class StreamValue extends Value {
 
   @Override
   public void forEachSharedArray(Consumer<byte[]> action) {
-    for (StreamBlock block = blocks.first(); block != null; block = blocks.after(block)) {
+    for (StreamBlock block : blocks) {
       action.accept(block.array());
     }
   }

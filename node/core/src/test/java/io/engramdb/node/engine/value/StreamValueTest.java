@@ -78,13 +78,14 @@ class StreamValueTest {
   }
 
   private void change() {
-    switch (random.nextInt(12)) {
+    switch (random.nextInt(16)) {
       case 0 -> {
         StreamId id = near();
         assertEquals(model.remove(id) != null, stream.delete(id), this::hint);
       }
       case 1 -> trim(new StreamTrim(random.nextInt(60), null, false, 0, References.KEEP));
       case 2 -> trim(new StreamTrim(0, near(), false, 0, References.KEEP));
+      case 3 -> deleteSome();
       default -> {
         List<String> words = new ArrayList<>();
         int pairs = 1 + random.nextInt(3);
@@ -101,6 +102,18 @@ class StreamValueTest {
         model.put(id, words);
       }
     }
+  }
+
+  /** Deletes all or some entries of a range, so both whole blocks and parts of them. */
+  private void deleteSome() {
+    boolean all = random.nextBoolean();
+    List<StreamId> ids =
+        model.tailMap(near()).keySet().stream()
+            .limit(random.nextInt(12))
+            .filter(_ -> all || random.nextBoolean())
+            .toList();
+    stream.deleteAll(ids);
+    ids.forEach(model::remove);
   }
 
   private void trim(StreamTrim trim) {
@@ -202,6 +215,20 @@ class StreamValueTest {
         assertEquals(owners.size(), group.pendingCount(), this::hint);
         stream.copy().validate();
       }
+    }
+  }
+
+  @Test
+  void trimsOfFewAndOfManyBlocksKeepTheIndexRight() {
+    limits.streamBlockEntries = 1;
+    for (int i = 1; i <= 3000; i++) {
+      stream.append(new StreamId(i, 0), new Words(List.of("f", "v")), limits);
+    }
+    for (int left : new int[] {2990, 2560, 2432, 2000, 1999, 128, 1, 0}) {
+      stream.trim(new StreamTrim(left, null, false, 0, References.KEEP));
+      stream.validate();
+      assertEquals(left, stream.blockCount());
+      assertEquals(left == 0 ? StreamId.MIN : new StreamId(3001 - left, 0), stream.firstId());
     }
   }
 
