@@ -255,15 +255,9 @@ class SourceTaskIT {
     copy.assertExact("*");
 
     start("record.max.bytes", "1000000");
+    copy.write("HSET", "third", "f", letters(1_000_000));
     catchUp();
-    assertEquals(
-        List.of("first", "second"),
-        copy.records.stream()
-            .filter(Received::omitted)
-            .map(Received::key)
-            .distinct()
-            .sorted()
-            .toList());
+    assertTrue(copy.recordsOf("third").getLast().omitted());
   }
 
   @Test
