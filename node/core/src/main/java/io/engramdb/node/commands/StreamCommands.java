@@ -202,7 +202,9 @@ final class StreamCommands implements CommandFamily {
   }
 
   private static boolean wouldTrim(StreamValue stream, StreamTrim trim) {
-    return trim.references() == References.KEEP ? stream.wouldTrim(trim) : stream.hasTrimmable(trim);
+    return trim.references() == References.KEEP
+        ? stream.wouldTrim(trim)
+        : stream.hasTrimmable(trim);
   }
 
   /**

@@ -2,10 +2,10 @@ package io.engramdb.node.shard;
 
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandSpec;
-import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashSet;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a queue of slow commands from monopolizing the shard thread.

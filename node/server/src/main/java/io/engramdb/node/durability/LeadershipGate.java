@@ -1,12 +1,12 @@
 package io.engramdb.node.durability;
 
-import java.util.List;
 import io.engramdb.node.checkpoint.Genesis;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.node.shard.ShardTier;
 import io.engramdb.txlog.api.TxLog;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -72,6 +72,7 @@ final class LeadershipGate {
   private long electedNanos;
   private long readyTerm;
   private boolean skipsWait;
+  private long seedlessTerm;
   private long handedBackTerm;
   private int handBacks;
 
@@ -196,6 +197,7 @@ final class LeadershipGate {
   /** Replaces {@link #ready} on a member that has the whole log but not the data before it. */
   void declineWithoutSeed(long term) {
     if (term == electedTerm) {
+      seedlessTerm = term;
       handBack(term, "it is still fetching the shard's initial data");
     }
   }
@@ -280,7 +282,9 @@ final class LeadershipGate {
     // back would only begin another one. What another node can do better is to have the data.
     boolean waitsForOthers =
         state == ShardState.WAITING_OUT
-            || (state == ShardState.CATCHING_UP && !lagsBehind.getAsBoolean());
+            || (state == ShardState.CATCHING_UP
+                && !lagsBehind.getAsBoolean()
+                && seedlessTerm != term);
     if (electedTerm != term || state.leads()) {
       return;
     }
@@ -312,7 +316,7 @@ final class LeadershipGate {
   }
 
   /**
-   * One attempt a term, and few terms in a row that nobody else takes, so that nodes never play
+   * One attempt at a time, and few in a row that nobody else takes, so that nodes never play
    * ping-pong.
    */
   private boolean handBack(long term, String why) {
@@ -352,6 +356,17 @@ final class LeadershipGate {
     if (transferTerm == term) {
       transferTerm = 0;
       advance();
+      scheduler.schedule(() -> repeatFailedHandBack(term), settings.readyWithinMs());
+    }
+  }
+
+  /**
+   * A transfer fails if this node has yet to commit in its term, or the successor's disk is slow.
+   */
+  private void repeatFailedHandBack(long term) {
+    if (electedTerm == term && transferTerm != term) {
+      handedBackTerm = 0;
+      handBackIfNotLeading(term);
     }
   }
 

@@ -6,19 +6,59 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.clock.ClockMonitor;
 import io.engramdb.node.shard.ShardState;
+import io.engramdb.txlog.api.TxLog;
 import io.engramdb.txlog.sim.SimOptions;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node that cannot lead gives way to one that becomes ready later. */
 class HandBackTest {
   private final SimWorld world = newWorld();
+  private int transfersToRefuse;
 
-  private static SimWorld newWorld() {
+  private SimWorld newWorld() {
     SimOptions.Span quick = new SimOptions.Span(100_000, 1_000_000);
     SimOptions.Span election = new SimOptions.Span(300_000_000, 600_000_000);
     SimOptions options = new SimOptions(quick, quick, quick, election, 75_000_000, 64, true);
-    return new SimWorld(7, SimWorld.Shape.plain(), options, (_, log) -> log);
+    return new SimWorld(7, SimWorld.Shape.plain(), options, (_, log) -> refusingTransfers(log));
+  }
+
+  private TxLog refusingTransfers(TxLog log) {
+    InvocationHandler handler =
+        (_, method, arguments) -> {
+          if (method.getName().equals("transferLeadership") && transfersToRefuse > 0) {
+            transfersToRefuse--;
+            return CompletableFuture.failedFuture(new IOException("the leader is not ready"));
+          }
+          return method.invoke(log, arguments);
+        };
+    return (TxLog)
+        Proxy.newProxyInstance(TxLog.class.getClassLoader(), new Class<?>[] {TxLog.class}, handler);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2000", "4, 9000"})
+  void nodeThatCannotLeadRepeatsATransferThatFailed(int failures, long withinMs) {
+    world.startAll();
+    assertTrue(world.runUntil(() -> world.leading() != null, 20_000));
+    SimNode primary = world.leading();
+    SimNode lagging = world.nodes().stream().filter(node -> node != primary).findFirst().get();
+    world.log().stallApply(lagging.name(), true);
+    assertEquals("+OK", new TestClient(world, primary).call("SET", "k", "1"));
+    transfersToRefuse = failures;
+
+    world.log().forceElection(lagging.name());
+    assertTrue(world.runUntil(() -> world.leading() == null, 1_000));
+
+    assertTrue(world.runUntil(() -> world.leading() != null, withinMs), world::states);
+    assertEquals(0, transfersToRefuse);
+    assertEquals(List.of(), world.violations());
   }
 
   @Test
