@@ -663,6 +663,7 @@ public final class Shard {
     pipeline.begin(epoch, replay.runningChecksum(), replay.logTime());
     tracker.lead(pipeline);
     leaseKeeper.beginEpoch();
+    turnLimiter.promoted();
     metrics.promotions++;
     if (genesis != null) {
       pipeline.enqueueControl(Kind.GENESIS, genesis);

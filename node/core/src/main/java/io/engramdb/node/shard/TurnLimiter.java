@@ -19,11 +19,19 @@ import org.jspecify.annotations.Nullable;
 public final class TurnLimiter {
   static final long TURN_NANOS = 250_000_000;
 
-  /** A gap takes this share of the turn before it, which allows for several loop iterations. */
+  /** A gap takes this share of the turn before it. */
   private static final int GAP_DIVISOR = 32;
 
-  private static final long MAX_GAP_MS = 100;
+  /** Gaps are counted in polls, because a reply needs several iterations of the loop to leave. */
   private static final long POLL_MS = 1;
+
+  private static final int MAX_POLLS = 100;
+
+  /** Outlasts the periodic tasks that announce a new primary to clients and other shards. */
+  static final int PROMOTION_POLLS = 250;
+
+  /** For this long after a slow turn, further slow commands are likely to wait. */
+  static final long RECENT_NANOS = 5_000_000_000L;
 
   private final ShardScheduler scheduler;
   private final BooleanSupplier hasLogBacklog;
@@ -31,7 +39,9 @@ public final class TurnLimiter {
 
   private long turnStartNanos;
   private long commandNanos;
+  private long slowTurnEndNanos;
   private boolean inGap;
+  private int pollsLeft;
 
   /** Whether the last gap ended before the log's backlog did. */
   private boolean backlogRemains;
@@ -44,6 +54,7 @@ public final class TurnLimiter {
   TurnLimiter(ShardScheduler scheduler, BooleanSupplier hasLogBacklog) {
     this.scheduler = scheduler;
     this.hasLogBacklog = hasLogBacklog;
+    slowTurnEndNanos = scheduler.nanoTime() - RECENT_NANOS;
   }
 
   void beginTurn(long nowNanos) {
@@ -58,9 +69,22 @@ public final class TurnLimiter {
       // Commands are timed by the system's clock, which must not decide anything in a simulation.
       long turnNanos = scheduler.nanoTime() - turnStartNanos;
       if (turnNanos >= TURN_NANOS) {
-        inGap = true;
-        scheduler.execute(() -> beginGap(turnNanos));
+        slowTurnEndNanos = scheduler.nanoTime();
+        long polls = Math.min(MAX_POLLS, turnNanos / GAP_DIVISOR / 1_000_000 / POLL_MS);
+        beginGap((int) polls, turnNanos);
       }
+    }
+  }
+
+  /** Lets a new primary become known before it resumes slow commands. */
+  void promoted() {
+    if (scheduler.nanoTime() - slowTurnEndNanos >= RECENT_NANOS) {
+      return;
+    }
+    if (inGap) {
+      pollsLeft = PROMOTION_POLLS;
+    } else {
+      beginGap(PROMOTION_POLLS, 2 * TURN_NANOS);
     }
   }
 
@@ -85,19 +109,21 @@ public final class TurnLimiter {
     waiting.remove(client);
   }
 
-  private void beginGap(long turnNanos) {
-    // A backlog that outlasts a gap gets as much time as the commands, or it might never end.
-    long deadlineNanos = scheduler.nanoTime() + (backlogRemains ? turnNanos : 0);
-    long gapMs = Math.min(MAX_GAP_MS, turnNanos / GAP_DIVISOR / 1_000_000);
-    scheduler.schedule(() -> endGap(deadlineNanos), gapMs);
+  private void beginGap(int polls, long limitNanos) {
+    inGap = true;
+    pollsLeft = polls;
+    long deadlineNanos = scheduler.nanoTime() + limitNanos;
+    scheduler.schedule(() -> poll(deadlineNanos), POLL_MS);
   }
 
-  private void endGap(long deadlineNanos) {
-    backlogRemains = hasLogBacklog.getAsBoolean();
-    if (backlogRemains && scheduler.nanoTime() - deadlineNanos < 0) {
-      scheduler.schedule(() -> endGap(deadlineNanos), POLL_MS);
+  private void poll(long deadlineNanos) {
+    // A backlog that outlasts a gap gets as much time as the commands, or it might never end.
+    boolean continues = --pollsLeft > 0 || (backlogRemains && hasLogBacklog.getAsBoolean());
+    if (continues && scheduler.nanoTime() - deadlineNanos < 0) {
+      scheduler.schedule(() -> poll(deadlineNanos), POLL_MS);
       return;
     }
+    backlogRemains = hasLogBacklog.getAsBoolean();
     inGap = false;
     commandNanos = 0;
     while (!inGap && !waiting.isEmpty()) {

@@ -11,7 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TurnLimiterTest {
-  private static final long SLOW_MS = 2000;
+  private static final long SLOW_MS = 2048;
+  private static final int GAP_POLLS = 64;
 
   private final ManualScheduler scheduler = new ManualScheduler(0);
   private final List<String> executed = new ArrayList<>();
@@ -46,37 +47,70 @@ class TurnLimiterTest {
     limiter.forget(gone);
 
     for (int gap = 1; gap <= 6; gap++) {
-      scheduler.runTimers();
+      poll(GAP_POLLS);
       assertEquals(gap, executed.size());
     }
     assertEquals(List.of("a", "b", "c", "a", "b", "c"), executed);
   }
 
   @Test
+  void aGapLastsSeveralIterationsEvenIfTheFirstIsSlow() {
+    slowTurn();
+    scheduler.advance(SLOW_MS / 2);
+    poll(GAP_POLLS - 1);
+    assertTrue(limiter.isInGap());
+    poll(1);
+    assertFalse(limiter.isInGap());
+  }
+
+  @Test
   void backlogThatOutlastsAGapGetsAsMuchTimeAsTheCommands() {
     backlog = true;
     slowTurn();
-    scheduler.runTimers();
+    poll(GAP_POLLS);
     assertFalse(limiter.isInGap());
 
     slowTurn();
     scheduler.advance(SLOW_MS - 1);
-    scheduler.runTimers();
+    poll(2 * GAP_POLLS);
     assertTrue(limiter.isInGap());
     scheduler.advance(1);
-    scheduler.runTimers();
+    poll(1);
     assertFalse(limiter.isInGap());
 
     slowTurn();
     backlog = false;
-    scheduler.runTimers();
+    poll(GAP_POLLS);
     assertFalse(limiter.isInGap());
+  }
+
+  @Test
+  void aPromotionDelaysCommandsOnlyAfterASlowTurn() {
+    limiter.promoted();
+    assertFalse(limiter.isInGap());
+
+    slowTurn();
+    poll(GAP_POLLS);
+    limiter.promoted();
+    poll(TurnLimiter.PROMOTION_POLLS - 1);
+    assertTrue(limiter.isInGap());
+    poll(1);
+    assertFalse(limiter.isInGap());
+
+    scheduler.advance(TurnLimiter.RECENT_NANOS / 1_000_000);
+    limiter.promoted();
+    assertFalse(limiter.isInGap());
+  }
+
+  private void poll(int times) {
+    for (int i = 0; i < times; i++) {
+      scheduler.runTimers();
+    }
   }
 
   private void slowTurn() {
     limiter.beginTurn(scheduler.nanoTime());
     execute(SLOW_MS);
-    scheduler.runReady();
   }
 
   private void execute(long ms) {
