@@ -5,13 +5,12 @@
 -- original function then reports the script's own line.
 local host, patterns, format = ...
 
-local error, next, rawget, select, tonumber, type = error, next, rawget, select, tonumber, type
+local error, next, rawequal, rawget, select, tonumber, type = error, next, rawequal, rawget, select, tonumber, type
 local assert, pairs, pcall, tostring, metatable_of = assert, pairs, pcall, tostring, debug.getmetatable
 local byte, sub, concat = string.byte, string.sub, table.concat
 local raise, bad_argument, scan = host.raise, host.bad_argument, patterns.scan
 
 local MAX_C_DEPTH = 200
-local MAX_ORDERED_KEYS = 128
 local LARGE_STRING = 65536
 local MAX_GSUB_PARTS = 4096
 
@@ -165,34 +164,60 @@ function table.setn()
   raise("'setn' is obsolete")
 end
 
-local long_key_cache = setmetatable({}, {__mode = 'v'}) -- See LongKeyCache.
+local order_cache = setmetatable({}, {__mode = 'v'}) -- See PairsOrder.
+
+-- All traversals of tables with these keys share the iterator, so its position is only a hint.
+local function new_iterator(keys)
+  local position = 0
+  keys[0] = function(t, previous)
+    local i = position
+    if previous == nil then
+      i = 0
+    elseif keys[i] ~= previous then
+      i = 1
+      while keys[i] ~= previous do
+        if keys[i] == nil then
+          return next(t, previous)
+        end
+        i = i + 1
+      end
+    end
+    local key, value
+    repeat
+      i = i + 1
+      key = keys[i]
+      if key == nil then
+        return nil
+      end
+      value = rawget(t, key)
+    until value ~= nil
+    position = i
+    return key, value
+  end
+  return keys[0]
+end
+
+local unordered
+
+-- Lua51Source puts this around the argument of pairs in a loop that never mentions its variables.
+local function any_order(...)
+  unordered = ...
+  return ...
+end
 
 -- Small tables without an array part are traversed in a repeatable order; see TableOrder.
 function _G.pairs(...)
   local t = ...
-  if type(t) ~= 'table' or #t > 0 then
+  if type(t) ~= 'table' or rawequal(t, unordered) or #t > 0 then
+    unordered = nil
     return pairs(...)
   end
-  local count = 0
-  for _ in next, t do
-    count = count + 1
-    if count > MAX_ORDERED_KEYS then
-      return pairs(t)
-    end
-  end
-  if count < 2 then
+  local first = next(t)
+  local keys = first ~= nil and next(t, first) ~= nil and host.ordered_keys(t, order_cache)
+  if not keys then
     return pairs(t)
   end
-  local keys, position = host.ordered_keys(t, long_key_cache), 0
-  return function(_, previous)
-    for i = previous == nil and 1 or position + 1, count do
-      local value = rawget(t, keys[i])
-      if value ~= nil then
-        position = i
-        return keys[i], value
-      end
-    end
-  end, t, nil
+  return keys[0] or new_iterator(keys), t, nil
 end
 
 -- LuaJIT also reads binary numbers such as '0b11'.
@@ -364,7 +389,7 @@ end
 
 -- A stopped script leaves its nested calls without counting down.
 local function reset()
-  c_depth = 0
+  c_depth, unordered = 0, nil
 end
 
-return compilers, reset
+return compilers, reset, any_order

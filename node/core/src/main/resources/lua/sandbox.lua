@@ -44,7 +44,7 @@ for name, member in next, {call = call, pcall = protected_call} do
   end
 end
 
-local compilers, reset = lua51(host, patterns, formats.format)
+local compilers, reset, any_order = lua51(host, patterns, formats.format)
 local pairs, tonumber, tostring = pairs, tonumber, tostring
 
 -- Read-only tables
@@ -187,6 +187,7 @@ end
 local helpers = {
   __lua51_results = function(...) return ... end,
   __lua51_list = list,
+  __lua51_any_order = any_order,
   __lua51_arg = function(...) return rawset(list(...), 'n', select('#', ...)) end,
 }
 local hidden = {__index = setmetatable(helpers, strict)}

@@ -2,8 +2,10 @@ package io.engramdb.node.script;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,7 @@ import java.util.Set;
  *       caller's frame, and an error could not name its line. Other tail calls stay.
  *   <li>A short list such as {@code {...}} is built by a function that gives it the length of 5.1
  *       even if it contains nil.
+ *   <li>A loop over {@code pairs} that never mentions its variables skips the ordering of keys.
  *   <li>Literals such as {@code 1LL} and {@code 1i} become malformed: they would load the FFI.
  * </ul>
  */
@@ -32,6 +35,8 @@ final class Lua51Source {
     END_OF_CALL(")"),
     START_OF_CALL(" __lua51_results("),
     END_OF_LIST(")"),
+    END_OF_ARGUMENTS(")"),
+    ANY_ORDER(" __lua51_any_order("),
     START_OF_LIST(" __lua51_list("),
     ARG_TABLE(" local arg = __lua51_arg(...);"),
     ARG_NIL(" local arg;");
@@ -47,6 +52,7 @@ final class Lua51Source {
   private static final int MAX_DEPTH = 250;
 
   private static final int MAX_LIBRARY_NAMES = 1000;
+  private static final int MAX_LOOP_VARIABLES = 2;
   private static final int MAX_LIST_COMMAS = 15;
   private static final int PIECE_BYTES = 4096;
   private static final Set<String> CLOSERS = Set.of("end", ")", "]", "}");
@@ -67,8 +73,8 @@ final class Lua51Source {
    */
   static final Set<String> CACHED_GLOBALS =
       Set.of(
-          ("ARGV KEYS __lua51_list __lua51_results cjson cmsgpack ipairs math pairs redis server"
-                  + " string table tonumber tostring unpack")
+          ("ARGV KEYS __lua51_any_order __lua51_list __lua51_results cjson cmsgpack ipairs math"
+                  + " pairs redis server string table tonumber tostring unpack")
               .split(" ", -1));
 
   private final byte[] code;
@@ -79,6 +85,9 @@ final class Lua51Source {
 
   /** The library's globals, and variables assigned from them: {@code local call = redis.call}. */
   private final Set<String> libraryNames = new HashSet<>(LIBRARY_GLOBALS);
+
+  /** Where each variable of a loop over {@code pairs} was last mentioned. */
+  private final Map<String, Integer> lastMentions = new HashMap<>();
 
   private String previous = "";
   private int length;
@@ -147,6 +156,7 @@ final class Lua51Source {
       case "{" -> scanTable();
       case "function" -> scanFunction();
       case "return" -> scanReturn();
+      case "for" -> scanFor();
       default -> scanToken();
     }
   }
@@ -228,6 +238,42 @@ final class Lua51Source {
     usesVarargs = outerUsesVarargs;
   }
 
+  /** Scans {@code for names in pairs(...) do ... end}, or as much of it as is there. */
+  private void scanFor() {
+    List<String> names = new ArrayList<>();
+    do {
+      advance();
+      if (lexer.kind() != Lua51Lexer.Kind.NAME) {
+        return;
+      }
+      names.add(lexer.text());
+      advance();
+    } while (at(",") && names.size() < MAX_LOOP_VARIABLES);
+    if (!skip("in") || !skip("pairs") || !at("(")) {
+      return;
+    }
+    int start = lexer.end();
+    scanNested();
+    if (!previous.equals(")") || !at("do") || lastMentions.size() > MAX_LIBRARY_NAMES) {
+      return;
+    }
+    int end = lexer.previousEnd() - 1;
+    names.forEach(name -> lastMentions.putIfAbsent(name, 0));
+    scanNested();
+    if (!unclosed && names.stream().allMatch(name -> lastMentions.getOrDefault(name, 0) < end)) {
+      insert(Insertion.ANY_ORDER, start);
+      insert(Insertion.END_OF_ARGUMENTS, end);
+    }
+  }
+
+  private boolean skip(String text) {
+    boolean present = at(text);
+    if (present) {
+      advance();
+    }
+    return present;
+  }
+
   private void scanReturn() {
     advance();
     int start = lexer.start();
@@ -271,6 +317,9 @@ final class Lua51Source {
     unclosed |= lexer.kind() == Lua51Lexer.Kind.END;
     usesVarargs |= at("...");
     argMentions += at("arg") ? 1 : 0;
+    if (lastMentions.containsKey(lexer.text())) {
+      lastMentions.put(lexer.text(), lexer.start());
+    }
     if (lexer.kind() == Lua51Lexer.Kind.NUMBER && "iIlLuU".indexOf(code[lexer.end() - 1]) >= 0) {
       insert(Insertion.BAD_SUFFIX, lexer.end());
     }

@@ -3,11 +3,8 @@ package io.engramdb.node.script;
 /** The Java functions from which the sandbox builds the standard library. Hidden from scripts. */
 final class SandboxLibrary extends LuaLibrary {
 
-  private final LongKeyCache longKeys;
-
   SandboxLibrary(Lua lua) {
     super(lua);
-    longKeys = new LongKeyCache(lua);
   }
 
   @Override
@@ -17,7 +14,7 @@ final class SandboxLibrary extends LuaLibrary {
     put("random", random::next);
     put("randomseed", random::seed);
     put("compile", this::compile);
-    put("ordered_keys", this::orderedKeys);
+    put("ordered_keys", new PairsOrder(lua)::orderedKeys);
     put("exact_list", this::exactList);
     putCachedGlobals();
     put("poll", this::poll);
@@ -56,24 +53,6 @@ final class SandboxLibrary extends LuaLibrary {
     lua.pushNil(stack);
     lua.insert(stack, -2);
     return 2;
-  }
-
-  /** {@code ordered_keys(table, weak_holder)}: its keys as an array, in {@link TableOrder}. */
-  private int orderedKeys(long stack) {
-    lua.newTable(stack, 4, 0);
-    lua.insert(stack, 1);
-    longKeys.open(stack);
-    lua.pushCopy(stack, 2);
-    TableOrder order = new TableOrder(lua, stack, longKeys);
-    longKeys.close();
-    lua.pushNil(stack);
-    for (int i = 1; order.next(); i++) {
-      lua.pop(stack, 1);
-      lua.pushCopy(stack, -1);
-      lua.rawSet(stack, 1, i);
-    }
-    lua.top(stack, 1);
-    return 1;
   }
 
   /** {@code exact_list(...)}: a table whose array part has exactly one slot per argument. */

@@ -91,6 +91,66 @@ class ScriptGrowthTest {
     expectNoGrowth(loop(setUp, statement, 250, 32), loop(setUp, statement, 8000, 1));
   }
 
+  /** {@code t} has {@code n} keys. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "for _ in pairs(t) do break end",
+        "t[-i] = 1 for k, v in pairs(t) do break end t[-i] = nil",
+        "for k in pairs(t) do t[k] = i break end",
+        "for k in pairs(t) do for j in pairs(t) do assert(j == k) break end break end",
+        "local step, state = pairs(t) step(state, (step(state)))",
+        "next(t) for k in next, t do break end"
+      })
+  void loopThatEndsEarlyIgnoresTheOtherKeys(String statement) {
+    String setUp = "local t = {} for i = 1, n do t['field' .. i] = i end";
+    Work few = loop(setUp, statement, 2, 2000);
+    for (int keys : new int[] {100, 128, 1000}) {
+      expectNoGrowth(few, loop(setUp, statement, keys, 2000));
+    }
+  }
+
+  /** The encoder orders the keys anew each time. */
+  @Test
+  void reusedOrderFollowsEachChangeOfTheKeys() {
+    String script =
+        """
+        local t, weak = {}, setmetatable({}, {__mode = 'v'})
+        for round = 1, 1500 do
+          local key = 'k' .. math.random(12)
+          t[key] = math.random(2) == 1 and round or nil
+          local fields, inner, count = {}, 0, 0
+          for k, v in pairs(t) do
+            for j in pairs(t) do inner = inner + (t[j] and 1) end
+            fields[#fields + 1] = '"' .. k .. '":' .. v
+          end
+          for _ in pairs(t) do count = count + 1 end
+          assert('{' .. table.concat(fields, ',') .. '}' == cjson.encode(t))
+          assert(count == #fields and inner == count * count)
+          weak[key .. round] = {}
+          for k, v in pairs(weak) do assert(weak[k] == v) end
+        end
+        return 1
+        """;
+    assertEquals(":1", call("EVAL", script, "0"));
+  }
+
+  @Test
+  void loopThatIgnoresItsKeysKeepsItsMeaning() {
+    String script =
+        """
+        local n = 0
+        for _ in pairs({1, nil, 3}) do n = n + 1 end
+        for _ in pairs(--[[)]] {a = 1, b = 2} -- )
+        ) do n = n + 10 end
+        for _, _, _ in pairs(os) do n = n + 100 end
+        local function pairs(...) n = n + 1000 * select('#', ...) return ipairs({}) end
+        for _ in pairs(n, nil) do end
+        return n
+        """;
+    assertEquals(":2122", call("EVAL", script, "0"));
+  }
+
   @Test
   void registeringAFunctionIgnoresTheOthers() {
     String text =
