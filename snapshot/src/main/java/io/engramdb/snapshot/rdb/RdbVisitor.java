@@ -1,6 +1,7 @@
 package io.engramdb.snapshot.rdb;
 
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The border between RDB files and everything else: what a file holds, as a row of events. A reader
@@ -24,6 +25,11 @@ import java.io.IOException;
 public interface RdbVisitor {
   /** Count of elements that is not known before the last one. */
   long UNKNOWN_COUNT = -1;
+
+  /** What takes whole nodes of lists and streams for this visitor; null if it needs elements. */
+  default @Nullable NodeLoader nodeLoader() {
+    return null;
+  }
 
   /** The file begins. */
   default void header(RdbVersion version) throws IOException {}

@@ -6,6 +6,7 @@ import io.engramdb.snapshot.rdb.encoding.PackedException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads streams. Entries stand in nodes, each a listpack whose first entry names the fields that
@@ -29,6 +30,7 @@ final class StreamReader {
   private final ValueReader values;
   private final int maxPendingEntries;
   private final ListpackCursor cursor = new ListpackCursor();
+  private final NodeCheck nodeCheck = new NodeCheck();
   private final PendingEntries pending = new PendingEntries();
   private final MemberSet groups;
   private final MemberSet consumers;
@@ -157,11 +159,32 @@ final class StreamReader {
     nodeMs = ms;
     nodeSequence = sequence;
     values.open(cursor);
+    if (loadsWhole(visitor.nodeLoader())) {
+      return;
+    }
     try {
       entries(visitor);
     } catch (PackedException e) {
       throw values.malformed(e);
     }
+  }
+
+  /** Offers the node at hand. */
+  private boolean loadsWhole(@Nullable NodeLoader loader) throws RdbException {
+    StreamId id = new StreamId(nodeMs, nodeSequence);
+    int size = cursor.sizeBytes();
+    if (loader == null
+        || (anyEntry && StreamId.compare(nodeMs, nodeSequence, lastMs, lastSequence) <= 0)
+        || !nodeCheck.acceptsStreamNode(id, input.blob(), size)
+        || !loader.streamNode(id, nodeCheck.lastId(), input.blob(), size, nodeCheck.elements())) {
+      return false;
+    }
+    values.count(size);
+    firstId = anyEntry ? firstId : id;
+    anyEntry = true;
+    lastMs = nodeCheck.lastId().ms();
+    lastSequence = nodeCheck.lastId().sequence();
+    return true;
   }
 
   private static long big(byte[] bytes, int offset) {

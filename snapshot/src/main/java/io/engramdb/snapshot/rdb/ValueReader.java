@@ -7,6 +7,7 @@ import io.engramdb.snapshot.rdb.encoding.PackedException;
 import io.engramdb.snapshot.rdb.encoding.ZiplistCursor;
 import io.engramdb.snapshot.rdb.encoding.ZipmapCursor;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the value of one key, of whatever type and encoding. One thread. */
 final class ValueReader {
@@ -23,6 +24,7 @@ final class ValueReader {
   private final MemberSet members;
   private final StreamReader streams;
   private final ModuleReader modules;
+  private final NodeCheck nodeCheck = new NodeCheck();
   private final ListpackCursor listpack = new ListpackCursor();
   private final ZiplistCursor ziplist = new ZiplistCursor();
   private final ZipmapCursor zipmap = new ZipmapCursor();
@@ -385,6 +387,9 @@ final class ValueReader {
         throw input.fault(RdbFault.MALFORMED, offset, "a node of a list is of an undefined kind");
       }
       PackedCursor cursor = second ? open(listpack) : open(ziplist);
+      if (begun && second && loadsWhole(cursor.sizeBytes(), visitor.nodeLoader())) {
+        continue;
+      }
       int count = count(cursor);
       while (next(cursor)) {
         if (count == 0) {
@@ -402,6 +407,16 @@ final class ValueReader {
     } else {
       visitor.skippedEmptyKey(key);
     }
+  }
+
+  /** Offers the current blob as a node of a list. */
+  private boolean loadsWhole(int sizeBytes, @Nullable NodeLoader loader) throws RdbException {
+    boolean loaded =
+        loader != null
+            && nodeCheck.acceptsListNode(input.blob(), sizeBytes)
+            && loader.listNode(input.blob(), sizeBytes, nodeCheck.elements());
+    count(loaded ? sizeBytes : 0);
+    return loaded;
   }
 
   private void packedSet(PackedCursor cursor, RdbKey key, RdbVisitor visitor) throws IOException {

@@ -51,7 +51,7 @@ final class DecodingCosts extends KeyVisitor implements ReadMemory {
     reserve.accept(bytes);
   }
 
-  private void beforeAdding(long bytes) {
+  void beforeAdding(long bytes) {
     long increase = loadedBytes.getAsLong() + bytes - valueBytes;
     if (increase > 0) {
       reserve.accept(increase);

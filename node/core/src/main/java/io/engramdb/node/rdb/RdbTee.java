@@ -1,12 +1,14 @@
 package io.engramdb.node.rdb;
 
 import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.NodeLoader;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.rdb.StreamId;
 import io.engramdb.snapshot.rdb.StreamProducers;
 import io.engramdb.snapshot.rdb.StreamState;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** Tells two visitors the same keys and functions, and a third the remarks of the file. */
 public final class RdbTee implements RdbVisitor {
@@ -15,6 +17,7 @@ public final class RdbTee implements RdbVisitor {
   private final RdbVisitor second;
   private final SeedFilter.AuxHandler remarks;
   private boolean passesSizeHints;
+  private @Nullable NodeLoader nodeLoader;
 
   public RdbTee(RdbVisitor first, RdbVisitor second, SeedFilter.AuxHandler remarks) {
     this.first = first;
@@ -26,6 +29,17 @@ public final class RdbTee implements RdbVisitor {
   public RdbTee withSizeHints() {
     passesSizeHints = true;
     return this;
+  }
+
+  /** Offers whole nodes to this loader, in place of both visitors. */
+  RdbTee withNodeLoader(NodeLoader loader) {
+    nodeLoader = loader;
+    return this;
+  }
+
+  @Override
+  public @Nullable NodeLoader nodeLoader() {
+    return nodeLoader;
   }
 
   @Override

@@ -134,7 +134,8 @@ public final class ValueDump {
           costs,
           types::contains,
           new RdbKey(),
-          new RdbTee(costs, one, (name, value) -> {}));
+          new RdbTee(costs, one, (name, value) -> {})
+              .withNodeLoader(new RestoredNodes(costs, one, limits)));
     } catch (RdbException e) {
       if (e.fault() == RdbFault.UNSUPPORTED_VERSION
           || (e.fault() == RdbFault.CHECKSUM || payload.remaining() < MIN_PAYLOAD_BYTES)) {

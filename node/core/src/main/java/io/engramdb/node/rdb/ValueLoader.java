@@ -90,7 +90,7 @@ public abstract class ValueLoader implements RdbVisitor {
     return value == null ? 0 : value.sizeBytes();
   }
 
-  private <V extends Value> V current(Class<V> type) {
+  final <V extends Value> V current(Class<V> type) {
     return type.cast(value);
   }
 
@@ -211,7 +211,7 @@ public abstract class ValueLoader implements RdbVisitor {
     stream.set(last, state.entriesAdded(), id(state.maxDeletedId()));
   }
 
-  private static StreamId id(io.engramdb.snapshot.rdb.StreamId id) {
+  static StreamId id(io.engramdb.snapshot.rdb.StreamId id) {
     return new StreamId(id.ms(), id.sequence());
   }
 

@@ -6,6 +6,9 @@ public final class ListpackCursor extends PackedCursor {
   static final int COUNT_OPEN = 65_535;
   static final int END = 0xff;
 
+  /** The largest element whose backward length takes one byte. */
+  private static final int MAX_ONE_BYTE_SIZE = 127;
+
   private int count;
   private int end;
 
@@ -44,6 +47,10 @@ public final class ListpackCursor extends PackedCursor {
       return false;
     }
     int size = element();
+    if (size <= MAX_ONE_BYTE_SIZE && size < end - at && blob[at + size] == size) {
+      at += size + 1;
+      return true;
+    }
     int backSize = backSizeBytes(size);
     at += size;
     need(backSize, end);
@@ -56,6 +63,29 @@ public final class ListpackCursor extends PackedCursor {
     }
     at += backSize;
     return true;
+  }
+
+  /** Whether the current element is a number if it can be one, and then in the fewest bytes. */
+  public boolean isCanonical() {
+    if (!number) {
+      return !isDigits() || !Decimal.isNumber(bytes());
+    }
+    return switch (u8(offset())) {
+      case 0xf1 -> value < -(1 << 12) || value >= 1 << 12;
+      case 0xf2 -> !PackedBuilder.fits(value, 2);
+      case 0xf3 -> !PackedBuilder.fits(value, 3);
+      case 0xf4 -> !PackedBuilder.fits(value, 4);
+      default -> u8(offset()) < 0x80 || value < 0 || value >= 0x80;
+    };
+  }
+
+  /** Whether the current text is short enough for a number, and has only a sign and digits. */
+  private boolean isDigits() {
+    boolean digits = textLength <= Decimal.MAX_SIZE_BYTES;
+    for (int i = textStart; digits && i < textStart + textLength; i++) {
+      digits = (blob[i] >= '0' && blob[i] <= '9') || (blob[i] == '-' && i == textStart);
+    }
+    return digits;
   }
 
   /** Reads encoding and data at {@link #at} and returns their size. */

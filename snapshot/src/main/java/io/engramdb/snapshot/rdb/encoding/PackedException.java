@@ -6,7 +6,7 @@ public final class PackedException extends Exception {
 
   private final int offset;
 
-  PackedException(int offset, String reason) {
+  public PackedException(int offset, String reason) {
     super(reason, null, false, false);
     this.offset = offset;
   }

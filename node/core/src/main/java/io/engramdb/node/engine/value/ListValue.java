@@ -180,6 +180,28 @@ public final class ListValue extends Value {
   }
 
   /**
+   * Appends a valid listpack of a file as a chunk, if the list has chunks already and the limits
+   * would let it be at least half full.
+   */
+  public boolean appendNode(byte[] listpack, int sizeBytes, int elements, ValueLimits limits) {
+    int limit = limits.listChunkLimit;
+    if (!chunked
+        || size == 0
+        || (elements > 1 && exceeds(limit, sizeBytes, elements))
+        || !exceeds(limit, 2L * sizeBytes, 2 * elements)) {
+      return false;
+    }
+    Listpack tail = chunks.get(chunks.count() - 1);
+    Listpack chunk = Listpack.copyOfFormat(listpack, sizeBytes, elements);
+    chunkBytes -= tail.sizeBytes();
+    tail.close();
+    chunks.insert(chunks.count(), chunk);
+    chunkBytes += tail.sizeBytes() + chunk.sizeBytes();
+    size += elements;
+    return true;
+  }
+
+  /**
    * A new chunk at an end, whose last one is full and therefore closed. In a long list it has the
    * room for all that it will hold: one that grows is copied many times.
    */

@@ -580,6 +580,15 @@ final class Listpack {
     out.bytes(bytes, start, end - start);
   }
 
+  /** A copy of a listpack in the format of files, which must be valid. */
+  static Listpack copyOfFormat(byte[] format, int sizeBytes, int elements) {
+    Listpack pack = new Listpack();
+    pack.count = elements;
+    pack.bytes = Arrays.copyOfRange(format, FRAME_BYTES - 1, sizeBytes - 1);
+    pack.end = pack.bytes.length;
+    return pack;
+  }
+
   static Listpack readFrom(ValueInput in) {
     Listpack pack = new Listpack();
     pack.count = in.count();

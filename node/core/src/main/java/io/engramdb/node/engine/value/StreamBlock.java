@@ -41,7 +41,7 @@ final class StreamBlock extends IdIndex.Keyed {
     pack.append(0);
   }
 
-  private StreamBlock(long ms, long seq, Listpack pack) {
+  StreamBlock(long ms, long seq, Listpack pack) {
     super(ms, seq);
     this.pack = pack;
   }

@@ -171,6 +171,47 @@ public final class StreamValue extends Value {
     }
   }
 
+  /**
+   * Appends a valid node of a file as a block, if the limits would let it be at least half full.
+   *
+   * @param first the id of the node and of its first entry
+   * @param last the id of its last entry. None of its entries may be deleted
+   */
+  public boolean appendNode(
+      StreamId first, StreamId last, byte[] listpack, int size, int elements, ValueLimits limits) {
+    if (first.compareTo(lastId) <= 0 || size > ORDINARY_BLOCK_BYTES) {
+      return false;
+    }
+    StreamBlock block =
+        new StreamBlock(first.ms(), first.seq(), Listpack.copyOfFormat(listpack, size, elements));
+    if (!suitsLimits(block, limits)) {
+      return false;
+    }
+    StreamBlock previous = blocks.last();
+    if (previous != null) {
+      contentBytes -= previous.sizeBytes();
+      previous.close();
+      contentBytes += previous.sizeBytes();
+    }
+    index(block);
+    contentBytes += block.sizeBytes();
+    firstId = length == 0 ? first : firstId;
+    length += block.count();
+    entriesAdded += block.count();
+    lastId = last;
+    return true;
+  }
+
+  /** A server decides by the length of an entry's words, so a full block may exceed the limit. */
+  private static boolean suitsLimits(StreamBlock block, ValueLimits limits) {
+    long maxEntries = limits.streamBlockEntries > 0 ? limits.streamBlockEntries : Long.MAX_VALUE;
+    long maxBytes = blockLimitBytes(limits);
+    int entries = block.count();
+    return entries <= maxEntries
+        && (entries == 1 || block.formatBytes() <= 2 * maxBytes)
+        && (2L * entries >= maxEntries || 2 * block.formatBytes() >= maxBytes);
+  }
+
   /** Adds an absent entry whose id is at most {@link #lastId}, by rebuilding its block. */
   public void insert(StreamId id, StreamFields fields, ValueLimits limits) {
     List<StreamEntry> entries = new ArrayList<>();
