@@ -33,7 +33,10 @@ public final class TransactionState {
   private long queuedBytes;
   private long heapBytes;
   private long watchedBytes;
+  private boolean needsMemory;
+  private boolean runsScripts;
 
+  /** Ending the transaction leaves the returned list as it is. */
   public List<Queued> queue() {
     return queue;
   }
@@ -77,6 +80,8 @@ public final class TransactionState {
     queue.add(new Queued(spec, args));
     queuedBytes += args.sizeBytes();
     heapBytes += heapBytesOf(args);
+    needsMemory |= spec.isDenyOom();
+    runsScripts |= spec.runsScript();
   }
 
   /** Whether a queued command changes data, or anything else that is replicated. */
@@ -101,12 +106,12 @@ public final class TransactionState {
 
   /** Whether a queued command may not run while memory is full. */
   public boolean needsMemory() {
-    return queue.stream().anyMatch(queued -> queued.spec().isDenyOom());
+    return needsMemory;
   }
 
   /** Whether a queued command runs a script. */
   public boolean runsScripts() {
-    return queue.stream().anyMatch(queued -> queued.spec().runsScript());
+    return runsScripts;
   }
 
   /** Whether a command is queued while a transaction is open, instead of being run. */
@@ -128,5 +133,7 @@ public final class TransactionState {
     }
     queuedBytes = 0;
     heapBytes = 0;
+    needsMemory = false;
+    runsScripts = false;
   }
 }

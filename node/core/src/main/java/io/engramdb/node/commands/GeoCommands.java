@@ -137,17 +137,12 @@ final class GeoCommands implements CommandFamily {
     if ((args.count() - first) % 3 != 0 || (nx && xx)) {
       throw CommandError.SYNTAX;
     }
-    List<byte[]> words = new ArrayList<>();
-    words.add(EffectWords.ZADD);
-    for (int i = 1; i < first; i++) {
-      words.add(args.copy(i));
+    long[] scores = new long[(args.count() - first) / 3];
+    for (int i = 0; i < scores.length; i++) {
+      double[] place = GeoQuery.place(args, first + 3 * i);
+      scores[i] = GeoHash.encode(place[0], place[1], GeoHash.STEPS);
     }
-    for (int i = first; i < args.count(); i += 3) {
-      double[] place = GeoQuery.place(args, i);
-      words.add(Numbers.bytes(GeoHash.encode(place[0], place[1], GeoHash.STEPS)));
-      words.add(args.copy(i + 2));
-    }
-    sortedSets.zAdd(cx, Args.of(words.toArray(byte[][]::new)), reply);
+    sortedSets.zAdd(cx, GeoAddition.asZAdd(args, first, scores), scores, reply);
   }
 
   // --- reading

@@ -33,6 +33,7 @@ import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Restriction;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.ExpiryMode;
+import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.HyperLogLog;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.ValueLimits;
@@ -136,6 +137,22 @@ public final class HyperLogLogCommands implements CommandFamily {
     return string;
   }
 
+  /** A value that was loaded or restored is in the arena, and {@link #valueOf} would copy it. */
+  private static @Nullable ByteRange denseInArena(@Nullable Entry entry) {
+    ByteRange stored = entry != null && entry.isShortString() ? entry.stringRange() : null;
+    return stored != null && HyperLogLog.isDense(stored) ? stored : null;
+  }
+
+  private static boolean raisesAny(ByteRange dense, Args args) {
+    for (int i = 2; i < args.count(); i++) {
+      long hash = HyperLogLog.hash(args.array(), args.offset(i), args.length(i));
+      if (HyperLogLog.wouldRaise(dense, hash)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private long sparseBytes(ExecutionContext cx) {
     if (cx.runsOperation() || cx.operations() != null) {
       return REGION_SPARSE_BYTES;
@@ -162,6 +179,11 @@ public final class HyperLogLogCommands implements CommandFamily {
    */
   private void pfAdd(ExecutionContext cx, Args args, ReplyWriter reply) {
     Entry entry = Typed.find(cx, args, 1);
+    ByteRange stored = denseInArena(entry);
+    if (stored != null && !raisesAny(stored, args)) {
+      reply.integer(0);
+      return;
+    }
     StringValue string = valueOf(entry);
     boolean wasDense = string != null && HyperLogLog.isDense(string);
     boolean changed = string == null;
@@ -202,6 +224,11 @@ public final class HyperLogLogCommands implements CommandFamily {
       return;
     }
     Entry entry = Typed.read(cx, args, 1);
+    ByteRange stored = denseInArena(entry);
+    if (stored != null && HyperLogLog.cached(stored) >= 0) {
+      reply.integer(HyperLogLog.cached(stored));
+      return;
+    }
     // As in Redis, a count that is cached holds whatever the registers are.
     StringValue string = uncheckedValueOf(entry);
     if (entry == null || string == null) {

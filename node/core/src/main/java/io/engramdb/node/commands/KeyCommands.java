@@ -439,35 +439,7 @@ final class KeyCommands implements CommandFamily {
    */
   private static void scan(ExecutionContext cx, Args args, ReplyWriter reply) {
     ScanOptions scan = ScanOptions.at(args, 1).options(args, 2, ScanOptions.Kind.KEYS);
-    List<byte[]> found = new ArrayList<>();
-    int[] seen = {0};
-    long cursor =
-        scan.nextPage(
-            at ->
-                cx.db()
-                    .scan(
-                        at,
-                        entry -> {
-                          seen[0]++;
-                          if (wanted(scan, entry)) {
-                            Allocations.element(cx.memory(), entry.keyRange().length());
-                            found.add(entry.key());
-                          }
-                        }),
-            () -> seen[0]);
-    reply.array(2);
-    reply.bulk(cursor);
-    reply.array(found.size());
-    for (byte[] key : found) {
-      reply.bulk(key);
-    }
-  }
-
-  private static boolean wanted(ScanOptions scan, Entry entry) {
-    String type = scan.type;
-    ByteRange key = entry.keyRange();
-    return (type == null || entry.typeName().equalsIgnoreCase(type))
-        && scan.matches(key.array(), key.offset(), key.length());
+    new KeyScan(cx, scan).replyWithPage(reply);
   }
 
   /** {@code RANDOMKEY} / a key, null if there is none / no effects / O(1). */

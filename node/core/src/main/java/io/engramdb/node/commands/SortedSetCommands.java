@@ -376,8 +376,13 @@ final class SortedSetCommands implements CommandFamily {
    * log n).
    */
   void zAdd(ExecutionContext cx, Args args, ReplyWriter reply) {
+    zAdd(cx, args, null, reply);
+  }
+
+  /** The same for a caller that has printed the request's scores, and so has their values. */
+  void zAdd(ExecutionContext cx, Args args, long @Nullable [] scores, ReplyWriter reply) {
     AddOptions options = AddOptions.read(args);
-    for (int i = options.scoreWord; i < args.count(); i += 2) {
+    for (int i = options.scoreWord; scores == null && i < args.count(); i += 2) {
       scoreAt(args, i);
     }
     if (options.incr) {
@@ -391,7 +396,8 @@ final class SortedSetCommands implements CommandFamily {
     SortedSetValue edited = null;
     SortedSetValue set = Typed.sortedSet(entry);
     for (int i = options.scoreWord; i < args.count(); i += 2) {
-      double score = scoreAt(args, i);
+      double score =
+          scores == null ? scoreAt(args, i) : (double) scores[(i - options.scoreWord) / 2];
       double old = score(set, args, i + 1);
       if (!options.allows(old, score) || old == score) {
         continue;

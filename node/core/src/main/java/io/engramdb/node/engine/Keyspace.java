@@ -706,7 +706,9 @@ public final class Keyspace {
     owner.observer().touchedAll(index);
     ArrayList<Entry> seen = new ArrayList<>();
     long next = keys.scan(cursor, seen::add);
-    seen.removeIf(this::isHidden);
+    if (hidden(perSlot.keys) > 0) {
+      seen.removeIf(this::isHidden);
+    }
     for (Entry entry : seen) {
       if (isGone(entry)) {
         met(entry);

@@ -615,7 +615,7 @@ public final class CommandExecutor implements TransactionPort {
       reply.nilArray();
       return;
     }
-    var queue = List.copyOf(client.transaction.queue());
+    var queue = client.transaction.queue();
     // A repetition would miss changes of watched keys, and repeat changes of the connection.
     repeatable &= client.transaction.watched().isEmpty();
     end(client);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands on a whole list or stream work on its nodes, so they allocate little per element. */
+/** Commands on large values work in place or on whole nodes, so they allocate little. */
 class LargeValueCostTest {
   private static final int ELEMENTS = 4000;
   private static final String ADD_ENTRY = "XADD k #-1 field value:# other 1";
@@ -58,6 +58,20 @@ class LargeValueCostTest {
     assertAtMost(copies, allocated(Args.of("DUMP", "c")));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {ADD_ENTRY, ADD_ELEMENT})
+  void restoreAllocatesOnlyCopiesOfTheNodes(String template) {
+    fill(template, 3 * ELEMENTS);
+    String payload = shard.dump("k");
+    long valueBytes = shard.keyspaces().database(0).inspect(new byte[] {'k'}).value().sizeBytes();
+
+    long bytes = allocated(TestShard.args(List.of("RESTORE", "c", "0", payload, "REPLACE")));
+
+    // The reader's buffer, and a list's first nodes, which it decodes.
+    assertAtMost(2 * valueBytes + 3L * payload.length() + (256 << 10), bytes);
+    assertEquals(payload, shard.dump("c"));
+  }
+
   @Test
   void dumpOfAShortValueNeedsNoLargeTable() {
     run("SET k " + "ab".repeat(30));
@@ -70,7 +84,9 @@ class LargeValueCostTest {
   void trimDropsWholeBlocks(String options) {
     fill(ADD_ENTRY, ELEMENTS);
 
-    assertAtMost(ELEMENTS * 2L, allocated(Args.of(("XTRIM c " + options).split(" ", -1))));
+    long bytes = allocated(Args.of(("XTRIM c " + options).split(" ", -1)));
+
+    assertAtMost((long) ELEMENTS * NO_OBJECT_BYTES, bytes);
     assertTrue(List.of(":1\r\n", ":2\r\n").contains(run("XLEN c")));
   }
 
@@ -94,6 +110,29 @@ class LargeValueCostTest {
 
     assertAtMost((long) ELEMENTS * NO_OBJECT_BYTES, bytes);
     assertEquals(":" + (ELEMENTS - 10) + "\r\n", run("XLEN c"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PFADD loaded a", "PFCOUNT loaded"})
+  void loadedHyperLogLogIsReadInPlace(String request) {
+    run("PFADD k a b c");
+    run("PFDEBUG TODENSE k");
+    run("PFCOUNT k");
+    shard.run(TestShard.args(List.of("RESTORE", "loaded", "0", shard.dump("k"))));
+
+    assertAtMost(2 << 10, allocated(Args.of(request.split(" ", -1))));
+    assertEquals(":3\r\n", run("PFCOUNT loaded"));
+    assertEquals(":1\r\n", run("PFADD loaded a d"));
+    assertEquals(":4\r\n", run("PFCOUNT loaded"));
+  }
+
+  @Test
+  void scanDoesNotCopyKeysBeforeItReplies() {
+    int keyBytes = 1000;
+    fill("SET #" + "k".repeat(keyBytes) + " v", 20);
+
+    // This test's text of the reply is the one copy.
+    assertAtMost(20L * keyBytes * 3 / 2, allocated(Args.of("SCAN", "0", "COUNT", "100")));
   }
 
   @Test

@@ -74,6 +74,26 @@ public final class HyperLogLog {
     return bytes[ENCODING_AT] == SPARSE || length == DENSE_BYTES;
   }
 
+  /** Whether these bytes are a valid dense one, which can be read where it is stored. */
+  public static boolean isDense(ByteRange stored) {
+    int at = stored.offset();
+    return stored.length() == DENSE_BYTES
+        && Arrays.equals(stored.array(), at, at + MAGIC.length, MAGIC, 0, MAGIC.length)
+        && stored.array()[at + ENCODING_AT] == DENSE;
+  }
+
+  /** Whether adding an element with this hash would change a dense one. */
+  public static boolean wouldRaise(ByteRange dense, long hash) {
+    return getDense(dense.array(), dense.offset(), registerOf(hash)) < valueOf(hash);
+  }
+
+  /** As {@link #cached(StringValue)}. */
+  public static long cached(ByteRange stored) {
+    byte[] bytes = stored.array();
+    int at = stored.offset();
+    return bytes[at + STALE_AT] < 0 ? -1 : MurmurHash.littleEndian(bytes, at + CACHE_AT, 8);
+  }
+
   public static boolean isDense(StringValue string) {
     return string.array()[ENCODING_AT] == DENSE;
   }
@@ -85,8 +105,9 @@ public final class HyperLogLog {
     }
     byte[] bytes = string.array();
     int end = string.length();
-    int registers = 0;
-    int at = HEADER_BYTES;
+    long start = SparseRuns.before(bytes, end, REGISTERS);
+    int registers = SparseRuns.register(start);
+    int at = SparseRuns.offset(start);
     while (at < end && registers <= REGISTERS) {
       if (!isLongZeros(bytes[at])) {
         registers += runOf(bytes, at++);
@@ -122,11 +143,12 @@ public final class HyperLogLog {
   /** One register; only of a whole one. */
   public static int get(StringValue string, int register) {
     if (isDense(string)) {
-      return getDense(string.array(), register);
+      return getDense(string.array(), 0, register);
     }
     byte[] bytes = string.array();
-    int at = HEADER_BYTES;
-    int first = 0;
+    long start = SparseRuns.before(bytes, string.length(), register);
+    int at = SparseRuns.offset(start);
+    int first = SparseRuns.register(start);
     while (register >= first + runOf(bytes, at)) {
       first += runOf(bytes, at);
       at += isLongZeros(bytes[at]) ? 2 : 1;
@@ -201,11 +223,11 @@ public final class HyperLogLog {
     return bytes[at] & 0xFF | (bytes[at + 1] & 0xFF) << 8 | (bytes[at + 2] & 0xFF) << 16;
   }
 
-  private static int getDense(byte[] bytes, int register) {
+  private static int getDense(byte[] bytes, int offset, int register) {
     int bit = register * 6;
     int at = HEADER_BYTES + (bit >> 3);
-    int low = bytes[at] & 0xFF;
-    int high = at + 1 < DENSE_BYTES ? bytes[at + 1] & 0xFF : 0;
+    int low = bytes[offset + at] & 0xFF;
+    int high = at + 1 < DENSE_BYTES ? bytes[offset + at + 1] & 0xFF : 0;
     return (high << 8 | low) >> (bit & 7) & 63;
   }
 
@@ -274,7 +296,7 @@ public final class HyperLogLog {
     return (opcode >> 2 & 31) + 1;
   }
 
-  private static int runOf(byte[] bytes, int at) {
+  static int runOf(byte[] bytes, int at) {
     byte opcode = bytes[at];
     // Values and short runs of zeros alternate at random, so no branch tells them apart.
     int lengthMask = 0x3F ^ (opcode >> 7 & 0x3C);
@@ -306,9 +328,10 @@ public final class HyperLogLog {
   private static boolean raiseSparse(
       StringValue string, int register, int value, long sparseBytes) {
     byte[] bytes = string.array();
+    long start = SparseRuns.before(bytes, string.length(), register);
     int previous = HEADER_BYTES;
-    int at = HEADER_BYTES;
-    int first = 0;
+    int at = SparseRuns.offset(start);
+    int first = SparseRuns.register(start);
     while (register >= first + runOf(bytes, at)) {
       previous = at;
       first += runOf(bytes, at);
@@ -377,8 +400,7 @@ public final class HyperLogLog {
 
   /** The cached cardinality; negative if it is stale. */
   public static long cached(StringValue string) {
-    byte[] bytes = string.array();
-    return bytes[STALE_AT] < 0 ? -1 : MurmurHash.littleEndian(bytes, CACHE_AT, 8);
+    return cached(string.range());
   }
 
   /** Remembers the cardinality. */
