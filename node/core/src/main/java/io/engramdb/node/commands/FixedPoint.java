@@ -8,8 +8,11 @@ import java.util.Arrays;
 
 /** Prints a double with a fixed number of decimal places, exactly as C's {@code %.Nf} does. */
 final class FixedPoint {
-  /** From here on, the 63 bits behind the point hold every bit of a fraction. */
-  private static final double MIN_FAST = 0x1p-11;
+  /** From this exponent on, the 63 bits behind the point hold every bit of a fraction. */
+  private static final int MIN_EXACT_EXPONENT = -11;
+
+  /** A value that would need more rounds to zero at any number of places. */
+  private static final int MAX_SHIFT = 60;
 
   private static final double MAX_FAST = 0x1p53;
 
@@ -18,17 +21,24 @@ final class FixedPoint {
   /** Rounds a finite value half to even, to 1 to 18 places. A zero has no sign. */
   static byte[] of(double value, int places) {
     double magnitude = Math.abs(value);
-    if (magnitude < MIN_FAST || magnitude >= MAX_FAST) {
+    if (magnitude >= MAX_FAST) {
       return new BigDecimal(value)
           .setScale(places, RoundingMode.HALF_EVEN)
           .toPlainString()
           .getBytes(StandardCharsets.US_ASCII);
     }
     long whole = (long) magnitude;
-    long fractionBits = (long) ((magnitude - (double) whole) * 0x1p63) << 1;
+    // A small value is doubled that many times, and the product halved as often.
+    int shift = Math.clamp(MIN_EXACT_EXPONENT - (long) Math.getExponent(magnitude), 0, MAX_SHIFT);
+    long fractionBits = (long) Math.scalb(magnitude - (double) whole, Long.SIZE - 1 + shift) << 1;
     long scale = Math.powExact(10L, places);
     long fraction = Math.unsignedMultiplyHigh(fractionBits, scale);
-    int comparedToHalf = Long.compareUnsigned(fractionBits * scale, Long.MIN_VALUE);
+    long rest = fractionBits * scale;
+    if (shift > 0) {
+      rest = (fraction << (Long.SIZE - shift)) | (rest == 0 ? 0 : 1);
+      fraction >>>= shift;
+    }
+    int comparedToHalf = Long.compareUnsigned(rest, Long.MIN_VALUE);
     if (comparedToHalf > 0 || (comparedToHalf == 0 && (fraction & 1) == 1)) {
       fraction++;
     }

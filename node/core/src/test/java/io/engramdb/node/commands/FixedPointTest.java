@@ -2,10 +2,13 @@ package io.engramdb.node.commands;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.Allocated;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FixedPointTest {
@@ -13,7 +16,7 @@ class FixedPointTest {
   void printsWhatExactArithmeticPrints() {
     SplittableRandom random = new SplittableRandom(1);
     for (int i = 0; i < 50_000; i++) {
-      check(Math.scalb(random.nextDouble(-1, 1), random.nextInt(-20, 60)), random.nextInt(1, 19));
+      check(Math.scalb(random.nextDouble(-1, 1), random.nextInt(-80, 60)), random.nextInt(1, 19));
     }
   }
 
@@ -22,9 +25,18 @@ class FixedPointTest {
     for (int places = 1; places <= 18; places++) {
       for (int sixtyFourths = -640; sixtyFourths <= 640; sixtyFourths++) {
         check(sixtyFourths / 64.0, places);
+        check(Math.scalb((double) sixtyFourths, -places - 1), places);
         check(Math.nextDown(sixtyFourths / 64.0), places);
       }
     }
+  }
+
+  @Test
+  void smallValuesNeedNoBigNumbers() {
+    Runnable print = () -> IntStream.range(0, 1000).forEach(i -> FixedPoint.of(i * 1e-7, 17));
+    print.run();
+    long bytes = Allocated.by(print::run);
+    assertTrue(bytes < 100_000, bytes + " bytes");
   }
 
   private static void check(double value, int places) {
