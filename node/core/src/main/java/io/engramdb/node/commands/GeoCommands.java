@@ -26,7 +26,6 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.MemoryCost;
-import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.RegionRule.Members;
 import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.ReplyWriter;

@@ -53,10 +53,8 @@ import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.StateCommands;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspace;
-import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

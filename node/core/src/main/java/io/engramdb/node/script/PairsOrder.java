@@ -73,7 +73,8 @@ final class PairsOrder {
       }
     }
     count = found;
-    cacheIndex = FIRST_CACHE_INDEX + (int) (sum * 0x9E3779B97F4A7C15L >>> (Long.SIZE - CACHE_BITS));
+    long mixed = sum * 0x9E3779B97F4A7C15L;
+    cacheIndex = FIRST_CACHE_INDEX + (int) (mixed >>> (Long.SIZE - CACHE_BITS));
     return true;
   }
 

@@ -35,7 +35,7 @@ class FixedPointTest {
   void smallValuesNeedNoBigNumbers() {
     Runnable print = () -> IntStream.range(0, 1000).forEach(i -> FixedPoint.of(i * 1e-7, 17));
     print.run();
-    long bytes = Allocated.by(print::run);
+    long bytes = Allocated.by(print);
     assertTrue(bytes < 100_000, bytes + " bytes");
   }
 

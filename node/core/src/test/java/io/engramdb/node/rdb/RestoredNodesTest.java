@@ -19,9 +19,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 /** Keeping a payload's nodes gives the same result as decoding them, however they are damaged. */
+@NullMarked
 class RestoredNodesTest {
   private static final String REFUSED = "refused";
   private static final int NODES = 3;

@@ -6,12 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Allocated;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.engine.Entry;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands on large values work in place or on whole nodes, so they allocate little. */
+@NullMarked
 class LargeValueCostTest {
   private static final int ELEMENTS = 4000;
   private static final String ADD_ENTRY = "XADD k #-1 field value:# other 1";
@@ -63,7 +67,8 @@ class LargeValueCostTest {
   void restoreAllocatesOnlyCopiesOfTheNodes(String template) {
     fill(template, 3 * ELEMENTS);
     String payload = shard.dump("k");
-    long valueBytes = shard.keyspaces().database(0).inspect(new byte[] {'k'}).value().sizeBytes();
+    Entry entry = shard.keyspaces().database(0).inspect(new byte[] {'k'});
+    long valueBytes = Objects.requireNonNull(entry).value().sizeBytes();
 
     long bytes = allocated(TestShard.args(List.of("RESTORE", "c", "0", payload, "REPLACE")));
 

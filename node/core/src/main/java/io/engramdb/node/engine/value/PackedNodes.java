@@ -25,6 +25,8 @@ public final class PackedNodes {
   /** Receives each node in an array that the next one overwrites. */
   public interface Sink {
     /**
+     * Takes one node.
+     *
      * @param id the id of a stream's node
      * @param items its list elements or stream entries
      */
@@ -114,9 +116,9 @@ public final class PackedNodes {
 
   private void finish(int elements) {
     node[size++] = END;
-    long header = (long) Math.min(elements, UNKNOWN_COUNT) << Integer.SIZE | size;
+    long header = ((long) Math.min(elements, UNKNOWN_COUNT) << Integer.SIZE) | size;
     for (int i = 0; i < HEADER_BYTES; i++) {
-      node[i] = (byte) (header >> Byte.SIZE * i);
+      node[i] = (byte) (header >> (Byte.SIZE * i));
     }
   }
 }

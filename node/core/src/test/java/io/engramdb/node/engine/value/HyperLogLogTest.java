@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Random;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 /** The sparse form against an array of registers. */
+@NullMarked
 class HyperLogLogTest {
   private final Random random = new Random(1);
   private final StringValue sparse = HyperLogLog.empty();
