@@ -43,6 +43,32 @@ class RestoredNodesTest {
     compareDamaged(this::streamPayload);
   }
 
+  @Test
+  void aNodeTakesAsMuchMemoryAsItsEntriesDoOnAnotherMember() throws Exception {
+    int entries = 100;
+    List<String> elements = new ArrayList<>(List.of("" + entries, "0", "1", "n".repeat(2100), "0"));
+    for (int i = 0; i < entries; i++) {
+      elements.addAll(List.of("2", "0", "" + i, "", "4"));
+    }
+    byte[] listpack = pack(elements, false);
+    StreamId first = new StreamId(1, 0);
+    DumpPayload.Value source =
+        visitor -> {
+          NodeWriter to = (NodeWriter) visitor;
+          to.beginStreamNodes(new RdbKey(), entries, 1);
+          to.streamNode(first, listpack, listpack.length, entries);
+          to.streamState(new StreamState(entries, new StreamId(2, 0), first, StreamId.ZERO, entries));
+          to.endKey();
+        };
+    byte[] payload = DumpPayload.encode(RdbVersion.REDIS_7_0, false, source);
+    ValueLimits decodesNodes = new ValueLimits();
+    decodesNodes.streamBlockEntries = entries - 1;
+
+    assertEquals(
+        ValueDump.decode(payload, decodesNodes, ModuleTypes.NONE).sizeBytes(),
+        ValueDump.decode(payload, new ValueLimits(), ModuleTypes.NONE).sizeBytes());
+  }
+
   private void compareDamaged(DumpPayload.Value source) throws IOException {
     int refused = 0;
     int rounds = 2000;

@@ -146,6 +146,7 @@ class ScriptGrowthTest {
         for _, _, _ in pairs(os) do n = n + 100 end
         local function pairs(...) n = n + 1000 * select('#', ...) return ipairs({}) end
         for _ in pairs(n, nil) do end
+        for _ in pairs() do end
         return n
         """;
     assertEquals(":2122", call("EVAL", script, "0"));

@@ -207,7 +207,10 @@ public final class StreamValue extends Value {
     long maxEntries = limits.streamBlockEntries > 0 ? limits.streamBlockEntries : Long.MAX_VALUE;
     long maxBytes = blockLimitBytes(limits);
     int entries = block.count();
+    // Added one by one, entries with long names would each start a block that repeats them.
+    long nameBytes = block.firstEntry() - block.pack().first();
     return entries <= maxEntries
+        && (entries == 1 || nameBytes <= maxBytes / 8)
         && (entries == 1 || block.formatBytes() <= 2 * maxBytes)
         && (2L * entries >= maxEntries || 2 * block.formatBytes() >= maxBytes);
   }
