@@ -34,6 +34,7 @@ async function store(client) {
 
 async function query(client) {
   assertPrices(await find(client, "running"), [0, 60]);
+  assertPrices(await find(client, `-@id:{${first.id}} @price:[0 10]`), [10]);
   assertPrices(await find(client, `@id:{${second.id}}`), [10]);
   assertPrices(await find(client, `@owner:{${second.owner}} @price:[(10 50]`), [30, 50]);
   const nearest = await find(client, "*=>[KNN 3 @vector $vector AS distance]", {});
@@ -60,7 +61,7 @@ async function change(client) {
   await client.del([key(first)]);
   assertPrices(await find(client, "red"), [15, 40, 80]);
   await GlideFt.dropindex(client, INDEX);
-  await assert.rejects(find(client, "*"), /such index/);
+  await assert.rejects(find(client, "*"), /not found/);
   assert.equal(await client.del(products.map(key)), products.length - 1);
 }
 

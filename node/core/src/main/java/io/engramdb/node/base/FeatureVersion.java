@@ -92,6 +92,11 @@ public enum FeatureVersion {
     return isAtLeast(CLOCK_STEPS);
   }
 
+  /** Whether shards compute a cursor's pages, and group by all values of a JSON path. */
+  public boolean supportsExtendedSearch() {
+    return isAtLeast(CLOCK_STEPS);
+  }
+
   /** Whether peers read messages that are encrypted with a key of their own. */
   public boolean supportsMessageKeys() {
     return isAtLeast(CLOCK_STEPS);

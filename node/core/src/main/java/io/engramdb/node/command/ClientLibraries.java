@@ -8,8 +8,28 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ClientLibraries {
   private static final byte[] GLIDE = "Glide".getBytes(StandardCharsets.US_ASCII);
+  private static final String VALKEY = "valkey";
 
   private ClientLibraries() {}
+
+  /**
+   * Whether the library is one of Valkey's: GLIDE, valkey-py, valkey-go, iovalkey and their kin. A
+   * framework may name itself in parentheses after the library, which does not count.
+   */
+  public static boolean isValkey(ClientState client) {
+    byte[] name = client.libraryName.array();
+    for (int at = 0; at + VALKEY.length() <= name.length && name[at] != '('; at++) {
+      int matched = 0;
+      while (matched < VALKEY.length()
+          && Character.toLowerCase(name[at + matched] & 0xff) == VALKEY.charAt(matched)) {
+        matched++;
+      }
+      if (matched == VALKEY.length()) {
+        return true;
+      }
+    }
+    return isGlide(client);
+  }
 
   /** Valkey GLIDE expects the replies of Valkey's modules instead of those of Redis' modules. */
   public static boolean isGlide(ClientState client) {

@@ -202,7 +202,7 @@ final class Coordination implements AsyncReply {
   /** Throws the command's error, if it has failed. */
   void checkFailure() {
     if (failure != null) {
-      throw failure;
+      throw request.defaults().flavor().failedQuery(failure);
     }
   }
 

@@ -38,7 +38,7 @@ record CursorCommands(SearchNode node) implements CommandFamily {
   }
 
   private void execute(ExecutionContext context, Kind kind, Args args, ReplyWriter reply) {
-    Request request = Request.of(kind, args, context.client(), 0);
+    Request request = Request.of(kind, args, context.client(), node);
     CursorRequest cursor = CursorRequest.parse(request);
     if (context.client().database != 0) {
       throw request.noSuchIndex();

@@ -41,7 +41,7 @@ final class DocumentDeletion implements DropCommands.DocumentDeletion {
       }
       return true;
     }
-    Request request = Request.of(Kind.DELETE_DOCUMENTS, args, context.client(), 0);
+    Request request = Request.of(Kind.DELETE_DOCUMENTS, args, context.client(), node);
     Coordination deletion = new Coordination(node, request, context.client()).onPrimaries();
     wait = new Wait(context.client().id, deletion, context.usesCatalog());
     byClient.put(wait.client, wait);

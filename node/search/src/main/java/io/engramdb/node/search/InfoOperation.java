@@ -4,6 +4,7 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.search.live.Answer;
 import io.engramdb.node.search.live.IndexStatus;
 import io.engramdb.node.search.live.ShardIndexes;
+import io.engramdb.node.search.model.Flavor;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.QueryBudget;
 import java.io.ByteArrayInputStream;
@@ -16,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** FT.INFO: the definition, and the sum of the shards' statistics. */
-record InfoOperation(ShardIndexes indexes, IndexDefinition index)
+record InfoOperation(ShardIndexes indexes, IndexDefinition index, Request request)
     implements Operation<IndexStatus> {
 
   @Override
@@ -33,7 +34,7 @@ record InfoOperation(ShardIndexes indexes, IndexDefinition index)
   public byte[] encode(IndexStatus part, QueryBudget budget) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try {
-      part.writeTo(new DataOutputStream(bytes));
+      part.writeTo(new DataOutputStream(bytes), request.defaults().extended());
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
     }
@@ -43,7 +44,8 @@ record InfoOperation(ShardIndexes indexes, IndexDefinition index)
   @Override
   public IndexStatus decode(byte[] encoded, QueryBudget budget) {
     try {
-      return IndexStatus.readFrom(new DataInputStream(new ByteArrayInputStream(encoded)));
+      return IndexStatus.readFrom(
+          new DataInputStream(new ByteArrayInputStream(encoded)), request.defaults().extended());
     } catch (IOException damaged) {
       throw new UncheckedIOException(damaged);
     }
@@ -52,6 +54,11 @@ record InfoOperation(ShardIndexes indexes, IndexDefinition index)
   @Override
   public Reply merge(List<IndexStatus> parts, QueryBudget budget) {
     IndexStatus sum = parts.stream().reduce(IndexStatus::plus).orElseThrow();
+    if (request.defaults().flavor() == Flavor.VALKEY) {
+      double mostProgress = parts.stream().mapToDouble(IndexStatus::progress).max().orElseThrow();
+      return (reply, shape) ->
+          new ValkeyInfoReply(reply, shape, index, sum).write(request.args(), mostProgress);
+    }
     return (reply, shape) -> new InfoReply(reply, shape).write(index, sum);
   }
 }

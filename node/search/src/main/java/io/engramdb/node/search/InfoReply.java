@@ -1,7 +1,5 @@
 package io.engramdb.node.search;
 
-import io.engramdb.node.base.Bytes;
-import io.engramdb.node.command.Doubles;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.search.index.IndexStatistics;
 import io.engramdb.node.search.live.IndexStatus;
@@ -15,26 +13,17 @@ import io.engramdb.node.search.results.ReplyShape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes FT.INFO in RediSearch's layout. RedisVL reads the inner lists by position. node-redis 4
  * does so with the fields up to {@code stopwords_list}, in the order of RediSearch 2.6.
  */
-final class InfoReply {
+final class InfoReply extends InfoWriter {
   private static final double BYTES_PER_MB = 1 << 20;
-  private static final String NONE = "N/A";
-
-  private final ReplyWriter reply;
-  private final boolean maps;
-
-  /** The pairs that the innermost open map has so far. */
-  private int pairs;
 
   InfoReply(ReplyWriter reply, ReplyShape shape) {
-    this.reply = reply;
-    maps = shape == ReplyShape.MAPS;
+    super(reply, shape);
   }
 
   void write(IndexDefinition index, IndexStatus status) {
@@ -63,8 +52,7 @@ final class InfoReply {
           stopWords(index.stopWords());
           number("total_index_memory_sz_mb", status.statistics().totalBytes() / BYTES_PER_MB);
           progress(status);
-          name("Index Errors");
-          map(() -> errors(status));
+          errors(status);
         });
   }
 
@@ -84,21 +72,17 @@ final class InfoReply {
 
   private void field(Field field) {
     List<String> flags = flags(field);
-    int outer = pairs;
-    pairs = 0;
-    int mark = reply.beginArray();
-    text("identifier", field.identifier());
-    text("attribute", field.name());
-    type(field.type());
-    if (maps) {
-      name("flags");
-      texts(flags);
-      reply.endMap(mark, pairs);
-    } else {
-      flags.forEach(reply::simple);
-      reply.endArray(mark, 2 * pairs + flags.size());
-    }
-    pairs = outer;
+    map(
+        () -> {
+          text("identifier", field.identifier());
+          text("attribute", field.name());
+          type(field.type());
+          if (maps) {
+            name("flags");
+            texts(flags);
+          }
+        },
+        maps ? List.of() : flags);
   }
 
   private void type(FieldType type) {
@@ -172,20 +156,10 @@ final class InfoReply {
 
   /** Has valkey-search's fields, and one of Engram. */
   private void progress(IndexStatus status) {
-    String working = status.backfilling() ? "backfill_in_progress" : "ready";
-    text("state", status.failure() == null ? working : "failed");
+    state(status);
     integer("backfill_in_progress", status.backfilling() ? 1 : 0);
     number("backfill_complete_percent", status.progress());
     integer("unlinked_vectors", status.unlinkedVectors());
-  }
-
-  private void errors(IndexStatus status) {
-    IndexStatistics.Failure last = status.statistics().lastFailure();
-    integer("indexing failures", status.statistics().failures());
-    text("last indexing error", last == null ? NONE : last.message());
-    name("last indexing error key");
-    reply.bulk((last == null ? Bytes.utf8(NONE) : last.key()).array());
-    text("background indexing status", Objects.requireNonNullElse(status.failure(), "OK"));
   }
 
   private void stopWords(@Nullable List<String> words) {
@@ -194,60 +168,5 @@ final class InfoReply {
       reply.array(words.size());
       words.forEach(reply::bulk);
     }
-  }
-
-  private void map(Runnable content) {
-    int outer = pairs;
-    pairs = 0;
-    int mark = reply.beginArray();
-    content.run();
-    if (maps) {
-      reply.endMap(mark, pairs);
-    } else {
-      reply.endArray(mark, 2 * pairs);
-    }
-    pairs = outer;
-  }
-
-  private void name(String name) {
-    pairs++;
-    reply.simple(name);
-  }
-
-  private void integer(String name, long value) {
-    name(name);
-    reply.integer(value);
-  }
-
-  private void number(String name, double value) {
-    name(name);
-    if (maps) {
-      reply.real(value);
-    } else {
-      reply.bulk(Doubles.bytes(value));
-    }
-  }
-
-  private void text(String name, @Nullable String value) {
-    if (value != null) {
-      name(name);
-      text(Bytes.utf8(value));
-    }
-  }
-
-  private void texts(List<String> values) {
-    reply.array(values.size());
-    values.forEach(reply::simple);
-  }
-
-  /** Only printable ASCII is safe in a simple string. */
-  private void text(Bytes value) {
-    for (byte each : value.array()) {
-      if (each < ' ') {
-        reply.bulk(value.array());
-        return;
-      }
-    }
-    reply.simple(value.array());
   }
 }

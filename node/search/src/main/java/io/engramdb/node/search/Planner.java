@@ -5,9 +5,7 @@ import io.engramdb.node.search.aggregate.Aggregation;
 import io.engramdb.node.search.fanout.v1.PartRequest.Kind;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.QueryBudget;
-import io.engramdb.node.search.model.Scorer;
 import io.engramdb.node.search.model.SearchErrors;
-import io.engramdb.node.search.query.QueryDefaults;
 import io.engramdb.node.search.results.DocumentSearch;
 import io.engramdb.node.search.results.QueryPlan;
 
@@ -37,7 +35,7 @@ final class Planner {
       case SEARCH -> search(QUERY);
       case AGGREGATE -> aggregation(QUERY);
       case PROFILE -> profile();
-      case INFO -> new InfoOperation(node.indexes(), index);
+      case INFO -> new InfoOperation(node.indexes(), index, request);
       case TAG_VALUES -> TagValuesOperation.parse(node.indexes(), index, request.args());
       case DELETE_DOCUMENTS -> new DeleteOperation(node.indexes(), index);
       case EXPLAIN, EXPLAIN_LINES -> explanation();
@@ -45,12 +43,8 @@ final class Planner {
     };
   }
 
-  private QueryDefaults defaults() {
-    return new QueryDefaults(request.dialect(), Scorer.BM25STD);
-  }
-
   private DocumentSearch parseSearch(int query) {
-    return DocumentSearch.parse(request.args(), query, index, defaults(), memory::reserve);
+    return DocumentSearch.parse(request.args(), query, index, request.defaults(), memory::reserve);
   }
 
   private Operation<?> search(int query) {
@@ -58,7 +52,8 @@ final class Planner {
   }
 
   private Operation<?> aggregation(int query) {
-    Aggregation job = Aggregation.parse(request.args(), query, index, defaults(), memory::reserve);
+    Aggregation job =
+        Aggregation.parse(request.args(), query, index, request.defaults(), memory::reserve);
     return new AggregateOperation(node.indexes(), index, job, node.cursors(), request.user());
   }
 

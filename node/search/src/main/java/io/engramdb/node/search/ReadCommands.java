@@ -39,9 +39,9 @@ record ReadCommands(SearchNode node) implements CommandFamily {
   }
 
   private void execute(ExecutionContext context, Kind kind, Args args, ReplyWriter reply) {
-    Request request = Request.of(kind, args, context.client(), node.parameters().defaultDialect());
+    Request request = Request.of(kind, args, context.client(), node);
     if (context.client().database != 0) {
-      throw request.noSuchIndex();
+      throw request.noSuchIndex(context.client().database);
     }
     if (!context.mayDefer()) {
       executeInline(context, request, reply);
@@ -68,7 +68,7 @@ record ReadCommands(SearchNode node) implements CommandFamily {
       Inline.execute(node, context, request, reply);
     } catch (RuntimeException e) {
       failure = e;
-      throw e;
+      throw request.defaults().flavor().failedQuery(e);
     } finally {
       if (request.isQuery()) {
         node.metrics().queryEnded(System.nanoTime() - startNs, failure);

@@ -7,7 +7,10 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.search.fanout.v1.PartRequest;
 import io.engramdb.node.search.fanout.v1.PartRequest.Kind;
+import io.engramdb.node.search.model.Flavor;
+import io.engramdb.node.search.model.Scorer;
 import io.engramdb.node.search.model.SearchErrors;
+import io.engramdb.node.search.query.QueryDefaults;
 import io.engramdb.node.security.PrefixCheck;
 import org.jspecify.annotations.Nullable;
 
@@ -15,25 +18,38 @@ import org.jspecify.annotations.Nullable;
  * A command on one index, in a form that outlives its handler and travels to other nodes.
  *
  * @param user null for a connection that needs no permissions
- * @param dialect the coordinator's default, which all shards must use
+ * @param defaults the coordinator's, which all shards must use
  */
-record Request(Kind kind, Args args, @Nullable String user, int dialect) {
+record Request(Kind kind, Args args, @Nullable String user, QueryDefaults defaults) {
 
   /** Copies the arguments. */
-  static Request of(Kind kind, Args args, ClientState client, int dialect) {
+  static Request of(Kind kind, Args args, ClientState client, SearchNode node) {
     String user = client.account == null ? null : client.account.name();
-    return new Request(kind, args.detached(), user, dialect);
+    Flavor flavor = Flavor.of(client);
+    int dialect = flavor.defaultDialect(node.parameters().defaultDialect());
+    return new Request(
+        kind,
+        args.detached(),
+        user,
+        new QueryDefaults(dialect, Scorer.BM25STD, flavor, node.isExtended()));
   }
 
   static Request of(PartRequest message) {
     byte[][] words =
         message.getWordsList().stream().map(ByteString::toByteArray).toArray(byte[][]::new);
     String user = message.hasUser() ? message.getUser() : null;
-    return new Request(message.getKind(), Args.of(words), user, message.getDialect());
+    var defaults =
+        new QueryDefaults(
+            message.getDialect(), Scorer.BM25STD, Flavor.REDISEARCH, message.getExtended());
+    return new Request(message.getKind(), Args.of(words), user, defaults);
   }
 
   PartRequest.Builder toMessage() {
-    PartRequest.Builder message = PartRequest.newBuilder().setKind(kind).setDialect(dialect);
+    PartRequest.Builder message =
+        PartRequest.newBuilder()
+            .setKind(kind)
+            .setDialect(defaults.dialect())
+            .setExtended(defaults.extended());
     for (int i = 0; i < args.count(); i++) {
       message.addWords(
           UnsafeByteOperations.unsafeWrap(args.array(), args.offset(i), args.length(i)));
@@ -59,8 +75,18 @@ record Request(Kind kind, Args args, @Nullable String user, int dialect) {
     return kind == Kind.SEARCH || kind == Kind.AGGREGATE || kind == Kind.PROFILE;
   }
 
-  /** RediSearch words this differently for each command, and clients compare the texts. */
   CommandError noSuchIndex() {
+    return noSuchIndex(0);
+  }
+
+  CommandError noSuchIndex(int database) {
+    return concernsCursor()
+        ? missingInRediSearch()
+        : defaults.flavor().noSuchIndex(indexName(), database, missingInRediSearch());
+  }
+
+  /** RediSearch words this differently for each command, and clients compare the texts. */
+  private CommandError missingInRediSearch() {
     return switch (kind) {
       case INFO -> SearchErrors.of("Unknown index name");
       case TAG_VALUES, DELETE_DOCUMENTS -> SearchErrors.of("Unknown Index name");

@@ -48,7 +48,7 @@ final class SearchMetrics implements MetricSource {
     reportIndexes(indexes.gauges(), sink);
     sink.counter(
         "indexing_failures",
-        "Documents excluded because of an invalid value",
+        "Documents with a value that could not be indexed",
         indexes.indexingFailures() - failuresAtReset);
     sink.counter("queries", "Searches and aggregations asked of this node", durations.count());
     sink.counter("query_errors", "Queries that failed for any reason", errors);

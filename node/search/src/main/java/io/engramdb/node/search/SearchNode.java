@@ -1,7 +1,6 @@
 package io.engramdb.node.search;
 
 import io.engramdb.node.base.SlotSet;
-import io.engramdb.node.command.ClientLibraries;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Keyspaces;
@@ -11,6 +10,7 @@ import io.engramdb.node.search.definitions.SearchParameters;
 import io.engramdb.node.search.fanout.PartClient;
 import io.engramdb.node.search.fanout.Ticker;
 import io.engramdb.node.search.live.ShardIndexes;
+import io.engramdb.node.search.model.Flavor;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.results.ReplyShape;
 import io.engramdb.node.shard.ShardState;
@@ -83,7 +83,11 @@ record SearchNode(
         .whenCompleteAsync((_, _) -> {}, host.scheduler()::execute);
   }
 
-  /** GLIDE speaks RESP3, but expects the arrays of valkey-search. */
+  /** Whether all nodes understand the requests and parts of extended search. */
+  boolean isExtended() {
+    return host.shard().keyspaces().features().current().supportsExtendedSearch();
+  }
+
   ReplyShape shapeFor(ClientState reader, ReplyWriter reply) {
     if (reply.protocol() == 2) {
       return ReplyShape.ARRAYS;
@@ -91,7 +95,7 @@ record SearchNode(
     return switch (parameters.resp3Replies()) {
       case MAPS -> ReplyShape.MAPS;
       case ARRAYS -> ReplyShape.ARRAYS;
-      case AUTO -> ClientLibraries.isGlide(reader) ? ReplyShape.ARRAYS : ReplyShape.MAPS;
+      case AUTO -> Flavor.of(reader).repliesWithArrays() ? ReplyShape.ARRAYS : ReplyShape.MAPS;
     };
   }
 }

@@ -27,6 +27,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The reading commands of search on a lone server. */
 @NullMarked
@@ -134,7 +137,7 @@ class SearchCommandsTest {
 
   @Test
   void glideGetsArraysUnderResp3UnlessTheParameterDecides() throws IOException {
-    String commands = CAT + "; FT.AGGREGATE i cat LOAD 1 n; FT.TAGVALS i g; FT.INFO i";
+    String commands = CAT + "; FT.AGGREGATE i cat LOAD 1 n; FT.TAGVALS i g";
     String arrays = pipeline(client, commands);
     checkContains(client, "HELLO 3", "search|$3|ver|:21005|");
     String maps = pipeline(client, commands);
@@ -143,6 +146,103 @@ class SearchCommandsTest {
     assertTrue(pipeline(client, "FT._LIST").startsWith("*"));
     check(client, "CONFIG SET search-resp3-replies maps; " + commands, "+OK|" + maps);
     check(client, "CONFIG SET search-resp3-replies auto", "+OK|");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GlidePy, 1",
+    "valkey-py, 1",
+    "valkey, 1",
+    "iovalkey, 1",
+    "Valkey.Net(app), 1",
+    "redis-py, 2",
+    "redis-py(valkey-port), 2"
+  })
+  void valkeysClientsGetDialect2(String library, int matches) throws IOException {
+    String query = " i \"-@g:{a} @g:{c}\" ";
+    check(client, "HSET d:3 g d; HSET d:1 g a,c; CLIENT SETINFO LIB-NAME " + library, ":1|:0|+OK|");
+    String total = "*1|:" + matches + "|";
+    check(client, "FT.SEARCH" + query + "LIMIT 0 0", total);
+    check(client, "FT.AGGREGATE" + query + "LIMIT 0 0", total);
+    check(
+        client,
+        "EVAL \"return redis.call('ft.search', 'i', '-@g:{a} @g:{c}', 'limit', 0, 0)\" 0",
+        total);
+    check(client, "FT.SEARCH" + query + "LIMIT 0 0 DIALECT 1", "*1|:2|");
+  }
+
+  @Test
+  void valkeysClientsGetItsErrors() throws IOException {
+    check(client, "CLIENT SETINFO LIB-NAME valkey-py", "+OK|");
+    for (String command :
+        List.of(
+            "INFO x",
+            "SEARCH x *",
+            "AGGREGATE x *",
+            "DROPINDEX x",
+            "DROPINDEX x DD",
+            "ALIASADD a x")) {
+      check(client, "FT." + command, "-Index with name 'x' not found in database 0|");
+    }
+    check(client, "FT.CREATE i SCHEMA t TEXT", "-Index i in database 0 already exists.|");
+    check(
+        client,
+        "FT.SEARCH i @x:{a}",
+        "-Invalid filter expression: `@x:{a}`. Unknown field at offset 0 near x|");
+    check(client, "SELECT 1; FT.INFO i", "+OK|-Index with name 'i' not found in database 1|");
+  }
+
+  @Test
+  void valkeysClientsGetItsInfo() throws IOException {
+    check(
+        client,
+        "FT.CREATE j SCHEMA g TAG SORTABLE v VECTOR HNSW 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2;"
+            + " HSET d:1 v aaaabbbb; CLIENT SETINFO LIB-NAME GlideJava",
+        "+OK|:1|+OK|");
+    check(client, "FT.SEARCH j * LIMIT 0 0", "*1|:2|");
+    checkContains(
+        client,
+        "FT.INFO j",
+        "*16|+identifier|+g|+attribute|+g|+type|+TAG|+SEPARATOR|+,|+CASESENSITIVE|$1|0|+size|$1|2|"
+            + "+SORTABLE|$1|1|+UNF|$1|0|*8|+identifier|+v|+attribute|+v|+type|+VECTOR|+index|*12|"
+            + "+capacity|:2|+dimensions|:2|+distance_metric|+L2|+size|$1|1|+data_type|+FLOAT32|"
+            + "+algorithm|*8|+name|+HNSW|+m|:16|+ef_construction|:200|+ef_runtime|:48|"
+            + "+num_docs|:2|+num_records|:3|");
+    checkContains(client, "FT.INFO j", "+backfill_in_progress|$1|0|+backfill_complete_percent|");
+    checkContains(client, "FT.INFO j PRIMARY", "+mode|+primary|+index_name|+j|");
+    checkContains(client, "FT.INFO j CLUSTER", "+backfill_complete_percent_min|$8|1.000000|");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"FLAT", "HNSW"})
+  void aVectorWithoutADistanceHidesOnlyItself(String algorithm) throws IOException {
+    String zero = "\"" + "\\x00".repeat(8) + "\"";
+    String nan = "\"" + "\\xff".repeat(8) + "\"";
+    String nearest = "FT.SEARCH j \"*=>[KNN 5 @v $q]\" NOCONTENT PARAMS 2 q aaaabbbb";
+    check(
+        client,
+        "FT.CREATE j SCHEMA g TAG v VECTOR "
+            + algorithm
+            + " 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC COSINE; HSET d:1 v "
+            + zero
+            + "; HSET d:2 v aaaabbbb",
+        "+OK|:1|:1|");
+    check(client, "FT.SEARCH j @g:{a} NOCONTENT; " + nearest, FOUND_CAT + "*2|:1|$3|d:2|");
+    checkContains(client, "FT.INFO j", "+hash_indexing_failures|:0|");
+    check(client, "HSET d:1 v aaaabbbb; HSET d:2 v " + nan + "; " + nearest, ":0|:0|" + FOUND_CAT);
+    check(client, "FT.SEARCH j @g:{c} NOCONTENT", "*2|:1|$3|d:2|");
+    checkContains(client, "FT.INFO j", "+hash_indexing_failures|:1|");
+  }
+
+  @Test
+  void aLanguageThatCannotBeSegmentedIsReported() throws IOException {
+    check(
+        client,
+        "FT.CREATE j PREFIX 1 z: LANGUAGE_FIELD l SKIPINITIALSCAN SCHEMA t TEXT g TAG;"
+            + " HSET z:1 l Chinese t x g a; FT.SEARCH j @g:{a} NOCONTENT",
+        "+OK|:3|*2|:1|$3|z:1|");
+    checkContains(
+        client, "FT.INFO j", "failures|:1|+last indexing error|+LANGUAGE Chinese is not supported");
   }
 
   @Test

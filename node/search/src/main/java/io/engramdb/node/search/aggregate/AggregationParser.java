@@ -57,7 +57,8 @@ final class AggregationParser {
       }
     }
     ParsedQuery query = QueryParser.parse(queryText, definition, options, arguments::reserve);
-    var loader = new RowLoader(definition, options.returnsAllMatches());
+    var loader =
+        new RowLoader(definition, options.returnsAllMatches(), options.defaults().extended());
     query.distanceNames().forEach(loader::addDistance);
     if (addsScores) {
       loader.addScore();
@@ -166,15 +167,11 @@ final class AggregationParser {
     }
     steps.add(
         pipeline -> {
-          List<Integer> keySlots = keys.stream().map(pipeline::slot).toList();
+          List<Integer> keySlots = keys.stream().map(pipeline::groupSlot).toList();
           List<Supplier<Reducer>> reducers = new ArrayList<>();
           List<Bytes> names = new ArrayList<>(keys);
           for (Reduction reduction : reductions) {
-            reducers.add(
-                Reducers.parse(
-                    reduction.function,
-                    reduction.arguments,
-                    word -> pipeline.slot(property(word))));
+            reducers.add(Reducers.parse(reduction.function, reduction.arguments, pipeline));
             names.add(reduction.name);
           }
           pipeline.group(keySlots, reducers, names);
@@ -233,7 +230,7 @@ final class AggregationParser {
     return word;
   }
 
-  private static Bytes property(Bytes word) {
+  static Bytes property(Bytes word) {
     return word.length() > 0 && word.array()[0] == '@'
         ? Bytes.copy(word.array(), 1, word.length() - 1)
         : word;

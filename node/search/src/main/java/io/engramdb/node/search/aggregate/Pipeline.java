@@ -10,6 +10,7 @@ import io.engramdb.node.search.model.Selection;
 import io.engramdb.node.search.query.QueryErrors;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -75,17 +76,47 @@ final class Pipeline {
 
   /** Resolves a property that a step reads. */
   int slot(Bytes name) {
+    return read(column(name).slot());
+  }
+
+  /** Resolves a key of GROUPBY. A document joins the group of each value of a JSON path. */
+  int groupSlot(Bytes name) {
+    int all = allValues(name, true);
+    return all < 0 ? slot(name) : all;
+  }
+
+  /** Resolves a reducer that takes each value of a JSON path, given its factory for a slot. */
+  Supplier<Reducer> reducerOfAll(Bytes name, IntFunction<Reducer> factory) {
+    int all = allValues(name, false);
+    if (all >= 0) {
+      return () -> new EachValue(factory.apply(all), all);
+    }
+    int slot = slot(name);
+    return () -> factory.apply(slot);
+  }
+
+  private int allValues(Bytes name, boolean distinct) {
+    int all =
+        columns == loader.columns() ? loader.loadAllValues(column(name).slot(), distinct) : -1;
+    return all < 0 ? all : read(all);
+  }
+
+  private Column column(Bytes name) {
     Column column = columns.find(name);
-    if (columns == loader.columns()) {
-      column = column == null ? loader.loadImplicitly(name) : column;
-      if (column != null) {
-        loader.markRead(column.slot());
-      }
+    if (column == null && columns == loader.columns()) {
+      column = loader.loadImplicitly(name);
     }
     if (column == null) {
       throw QueryErrors.unknownProperty(name);
     }
-    return column.slot();
+    return column;
+  }
+
+  private int read(int slot) {
+    if (columns == loader.columns()) {
+      loader.markRead(slot);
+    }
+    return slot;
   }
 
   void apply(Expression expression, Bytes name) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** The state of one REDUCE in one group. It reserves in the ledger what it keeps of its input. */
 interface Reducer {
   /** An upper bound for the heap of a new reducer. */
-  int EMPTY_BYTES = 112;
+  int EMPTY_BYTES = 136;
 
   void add(Row row, Ledger ledger);
 

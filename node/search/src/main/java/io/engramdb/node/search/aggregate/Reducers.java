@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
-import java.util.function.ToIntFunction;
 
 /** Parses the arguments of one REDUCE. */
 final class Reducers {
@@ -18,20 +17,20 @@ final class Reducers {
 
   private final String name;
   private final ArgumentReader arguments;
-  private final ToIntFunction<Bytes> slots;
+  private final Pipeline pipeline;
 
-  private Reducers(String name, ArgumentReader arguments, ToIntFunction<Bytes> slots) {
+  private Reducers(String name, ArgumentReader arguments, Pipeline pipeline) {
     this.name = name;
     this.arguments = arguments;
-    this.slots = slots;
+    this.pipeline = pipeline;
   }
 
-  /** The function {@code slots} resolves the properties that the arguments name. */
-  static Supplier<Reducer> parse(Bytes function, List<Bytes> words, ToIntFunction<Bytes> slots) {
+  /** The pipeline resolves the properties that the arguments name. */
+  static Supplier<Reducer> parse(Bytes function, List<Bytes> words, Pipeline pipeline) {
     String name = QueryErrors.excerpt(function).toUpperCase(Locale.ROOT);
     Args args = Args.of(words.stream().map(Bytes::array).toArray(byte[][]::new));
     var arguments = new ArgumentReader(args, 0, _ -> {});
-    Supplier<Reducer> reducer = new Reducers(name, arguments, slots).reducer();
+    Supplier<Reducer> reducer = new Reducers(name, arguments, pipeline).reducer();
     if (arguments.hasNext()) {
       throw ArgumentReader.badArguments(name, "Too many arguments");
     }
@@ -49,31 +48,32 @@ final class Reducers {
       case "QUANTILE" -> quantile();
       case "COUNT_DISTINCT" -> distinct(true);
       case "TOLIST" -> distinct(false);
-      case "COUNT_DISTINCTISH" -> {
-        int slot = slot();
-        yield () -> new ValueReducers.DistinctEstimate(slot);
-      }
+      case "COUNT_DISTINCTISH" ->
+          pipeline.reducerOfAll(property(), ValueReducers.DistinctEstimate::new);
       case "FIRST_VALUE" -> firstValue();
       case "RANDOM_SAMPLE" -> {
-        int slot = slot();
+        Bytes property = property();
         int size = (int) arguments.integer(name, 0, MAX_SAMPLE);
-        yield () -> new ValueReducers.Sample(slot, size);
+        yield pipeline.reducerOfAll(property, slot -> new ValueReducers.Sample(slot, size));
       }
       default -> throw SearchErrors.of("No such reducer: " + name);
     };
   }
 
+  private Bytes property() {
+    return AggregationParser.property(arguments.bytes(name));
+  }
+
   private int slot() {
-    return slots.applyAsInt(arguments.bytes(name));
+    return pipeline.slot(property());
   }
 
   private Supplier<Reducer> statistic(ToDoubleFunction<NumericReducers.Statistics> result) {
-    int slot = slot();
-    return () -> new NumericReducers.Statistics(slot, result);
+    return pipeline.reducerOfAll(property(), slot -> new NumericReducers.Statistics(slot, result));
   }
 
   private Supplier<Reducer> quantile() {
-    int slot = slot();
+    Bytes property = property();
     double fraction = arguments.number(name);
     if (fraction < 0 || fraction > 1) {
       throw SearchErrors.of("Percentage must be between 0.0 and 1.0");
@@ -82,12 +82,11 @@ final class Reducers {
       // The resolution of RediSearch's estimate. This quantile is exact.
       arguments.integer(name, 1, Integer.MAX_VALUE);
     }
-    return () -> new NumericReducers.Quantile(slot, fraction);
+    return pipeline.reducerOfAll(property, slot -> new NumericReducers.Quantile(slot, fraction));
   }
 
   private Supplier<Reducer> distinct(boolean counts) {
-    int slot = slot();
-    return () -> new ValueReducers.Distinct(slot, counts);
+    return pipeline.reducerOfAll(property(), slot -> new ValueReducers.Distinct(slot, counts));
   }
 
   private Supplier<Reducer> firstValue() {

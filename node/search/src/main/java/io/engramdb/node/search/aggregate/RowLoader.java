@@ -41,12 +41,14 @@ final class RowLoader {
 
   private final IndexDefinition definition;
   private final boolean showsAllMatches;
+  private final boolean groupsAllValues;
   private final Columns columns = new Columns();
   private final Map<Bytes, Source> hitProperties = new HashMap<>();
   private final List<Load> loads = new ArrayList<>();
   private final BitSet readSlots = new BitSet();
 
-  RowLoader(IndexDefinition definition, boolean returnsAllMatches) {
+  RowLoader(IndexDefinition definition, boolean returnsAllMatches, boolean groupsAllValues) {
+    this.groupsAllValues = groupsAllValues && isJson(definition);
     this.definition = definition;
     showsAllMatches = returnsAllMatches && isJson(definition);
     hitProperties.put(KEY, (hit, _, _) -> new Value.Text(hit.key()));
@@ -157,6 +159,39 @@ final class RowLoader {
       Bytes matches = reader.allText(content, budget::allocate);
       return matches == null ? null : new Value.Text(matches);
     };
+  }
+
+  /**
+   * Adds a slot with all values of the JSON path that a slot holds the first of, for GROUPBY and
+   * its reducers. As in the index, the elements of a field's array are values.
+   *
+   * @return -1 if the slot holds anything else
+   */
+  int loadAllValues(int slot, boolean distinct) {
+    Load first = loads.stream().filter(load -> load.slot == slot).findFirst().orElse(null);
+    if (!groupsAllValues || first == null || first.identifier == null) {
+      return -1;
+    }
+    FieldReader reader = FieldReader.of(definition.keyType(), first.identifier);
+    Field field = first.field != null ? first.field : fieldAt(first.identifier);
+    boolean opensArrays = field != null && !(field.type() instanceof FieldType.Vector);
+    if (!opensArrays && reader.isSingular()) {
+      return -1;
+    }
+    var values = new PathValues(reader, opensArrays, distinct);
+    int added = columns.newSlot();
+    loads.add(
+        new Load(
+            added, (_, content, budget) -> values.read(content, budget), first.identifier, null));
+    return added;
+  }
+
+  private @Nullable Field fieldAt(Bytes path) {
+    String identifier = path.toString();
+    return definition.fields().stream()
+        .filter(field -> field.identifier().equals(identifier))
+        .findFirst()
+        .orElse(null);
   }
 
   /** Notes that a step reads a slot. */

@@ -9,7 +9,6 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.AclCategory;
 import io.engramdb.node.command.Args;
-import io.engramdb.node.command.ClientLibraries;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandHandler;
@@ -21,6 +20,7 @@ import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Traits;
 import io.engramdb.node.engine.CatalogKind;
 import io.engramdb.node.engine.CatalogTable;
+import io.engramdb.node.search.model.Flavor;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.SearchErrors;
 import io.engramdb.node.search.schema.SchemaParser;
@@ -86,7 +86,7 @@ public final class DefinitionCommands implements CommandFamily {
           if (!edit.hasIndex(index.name())) {
             edit.put(index);
           } else if (!ifAbsent) {
-            throw SearchErrors.of("Index already exists");
+            throw edit.flavor().indexExists(index.name());
           }
         });
   }
@@ -100,7 +100,7 @@ public final class DefinitionCommands implements CommandFamily {
         edit -> {
           String name = edit.resolve(edit.name(1));
           if (name == null) {
-            throw DefinitionEdit.NO_INDEX;
+            throw edit.noSuchIndex(1, DefinitionEdit.NO_INDEX);
           }
           edit.put(
               ifAbsent
@@ -133,7 +133,7 @@ public final class DefinitionCommands implements CommandFamily {
 
   private static IndexDefinition aliasTarget(DefinitionEdit edit) {
     if (!edit.hasIndex(edit.name(2))) {
-      throw DefinitionEdit.NO_ALIAS_TARGET;
+      throw edit.noSuchIndex(2, DefinitionEdit.NO_ALIAS_TARGET);
     }
     return edit.index(edit.name(2));
   }
@@ -155,7 +155,7 @@ public final class DefinitionCommands implements CommandFamily {
   private static void list(ExecutionContext context, Args args, ReplyWriter reply) {
     List<String> names = sortedNames(context, Definitions.INDEXES);
     // GLIDE's cluster client concatenates the replies of all primaries, and fails on a set.
-    if (ClientLibraries.isGlide(context.client())) {
+    if (Flavor.of(context.client()).repliesWithArrays()) {
       reply.array(names.size());
     } else {
       reply.set(names.size());

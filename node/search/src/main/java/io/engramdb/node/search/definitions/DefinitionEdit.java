@@ -13,6 +13,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.StateCommands;
+import io.engramdb.node.search.model.Flavor;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.SearchErrors;
 import io.engramdb.node.search.schema.StoredDefinition;
@@ -84,6 +85,15 @@ final class DefinitionEdit {
 
   Args request() {
     return request;
+  }
+
+  Flavor flavor() {
+    return Flavor.of(client);
+  }
+
+  /** The error for an argument that names no index. */
+  CommandError noSuchIndex(int position, CommandError ofRediSearch) {
+    return flavor().noSuchIndex(name(position), 0, ofRediSearch);
   }
 
   /** Returns an argument as the name of an index or alias. */

@@ -73,7 +73,7 @@ public final class DropCommands implements CommandFamily {
         edit -> {
           String name = edit.resolve(edit.name(1));
           if (name == null && !ifPresent) {
-            throw DefinitionEdit.NO_INDEX_TO_DROP;
+            throw edit.noSuchIndex(1, DefinitionEdit.NO_INDEX_TO_DROP);
           }
           if (name != null && !name.equals(known) && deletesDocuments(edit.request(), legacy)) {
             throw new CommandError("TRYAGAIN", "The index has changed; its documents remain");

@@ -49,7 +49,9 @@ final class StringFunctions {
     byte[] text = call.string(0);
     long offset = (int) call.number(1);
     long length = (int) call.number(2);
-    int from = Math.clamp(offset < 0 ? text.length + offset : offset, 0, text.length);
+    long start = offset < 0 ? text.length + offset : offset;
+    // As in RediSearch and valkey-search, an offset outside the text selects nothing.
+    int from = start < 0 ? text.length : (int) Math.min(start, text.length);
     int to = Math.clamp(length < 0 ? text.length + length : from + length, from, text.length);
     return call.copy(text, from, to);
   }

@@ -13,14 +13,20 @@ import io.engramdb.node.search.model.Value;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** An index's FILTER, SCORE_FIELD and LANGUAGE_FIELD. Immutable. */
 final class DocumentRules {
   private static final String KEY_PROPERTY = "__key";
   private static final int MAX_LANGUAGE_BYTES = 32;
+
+  /** The languages that are written without spaces between words. */
+  private static final Set<String> UNSEGMENTED =
+      Set.of("burmese", "chinese", "japanese", "khmer", "lao", "thai", "tibetan");
 
   private final IndexDefinition definition;
   private final @Nullable Expression filter;
@@ -74,12 +80,24 @@ final class DocumentRules {
 
   /** The index's default applies unless the document names a known language. */
   Language language(Content content) {
-    Language named =
-        read(languageReader, content) instanceof Value.Text(Bytes name)
-                && name.length() <= MAX_LANGUAGE_BYTES
-            ? Language.named(name.toString())
-            : null;
-    return Objects.requireNonNullElse(named, definition.language());
+    String name = languageName(content);
+    return Objects.requireNonNullElse(
+        name == null ? null : Language.named(name), definition.language());
+  }
+
+  /** Says why searches would miss the words of a document, if they would. */
+  @Nullable String languageProblem(Content content) {
+    String name = languageName(content);
+    return name != null && UNSEGMENTED.contains(name.toLowerCase(Locale.ROOT))
+        ? "LANGUAGE " + name + " is not supported: the text is split only at spaces and punctuation"
+        : null;
+  }
+
+  private @Nullable String languageName(Content content) {
+    return read(languageReader, content) instanceof Value.Text(Bytes name)
+            && name.length() <= MAX_LANGUAGE_BYTES
+        ? name.toString()
+        : null;
   }
 
   private Value property(String name, Bytes key, Content content) {

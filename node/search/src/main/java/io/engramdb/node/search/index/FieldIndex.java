@@ -8,6 +8,14 @@ sealed interface FieldIndex permits TextField, TagField, NumericField, GeoField,
     void applyTo(int document);
   }
 
+  /** A change that leaves out a value, for a reason that the index reports. */
+  record Incomplete(Change rest, String problem) implements Change {
+    @Override
+    public void applyTo(int document) {
+      rest.applyTo(document);
+    }
+  }
+
   /**
    * Parses a document's values. It reads nothing that changes, so it needs no lock.
    *

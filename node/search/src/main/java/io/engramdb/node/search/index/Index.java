@@ -95,8 +95,16 @@ public final class Index {
           text.analyze(
               field -> changes[field] instanceof TextField.Texts texts ? texts.values() : List.of(),
               rules.language(content));
+      String problem = rules.languageProblem(content);
+      for (FieldIndex.Change change : changes) {
+        if (change instanceof FieldIndex.Incomplete incomplete) {
+          problem = incomplete.problem();
+        }
+      }
       return new PreparedDocument(
-          key, new PreparedDocument.Parsed(changes, words, rules.score(content)), null);
+          key,
+          new PreparedDocument.Parsed(changes, words, rules.score(content)),
+          problem == null ? null : new IndexStatistics.Failure(problem, key));
     } catch (InvalidValueException | CommandError invalid) {
       String message = String.valueOf(invalid.getMessage());
       return new PreparedDocument(key, null, new IndexStatistics.Failure(message, key));
@@ -120,12 +128,12 @@ public final class Index {
    */
   public void put(PreparedDocument prepared, int slot, long version) {
     PreparedDocument.Parsed parsed = prepared.parsed();
+    if (prepared.failure() != null) {
+      failures++;
+      lastFailure = prepared.failure();
+    }
     if (parsed == null) {
       remove(prepared.key());
-      if (prepared.failure() != null) {
-        failures++;
-        lastFailure = prepared.failure();
-      }
       return;
     }
     int document = table.put(prepared.key(), slot, version, parsed.score);
@@ -238,7 +246,10 @@ public final class Index {
         vectorBytes,
         heapBytes(),
         failures,
-        lastFailure);
+        lastFailure,
+        definition.fields().stream()
+            .map(field -> (long) table.size() - fields.missing(field).size())
+            .toList());
   }
 
   /** Takes time only for each field, not for each document. */

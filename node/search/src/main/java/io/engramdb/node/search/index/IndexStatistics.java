@@ -5,6 +5,8 @@ import io.engramdb.node.base.Excerpt;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param documents counts only visible slots, unlike the other components
  * @param records the entries of the text, tag, numeric and geo indexes
  * @param invertedBytes the heap of those indexes
- * @param failures how often a document was excluded because of an invalid value
+ * @param failures how often a value excluded its document, or could not be made searchable
+ * @param fieldSizes by field number, the documents that have the field; empty if unknown
  */
 public record IndexStatistics(
     long documents,
@@ -24,9 +27,11 @@ public record IndexStatistics(
     long vectorBytes,
     long totalBytes,
     long failures,
-    @Nullable Failure lastFailure) {
+    @Nullable Failure lastFailure,
+    List<Long> fieldSizes) {
 
-  public static final IndexStatistics EMPTY = new IndexStatistics(0, 0, 0, 0, 0, 0, 0, 0, null);
+  public static final IndexStatistics EMPTY =
+      new IndexStatistics(0, 0, 0, 0, 0, 0, 0, 0, null, List.of());
 
   /** Why a document was excluded. The message is one line, and both parts are of bounded length. */
   public record Failure(String message, Bytes key) {
@@ -47,10 +52,27 @@ public record IndexStatistics(
         vectorBytes + other.vectorBytes,
         totalBytes + other.totalBytes,
         failures + other.failures,
-        lastFailure != null ? lastFailure : other.lastFailure);
+        lastFailure != null ? lastFailure : other.lastFailure,
+        IntStream.range(0, Math.min(fieldSizes.size(), other.fieldSizes.size()))
+            .mapToObj(field -> fieldSizes.get(field) + other.fieldSizes.get(field))
+            .toList());
   }
 
-  /** Writes the form in which shards exchange it. */
+  public IndexStatistics withFieldSizes(List<Long> sizes) {
+    return new IndexStatistics(
+        documents,
+        maxDocumentId,
+        terms,
+        records,
+        invertedBytes,
+        vectorBytes,
+        totalBytes,
+        failures,
+        lastFailure,
+        sizes);
+  }
+
+  /** Writes the form in which shards exchange it, without the sizes of the fields. */
   public void writeTo(DataOutput out) throws IOException {
     for (long count :
         new long[] {
@@ -76,7 +98,8 @@ public record IndexStatistics(
         in.readLong(),
         in.readLong(),
         in.readLong(),
-        in.readBoolean() ? readFailure(in) : null);
+        in.readBoolean() ? readFailure(in) : null,
+        List.of());
   }
 
   private static Failure readFailure(DataInput in) throws IOException {

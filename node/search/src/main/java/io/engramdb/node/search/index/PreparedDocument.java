@@ -38,7 +38,7 @@ public final class PreparedDocument {
     return parsed != null;
   }
 
-  /** Describes the invalid value, if there is one. */
+  /** Describes the value that excludes the key, or that searches cannot find in it. */
   public IndexStatistics.@Nullable Failure failure() {
     return failure;
   }

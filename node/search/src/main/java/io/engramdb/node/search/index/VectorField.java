@@ -29,21 +29,42 @@ final class VectorField implements FieldIndex {
     return vectors;
   }
 
+  /**
+   * Leaves out a vector without a distance. A zero vector is a common placeholder, and no fault.
+   */
   @Override
   public Change prepare(FieldValues values) {
     List<PreparedVector> prepared = new ArrayList<>(1);
-    try {
-      Bytes blob = values.hashValue();
-      if (blob != null) {
-        prepared.add(vectors.prepare(blob.array(), values.shared()));
+    String problem = null;
+    for (byte[] blob : blobs(values)) {
+      try {
+        prepared.add(vectors.prepare(blob, values.shared()));
+      } catch (InvalidVectorException invalid) {
+        switch (invalid.kind()) {
+          case MALFORMED -> throw new InvalidValueException(String.valueOf(invalid.getMessage()));
+          case NOT_FINITE -> problem = invalid.getMessage();
+          case ZERO -> {}
+        }
       }
+    }
+    Change change = document -> vectors.put(document, prepared);
+    return problem == null ? change : new Incomplete(change, problem);
+  }
+
+  private List<byte[]> blobs(FieldValues values) {
+    Bytes blob = values.hashValue();
+    if (blob != null) {
+      return List.of(blob.array());
+    }
+    List<byte[]> blobs = new ArrayList<>(1);
+    try {
       for (double[] elements : values.vectors(type.dimensions())) {
-        prepared.add(vectors.prepare(vectors.blobOf(elements), false));
+        blobs.add(vectors.blobOf(elements));
       }
     } catch (InvalidVectorException invalid) {
       throw new InvalidValueException(String.valueOf(invalid.getMessage()));
     }
-    return document -> vectors.put(document, prepared);
+    return blobs;
   }
 
   @Override

@@ -4,6 +4,8 @@ import io.engramdb.node.search.index.IndexStatistics;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +32,8 @@ public record IndexStatus(
         failure != null ? failure : other.failure);
   }
 
-  /** Writes the form in which shards exchange it. */
-  public void writeTo(DataOutput out) throws IOException {
+  /** Writes the form in which shards exchange it. The extended one ends with the fields' sizes. */
+  public void writeTo(DataOutput out, boolean extended) throws IOException {
     statistics.writeTo(out);
     out.writeBoolean(backfilling);
     out.writeDouble(progress);
@@ -40,14 +42,25 @@ public record IndexStatus(
     if (failure != null) {
       out.writeUTF(failure);
     }
+    if (extended) {
+      out.writeInt(statistics.fieldSizes().size());
+      for (long size : statistics.fieldSizes()) {
+        out.writeLong(size);
+      }
+    }
   }
 
-  public static IndexStatus readFrom(DataInput in) throws IOException {
+  public static IndexStatus readFrom(DataInput in, boolean extended) throws IOException {
+    IndexStatistics statistics = IndexStatistics.readFrom(in);
+    boolean backfilling = in.readBoolean();
+    double progress = in.readDouble();
+    long unlinked = in.readLong();
+    String failure = in.readBoolean() ? in.readUTF() : null;
+    List<Long> sizes = new ArrayList<>();
+    for (int left = extended ? in.readInt() : 0; left > 0; left--) {
+      sizes.add(in.readLong());
+    }
     return new IndexStatus(
-        IndexStatistics.readFrom(in),
-        in.readBoolean(),
-        in.readDouble(),
-        in.readLong(),
-        in.readBoolean() ? in.readUTF() : null);
+        statistics.withFieldSizes(sizes), backfilling, progress, unlinked, failure);
   }
 }

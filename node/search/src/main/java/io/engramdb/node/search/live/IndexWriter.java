@@ -163,7 +163,8 @@ final class IndexWriter {
     PreparedDocument document = index.prepare(change.key(), content, shares);
     IndexStatistics.Failure failure = document.failure();
     if (failure != null) {
-      thread.failures.excluded(index.definition().name(), change.key(), failure.message());
+      thread.failures.failed(
+          index.definition().name(), change.key(), failure.message(), !document.isIndexed());
     }
     return document;
   }

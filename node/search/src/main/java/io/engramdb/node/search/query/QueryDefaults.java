@@ -1,8 +1,15 @@
 package io.engramdb.node.search.query;
 
+import io.engramdb.node.search.model.Flavor;
 import io.engramdb.node.search.model.Scorer;
 
-/** What applies to a request without DIALECT or SCORER. All shards must use the same values. */
-public record QueryDefaults(int dialect, Scorer scorer) {
-  public static final QueryDefaults STANDARD = new QueryDefaults(1, Scorer.BM25STD);
+/**
+ * What applies to a request without DIALECT or SCORER. All shards must use the same values.
+ *
+ * @param flavor words the errors, which only the coordinator meets
+ * @param extended whether the cluster supports extended search
+ */
+public record QueryDefaults(int dialect, Scorer scorer, Flavor flavor, boolean extended) {
+  public static final QueryDefaults STANDARD =
+      new QueryDefaults(1, Scorer.BM25STD, Flavor.REDISEARCH, true);
 }

@@ -22,6 +22,7 @@ public final class QueryOptions {
       List.of("ALLSHARDS", "SOMESHARDS", "CONSISTENT", "INCONSISTENT", "WITHCOUNT", "WITHOUTCOUNT");
 
   private final Map<Bytes, Bytes> parameters = new HashMap<>();
+  private final QueryDefaults defaults;
   private int dialect;
   private Scorer scorer;
   private Language language;
@@ -34,6 +35,7 @@ public final class QueryOptions {
   private List<Bytes> inKeys = List.of();
 
   public QueryOptions(IndexDefinition definition, QueryDefaults defaults) {
+    this.defaults = defaults;
     dialect = defaults.dialect();
     scorer = defaults.scorer();
     language = definition.language();
@@ -132,6 +134,14 @@ public final class QueryOptions {
   /** Returns a value of PARAMS by its name without {@code $}. */
   public @Nullable Bytes parameter(Bytes name) {
     return parameters.get(name);
+  }
+
+  boolean hasParameters() {
+    return !parameters.isEmpty();
+  }
+
+  public QueryDefaults defaults() {
+    return defaults;
   }
 
   public int dialect() {

@@ -3,6 +3,7 @@ package io.engramdb.node.search.query;
 import static io.engramdb.node.search.query.QueryScanner.END;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.command.CommandError;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.IndexDefinition;
@@ -69,11 +70,15 @@ public final class QueryParser {
    * Parses a query, after all options have been read.
    *
    * @param reserve receives requests for the memory of the result, and may throw
-   * @throws io.engramdb.node.command.CommandError if the query is invalid or exceeds a limit
+   * @throws CommandError if the query is invalid or exceeds a limit
    */
   public static ParsedQuery parse(
       Bytes text, IndexDefinition definition, QueryOptions options, LongConsumer reserve) {
-    return new QueryParser(new QueryContext(text, definition, options, reserve)).query();
+    try {
+      return new QueryParser(new QueryContext(text, definition, options, reserve)).query();
+    } catch (CommandError error) {
+      throw options.defaults().flavor().invalidQuery(text, error);
+    }
   }
 
   private ParsedQuery query() {

@@ -6,13 +6,14 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.model.Query.Pattern;
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses a list of tags. Quotes, parameters and wildcards count only if they make up a whole tag.
- * Any other tag is literal up to an unescaped bar or brace, apart from a star at either end.
+ * Parses a list of tags. Quotes and wildcards count only if they make up a whole tag. Any other tag
+ * is literal up to an unescaped bar or brace, apart from parameters and a star at either end.
  */
 final class TagParser {
   private final QueryContext context;
@@ -86,11 +87,43 @@ final class TagParser {
     if (end == start) {
       throw scanner.syntaxError();
     }
-    scanner.moveTo(at);
     boolean leadingStar = end - start > 1 && scanner.at(start) == '*';
     boolean trailingStar = end - start > 1 && endsInStar;
-    Bytes text = scanner.raw(leadingStar ? start + 1 : start, trailingStar ? end - 1 : end);
-    return Patterns.of(leadingStar, QueryScanner.unescapeLiteral(text), trailingStar);
+    Bytes text = withParameters(leadingStar ? start + 1 : start, trailingStar ? end - 1 : end);
+    scanner.moveTo(at);
+    return Patterns.of(leadingStar, text, trailingStar);
+  }
+
+  private Bytes withParameters(int from, int to) {
+    var text = new ByteArrayOutputStream(to - from);
+    int copied = from;
+    int at = from;
+    while (at < to) {
+      if (isParameter(at, from)) {
+        text.writeBytes(QueryScanner.unescapeLiteral(scanner.raw(copied, at)).array());
+        scanner.moveTo(at);
+        text.writeBytes(QueryScanner.unescapeLiteral(context.parameter()).array());
+        at = Math.min(scanner.position(), to);
+        copied = at;
+      } else {
+        at += scanner.at(at) == '\\' ? 2 : 1;
+      }
+    }
+    text.writeBytes(QueryScanner.unescapeLiteral(scanner.raw(copied, to)).array());
+    return Bytes.wrap(text.toByteArray());
+  }
+
+  /**
+   * A name that PARAMS lacks is literal in a price or within a word. Elsewhere it is taken for a
+   * misspelled parameter, which fails the query.
+   */
+  private boolean isParameter(int at, int tagStart) {
+    if (!context.options.hasParameters() || !scanner.isParameterAt(at)) {
+      return false;
+    }
+    boolean startsWord = at == tagStart || QueryScanner.isSpace(scanner.at(at - 1));
+    return (startsWord && !Character.isDigit(scanner.at(at + 1)))
+        || context.options.parameter(scanner.unescaped(at + 1, scanner.wordEnd(at + 1))) != null;
   }
 
   private boolean endsTag(int offset) {

@@ -31,6 +31,10 @@ public final class StopWords {
     return folded;
   }
 
+  public List<Bytes> sorted() {
+    return words.stream().sorted().toList();
+  }
+
   public boolean contains(Bytes foldedWord) {
     return words.contains(foldedWord);
   }

@@ -89,10 +89,13 @@ final class Space {
     }
     double squares = kernels.dot(elementType, blob, blob, dimensions);
     if (!Double.isFinite(squares)) {
-      throw new InvalidVectorException("vector has an element that is NaN, infinite or too large");
+      throw new InvalidVectorException(
+          InvalidVectorException.Kind.NOT_FINITE,
+          "vector has an element that is NaN, infinite or too large");
     }
     if (metric == Metric.COSINE && squares < Double.MIN_NORMAL && !isQuery) {
-      throw new InvalidVectorException("vector has length zero, so it has no cosine distance");
+      throw new InvalidVectorException(
+          InvalidVectorException.Kind.ZERO, "vector has length zero, so it has no cosine distance");
     }
     double largest = largest(blob);
     byte[] code = quantized ? quantize(blob, largest, Math.sqrt(squares)) : blob;

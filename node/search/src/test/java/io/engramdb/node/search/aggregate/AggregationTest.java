@@ -20,6 +20,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AggregationTest {
   private static final List<TestShards> SHOPS = List.of(shop(1), shop(3));
@@ -169,6 +171,21 @@ class AggregationTest {
         """);
     assertEquals(
         "Aggregation has more than 512 steps", SHOPS.getFirst().ask("*" + " FILTER 1".repeat(513)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"$.t[*]", "$.t"})
+  void groupsAndReducesAllValuesOfAPath(String path) throws IOException {
+    var shards = new TestShards(2, "ON JSON SCHEMA $.n[*] AS n NUMERIC " + path + " AS t TAG");
+    shards.json("a", "{'n':[1,1,5],'t':['x','y','x']}");
+    shards.json("b", "{'n':[10],'t':['y',null]}");
+    String groups = " GROUPBY 1 @t REDUCE COUNT 0 AS c REDUCE SUM 1 @n AS s SORTBY 1 @t";
+    for (String start : List.of("*", "* LOAD 1 @t", "* DIALECT 3", "* LOAD 3 $.t[*] AS t")) {
+      assertEquals("[2 [t x c 1 s 7] [t y c 2 s 17]]", shards.ask(start + groups), start);
+    }
+    assertEquals(
+        "[1 [c 2 m 10]]",
+        shards.ask("* GROUPBY 0 REDUCE COUNT_DISTINCT 1 @t AS c REDUCE MAX 1 @n AS m"));
   }
 
   @Test

@@ -94,6 +94,8 @@ class ExpressionTest {
         substr(@s, 1, -1) => ell
         substr(@s, -2, 1e30) => lo
         substr(@s, -99, -99) == '' => 1
+        substr(@s, -6, 2) == '' => 1
+        substr(@s, -5, 2) == substr(@s, 0, 2) => 1
         startswith(@s, 'Hello!') => 0
         contains('aabaabaa', 'aabaa') => 2
         contains(@s, '') => 6

@@ -110,6 +110,8 @@ class QueryParserTest {
         @g:{ab*|*cd|*ef*|"g h"*|i*|*}   g{ab<*>|<*>cd|<*>ef<*>|g h<*>|*}
         @g:{ab\\*|a*b|w'a?'}            g{ab*|a*b|w:a?}
         @g:{$mail | $word* | $5 off}    g{a-b@c.org|Hello<*>|$5 off}
+        @g:{$word $mail | to $word*}    g{Hello a-b@c.org|to Hello<*>}
+        @g:{id:$k/$k | a$b \\$word}     g{id:3/3|a$b $word}
         @e:{""}                         e{}
         @meta.kind:{a} @meta\\.kind:{b}  (and meta.kind{a} meta.kind{b})
         """);
@@ -173,6 +175,7 @@ class QueryParserTest {
         *=>[KNN -1 @v $q]     Invalid value (-1) for `k` at offset 4 near KNN
         *=>[KNN 1 @v $q AS n]  Property `n` already exists in schema at offset 16 near AS
         @g:{$x}               No such parameter `x`
+        @g:{$word $x}         No such parameter `x`
         """);
     assertEquals(
         "Error parsing vector similarity query: query vector blob size (1) does not match index's"

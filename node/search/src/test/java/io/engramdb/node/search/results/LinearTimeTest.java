@@ -3,6 +3,7 @@ package io.engramdb.node.search.results;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.node.command.Args;
+import io.engramdb.node.search.model.Flavor;
 import io.engramdb.node.search.model.Scorer;
 import io.engramdb.node.search.query.QueryDefaults;
 import io.engramdb.node.search.schema.SchemaParser;
@@ -28,7 +29,7 @@ class LinearTimeTest {
             Args.of(request.split(" ", -1)),
             0,
             SchemaParser.parse("i ON " + keyType + " SCHEMA $.t AS t TEXT"),
-            new QueryDefaults(2, Scorer.BM25STD),
+            new QueryDefaults(2, Scorer.BM25STD, Flavor.REDISEARCH, true),
             _ -> {});
     assertEquals(linear, search.buildsInLinearTime());
   }
