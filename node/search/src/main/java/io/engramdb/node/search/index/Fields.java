@@ -25,18 +25,21 @@ final class Fields {
   private final Map<Bytes, List<Field>> byIdentifier = new HashMap<>();
   private final List<VectorField> vectorFields = new ArrayList<>();
 
-  Fields(IndexDefinition definition) {
+  /** Takes over the indexes of an earlier definition's fields, if there is one. */
+  Fields(IndexDefinition definition, @Nullable Fields earlier) {
     int count = definition.fields().size();
     readers = new FieldReader[count];
     indexes = new FieldIndex[count];
     missing = new IdSet[count];
     for (Field field : definition.fields()) {
-      FieldIndex index = newIndex(field, definition.keyType());
+      Fields owner = earlier != null && field.number() < earlier.indexes.length ? earlier : null;
+      FieldIndex index =
+          owner == null ? newIndex(field, definition.keyType()) : owner.indexes[field.number()];
       FieldReader reader = FieldReader.of(definition.keyType(), field.identifier());
       readers[field.number()] = reader;
       byIdentifier.computeIfAbsent(reader.identifier(), _ -> new ArrayList<>(1)).add(field);
       indexes[field.number()] = index;
-      missing[field.number()] = new IdSet();
+      missing[field.number()] = owner == null ? new IdSet() : owner.missing(field);
       if (index instanceof VectorField vectors) {
         vectorFields.add(vectors);
       }
@@ -51,10 +54,6 @@ final class Fields {
       case FieldType.Geo _ -> new GeoField(field, keyType);
       case FieldType.Vector type -> new VectorField(field, type);
     };
-  }
-
-  List<Bytes> identifiers() {
-    return Arrays.stream(readers).map(FieldReader::identifier).toList();
   }
 
   /** Returns a change for each field, or null if the document lacks it. Thread-safe. */

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  * One index of one shard. It has no lock, and its methods need three kinds of access:
  *
  * <ul>
- *   <li>{@link #put}, {@link #remove}, {@link #loadGraphs} and {@link #finishLoading} need it
- *       exclusively. One thread, the <em>writer</em>, calls them.
- *   <li>{@link #link} and {@link #saveGraphs} run on the writer, beside readers.
- *   <li>{@link #needs}, {@link #prepare} and {@link #estimateBytes} run on any thread at any time.
+ *   <li>{@link #put}, {@link #remove}, {@link #extend}, the loading methods and {@link
+ *       #finishLoading} need it exclusively. One thread, the <em>writer</em>, calls them.
+ *   <li>{@link #prepare}, {@link #link} and the saving methods run on the writer, beside readers.
+ *   <li>{@link #definition} and {@link #estimateBytes} run on any thread at any time.
  * </ul>
  *
  * <p>All other methods only read. Where they take visible slots, null stands for all slots, and the
@@ -43,12 +43,11 @@ public final class Index {
 
   private static final int OBJECT_BYTES = 512;
 
-  private final IndexDefinition definition;
-  private final DocumentRules rules;
   private final DocumentTable table;
-  private final Fields fields;
   private final TextIndex text;
-  private final ContentNeeds needs;
+  private volatile IndexDefinition definition;
+  private volatile Fields fields;
+  private DocumentRules rules;
   private long failures;
   private IndexStatistics.@Nullable Failure lastFailure;
 
@@ -61,13 +60,19 @@ public final class Index {
     this.definition = definition;
     rules = new DocumentRules(definition);
     table = new DocumentTable(definition);
-    fields = new Fields(definition);
+    fields = new Fields(definition, null);
     text = new TextIndex(definition);
-    Stream<Bytes> read = Stream.concat(fields.identifiers().stream(), rules.identifiers().stream());
-    needs =
-        definition.keyType() == KeyType.JSON
-            ? ContentNeeds.ALL
-            : ContentNeeds.of(read.distinct().toList());
+  }
+
+  /**
+   * Adds the fields that FT.ALTER has appended. A document has them once it is put again. What was
+   * prepared before must have been put.
+   */
+  public void extend(IndexDefinition extended) {
+    rules = new DocumentRules(extended);
+    fields = new Fields(extended, fields);
+    text.extend(extended);
+    definition = extended;
   }
 
   public IndexDefinition definition() {
@@ -75,8 +80,15 @@ public final class Index {
   }
 
   /** What {@link #prepare} reads of a document. */
-  public ContentNeeds needs() {
-    return needs;
+  public static ContentNeeds needs(IndexDefinition definition) {
+    if (definition.keyType() == KeyType.JSON) {
+      return ContentNeeds.ALL;
+    }
+    Stream<Bytes> read =
+        Stream.concat(
+            definition.fields().stream().map(field -> Bytes.utf8(field.identifier())),
+            new DocumentRules(definition).identifiers().stream());
+    return ContentNeeds.of(read.distinct().toList());
   }
 
   /**

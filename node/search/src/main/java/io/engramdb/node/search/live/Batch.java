@@ -1,6 +1,7 @@
 package io.engramdb.node.search.live;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.search.model.IndexDefinition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +11,14 @@ import org.jspecify.annotations.Nullable;
  * @param version what the index is afterwards
  * @param paced whether its writers wait for the vectors to be linked, unlike a backfill or replay
  * @param endsBackfill whether the index has seen every key afterwards
+ * @param extension the definition with further fields that applies to all later batches
  */
-record Batch(Version version, List<Change> changes, boolean paced, boolean endsBackfill) {
+record Batch(
+    Version version,
+    List<Change> changes,
+    boolean paced,
+    boolean endsBackfill,
+    @Nullable IndexDefinition extension) {
 
   /** The new state of a key; without a document, the key leaves the index. */
   record Change(Bytes key, int slot, @Nullable DocumentCopy document) {}

@@ -5,6 +5,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspace;
+import io.engramdb.node.search.model.FieldUse;
 import io.engramdb.node.search.model.Hit;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.Language;
@@ -87,7 +88,7 @@ final class DocumentDeleter {
             Integer.MAX_VALUE);
     var _ =
         indexes
-            .read(definition, budget, listing(limit, budget))
+            .read(definition, budget, FieldUse.NONE, listing(limit, budget))
             .whenComplete(
                 (answer, failure) -> {
                   if (failure != null) {

@@ -8,7 +8,10 @@ import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.KeyInspector;
 import io.engramdb.node.search.index.Index;
 import io.engramdb.node.search.model.ContentNeeds;
+import io.engramdb.node.search.model.FieldType;
+import io.engramdb.node.search.model.FieldUse;
 import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.shard.HeldKeys;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
@@ -48,6 +51,12 @@ final class IndexFeed implements HeldKeys.Throttle {
   private static final long WALK_SLICE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
   private static final int WALK_STEPS_PER_CLOCK = 16;
 
+  /** Long enough for the backfill of a small index. */
+  private static final long NEW_TEXT_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** A query with less time left does not spend any on that wait. */
+  private static final long MIN_PATIENT_MS = 1000;
+
   /** Commands of other groups cannot create a document, so they never wait. */
   private static final Set<CommandGroup> WRITING_GROUPS =
       Set.of(CommandGroup.HASH, CommandGroup.JSON, CommandGroup.GENERIC, CommandGroup.SCRIPTING);
@@ -57,7 +66,6 @@ final class IndexFeed implements HeldKeys.Throttle {
   final IndexAccount account;
   final RecentChanges recent = new RecentChanges();
   private final LiveContext context;
-  private final ContentNeeds needs;
   private final Runnable onNoted;
   private final Set<Watcher> watchers = new LinkedHashSet<>();
 
@@ -65,6 +73,16 @@ final class IndexFeed implements HeldKeys.Throttle {
   private Map<Bytes, Boolean> noted = new LinkedHashMap<>();
 
   private Batch.Version newest = Batch.Version.NONE;
+  private ContentNeeds needs;
+
+  /** How many of the first fields every document has been queued with; -1 before the first walk. */
+  private int completeFields = -1;
+
+  private int fieldCount;
+
+  /** Until then, a word that is sought in all fields waits for a new TEXT field. */
+  private long newTextWaitEndNanos;
+
   private boolean walking;
   private long cursor;
   private boolean throttling;
@@ -88,14 +106,32 @@ final class IndexFeed implements HeldKeys.Throttle {
     documents = new Documents(definition, context.keyspaces());
     shared = new SharedIndex(new Index(definition), thread::wake);
     account = new IndexAccount(context, shared);
-    needs = shared.index.needs();
+    needs = Index.needs(definition);
+    fieldCount = definition.fields().size();
+    newTextWaitEndNanos = context.scheduler().nanoTime();
     walking = walks;
     Runnable notifyShard = () -> context.scheduler().execute(onProgress);
     account.update();
     thread.add(new IndexWriter(shared, thread, notifyShard));
     if (!walks) {
+      completeFields = fieldCount;
       offer(List.of(), false, false, true);
     }
+  }
+
+  /** Adds the fields that FT.ALTER has appended, and walks all keys again while queries go on. */
+  void extend(IndexDefinition definition) {
+    if (definition.fields().stream()
+        .skip(fieldCount)
+        .anyMatch(field -> field.type() instanceof FieldType.Text)) {
+      newTextWaitEndNanos = context.scheduler().nanoTime() + NEW_TEXT_WAIT_NANOS;
+    }
+    needs = Index.needs(definition);
+    fieldCount = definition.fields().size();
+    walking = true;
+    cursor = 0;
+    // A transaction may be running, so the next batch completes this one.
+    shared.offer(new Batch(nextVersion(true), List.of(), false, false, definition));
   }
 
   void retire(SharedIndex.Ending ending) {
@@ -197,6 +233,10 @@ final class IndexFeed implements HeldKeys.Throttle {
 
   private void offer(
       List<Batch.Change> changes, boolean inTransaction, boolean paced, boolean endsBackfill) {
+    shared.offer(new Batch(nextVersion(inTransaction), changes, paced, endsBackfill, null));
+  }
+
+  private Batch.Version nextVersion(boolean inTransaction) {
     Shard shard = context.shard();
     boolean leads = shard.state().leads();
     newest =
@@ -206,7 +246,7 @@ final class IndexFeed implements HeldKeys.Throttle {
             leads ? shard.epoch() : 0,
             leads ? shard.position().sequence() : 0,
             account.totals());
-    shared.offer(new Batch(newest, changes, paced, endsBackfill));
+    return newest;
   }
 
   // --- backfill
@@ -215,14 +255,31 @@ final class IndexFeed implements HeldKeys.Throttle {
     return walking;
   }
 
+  /** Whether the first walk has ended, so that at most new fields are incomplete. */
+  boolean hasAllDocuments() {
+    return completeFields >= 0;
+  }
+
+  /** Whether a read need not wait for the walk. */
+  boolean serves(FieldUse use, QueryBudget budget) {
+    boolean awaitsText =
+        use.allText()
+            && context.scheduler().nanoTime() - newTextWaitEndNanos < 0
+            && budget.remainingMs() > MIN_PATIENT_MS;
+    return !walking || (use.count() <= completeFields && !awaitsText);
+  }
+
   double progress() {
     return walking ? KeyInspector.progress(cursor) : 1;
   }
 
-  /** Whether the walk may take a slice. It leaves half of the queue to writers. */
+  /**
+   * Whether the walk may take a slice. It leaves half of the queue to writers, and keeps it short
+   * for queries, which wait for all of it.
+   */
   boolean mayWalk() {
     return walking
-        && account.queuedBytes() < account.queueLimitBytes() / 8 * 3
+        && account.queuedBytes() < account.queueLimitBytes() / 16 * (hasAllDocuments() ? 1 : 6)
         && account.excessBytes() <= 0;
   }
 
@@ -239,7 +296,12 @@ final class IndexFeed implements HeldKeys.Throttle {
         && account.isBefore(endBytes)
         && (++steps % WALK_STEPS_PER_CLOCK != 0 || context.scheduler().nanoTime() - endNanos < 0));
     walking = cursor != 0;
-    account.expect(changes.size());
+    if (!hasAllDocuments()) {
+      account.expect(changes.size());
+    }
+    if (!walking) {
+      completeFields = fieldCount;
+    }
     if (!changes.isEmpty() || !walking) {
       offer(changes, inTransaction, false, !walking);
     }

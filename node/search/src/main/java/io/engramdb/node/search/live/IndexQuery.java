@@ -2,6 +2,7 @@ package io.engramdb.node.search.live;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.search.index.Index;
+import io.engramdb.node.search.model.FieldUse;
 import io.engramdb.node.search.model.QueryBudget;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -15,11 +16,19 @@ final class IndexQuery<T> extends LiveQuery<T, T> {
     T read(Index index, @Nullable SlotSet visible);
   }
 
+  private final FieldUse use;
   private final Reading<T> reading;
 
-  IndexQuery(LiveContext context, LiveIndex index, QueryBudget budget, Reading<T> reading) {
+  IndexQuery(
+      LiveContext context, LiveIndex index, QueryBudget budget, FieldUse use, Reading<T> reading) {
     super(context, index, budget);
+    this.use = use;
     this.reading = reading;
+  }
+
+  @Override
+  FieldUse fieldUse() {
+    return use;
   }
 
   @Override

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What FT.INFO reports of an index, for one shard or summed over several.
  *
- * @param backfilling whether searches wait because existing keys are still being indexed
+ * @param backfilling whether existing keys are still being indexed, for all fields or new ones
  * @param progress of the backfill, from 0 to 1; of several shards, that of the slowest
  * @param unlinkedVectors vectors that searches find by scanning, because no graph has them yet
  * @param failure why searches fail until the index is rebuilt

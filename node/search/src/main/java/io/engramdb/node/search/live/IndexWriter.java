@@ -140,11 +140,14 @@ final class IndexWriter {
     return true;
   }
 
-  /** Parsed documents take much more memory than their copies. */
+  /** Parsed documents take much more memory than their copies, and depend on the schema. */
   private boolean mayPrepare() {
-    return prepared.isEmpty()
-        || prepared.getLast().batch().version().totals().queuedBytes()
-                - applied.totals().queuedBytes()
+    if (prepared.isEmpty()) {
+      return true;
+    }
+    Batch last = prepared.getLast().batch();
+    return last.extension() == null
+        && last.version().totals().queuedBytes() - applied.totals().queuedBytes()
             < shared.limits().preparedBytes();
   }
 
@@ -193,6 +196,9 @@ final class IndexWriter {
       } else {
         index.put(document, change.slot(), batch.version().number());
       }
+    }
+    if (batch.extension() != null) {
+      index.extend(batch.extension());
     }
     if (batch.endsBackfill()) {
       index.finishLoading();

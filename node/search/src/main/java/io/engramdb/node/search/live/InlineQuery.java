@@ -7,6 +7,7 @@ import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.search.index.Index;
 import io.engramdb.node.search.index.IndexStatistics;
+import io.engramdb.node.search.model.FieldUse;
 import io.engramdb.node.search.model.Hits;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.SearchErrors;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A read within a transaction or script. It blocks the shard thread until the index has the
@@ -41,8 +43,8 @@ final class InlineQuery {
     var _ = context.database().countKeys();
   }
 
-  <T> T read(IndexQuery.Reading<T> reading) {
-    return read(catchUp(true), reading);
+  <T> T read(FieldUse use, IndexQuery.Reading<T> reading) {
+    return read(catchUp(use), reading);
   }
 
   IndexStatus status() {
@@ -50,14 +52,14 @@ final class InlineQuery {
     if (failure != null) {
       return StatusQuery.failed(failure);
     }
-    IndexFeed feed = catchUp(false);
+    IndexFeed feed = catchUp(null);
     IndexStatistics statistics = read(feed, Index::statistics);
     int unlinked = feed.shared.progress().unlinked();
     return new IndexStatus(statistics, feed.isWalking(), feed.progress(), unlinked, null);
   }
 
   <P> P search(SearchJob<P, ?> job) {
-    IndexFeed feed = catchUp(true);
+    IndexFeed feed = catchUp(FieldUse.of(job.selection(), index.definition));
     Hits hits = read(feed, (locked, visible) -> locked.select(job.selection(), visible, budget));
     SearchJob.PartBuilder<P> builder = job.newPart(hits.total(), budget);
     try (HitLoader loader = new HitLoader(feed, job.needs(), budget)) {
@@ -70,8 +72,8 @@ final class InlineQuery {
     return builder.build();
   }
 
-  /** Queues everything that the index lacks. */
-  private IndexFeed catchUp(boolean backfills) {
+  /** Queues what the index lacks for a use. Without one, it leaves out the backfill. */
+  private IndexFeed catchUp(@Nullable FieldUse use) {
     IndexFeed feed = requireFeed();
     // Closes the transaction's batches, even if it writes nothing.
     index.advanceSoon();
@@ -82,7 +84,7 @@ final class InlineQuery {
       if (!index.check(feed)) {
         feed = requireFeed();
         removeExpired(feed);
-      } else if (all && !(feed.isWalking() && (backfills || feed.newest().number() == 0))) {
+      } else if (all && (use == null ? feed.newest().number() > 0 : feed.serves(use, budget))) {
         return feed;
       } else if (System.nanoTime() - deadlineNanos > 0) {
         throw SearchErrors.TIMEOUT;

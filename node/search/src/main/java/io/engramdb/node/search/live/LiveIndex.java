@@ -49,7 +49,8 @@ final class LiveIndex {
   /** Why there is no build. */
   private record Failure(CommandError error, long atNanos, long usedBytes) {}
 
-  final IndexDefinition definition;
+  /** Changes only by {@link #extend}. */
+  IndexDefinition definition;
 
   /** Belongs to {@link ChangeRouter}: whether its list of pending indexes has this one. */
   boolean pending;
@@ -72,6 +73,15 @@ final class LiveIndex {
     this.context = context;
     this.definition = definition;
     begin(walks);
+  }
+
+  /** Follows FT.ALTER. The running build keeps answering for the earlier fields. */
+  void extend(IndexDefinition extended) {
+    definition = extended;
+    if (feed != null) {
+      feed.extend(extended);
+    }
+    advanceSoon();
   }
 
   /** The running build, or null. */
@@ -168,7 +178,10 @@ final class LiveIndex {
         advanceSoon();
       }
     }
-    if (all && !waiting.isEmpty() && !current.isWalking()) {
+    if (all
+        && !waiting.isEmpty()
+        && current.hasAllDocuments()
+        && waiting.stream().anyMatch(query -> !query.awaitsBackfill(current))) {
       advanceSoon();
     }
     return all;
@@ -223,10 +236,10 @@ final class LiveIndex {
       advanceSoon();
     }
     if (!waiting.isEmpty()) {
-      boolean walking = current != null && current.isWalking();
+      IndexFeed build = current;
       List<LiveQuery<?, ?>> ready =
           waiting.stream()
-              .filter(query -> feed == null || (all && !(walking && query.awaitsBackfill())))
+              .filter(query -> build == null || (all && !query.awaitsBackfill(build)))
               .toList();
       ready.forEach(waiting::remove);
       ready.forEach(LiveQuery::start);

@@ -7,6 +7,7 @@ import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.KeyspaceStats;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.search.index.Index;
+import io.engramdb.node.search.model.FieldUse;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
@@ -55,8 +56,13 @@ abstract class LiveQuery<S, T> {
     this.budget = budget;
   }
 
-  boolean awaitsBackfill() {
-    return true;
+  /** The fields that it reads of the index. Asked only during a backfill. */
+  FieldUse fieldUse() {
+    return FieldUse.NONE;
+  }
+
+  boolean awaitsBackfill(IndexFeed feed) {
+    return feed.isWalking() && !feed.serves(fieldUse(), budget);
   }
 
   /** Called just before an attempt requests the lock. */
@@ -113,7 +119,7 @@ abstract class LiveQuery<S, T> {
     } else {
       long hiddenCount = feed.documents.hiddenCount();
       feed.documents.moveHorizon(deletes ? Documents.NO_HORIZON : shard.nowMs(), feed::changing);
-      if (index.queueChanges() && !(feed.isWalking() && awaitsBackfill())) {
+      if (index.queueChanges() && !awaitsBackfill(feed)) {
         ShardSlots slots = shard.keyspaces().slots();
         acquire(new Attempt(feed, role, slots.visible(), slots.version(), hiddenCount));
       } else {

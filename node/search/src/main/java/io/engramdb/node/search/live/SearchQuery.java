@@ -5,6 +5,7 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.search.index.Index;
 import io.engramdb.node.search.model.Content;
 import io.engramdb.node.search.model.ContentNeeds;
+import io.engramdb.node.search.model.FieldUse;
 import io.engramdb.node.search.model.Hit;
 import io.engramdb.node.search.model.Hits;
 import io.engramdb.node.search.model.QueryBudget;
@@ -46,6 +47,7 @@ final class SearchQuery<P> extends LiveQuery<SearchQuery.Found<P>, P> {
       long reservedBytes) {}
 
   private final SearchJob<P, ?> job;
+  private @Nullable FieldUse fieldUse;
   private boolean savesChanges;
   private @Nullable HitLoader loader;
 
@@ -65,6 +67,14 @@ final class SearchQuery<P> extends LiveQuery<SearchQuery.Found<P>, P> {
       builder.add(hits.get(i), Content.Hash.EMPTY);
     }
     return hits.subList(count, hits.size());
+  }
+
+  @Override
+  FieldUse fieldUse() {
+    if (fieldUse == null) {
+      fieldUse = FieldUse.of(job.selection(), index.definition);
+    }
+    return fieldUse;
   }
 
   @Override

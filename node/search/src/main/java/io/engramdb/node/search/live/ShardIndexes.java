@@ -7,6 +7,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.extension.ServerFeature;
 import io.engramdb.node.search.model.Field;
+import io.engramdb.node.search.model.FieldUse;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.QueryMemory;
@@ -123,10 +124,14 @@ public final class ShardIndexes {
 
   // --- definitions
 
-  /** Adds an index or replaces it. One with the same id is rebuilt, but keeps its graphs. */
+  /** Adds an index or replaces it. One that only gains fields keeps running. */
   public void define(IndexDefinition definition) {
     LiveIndex old = indexes.get(definition.name());
     if (!builds || (old != null && old.definition.equals(definition))) {
+      return;
+    }
+    if (old != null && definition.isExtensionOf(old.definition)) {
+      old.extend(definition);
       return;
     }
     boolean altered = old != null && old.definition.id() == definition.id();
@@ -181,12 +186,16 @@ public final class ShardIndexes {
   /** Lists the tags of a field, in order. */
   public CompletableFuture<Answer<List<Bytes>>> tagValues(
       IndexDefinition definition, Field field, QueryBudget budget) {
-    return read(definition, budget, (index, visible) -> index.tagValues(field, visible, budget));
+    return read(
+        definition,
+        budget,
+        FieldUse.of(field),
+        (index, visible) -> index.tagValues(field, visible, budget));
   }
 
   public List<Bytes> tagValuesInline(IndexDefinition definition, Field field, QueryBudget budget) {
     return inline(definition, budget)
-        .read((index, visible) -> index.tagValues(field, visible, budget));
+        .read(FieldUse.of(field), (index, visible) -> index.tagValues(field, visible, budget));
   }
 
   /**
@@ -205,12 +214,13 @@ public final class ShardIndexes {
       ExecutionContext command, IndexDefinition definition, QueryBudget budget) {
     return DocumentDeleter.deleteInline(
         command,
-        inline(definition, budget).read(DocumentDeleter.listing(Integer.MAX_VALUE, budget)));
+        inline(definition, budget)
+            .read(FieldUse.NONE, DocumentDeleter.listing(Integer.MAX_VALUE, budget)));
   }
 
   <T> CompletableFuture<Answer<T>> read(
-      IndexDefinition definition, QueryBudget budget, IndexQuery.Reading<T> reading) {
-    return submit(definition, index -> new IndexQuery<>(context, index, budget, reading));
+      IndexDefinition definition, QueryBudget budget, FieldUse use, IndexQuery.Reading<T> reading) {
+    return submit(definition, index -> new IndexQuery<>(context, index, budget, use, reading));
   }
 
   private <T> CompletableFuture<Answer<T>> submit(

@@ -22,7 +22,7 @@ final class StatusQuery extends LiveQuery<IndexStatistics, IndexStatus> {
   }
 
   @Override
-  boolean awaitsBackfill() {
+  boolean awaitsBackfill(IndexFeed feed) {
     return false;
   }
 

@@ -43,6 +43,29 @@ public record IndexDefinition(
     MAXTEXTFIELDS
   }
 
+  /** The definition as it was with so many fields, because FT.ALTER only appends them. */
+  public IndexDefinition withFirstFields(int count) {
+    return new IndexDefinition(
+        name,
+        id,
+        keyType,
+        prefixes,
+        filter,
+        language,
+        languageField,
+        score,
+        scoreField,
+        stopWords,
+        options,
+        fields.subList(0, count));
+  }
+
+  /** Whether it differs from an earlier definition only by further fields. */
+  public boolean isExtensionOf(IndexDefinition earlier) {
+    return fields.size() > earlier.fields.size()
+        && withFirstFields(earlier.fields.size()).equals(earlier);
+  }
+
   /** Returns the field that queries know by this name. */
   public @Nullable Field field(String fieldName) {
     for (Field field : fields) {

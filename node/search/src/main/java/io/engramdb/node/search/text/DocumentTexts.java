@@ -1,6 +1,7 @@
 package io.engramdb.node.search.text;
 
 import io.engramdb.node.base.HeapCost;
+import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -8,20 +9,25 @@ import org.jspecify.annotations.Nullable;
 final class DocumentTexts {
   private static final long NORMS_PAGE_BYTES = HeapCost.ofTable(8L * SlotTable.PAGE_SIZE);
 
-  private final TextFields fields;
+  private TextFields fields;
   private final SlotTable<IntPages> tokens = new SlotTable<>();
 
   /** For each page of {@link #tokens}: the lengths, then the highest frequencies. */
   private final SlotTable<float[]> norms = new SlotTable<>();
 
   /** Integers, because a sum of weighted lengths would drift as documents come and go. */
-  private final long[] wordsByField;
+  private long[] wordsByField;
 
   private long contentBytes;
 
   DocumentTexts(TextFields fields) {
     this.fields = fields;
     wordsByField = new long[fields.count()];
+  }
+
+  void extend(TextFields extended) {
+    fields = extended;
+    wordsByField = Arrays.copyOf(wordsByField, extended.count());
   }
 
   /** See {@link Tokens}. */

@@ -23,7 +23,7 @@ import org.roaringbitmap.RoaringBitmap;
 public final class TextIndex {
   private static final int EMPTY_BYTES = 512;
 
-  final TextFields fields;
+  TextFields fields;
   final StopWords stopWords;
   final TermTree words = new TermTree();
 
@@ -42,6 +42,12 @@ public final class TextIndex {
     stopWords = new StopWords(definition);
     documents = new DocumentTexts(fields);
     fixedBytes = EMPTY_BYTES + 24L * definition.fields().size() + stopWords.heapBytes();
+  }
+
+  /** Adds the TEXT fields that FT.ALTER has appended. The others keep their ordinals. */
+  public void extend(IndexDefinition definition) {
+    fields = new TextFields(definition);
+    documents.extend(fields);
   }
 
   /** Roughly what a document with that much prose adds to an index. */

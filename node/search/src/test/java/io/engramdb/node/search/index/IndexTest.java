@@ -65,7 +65,9 @@ class IndexTest {
 
     ByteArrayOutputStream sent = new ByteArrayOutputStream();
     statistics.writeTo(new DataOutputStream(sent));
-    assertEquals(statistics, IndexStatistics.EMPTY.plus(IndexStatistics.readFrom(input(sent))));
+    assertEquals(
+        statistics.withFieldSizes(List.of()),
+        IndexStatistics.EMPTY.plus(IndexStatistics.readFrom(input(sent))));
   }
 
   @Test
@@ -117,7 +119,10 @@ class IndexTest {
                 + " SCHEMA t TEXT n AS age NUMERIC");
     assertEquals(
         List.of("l", "n", "s", "t"),
-        tested.index.needs().hashFields().stream().map(Bytes::toString).sorted().toList());
+        Index.needs(tested.index.definition()).hashFields().stream()
+            .map(Bytes::toString)
+            .sorted()
+            .toList());
     tested.putHash("young", "n", 9);
     tested.putHash("no", "n", 10);
     tested.putHash("a", "n", 10, "s", "high", "t", "kindern");
