@@ -50,6 +50,10 @@ final class SearchMetrics implements MetricSource {
         "indexing_failures",
         "Documents with a value that could not be indexed",
         indexes.indexingFailures() - failuresAtReset);
+    sink.counter(
+        "restored_documents",
+        "Documents taken from saved indexes without being parsed",
+        indexes.restoredDocuments());
     sink.counter("queries", "Searches and aggregations asked of this node", durations.count());
     sink.counter("query_errors", "Queries that failed for any reason", errors);
     sink.counter("query_timeouts", "Queries that reached their timeout", timeouts);

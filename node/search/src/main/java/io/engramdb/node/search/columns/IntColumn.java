@@ -1,7 +1,9 @@
 package io.engramdb.node.search.columns;
 
+import java.io.IOException;
+
 /** A sparse array of ints, which are 0 at first. */
-public final class IntColumn {
+public final class IntColumn implements Saveable {
   private final Pages<int[]> pages = new Pages<>(Integer.BYTES, () -> new int[Pages.CELLS]);
 
   public int get(int index) {
@@ -23,5 +25,15 @@ public final class IntColumn {
 
   public long heapBytes() {
     return pages.heapBytes();
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    pages.save(out, page -> out.writeInts(page, Pages.CELLS));
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    pages.load(in, page -> in.readInts(page, Pages.CELLS));
   }
 }

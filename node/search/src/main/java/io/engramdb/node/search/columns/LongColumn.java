@@ -1,7 +1,9 @@
 package io.engramdb.node.search.columns;
 
+import java.io.IOException;
+
 /** A sparse array of longs, which are 0 at first. */
-public final class LongColumn {
+public final class LongColumn implements Saveable {
   private final Pages<long[]> pages = new Pages<>(Long.BYTES, () -> new long[Pages.CELLS]);
 
   public long get(int index) {
@@ -23,5 +25,15 @@ public final class LongColumn {
 
   public long heapBytes() {
     return pages.heapBytes();
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    pages.save(out, page -> out.writeLongs(page, Pages.CELLS));
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    pages.load(in, page -> in.readLongs(page, Pages.CELLS));
   }
 }

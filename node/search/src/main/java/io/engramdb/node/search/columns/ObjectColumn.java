@@ -30,4 +30,9 @@ public final class ObjectColumn<T> {
   public long heapBytes() {
     return pages.heapBytes();
   }
+
+  /** All cells from this one on are null. */
+  public int limit() {
+    return pages.cellLimit();
+  }
 }

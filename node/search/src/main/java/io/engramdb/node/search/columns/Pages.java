@@ -1,6 +1,7 @@
 package io.engramdb.node.search.columns;
 
 import io.engramdb.node.base.HeapCost;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -81,5 +82,35 @@ final class Pages<P> {
   private void resize(int length) {
     pages = Arrays.copyOf(pages, length);
     usedCells = Arrays.copyOf(usedCells, length);
+  }
+
+  /** Passes a page to or from an image. */
+  interface Transfer<P> {
+    void apply(P page) throws IOException;
+  }
+
+  void save(ImageWriter out, Transfer<P> write) throws IOException {
+    for (int number = 0; number < end; number++) {
+      P page = get(number << SHIFT);
+      if (page != null) {
+        out.writeInt(number);
+        out.writeInt(usedCells[number]);
+        write.apply(page);
+      }
+    }
+    out.writeInt(Saveable.END);
+  }
+
+  void load(ImageReader in, Transfer<P> read) throws IOException {
+    for (int number = in.readInt(); number != Saveable.END; number = in.readInt()) {
+      P page = acquire(number << SHIFT);
+      usedCells[number] = (short) in.readInt();
+      read.apply(page);
+    }
+  }
+
+  /** All cells from this one on are unused. */
+  int cellLimit() {
+    return end << SHIFT;
   }
 }

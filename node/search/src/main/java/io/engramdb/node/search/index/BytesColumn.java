@@ -1,7 +1,11 @@
 package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
 import io.engramdb.node.search.columns.ObjectColumn;
+import io.engramdb.node.search.columns.Saveable;
+import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -16,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A group starts with one 16-bit cell per string: its form, and the offset of its end. Long and
  * shared strings are kept by reference instead.
  */
-final class BytesColumn {
+final class BytesColumn implements Saveable {
   static final int MAX_INLINE_BYTES = 256;
 
   private static final VarHandle CELLS =
@@ -173,5 +177,52 @@ final class BytesColumn {
 
   private static int end(byte[] group, int index) {
     return HEADER_BYTES + (cell(group, index) & END_MASK);
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    for (int number = 0; number < groups.limit(); number++) {
+      byte[] group = groups.get(number);
+      if (group != null) {
+        saveGroup(number << GROUP_SHIFT, group, out);
+      }
+    }
+    out.writeInt(END);
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    for (int first = in.readInt(); first != END; first = in.readInt()) {
+      byte[] group = in.readBytes();
+      groups.set(first >>> GROUP_SHIFT, group);
+      arrayBytes += HeapCost.ofArray(group.length);
+      for (int index = first; index < first + GROUP; index++) {
+        if (form(group, index) == OWNED) {
+          byte[] value = in.readBytes();
+          references.set(index, value);
+          arrayBytes += HeapCost.ofArray(value.length);
+        }
+      }
+    }
+  }
+
+  /** Shared strings belong to the keyspace, so they are saved as absent. */
+  private void saveGroup(int first, byte[] group, ImageWriter out) throws IOException {
+    byte[] saved = group.clone();
+    for (int member = 0; member < GROUP; member++) {
+      if (form(group, member) == SHARED) {
+        CELLS.set(saved, member * Character.BYTES, (char) (cell(group, member) & END_MASK));
+      }
+    }
+    if (Arrays.equals(saved, EMPTY_GROUP)) {
+      return;
+    }
+    out.writeInt(first);
+    out.writeBytes(saved);
+    for (int index = first; index < first + GROUP; index++) {
+      if (form(group, index) == OWNED) {
+        out.writeBytes(reference(index));
+      }
+    }
   }
 }

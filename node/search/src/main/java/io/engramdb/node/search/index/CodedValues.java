@@ -1,9 +1,14 @@
 package io.engramdb.node.search.index;
 
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
 import io.engramdb.node.search.columns.LongColumn;
+import io.engramdb.node.search.columns.Saveable;
 import io.engramdb.node.search.model.Meter;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.LongPredicate;
 import org.roaringbitmap.IntIterator;
 import org.roaringbitmap.RoaringBitmap;
@@ -11,7 +16,7 @@ import org.roaringbitmap.RoaringBitmap;
 /**
  * The numbers or places of a field as longs, by document and in order. The least long is no code.
  */
-final class CodedValues {
+final class CodedValues implements Saveable {
   static final int BYTES_PER_VALUE = 24;
 
   private static final long[] NONE = {};
@@ -130,5 +135,19 @@ final class CodedValues {
 
   private OrderedEntries.Cursor seek(long code, int document) {
     return order.seek(code, other -> Integer.compare(other, document));
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    Saveable.saveAll(parts(), out);
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    Saveable.loadAll(parts(), in);
+  }
+
+  private List<Saveable> parts() {
+    return List.of(firstCodes, furtherCodes, order);
   }
 }

@@ -1,9 +1,14 @@
 package io.engramdb.node.search.index;
 
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
+import io.engramdb.node.search.columns.Saveable;
+import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 
 /** A sorted set of byte strings. Each has a dense id, which is reused after its removal. */
-final class Dictionary {
+final class Dictionary implements Saveable {
   static final int ABSENT = -1;
 
   private final BytesColumn strings = new BytesColumn();
@@ -90,5 +95,21 @@ final class Dictionary {
       return side < 0 ? Long.MIN_VALUE : Long.MAX_VALUE;
     }
     return OrderCodes.ofBytes(string, skipped, string.length);
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    Saveable.saveAll(parts(), out);
+    out.writeInt(idLimit);
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    Saveable.loadAll(parts(), in);
+    idLimit = in.readInt();
+  }
+
+  private List<Saveable> parts() {
+    return List.of(strings, order, freeIds);
   }
 }

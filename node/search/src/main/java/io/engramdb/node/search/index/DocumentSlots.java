@@ -1,8 +1,12 @@
 package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
 import io.engramdb.node.search.columns.IntColumn;
+import io.engramdb.node.search.columns.Saveable;
 import io.engramdb.node.search.model.Meter;
+import java.io.IOException;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.IntIterator;
@@ -13,7 +17,7 @@ import org.roaringbitmap.RoaringBitmap;
  * Otherwise bitmaps per group of neighbouring slots give the hidden documents, and only the groups
  * at the mask's borders are examined document by document.
  */
-final class DocumentSlots {
+final class DocumentSlots implements Saveable {
   private static final int GROUP_SLOTS = 256;
   private static final int GROUPS = SlotSet.COUNT / GROUP_SLOTS;
 
@@ -123,5 +127,33 @@ final class DocumentSlots {
       }
     }
     return next < 0;
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    slots.save(out);
+    counts.save(out);
+    out.writeBytes(occupied.toByteArray());
+    for (int number = 0; number < GROUPS; number++) {
+      IdSet group = groups[number];
+      if (group != null) {
+        out.writeInt(number);
+        group.save(out);
+      }
+    }
+    out.writeInt(END);
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    slots.load(in);
+    counts.load(in);
+    occupied.or(BitSet.valueOf(in.readBytes()));
+    for (int number = in.readInt(); number != END; number = in.readInt()) {
+      IdSet group = new IdSet();
+      group.load(in);
+      groups[number] = group;
+      groupBytes += group.heapBytes();
+    }
   }
 }

@@ -2,9 +2,13 @@ package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
 import io.engramdb.node.search.columns.LongColumn;
+import io.engramdb.node.search.columns.Saveable;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.Meter;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +18,7 @@ import org.roaringbitmap.RoaringBitmap;
  * The documents of an index, by key and by id. The keys are kept in order, because that is the
  * order of hits that are otherwise equal: a query without a ranking reads only its first keys.
  */
-final class DocumentTable {
+final class DocumentTable implements Saveable {
   private final Dictionary keys;
   private final IdSet all = new IdSet();
   private final DocumentSlots slots = new DocumentSlots();
@@ -25,6 +29,9 @@ final class DocumentTable {
 
   /** How the bits of a document's score differ from those of the default score. */
   private final LongColumn scores = new LongColumn();
+
+  /** See {@link Fingerprints}. */
+  private final LongColumn fingerprints = new LongColumn();
 
   private final long defaultScoreBits;
   private int ownScores;
@@ -40,23 +47,35 @@ final class DocumentTable {
   }
 
   /** Adds or updates a document, and returns its id. */
-  int put(Bytes key, int slot, long version, double score) {
+  int put(Bytes key, int slot, long version, double score, long fingerprint) {
     int before = keys.size();
     int document = keys.add(key.array());
     if (keys.size() > before) {
       all.add(document);
       keyCodes.set(document, keys.code(key.array()));
       slots.add(document, slot);
-    } else if (slots.slotOf(document) != slot) {
-      slots.remove(document);
-      slots.add(document, slot);
     }
-    versions.set(document, version);
+    confirm(document, slot, version);
+    fingerprints.set(document, fingerprint);
     setScore(document, Double.doubleToLongBits(score) ^ defaultScoreBits);
     return document;
   }
 
+  /** Updates a document whose values stay. */
+  void confirm(int document, int slot, long version) {
+    if (slots.slotOf(document) != slot) {
+      slots.remove(document);
+      slots.add(document, slot);
+    }
+    versions.set(document, version);
+  }
+
+  long fingerprint(int document) {
+    return fingerprints.get(document);
+  }
+
   void remove(int document) {
+    fingerprints.set(document, Fingerprints.UNKNOWN);
     keys.remove(document);
     all.remove(document);
     keyCodes.set(document, 0);
@@ -137,6 +156,7 @@ final class DocumentTable {
         + slots.heapBytes()
         + keyCodes.heapBytes()
         + versions.heapBytes()
+        + fingerprints.heapBytes()
         + scores.heapBytes();
   }
 
@@ -152,5 +172,21 @@ final class DocumentTable {
       common = mismatch < 0 ? common : Arrays.copyOf(common, mismatch);
     }
     return common;
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    Saveable.saveAll(parts(), out);
+    out.writeInt(ownScores);
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    Saveable.loadAll(parts(), in);
+    ownScores = in.readInt();
+  }
+
+  private List<Saveable> parts() {
+    return List.of(keys, all, slots, keyCodes, scores, fingerprints);
   }
 }

@@ -1,7 +1,10 @@
 package io.engramdb.node.search.index;
 
+import io.engramdb.node.search.columns.Saveable;
+
 /** The part of an index that serves one field. */
-sealed interface FieldIndex permits TextField, TagField, NumericField, GeoField, VectorField {
+sealed interface FieldIndex extends Saveable
+    permits TextField, TagField, NumericField, GeoField, VectorField {
 
   /** Replaces what a document has in the field. */
   interface Change {
@@ -22,6 +25,9 @@ sealed interface FieldIndex permits TextField, TagField, NumericField, GeoField,
    * @throws InvalidValueException if a value does not parse
    */
   Change prepare(FieldValues values);
+
+  /** Whether an image lacks a part of these values, so that they are prepared after loading. */
+  boolean isUnsaved(FieldValues values);
 
   /** About the heap that these values will add. Thread-safe. */
   long estimateBytes(FieldValues values);

@@ -1,21 +1,26 @@
 package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
+import io.engramdb.node.search.columns.Saveable;
 import io.engramdb.node.search.model.Content;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.IndexDefinition.KeyType;
 import io.engramdb.node.search.vector.VectorIndex;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The indexes of a schema's fields, and for each the documents that lack the field. */
-final class Fields {
+final class Fields implements Saveable {
   /** A field's reader and its index without the columns. */
   private static final int FIELD_BYTES = 240;
 
@@ -63,6 +68,24 @@ final class Fields {
     for (int i = 0; i < indexes.length; i++) {
       FieldValues values = all[i];
       changes[i] = values == null ? null : indexes[i].prepare(values);
+    }
+    return changes;
+  }
+
+  /** Returns the changes that complete a document of a loaded image. */
+  List<FieldIndex.Change> prepareUnsaved(Content content, boolean sharesValues) {
+    List<FieldIndex.Change> changes = new ArrayList<>();
+    @Nullable FieldValues[] ofHash =
+        content instanceof Content.Hash ? read(content, sharesValues) : null;
+    for (int i = 0; i < indexes.length; i++) {
+      FieldValues values = ofHash == null ? null : ofHash[i];
+      // Of JSON, only vectors are unsaved, so the other paths need no evaluation.
+      if (content instanceof Content.Document document && indexes[i] instanceof VectorField) {
+        values = FieldValues.ofPath(readers[i], document);
+      }
+      if (values != null && indexes[i].isUnsaved(values)) {
+        changes.add(indexes[i].prepare(values));
+      }
     }
     return changes;
   }
@@ -156,5 +179,19 @@ final class Fields {
       bytes += FIELD_BYTES + indexes[i].heapBytes() + missing[i].heapBytes();
     }
     return bytes;
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    Saveable.saveAll(parts(), out);
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    Saveable.loadAll(parts(), in);
+  }
+
+  private List<Saveable> parts() {
+    return Stream.<Saveable>concat(Arrays.stream(indexes), Arrays.stream(missing)).toList();
   }
 }

@@ -2,10 +2,14 @@ package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.DecimalText;
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
+import io.engramdb.node.search.columns.Saveable;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.IndexDefinition.KeyType;
 import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Query;
+import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -131,5 +135,24 @@ final class GeoField implements FieldIndex {
       at++;
     }
     return at;
+  }
+
+  @Override
+  public boolean isUnsaved(FieldValues given) {
+    return sortKeys.mayShare(given);
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    Saveable.saveAll(parts(), out);
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    Saveable.loadAll(parts(), in);
+  }
+
+  private List<Saveable> parts() {
+    return List.of(places, sortKeys);
   }
 }

@@ -1,10 +1,15 @@
 package io.engramdb.node.search.index;
 
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
+import io.engramdb.node.search.columns.Saveable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.roaringbitmap.ContainerPointer;
 import org.roaringbitmap.RoaringBitmap;
 
 /** A bitmap that knows its size and its memory in constant time, and shrinks. */
-final class IdSet {
+final class IdSet implements Saveable {
   private static final int EMPTY_BYTES = 112;
   private static final int CONTAINER_BYTES = 40;
 
@@ -62,11 +67,35 @@ final class IdSet {
         ids.clear();
       }
     }
+    measure();
+  }
+
+  private void measure() {
     heapBytes = EMPTY_BYTES;
     for (ContainerPointer at = ids.getContainerPointer(); at.getContainer() != null; at.advance()) {
       // An array container grows by a quarter to a half at a time.
       int bytes = at.getContainer().getArraySizeInBytes();
       heapBytes += CONTAINER_BYTES + (at.isBitmapContainer() ? bytes : bytes + bytes / 5);
+    }
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    ByteBuffer serialized = ByteBuffer.allocate(size == 0 ? 0 : ids.serializedSizeInBytes());
+    if (size > 0) {
+      ids.serialize(serialized);
+    }
+    out.writeBytes(serialized.array());
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    byte[] serialized = in.readBytes();
+    if (serialized.length > 0) {
+      ids.deserialize(ByteBuffer.wrap(serialized));
+      size = ids.getCardinality();
+      sizeSinceTrim = size;
+      measure();
     }
   }
 }

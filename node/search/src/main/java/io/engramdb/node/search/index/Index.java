@@ -3,6 +3,9 @@ package io.engramdb.node.search.index;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
+import io.engramdb.node.search.columns.Saveable;
 import io.engramdb.node.search.model.Content;
 import io.engramdb.node.search.model.ContentNeeds;
 import io.engramdb.node.search.model.Field;
@@ -17,6 +20,7 @@ import io.engramdb.node.search.text.TextIndex;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +52,10 @@ public final class Index {
   private volatile IndexDefinition definition;
   private volatile Fields fields;
   private DocumentRules rules;
+
+  /** The documents of a loaded image that no change has concerned yet. */
+  private BitSet unconfirmed = new BitSet();
+
   private long failures;
   private IndexStatistics.@Nullable Failure lastFailure;
 
@@ -115,12 +123,42 @@ public final class Index {
       }
       return new PreparedDocument(
           key,
-          new PreparedDocument.Parsed(changes, words, rules.score(content)),
+          new PreparedDocument.Parsed(
+              changes,
+              words,
+              rules.score(content),
+              // A problem is reported again after a restart.
+              problem == null ? Fingerprints.of(content, changes.length) : Fingerprints.UNKNOWN),
           problem == null ? null : new IndexStatistics.Failure(problem, key));
     } catch (InvalidValueException | CommandError invalid) {
       String message = String.valueOf(invalid.getMessage());
       return new PreparedDocument(key, null, new IndexStatistics.Failure(message, key));
     }
+  }
+
+  /**
+   * Takes note of a change while a loaded image is compared with the keys, in the order in which
+   * the changes will be put or removed.
+   *
+   * @param content null if the key leaves the index
+   * @return the document, if the image has it in this state and it needs no parsing
+   */
+  public @Nullable PreparedDocument confirm(
+      Bytes key, @Nullable Content content, boolean sharesValues) {
+    int document = unconfirmed.isEmpty() ? Dictionary.ABSENT : table.find(key);
+    if (document == Dictionary.ABSENT || !unconfirmed.get(document)) {
+      return null;
+    }
+    unconfirmed.clear(document);
+    long saved = table.fingerprint(document);
+    if (content == null
+        || saved == Fingerprints.UNKNOWN
+        || saved != Fingerprints.of(content, definition.fields().size())) {
+      return null;
+    }
+    var unchanged =
+        new PreparedDocument.Unchanged(document, fields.prepareUnsaved(content, sharesValues));
+    return new PreparedDocument(key, unchanged, null);
   }
 
   /** About the heap that a document adds if its key is new. It parses no values. */
@@ -139,18 +177,23 @@ public final class Index {
    * @param version is returned in the document's hits
    */
   public void put(PreparedDocument prepared, int slot, long version) {
-    PreparedDocument.Parsed parsed = prepared.parsed();
+
     if (prepared.failure() != null) {
       failures++;
       lastFailure = prepared.failure();
     }
-    if (parsed == null) {
-      remove(prepared.key());
-      return;
+    switch (prepared.parsed()) {
+      case null -> remove(prepared.key());
+      case PreparedDocument.Unchanged(int document, List<FieldIndex.Change> changes) -> {
+        table.confirm(document, slot, version);
+        changes.forEach(change -> change.applyTo(document));
+      }
+      case PreparedDocument.Parsed parsed -> {
+        int document = table.put(prepared.key(), slot, version, parsed.score, parsed.fingerprint);
+        fields.put(document, parsed.changes);
+        text.put(document, parsed.text);
+      }
     }
-    int document = table.put(prepared.key(), slot, version, parsed.score);
-    fields.put(document, parsed.changes);
-    text.put(document, parsed.text);
   }
 
   /** Returns whether the key was indexed. */
@@ -159,10 +202,14 @@ public final class Index {
     if (document == Dictionary.ABSENT) {
       return false;
     }
+    remove(document);
+    return true;
+  }
+
+  private void remove(int document) {
     text.remove(document);
     fields.remove(document);
     table.remove(document);
-    return true;
   }
 
   public boolean contains(Bytes key) {
@@ -286,8 +333,26 @@ public final class Index {
     SavedGraphs.load(fields.vectorFields(), in);
   }
 
-  /** Discards the loaded nodes whose vectors have not been put. */
+  /**
+   * Writes the <em>image</em>: all structures but the vectors. The index must not change meanwhile.
+   */
+  public void saveImage(ImageWriter out) throws IOException {
+    Saveable.saveAll(List.of(table, fields, text), out);
+  }
+
+  /**
+   * Reads the image of the same definition into an empty index. Every key must then pass {@link
+   * #confirm}, until {@link #finishLoading}. After a failure, the index is unusable.
+   */
+  public void loadImage(ImageReader in) throws IOException {
+    Saveable.loadAll(List.of(table, fields, text), in);
+    table.all().forEach((int document) -> unconfirmed.set(document));
+  }
+
+  /** Discards the loaded documents that no key has confirmed, and the nodes without a vector. */
   public void finishLoading() {
+    unconfirmed.stream().forEach(this::remove);
+    unconfirmed = new BitSet();
     fields.vectorFields().forEach(field -> field.vectors().finishLoading());
   }
 

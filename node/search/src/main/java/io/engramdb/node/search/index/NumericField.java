@@ -1,9 +1,12 @@
 package io.engramdb.node.search.index;
 
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.model.Value;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -132,5 +135,20 @@ final class NumericField implements FieldIndex, SortKeys {
 
   private static long greatest(Query.NumericRange range) {
     return OrderCodes.ofDouble(range.max()) - (range.maxOpen() ? 1 : 0);
+  }
+
+  @Override
+  public boolean isUnsaved(FieldValues given) {
+    return false;
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    values.save(out);
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    values.load(in);
   }
 }

@@ -1,6 +1,10 @@
 package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
+import io.engramdb.node.search.columns.Saveable;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 
@@ -11,7 +15,7 @@ import java.util.function.IntUnaryOperator;
  * <p>Callers order entries with equal codes by a <em>tie-break</em>, which compares the entry that
  * has the given id with the wanted one.
  */
-final class OrderedEntries {
+final class OrderedEntries implements Saveable {
   /** A tie-break that finds the first entry with a code. */
   static final IntUnaryOperator FIRST = _ -> 1;
 
@@ -263,5 +267,34 @@ final class OrderedEntries {
   private static void move(Leaf source, int from, Leaf target, int to, int count) {
     System.arraycopy(source.codes, from, target.codes, to, count);
     System.arraycopy(source.ids, from, target.ids, to, count);
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    out.writeInt(leafCount);
+    for (int number = 0; number < leafCount; number++) {
+      Leaf leaf = leaves[number];
+      out.writeInt(leaf.size);
+      out.writeLongs(leaf.codes, leaf.size);
+      out.writeInts(leaf.ids, leaf.size);
+    }
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    leafCount = in.readInt();
+    resizeDirectory(leafCount);
+    leafBytes = 0;
+    for (int number = 0; number < leafCount; number++) {
+      Leaf leaf = new Leaf();
+      leafBytes += leaf.heapBytes();
+      leaf.size = in.readInt();
+      fit(leaf, leaf.size);
+      in.readLongs(leaf.codes, leaf.size);
+      in.readInts(leaf.ids, leaf.size);
+      leaves[number] = leaf;
+      firstCodes[number] = leaf.size == 0 ? 0 : leaf.codes[0];
+      size += leaf.size;
+    }
   }
 }

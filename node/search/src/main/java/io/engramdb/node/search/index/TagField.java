@@ -2,7 +2,10 @@ package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
 import io.engramdb.node.search.columns.IntColumn;
+import io.engramdb.node.search.columns.Saveable;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.IndexDefinition.KeyType;
@@ -11,6 +14,7 @@ import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.model.Value;
 import io.engramdb.node.search.text.CaseFolding;
 import io.engramdb.node.search.text.WordPattern;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -309,5 +313,26 @@ final class TagField implements FieldIndex, SortKeys {
   private static boolean matches(WordPattern pattern, byte[] tag, Meter meter) {
     meter.step(1L + tag.length);
     return pattern.matches(tag, meter.budget);
+  }
+
+  @Override
+  public boolean isUnsaved(FieldValues given) {
+    return ownSortKeys.mayShare(given);
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    Saveable.saveAll(parts(), out);
+    out.writeLong(records);
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    Saveable.loadAll(parts(), in);
+    records = in.readLong();
+  }
+
+  private List<Saveable> parts() {
+    return List.of(tags, postings, firstTags, furtherTags, ownSortKeys);
   }
 }

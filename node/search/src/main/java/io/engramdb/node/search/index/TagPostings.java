@@ -1,13 +1,17 @@
 package io.engramdb.node.search.index;
 
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
 import io.engramdb.node.search.columns.ObjectColumn;
+import io.engramdb.node.search.columns.Saveable;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /** The documents of each tag: a packed list while they are few, and otherwise a bitmap. */
-final class TagPostings {
+final class TagPostings implements Saveable {
   private static final int MAX_LISTED = BytesColumn.MAX_INLINE_BYTES / Integer.BYTES;
   private static final int[] NONE = {};
 
@@ -110,5 +114,29 @@ final class TagPostings {
 
   long heapBytes() {
     return lists.heapBytes() + sets.heapBytes() + setBytes;
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    lists.save(out);
+    for (int tag = 0; tag < sets.limit(); tag++) {
+      IdSet set = sets.get(tag);
+      if (set != null) {
+        out.writeInt(tag);
+        set.save(out);
+      }
+    }
+    out.writeInt(END);
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    lists.load(in);
+    for (int tag = in.readInt(); tag != END; tag = in.readInt()) {
+      IdSet set = new IdSet();
+      set.load(in);
+      sets.set(tag, set);
+      setBytes += set.heapBytes();
+    }
   }
 }

@@ -1,9 +1,12 @@
 package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.IndexDefinition.KeyType;
 import io.engramdb.node.search.text.TextIndex;
+import java.io.IOException;
 import java.util.List;
 
 /** The sort keys of a TEXT field. The words of all such fields are in one text index. */
@@ -55,5 +58,20 @@ final class TextField implements FieldIndex {
   @Override
   public long heapBytes() {
     return sortKeys.heapBytes();
+  }
+
+  @Override
+  public boolean isUnsaved(FieldValues given) {
+    return sortKeys.mayShare(given);
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    sortKeys.save(out);
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    sortKeys.load(in);
   }
 }

@@ -1,12 +1,16 @@
 package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
+import io.engramdb.node.search.columns.Saveable;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.IndexDefinition.KeyType;
 import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Value;
 import io.engramdb.node.search.text.CaseFolding;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * so long text must be cheap: it is a reference to the keyspace's array if possible, and otherwise
  * cut, unless the field is SORTABLE.
  */
-final class TextSortKeys implements SortKeys {
+final class TextSortKeys implements SortKeys, Saveable {
   static final int MAX_UNSORTABLE_BYTES = BytesColumn.MAX_INLINE_BYTES;
 
   /** A shorter value may be a copy from a packed hash. */
@@ -58,6 +62,12 @@ final class TextSortKeys implements SortKeys {
         whole ? text : Bytes.wrap(Arrays.copyOf(text.array(), MAX_UNSORTABLE_BYTES)), false);
   }
 
+  /** Whether the key of a hash's value may have been shared, so that an image lacks it. */
+  boolean mayShare(FieldValues values) {
+    Bytes text = values.hashValue();
+    return !folds && text != null && text.length() >= MIN_SHARED_BYTES;
+  }
+
   /** Thread-safe. */
   long estimateBytes(long textBytes) {
     return OVERHEAD_BYTES + (sortable ? textBytes : Math.min(textBytes, MAX_UNSORTABLE_BYTES));
@@ -94,5 +104,15 @@ final class TextSortKeys implements SortKeys {
   @Override
   public Value.Text value(int document) {
     return new Value.Text(Bytes.wrap(keys.require(document)));
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    keys.save(out);
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    keys.load(in);
   }
 }

@@ -1,11 +1,14 @@
 package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.vector.InvalidVectorException;
 import io.engramdb.node.search.vector.PreparedVector;
 import io.engramdb.node.search.vector.VectorIndex;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -91,4 +94,17 @@ final class VectorField implements FieldIndex {
   public long heapBytes() {
     return vectors.heapBytes();
   }
+
+  @Override
+  public boolean isUnsaved(FieldValues given) {
+    return true;
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    // The vectors come from the keys, and the graph has a file of its own.
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {}
 }

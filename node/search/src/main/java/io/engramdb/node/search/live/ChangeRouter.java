@@ -109,13 +109,13 @@ final class ChangeRouter implements KeyChangeListener {
   @Override
   public void changingAll(int database) {
     if (database == 0) {
-      indexes.forEach(index -> index.reset(SharedIndex.Ending.DELETE_GRAPHS));
+      indexes.forEach(index -> index.reset(SharedIndex.Ending.DELETE_FILES));
     }
   }
 
   @Override
   public void discarded() {
-    indexes.forEach(index -> index.reset(SharedIndex.Ending.SAVE_GRAPHS));
+    indexes.forEach(index -> index.reset(SharedIndex.Ending.SAVE_FILES));
   }
 
   @Override

@@ -1,7 +1,14 @@
 package io.engramdb.node.search.live;
 
+import io.engramdb.node.base.BuildInfo;
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.Xxh3;
 import io.engramdb.node.checkpoint.DiskSpace;
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
 import io.engramdb.node.search.index.Index;
+import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.schema.StoredDefinition;
 import io.engramdb.snapshot.objects.sealed.FileCipher;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.objects.sealed.SealKey;
@@ -13,6 +20,7 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteOrder;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +29,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
@@ -29,9 +40,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The saved vector graphs of a member: one file per index, which ends with its checksum. A missing,
- * outdated or damaged file costs only time, so nothing is synced. With a data key, the files are
- * encrypted. Index thread, except where noted.
+ * The saved indexes of a member: for each, one file with its vector graphs and one with the image
+ * of its other structures. A file ends with its checksum. A missing, outdated or damaged file costs
+ * only time, so nothing is synced. With a data key, the files are encrypted. Index thread, except
+ * where noted.
  */
 final class GraphFiles {
   private static final Logger LOG = LoggerFactory.getLogger(GraphFiles.class);
@@ -52,7 +64,7 @@ final class GraphFiles {
     this.disk = disk;
   }
 
-  /** Whether a graph was ever saved. Any thread. */
+  /** Whether a file was ever saved. Any thread. */
   boolean exist() {
     return Files.isDirectory(directory);
   }
@@ -62,30 +74,70 @@ final class GraphFiles {
     snapshotBytes = bytes;
   }
 
-  private Path fileOf(long id) {
+  private Path graphsOf(long id) {
     return directory.resolve(String.format(Locale.ROOT, "%016x.graph", id));
   }
 
+  private Path imageOf(long id) {
+    return directory.resolve(String.format(Locale.ROOT, "%016x.image", id));
+  }
+
   /**
-   * Replaces the file of an index.
+   * Replaces the graphs of an index.
    *
    * @param pause runs between slices, and may change the index or throw
    * @throws IOException also if the disk has no room to spare
    */
-  void save(Index index, Runnable pause) throws IOException {
+  void saveGraphs(Index index, Runnable pause) throws IOException {
+    save(
+        graphsOf(index.definition().id()),
+        out -> index.saveGraphs(new DataOutputStream(out), pause));
+  }
+
+  /** As {@link #saveGraphs}, but the pause must not change the index. */
+  void saveImage(Index index, Runnable pause) throws IOException {
+    save(
+        imageOf(index.definition().id()),
+        file -> {
+          ImageWriter out = new ImageWriter(file, pause);
+          out.writeLong(imageFormat(index.definition()));
+          out.writeLong(index.heapBytes());
+          index.saveImage(out);
+          out.flush();
+        });
+  }
+
+  /**
+   * An image depends on the layout of the structures, the tokenizer and the stemmers, so only the
+   * build that wrote it reads it.
+   */
+  private static long imageFormat(IndexDefinition definition) {
+    String format =
+        String.join(
+            " ",
+            BuildInfo.version(),
+            BuildInfo.id(),
+            Integer.toString(Runtime.version().feature()),
+            ByteOrder.nativeOrder().toString(),
+            StoredDefinition.encode(definition));
+    byte[] bytes = Bytes.utf8(format).array();
+    return Xxh3.hash64(bytes, bytes.length);
+  }
+
+  private void save(Path target, Content content) throws IOException {
     if (!exist()) {
       Files.createDirectory(
           directory,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
     replace(
-        fileOf(index.definition().id()),
+        target,
         file -> {
           CRC32C checksum = new CRC32C();
           DataOutputStream out =
               new DataOutputStream(
                   new BufferedOutputStream(new CheckedOutputStream(file, checksum), BUFFER_BYTES));
-          index.saveGraphs(out, pause);
+          content.writeTo(out);
           out.flush();
           out.writeInt((int) checksum.getValue());
           out.flush();
@@ -135,9 +187,39 @@ final class GraphFiles {
     }
   }
 
-  /** Loads the file of a new index, if there is a valid one of at most that size. */
-  void load(Index index, long maxBytes) {
-    Path file = fileOf(index.definition().id());
+  /**
+   * Loads the image of a new index, if there is a valid one.
+   *
+   * @param admits receives the heap that it needs, and says whether there is room
+   * @throws UncheckedIOException if the index has become unusable
+   */
+  boolean loadImage(Index index, LongPredicate admits) {
+    Path file = imageOf(index.definition().id());
+    boolean begun = false;
+    if (!Files.exists(file)) {
+      return false;
+    }
+    try (DataInputStream stream = open(file)) {
+      ImageReader in = new ImageReader(stream);
+      if (in.readLong() == imageFormat(index.definition())) {
+        verify(file);
+        begun = admits.test(in.readLong());
+      }
+      if (begun) {
+        index.loadImage(in);
+      }
+    } catch (IOException e) {
+      if (begun) {
+        throw new UncheckedIOException(e);
+      }
+      LOG.warn("Ignoring {}, so its documents are indexed again: {}", file, e.toString());
+    }
+    return begun;
+  }
+
+  /** Loads the graphs of a new index, if there is a valid file of at most that size. */
+  void loadGraphs(Index index, long maxBytes) {
+    Path file = graphsOf(index.definition().id());
     try {
       if (Files.exists(file) && Files.size(file) <= maxBytes) {
         verify(file);
@@ -175,7 +257,12 @@ final class GraphFiles {
   }
 
   void delete(long id) {
-    delete(fileOf(id));
+    delete(graphsOf(id));
+    deleteImage(id);
+  }
+
+  void deleteImage(long id) {
+    delete(imageOf(id));
   }
 
   private static void delete(Path file) {
@@ -188,7 +275,10 @@ final class GraphFiles {
 
   /** Deletes all files but those of these indexes. */
   void retainOnly(List<Long> ids) {
-    List<Path> kept = ids.stream().map(this::fileOf).toList();
+    Set<Path> kept =
+        ids.stream()
+            .flatMap(id -> Stream.of(graphsOf(id), imageOf(id)))
+            .collect(Collectors.toSet());
     list().stream().filter(file -> !kept.contains(file)).forEach(GraphFiles::delete);
   }
 

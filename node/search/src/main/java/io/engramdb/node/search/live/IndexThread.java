@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class IndexThread {
   private static final Logger LOG = LoggerFactory.getLogger(IndexThread.class);
 
-  /** How often an idle thread considers saving graphs. */
+  /** How often an idle thread considers saving files. */
   private static final long SAVE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** Less than the time that a member allows for its whole stop. */
@@ -33,6 +33,7 @@ final class IndexThread {
   final boolean hasFlashTier;
   final FailureLog failures = new FailureLog();
   final AtomicLong linkedVectors = new AtomicLong();
+  final AtomicLong restoredDocuments = new AtomicLong();
 
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final List<IndexWriter> writers = new ArrayList<>();
@@ -47,22 +48,22 @@ final class IndexThread {
     this.hasFlashTier = hasFlashTier;
   }
 
-  /** Adds a build. Those that were retired before have saved their graphs when it starts. */
+  /** Adds a build. Those that were retired before have saved their files when it starts. */
   void add(IndexWriter writer) {
     execute(() -> writers.add(writer));
   }
 
-  void deleteGraphs(long id) {
+  void deleteFiles(long id) {
     execute(() -> files.delete(id));
   }
 
   /** Deletes the files of all other indexes. */
-  void retainGraphs(List<Long> ids) {
+  void retainFiles(List<Long> ids) {
     execute(() -> files.retainOnly(ids));
   }
 
   /** Brings all files under the current data key. */
-  void encryptGraphs() {
+  void encryptFiles() {
     execute(files::encryptAll);
   }
 
@@ -92,7 +93,7 @@ final class IndexThread {
     LockSupport.unpark(thread);
   }
 
-  /** Saves the graphs, and waits until the thread has ended. */
+  /** Saves the files, and waits until the thread has ended. */
   void stop() {
     Thread running;
     synchronized (this) {
@@ -102,7 +103,7 @@ final class IndexThread {
     wake();
     try {
       if (running != null && !running.join(STOP_LIMIT)) {
-        LOG.warn("The vector graphs were not saved in time");
+        LOG.warn("The indexes were not saved in time");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -116,7 +117,7 @@ final class IndexThread {
         if (endIfUnused()) {
           return;
         }
-        if (writers.stream().anyMatch(IndexWriter::hasUnsavedLinks)) {
+        if (writers.stream().anyMatch(IndexWriter::hasUnsavedWork)) {
           LockSupport.parkNanos(this, SAVE_POLL_NANOS);
         } else {
           LockSupport.park(this);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies the batches of one build, links its vectors and saves its graphs. Index thread only. */
+/** Applies the batches of one build, links its vectors and saves its files. Index thread only. */
 final class IndexWriter {
   private static final Logger LOG = LoggerFactory.getLogger(IndexWriter.class);
 
@@ -52,9 +52,13 @@ final class IndexWriter {
   private final IndexThread thread;
   private final Runnable notifyShard;
   private final ArrayDeque<Prepared> prepared = new ArrayDeque<>();
+  private final ImageSaver image;
   private Batch.Version applied = Batch.Version.NONE;
   private boolean opened;
   private boolean backfilled;
+
+  /** Whether a loaded image is compared with the keys, up to the end of the backfill. */
+  private boolean confirming;
 
   /**
    * Unlinked vectors that no waiting writer has caused, such as those of a backfill. They do not
@@ -76,16 +80,23 @@ final class IndexWriter {
     this.thread = thread;
     this.notifyShard = notifyShard;
     index = shared.index;
+    image = new ImageSaver(shared, thread);
   }
 
   /** Does a little work, changes first. Returns false if there is none. */
   boolean step() {
-    return guarded(() -> open() || applyOrPrepare() || link() || saveIfDue());
+    return guarded(
+        () ->
+            open()
+                || applyOrPrepare()
+                || link()
+                || saveIfDue()
+                || (backfilled && image.saveIfDue()));
   }
 
   /** As {@link #step}, in a pause of some save. */
   boolean stepChanges() {
-    return opened && guarded(this::applyOrPrepare);
+    return opened && !image.isSaving() && guarded(this::applyOrPrepare);
   }
 
   private boolean guarded(BooleanSupplier work) {
@@ -116,9 +127,21 @@ final class IndexWriter {
     if (opened) {
       return false;
     }
-    thread.files.load(index, shared.limits().workingBytes() / 2);
+    thread.files.loadGraphs(index, shared.limits().workingBytes() / 2);
+    confirming = thread.files.loadImage(index, this::chargeImage);
+    report();
     opened = true;
     return true;
+  }
+
+  /** Makes the shard count an image before it is loaded, if there is room. */
+  private boolean chargeImage(long heapBytes) {
+    boolean fits = index.heapBytes() + heapBytes <= shared.limits().indexBytes();
+    if (fits) {
+      shared.report(new SharedIndex.Progress(applied, 0, heapBytes, 0, 0));
+      notifyShard.run();
+    }
+    return fits;
   }
 
   // --- changes
@@ -137,6 +160,7 @@ final class IndexWriter {
     for (Batch.Change change : batch.changes()) {
       next.documents().add(prepare(change));
     }
+    confirming &= !batch.endsBackfill();
     return true;
   }
 
@@ -154,10 +178,16 @@ final class IndexWriter {
   private @Nullable PreparedDocument prepare(Batch.Change change) {
     DocumentCopy copy = change.document();
     Content content = copy == null ? null : copy.read();
+    boolean shares = copy != null && copy.sharesValues() && !thread.hasFlashTier;
+    PreparedDocument unchanged = confirming ? index.confirm(change.key(), content, shares) : null;
+    if (unchanged != null) {
+      thread.restoredDocuments.incrementAndGet();
+      return unchanged;
+    }
+    image.changed(1);
     if (copy == null || content == null) {
       return null;
     }
-    boolean shares = copy.sharesValues() && !thread.hasFlashTier;
     long roomBytes = shared.limits().workingBytes() / 4 * 3;
     if (!DocumentCost.fits(index, content, copy.sizeBytes(), shares, roomBytes)) {
       LOG.warn("Index {} has no room for the key {}", name(), LogText.of(change.key()));
@@ -201,7 +231,9 @@ final class IndexWriter {
       index.extend(batch.extension());
     }
     if (batch.endsBackfill()) {
+      int sizeBefore = index.size();
       index.finishLoading();
+      image.changed(sizeBefore - index.size());
       backfilled = true;
     }
     if (!batch.paced()) {
@@ -247,12 +279,14 @@ final class IndexWriter {
     return true;
   }
 
-  boolean hasUnsavedLinks() {
-    return unsavedLinks > 0;
+  /** Whether time alone can make a save due. */
+  boolean hasUnsavedWork() {
+    return unsavedLinks > 0 || (backfilled && image.isPending());
   }
 
-  /** Notes that the file was deleted to free the disk. */
+  /** Notes that the files were deleted to free the disk. */
   void fileDeleted() {
+    image.changed(index.size());
     if (backfilled && index.definition().fields().stream().anyMatch(IndexWriter::hasGraph)) {
       unsavedLinks += index.size();
     }
@@ -281,14 +315,14 @@ final class IndexWriter {
 
   private void pause() {
     thread.applyChanges();
-    if (shared.hasFailed() || shared.ending() == SharedIndex.Ending.DELETE_GRAPHS) {
+    if (shared.hasFailed() || shared.ending() == SharedIndex.Ending.DELETE_FILES) {
       throw new CancellationException();
     }
   }
 
   private void save(Runnable pause) {
     try {
-      thread.files.save(index, pause);
+      thread.files.saveGraphs(index, pause);
       unsavedLinks = 0;
     } catch (CancellationException e) {
       LOG.debug("Index {} has ended while its graphs were saved", name());
@@ -311,14 +345,26 @@ final class IndexWriter {
       batch.discard();
     }
     SharedIndex.Ending ending = shared.ending();
-    if (ending == SharedIndex.Ending.DELETE_GRAPHS) {
+    if (ending == SharedIndex.Ending.DELETE_FILES) {
       thread.files.delete(index.definition().id());
-    } else if (ending != SharedIndex.Ending.ABANDON && !shared.hasFailed() && unsavedLinks > 0) {
-      try {
+    } else if (ending != SharedIndex.Ending.ABANDON && !shared.hasFailed()) {
+      saveLast();
+    } else if (!backfilled) {
+      // The outdated documents of an image may be what did not fit.
+      thread.files.deleteImage(index.definition().id());
+    }
+  }
+
+  private void saveLast() {
+    try {
+      if (unsavedLinks > 0) {
         save(() -> {});
-      } catch (RuntimeException e) {
-        LOG.error("Cannot save the vector graphs of index {}", name(), e);
       }
+      if (backfilled) {
+        image.saveLast();
+      }
+    } catch (RuntimeException e) {
+      LOG.error("Cannot save the index {}", name(), e);
     }
   }
 }

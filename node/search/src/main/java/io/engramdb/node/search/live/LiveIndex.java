@@ -140,8 +140,8 @@ final class LiveIndex {
 
   void close(SharedIndex.Ending ending) {
     closed = true;
-    if (feed == null && ending == SharedIndex.Ending.DELETE_GRAPHS) {
-      context.thread().deleteGraphs(definition.id());
+    if (feed == null && ending == SharedIndex.Ending.DELETE_FILES) {
+      context.thread().deleteFiles(definition.id());
     }
     reset(ending);
   }
@@ -198,7 +198,7 @@ final class LiveIndex {
     } else if (cause == SharedIndex.Failure.NO_MEMORY || current.account.isTooLarge()) {
       failForMemory();
     } else if (current.notedCount() > context.database().size() + SPARE_NOTED_KEYS) {
-      reset(SharedIndex.Ending.SAVE_GRAPHS);
+      reset(SharedIndex.Ending.SAVE_FILES);
     }
     return feed != null;
   }

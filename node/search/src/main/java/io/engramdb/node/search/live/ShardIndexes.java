@@ -45,7 +45,7 @@ public final class ShardIndexes {
   public static final long MAX_INLINE_MS = 5000;
 
   /** Within the member's directory. */
-  private static final String GRAPH_DIRECTORY = "indexes";
+  private static final String DIRECTORY = "indexes";
 
   private static final long TICK_MS = 100;
 
@@ -64,7 +64,7 @@ public final class ShardIndexes {
   private boolean builds = true;
   private boolean ticking;
   private boolean diskWasLow;
-  private OptionalLong graphKey;
+  private OptionalLong fileKey;
 
   /** Whether the directory may hold the graphs of indexes that were dropped before the start. */
   private boolean mayHaveOrphans;
@@ -77,8 +77,8 @@ public final class ShardIndexes {
       DiskSpace disk,
       Supplier<KeyRing> keys) {
     this.shard = shard;
-    GraphFiles files = new GraphFiles(directory.resolve(GRAPH_DIRECTORY), disk, keys);
-    graphKey = files.keyId();
+    GraphFiles files = new GraphFiles(directory.resolve(DIRECTORY), disk, keys);
+    fileKey = files.keyId();
     // Before the member serves, so that it cannot report encryption while a graph is still plain.
     files.encryptAll();
     context =
@@ -108,7 +108,7 @@ public final class ShardIndexes {
     return indexes;
   }
 
-  /** Fails all queries, saves the graphs and ends the index thread. Not for the shard thread. */
+  /** Fails all queries, saves the indexes and ends the index thread. Not for the shard thread. */
   public void stop() {
     context
         .scheduler()
@@ -116,7 +116,7 @@ public final class ShardIndexes {
             () -> {
               builds = false;
               List.copyOf(indexes.keySet())
-                  .forEach(name -> close(name, SharedIndex.Ending.SAVE_GRAPHS));
+                  .forEach(name -> close(name, SharedIndex.Ending.SAVE_FILES));
               List.copyOf(queries).forEach(each -> each.fail(IndexUnavailableException.loading()));
             });
     context.thread().stop();
@@ -137,7 +137,7 @@ public final class ShardIndexes {
     boolean altered = old != null && old.definition.id() == definition.id();
     close(
         definition.name(),
-        altered ? SharedIndex.Ending.SAVE_GRAPHS : SharedIndex.Ending.DELETE_GRAPHS);
+        altered ? SharedIndex.Ending.SAVE_FILES : SharedIndex.Ending.DELETE_FILES);
     boolean walks =
         altered || !definition.options().contains(IndexDefinition.Option.SKIPINITIALSCAN);
     indexes.put(definition.name(), new LiveIndex(context, definition, walks));
@@ -147,7 +147,7 @@ public final class ShardIndexes {
   }
 
   public void drop(String name) {
-    close(name, SharedIndex.Ending.DELETE_GRAPHS);
+    close(name, SharedIndex.Ending.DELETE_FILES);
   }
 
   private void close(String name, SharedIndex.Ending ending) {
@@ -289,6 +289,11 @@ public final class ShardIndexes {
     return context.thread().linkedVectors.get();
   }
 
+  /** How many documents were taken from images since the shard started, without being parsed. */
+  public long restoredDocuments() {
+    return context.thread().restoredDocuments.get();
+  }
+
   private void keepTicking() {
     if (!ticking && (!indexes.isEmpty() || !queries.isEmpty() || mayHaveOrphans)) {
       ticking = true;
@@ -316,13 +321,13 @@ public final class ShardIndexes {
     }
     diskWasLow = shard.limits().logDiskLow;
     OptionalLong key = thread.files.keyId();
-    if (!key.equals(graphKey)) {
-      graphKey = key;
-      thread.encryptGraphs();
+    if (!key.equals(fileKey)) {
+      fileKey = key;
+      thread.encryptFiles();
     }
     if (mayHaveOrphans && shard.state().showsData()) {
       mayHaveOrphans = false;
-      thread.retainGraphs(indexes.values().stream().map(index -> index.definition.id()).toList());
+      thread.retainFiles(indexes.values().stream().map(index -> index.definition.id()).toList());
     }
   }
 }

@@ -53,10 +53,10 @@ final class SharedIndex {
     FAULT
   }
 
-  /** What becomes of the saved graphs when a build ends. */
+  /** What becomes of the saved files when a build ends. */
   enum Ending {
-    SAVE_GRAPHS,
-    DELETE_GRAPHS,
+    SAVE_FILES,
+    DELETE_FILES,
     /** The index may be damaged, so its last file stays. */
     ABANDON
   }
@@ -177,6 +177,11 @@ final class SharedIndex {
 
   void report(Progress newest) {
     progress = newest;
+  }
+
+  /** Whether a reader, a writer or the backfill waits for a batch. */
+  synchronized boolean isAwaited() {
+    return !waiting.isEmpty() || (progressAwaited.get() && !batches.isEmpty());
   }
 
   boolean takeProgressRequest() {

@@ -1,12 +1,16 @@
 package io.engramdb.node.search.text;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
+import io.engramdb.node.search.columns.Saveable;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The tokens and lengths of the documents that have text. */
-final class DocumentTexts {
+final class DocumentTexts implements Saveable {
   private static final long NORMS_PAGE_BYTES = HeapCost.ofTable(8L * SlotTable.PAGE_SIZE);
 
   private TextFields fields;
@@ -100,5 +104,30 @@ final class DocumentTexts {
 
   long heapBytes() {
     return contentBytes + tokens.heapBytes() + norms.heapBytes();
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    for (int document = 0; document < tokens.limit(); document++) {
+      IntPages text = tokens.get(document);
+      if (text != null) {
+        out.writeInt(document);
+        text.save(out);
+        out.writeInt(Float.floatToIntBits((float) length(document)));
+        out.writeInt(Float.floatToIntBits((float) maxFrequency(document)));
+      }
+    }
+    out.writeInt(END);
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    for (int document = in.readInt(); document != END; document = in.readInt()) {
+      add(
+          document,
+          IntPages.load(in),
+          Float.intBitsToFloat(in.readInt()),
+          Float.intBitsToFloat(in.readInt()));
+    }
   }
 }

@@ -1,6 +1,9 @@
 package io.engramdb.node.search.text;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
+import java.io.IOException;
 import java.util.Arrays;
 
 /** A growing list of ints whose arrays stay well below the size of a G1 region. */
@@ -54,5 +57,23 @@ final class IntPages {
     return 24
         + HeapCost.ofTable(4L * first.length)
         + others.length * (4 + HeapCost.ofTable(4L * PAGE_SIZE));
+  }
+
+  void save(ImageWriter out) throws IOException {
+    out.writeInt(size);
+    for (int i = 0; i < size; i++) {
+      out.writeInt(get(i));
+    }
+  }
+
+  static IntPages load(ImageReader in) throws IOException {
+    int count = in.readInt();
+    IntPages list = new IntPages(count);
+    list.size = list.first.length;
+    in.readInts(list.first, list.size);
+    while (list.size < count) {
+      list.add(in.readInt());
+    }
+    return list;
   }
 }

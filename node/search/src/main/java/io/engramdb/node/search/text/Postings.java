@@ -1,6 +1,9 @@
 package io.engramdb.node.search.text;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
+import java.io.IOException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -321,5 +324,27 @@ class Postings {
   private static void write(int delta, byte[] counts, byte[] block, int offset) {
     int countsStart = Varints.write(head(delta, counts.length > 0), block, offset);
     System.arraycopy(counts, 0, block, countsStart, counts.length);
+  }
+
+  final void save(ImageWriter out) throws IOException {
+    out.writeInt(documentCount);
+    out.writeInt(lastDocument);
+    out.writeInt(blockCount());
+    out.writeBytes(block(0));
+    for (int index = 1; index < blockCount(); index++) {
+      out.writeBytes(block(index));
+      out.writeInt(firstDocumentAfter(index - 1));
+    }
+  }
+
+  /** Fills an empty list. */
+  final void load(ImageReader in) throws IOException {
+    documentCount = in.readInt();
+    lastDocument = in.readInt();
+    int count = in.readInt();
+    single = in.readBytes();
+    for (int index = 1; index < count; index++) {
+      insertBlock(index, in.readBytes(), in.readInt());
+    }
   }
 }

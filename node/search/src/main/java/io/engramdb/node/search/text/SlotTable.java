@@ -70,4 +70,9 @@ final class SlotTable<T> {
   long heapBytes() {
     return pageCount * PAGE_BYTES + 8L * pages.length;
   }
+
+  /** All slots from this one on are free. */
+  int limit() {
+    return pages.length << PAGE_BITS;
+  }
 }

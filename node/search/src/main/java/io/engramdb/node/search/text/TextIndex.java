@@ -1,10 +1,14 @@
 package io.engramdb.node.search.text;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.search.columns.ImageReader;
+import io.engramdb.node.search.columns.ImageWriter;
+import io.engramdb.node.search.columns.Saveable;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.Language;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.Scorer;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -20,7 +24,7 @@ import org.roaringbitmap.RoaringBitmap;
  * <p>It has no lock. {@link #put} and {@link #remove} need exclusive access, searches may share
  * access, and {@link #analyze} needs none.
  */
-public final class TextIndex {
+public final class TextIndex implements Saveable {
   private static final int EMPTY_BYTES = 512;
 
   TextFields fields;
@@ -121,14 +125,17 @@ public final class TextIndex {
     TermTree tree = stem ? stems : words;
     Term term = tree.get(text);
     if (term == null) {
-      int id = termsById.lowestFreeId();
-      term = new Term(text, Tokens.of(id, stem));
-      termsById.put(id, term);
-      tree.add(term);
-      termCount++;
-      termBytes += term.heapBytes();
+      term = new Term(text, Tokens.of(termsById.lowestFreeId(), stem));
+      add(term);
     }
     return term;
+  }
+
+  private void add(Term term) {
+    termsById.put(Tokens.termId(term.token), term);
+    (Tokens.isStem(term.token) ? stems : words).add(term);
+    termCount++;
+    termBytes += term.heapBytes();
   }
 
   /** Does nothing if the document has no text. */
@@ -189,5 +196,30 @@ public final class TextIndex {
   /** The pairs of a term and a document that contains it. */
   public long recordCount() {
     return recordCount;
+  }
+
+  @Override
+  public void save(ImageWriter out) throws IOException {
+    for (int id = 0; id < termsById.limit(); id++) {
+      Term term = termsById.get(id);
+      if (term != null) {
+        out.writeInt(term.token);
+        out.writeBytes(term.text);
+        term.save(out);
+      }
+    }
+    out.writeInt(END);
+    documents.save(out);
+  }
+
+  @Override
+  public void load(ImageReader in) throws IOException {
+    for (int token = in.readInt(); token != END; token = in.readInt()) {
+      Term term = new Term(in.readBytes(), token);
+      term.load(in);
+      add(term);
+      recordCount += term.documentCount();
+    }
+    documents.load(in);
   }
 }
