@@ -317,6 +317,11 @@ public final class Shard {
     return pipeline.indexOf(pipeline.committedSequence());
   }
 
+  /** Where features report the indexes that they rebuild after the keys were loaded. */
+  public IndexRebuilds indexRebuilds() {
+    return limits.indexRebuilds;
+  }
+
   /** Where features register what they refuse. */
   public Admission admission() {
     return limits.admission;

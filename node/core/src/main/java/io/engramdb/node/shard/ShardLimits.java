@@ -44,6 +44,8 @@ public final class ShardLimits {
 
   final Admission admission = new Admission();
 
+  final IndexRebuilds indexRebuilds = new IndexRebuilds();
+
   /** Scripts may call every command. */
   public boolean scriptsMayAll;
 

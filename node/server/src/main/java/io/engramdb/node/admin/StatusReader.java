@@ -33,6 +33,7 @@ import io.engramdb.node.config.MemberSetting.HostPort;
 import io.engramdb.node.engine.ShardSlots.Move;
 import io.engramdb.node.metrics.MetricSource;
 import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardState;
 import io.engramdb.txlog.api.Member;
 import io.engramdb.txlog.ratis.RatisTxLog;
 import java.util.List;
@@ -71,6 +72,7 @@ public record StatusReader(
     ClusterView view = views.get();
     ShardDescriptor own = view.ownShard();
     boolean recovering = log.isRecovering();
+    boolean indexing = shard.state() == ShardState.FOLLOWING && shard.indexRebuilds().isRunning();
     String primary = primaryName();
     LoadStatus load = status.loadStatus();
     ArchiveStatus archive = status.archive();
@@ -78,13 +80,16 @@ public record StatusReader(
         ofProcess()
             .setShardId(own.id())
             .setName(status.self().name())
-            .setServing(shard.state().showsData() && !recovering)
-            .setState(recovering ? "recovering" : status.stateName())
+            .setServing(shard.state().showsData() && !recovering && !indexing)
+            .setState(recovering ? "recovering" : indexing ? "indexing" : status.stateName())
             .setPrimary(primary)
             .setTerm(status.term())
             .setCommitIndex(status.commitIndex())
             .setAppliedIndex(status.appliedIndex())
-            .setLoadedBytes(load == null ? 0 : load.loadedBytes())
+            .setLoadedBytes(
+                load != null
+                    ? load.loadedBytes()
+                    : indexing ? shard.indexRebuilds().readBytes() : 0)
             .setSlots(own.slots().toString())
             .setMovingSlots(movingSlots().toString())
             .setUsedMemoryBytes(shard.keyspaces().usedBytes())

@@ -92,6 +92,7 @@ public final class DurableShard {
   private long writtenLogTime;
   private long heardBytes;
   private long handOverCount;
+  private Predicate<String> indexing = _ -> false;
 
   private @Nullable String leader;
   private long leaderTerm;
@@ -491,9 +492,20 @@ public final class DurableShard {
 
   /** Sets which replicas a transfer without a target chooses only as a last resort. */
   public void chooseSuccessorsBy(ReplicaProgress progress) {
-    handOver.avoid(progress::isLagging);
-    gate.lagging = progress::isLagging;
+    Predicate<String> unready = member -> progress.isLagging(member) || isIndexing(member);
+    handOver.avoid(unready);
+    gate.lagging = unready;
     gate.loading = progress::isLoading;
+  }
+
+  /** Sets which other members rebuild their indexes. They are a last resort too. */
+  public void learnOfIndexing(Predicate<String> members) {
+    indexing = members;
+  }
+
+  /** Whether another member rebuilds its indexes, so that it would hand leadership on. */
+  public boolean isIndexing(String member) {
+    return indexing.test(member);
   }
 
   /** How many hand-overs this node has begun. */

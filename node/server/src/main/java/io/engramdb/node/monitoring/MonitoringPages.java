@@ -46,6 +46,7 @@ public final class MonitoringPages {
   private final HealthMetrics health;
   private final StallWatchdog watchdog;
   private final BooleanSupplier logIsCurrent;
+  private final BooleanSupplier indexing;
 
   public MonitoringPages(
       ShardServices services,
@@ -54,7 +55,8 @@ public final class MonitoringPages {
       MemberGauges gauges,
       HealthMetrics health,
       StallWatchdog watchdog,
-      BooleanSupplier logIsCurrent) {
+      BooleanSupplier logIsCurrent,
+      BooleanSupplier indexing) {
     this.services = services;
     this.keyspaces = keyspaces;
     this.scheduler = scheduler;
@@ -62,6 +64,7 @@ public final class MonitoringPages {
     this.health = health;
     this.watchdog = watchdog;
     this.logIsCurrent = logIsCurrent;
+    this.indexing = indexing;
   }
 
   public Map<String, Supplier<Page>> byPath() {
@@ -83,6 +86,9 @@ public final class MonitoringPages {
           boolean follows = status.stateName().equals("following") && status.primary() != null;
           if (follows && !logIsCurrent.getAsBoolean()) {
             return Page.text(503, "lagging");
+          }
+          if (follows && indexing.getAsBoolean()) {
+            return Page.text(503, "indexing");
           }
           return Page.text(serves || follows ? 200 : 503, status.stateName() + progress(status));
         });

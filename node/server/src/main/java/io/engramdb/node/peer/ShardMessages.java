@@ -6,6 +6,7 @@ import io.engramdb.node.peer.v1.BarrierQuery;
 import io.engramdb.node.peer.v1.CommitQuery;
 import io.engramdb.node.peer.v1.CommitReport;
 import io.engramdb.node.peer.v1.EndpointDeclaration;
+import io.engramdb.node.peer.v1.IndexState;
 import io.engramdb.node.peer.v1.LogSpace;
 import io.engramdb.node.peer.v1.ProgressQuery;
 import io.engramdb.node.peer.v1.ProgressReport;
@@ -22,6 +23,8 @@ public final class ShardMessages {
       new MessageType<>("progress.query", ProgressQuery.parser());
   public static final MessageType<ProgressReport> PROGRESS_REPORT =
       new MessageType<>("progress.report", ProgressReport.parser());
+  public static final MessageType<IndexState> INDEX_STATE =
+      new MessageType<>("index.state", IndexState.parser());
   public static final MessageType<CommitQuery> COMMIT_QUERY =
       new MessageType<>("commit.query", CommitQuery.parser());
   public static final MessageType<CommitReport> COMMIT_REPORT =

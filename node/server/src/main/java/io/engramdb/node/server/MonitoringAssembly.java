@@ -70,7 +70,8 @@ record MonitoringAssembly(MonitoringPages pages, StallWatchdog watchdog, Collect
                 context.budget(),
                 storage.diskWatch()),
             watchdog,
-            storage.log()::isCurrent),
+            storage.log()::isCurrent,
+            shard.indexRebuilds()::isRunning),
         watchdog,
         new CollectorPauses(ms -> metrics.paused(ms, System.currentTimeMillis())));
   }

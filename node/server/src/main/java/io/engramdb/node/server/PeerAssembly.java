@@ -8,6 +8,7 @@ import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.MemberSetting;
 import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.durability.ReadBarriers;
+import io.engramdb.node.durability.RebuildFailover;
 import io.engramdb.node.durability.ReplicaProgress;
 import io.engramdb.node.durability.RollbackFailover;
 import io.engramdb.node.membership.SeatTakeover;
@@ -79,6 +80,15 @@ record PeerAssembly(
             () -> durable.shard().state().showsData() ? durable.appliedIndex() : -1);
     context.tasks().add(() -> progress.refresh(sampler.newest()));
     durable.chooseSuccessorsBy(progress);
+    RebuildFailover rebuilds =
+        new RebuildFailover(
+            durable,
+            context.scheduler(),
+            memberMessages,
+            progress::isLagging,
+            members::otherDataMembers);
+    context.tasks().add(rebuilds::tick);
+    durable.learnOfIndexing(rebuilds::isRebuilding);
     guardLastCopy(context, storage, progress, silent);
     RollbackFailover.install(durable, context.scheduler(), progress, members::otherDataMembers);
     ClusterNews news =

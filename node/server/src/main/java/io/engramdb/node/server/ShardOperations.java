@@ -5,6 +5,7 @@ import io.engramdb.node.backup.StoreArchive;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.AdminAddress;
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.MembershipPort;
 import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.command.ShardMember;
@@ -173,6 +174,9 @@ final class ShardOperations implements ShardControl {
 
   @Override
   public void startFailover(@Nullable ShardMember target, long timeoutMs, boolean force) {
+    if (target != null && !force && durable.isIndexing(target.name())) {
+      throw CommandError.err("FAILOVER target replica is still rebuilding its indexes.");
+    }
     long limitMs = timeoutMs > 0 ? timeoutMs : DEFAULT_HAND_OVER_MS;
     durable.handOver(target == null ? null : target.name(), limitMs, handedOver -> {});
   }

@@ -97,7 +97,9 @@ record SpreadingAssembly(
 
   @Override
   public List<String> replicas() {
-    return storage.members().otherDataMembers();
+    return storage.members().otherDataMembers().stream()
+        .filter(member -> !storage.durable().isIndexing(member))
+        .toList();
   }
 
   @Override

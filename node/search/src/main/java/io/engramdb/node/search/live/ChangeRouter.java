@@ -115,7 +115,7 @@ final class ChangeRouter implements KeyChangeListener {
 
   @Override
   public void discarded() {
-    indexes.forEach(index -> index.reset(SharedIndex.Ending.SAVE_FILES));
+    indexes.forEach(LiveIndex::reload);
   }
 
   @Override

@@ -65,6 +65,10 @@ final class LiveIndex {
   private long retryNanos = MIN_RETRY_NANOS;
   private long begunNanos;
   private long roomSeenNanos;
+
+  /** Whether the running or next build follows a load of the keys, and no creation or failure. */
+  private boolean rebuilds;
+
   private boolean scheduled;
   private boolean closed;
 
@@ -73,6 +77,7 @@ final class LiveIndex {
     this.context = context;
     this.definition = definition;
     begin(walks);
+    rebuilds = feed == null && failure == null;
   }
 
   /** Follows FT.ALTER. The running build keeps answering for the earlier fields. */
@@ -92,6 +97,17 @@ final class LiveIndex {
   /** The error that searches get until the next build, or null. */
   @Nullable CommandError failure() {
     return failure == null ? null : failure.error();
+  }
+
+  /** Whether searches wait here for keys that the other members have indexed already. */
+  boolean isRebuilding() {
+    return rebuilds && (feed == null || !feed.hasAllDocuments());
+  }
+
+  /** Ends the build because this member must read all its keys again. */
+  void reload() {
+    reset(SharedIndex.Ending.SAVE_FILES);
+    rebuilds = true;
   }
 
   boolean isClosed() {
@@ -135,6 +151,7 @@ final class LiveIndex {
       feed = null;
     }
     failure = null;
+    rebuilds = false;
     advanceSoon();
   }
 
@@ -198,7 +215,7 @@ final class LiveIndex {
     } else if (cause == SharedIndex.Failure.NO_MEMORY || current.account.isTooLarge()) {
       failForMemory();
     } else if (current.notedCount() > context.database().size() + SPARE_NOTED_KEYS) {
-      reset(SharedIndex.Ending.SAVE_FILES);
+      reload();
     }
     return feed != null;
   }

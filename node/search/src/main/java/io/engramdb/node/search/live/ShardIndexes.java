@@ -12,6 +12,7 @@ import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.QueryMemory;
 import io.engramdb.node.search.model.SearchJob;
+import io.engramdb.node.shard.IndexRebuilds;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The inline forms are for a command in a transaction or script. They see its writes, block the
  * shard thread, and throw only {@link CommandError}.
  */
-public final class ShardIndexes {
+public final class ShardIndexes implements IndexRebuilds.Source {
   /** Half of the default time after which a blocked shard thread causes a failover. */
   public static final long MAX_INLINE_MS = 5000;
 
@@ -90,6 +91,7 @@ public final class ShardIndexes {
             new ReadRoles(shard),
             router);
     context.memory().track(MemoryBudget.Use.TEMPORARY, this::temporaryBytes);
+    shard.indexRebuilds().add(this);
     mayHaveOrphans = files.exist();
     keepTicking();
   }
@@ -273,6 +275,19 @@ public final class ShardIndexes {
 
   private long temporaryBytes() {
     return memory.usedBytes() + router.notedBytes();
+  }
+
+  @Override
+  public boolean isRebuilding() {
+    return indexes.values().stream().anyMatch(LiveIndex::isRebuilding);
+  }
+
+  @Override
+  public long readBytes() {
+    return indexes.values().stream()
+        .map(LiveIndex::feed)
+        .mapToLong(feed -> feed == null ? 0 : feed.account.totals().queuedBytes())
+        .sum();
   }
 
   public List<IndexGauges> gauges() {
