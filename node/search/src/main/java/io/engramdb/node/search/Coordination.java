@@ -8,6 +8,7 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.search.Parts.Freshness;
+import io.engramdb.node.search.aggregate.RowStream;
 import io.engramdb.node.search.definitions.Definitions;
 import io.engramdb.node.search.fanout.DeniedException;
 import io.engramdb.node.search.fanout.Gather;
@@ -49,6 +50,7 @@ final class Coordination implements AsyncReply {
   private @Nullable QueryBudget budget;
   private @Nullable IndexDefinition index;
   private @Nullable Gather<?> gather;
+  private @Nullable CursorFill fill;
 
   /** Only the first attempt reads a replica: its barrier and state may not last. */
   private Freshness freshness = Freshness.PRIMARY;
@@ -115,8 +117,29 @@ final class Coordination implements AsyncReply {
     }
     switch (plan) {
       case Plan.Constant constant -> result.complete(constant.reply());
+      case Plan.Streamed streamed -> openCursor(streamed);
       case Operation<?> operation -> run(operation, index);
     }
+  }
+
+  private void openCursor(Plan.Streamed plan) {
+    if (budget == null) {
+      budget = node.newBudget(node.timeoutMs(plan.job().timeoutMs()));
+    }
+    QueryBudget limits = budget;
+    RowStream stream = plan.open(freshness == Freshness.ANY_REPLICA, planMemory);
+    CursorFill started = new CursorFill(node, stream, plan.index(), request.user(), limits);
+    fill = started;
+    then(
+        started.start(freshness),
+        exists -> {
+          if (exists) {
+            result.complete(
+                node.cursors().opening(stream.firstResult(), limits, plan.index(), request.user()));
+          } else {
+            plan();
+          }
+        });
   }
 
   /** A replica may lack the index or field that a client has just created through another node. */
@@ -153,7 +176,7 @@ final class Coordination implements AsyncReply {
   }
 
   private <P> void run(Operation<P> operation, IndexDefinition planned) {
-    long timeoutMs = node.timeoutMs(operation);
+    long timeoutMs = node.timeoutMs(operation.timeoutMs());
     if (budget == null) {
       budget = node.newBudget(timeoutMs);
     }
@@ -244,6 +267,9 @@ final class Coordination implements AsyncReply {
     if (gather != null) {
       gather.cancel();
     }
+    if (fill != null) {
+      fill.cancel();
+    }
     if (budget != null) {
       budget.close();
     }
@@ -330,12 +356,7 @@ final class Coordination implements AsyncReply {
 
     @Override
     public boolean isOutdated() {
-      try {
-        return node.state().showsData()
-            && !planned.equals(node.definitions().find(request.indexName()));
-      } catch (CommandError unreadable) {
-        return true;
-      }
+      return node.hasChanged(request.indexName(), planned);
     }
   }
 }

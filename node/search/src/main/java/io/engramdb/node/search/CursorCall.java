@@ -58,7 +58,7 @@ final class CursorCall implements AsyncReply, Ticker.Task {
     CommandError notHere = cursor.request().noSuchIndex();
     if (node.cursors().mayOwn(cursor.id())) {
       try {
-        result.complete(node.cursors().use(cursor, index, _ -> {}));
+        var _ = new CursorUse(node, cursor, index).start(_ -> {}).whenComplete(this::usedHere);
         afterLoss = index == null ? null : () -> node.cursors().closeAfterLoss(cursor, index);
         return;
       } catch (CommandError error) {
@@ -68,6 +68,18 @@ final class CursorCall implements AsyncReply, Ticker.Task {
     candidates.addAll(node.host().peers().dataNodes(id -> NodeCursors.mayOwn(id, cursor.id())));
     node.client().ticker().add(this);
     askNext(notHere);
+  }
+
+  private void usedHere(@Nullable Reply reply, Throwable failure) {
+    if (reply != null) {
+      result.complete(reply);
+    } else if (!result.isDone()) {
+      RuntimeException cause = Failures.causeOf(failure);
+      result.completeExceptionally(
+          cause instanceof DeniedException denied
+              ? PrefixCheck.refuse(client, AclLog.Context.TOP_LEVEL, denied.prefix())
+              : cause);
+    }
   }
 
   private void askNext(CommandError lastError) {

@@ -53,17 +53,21 @@ record CursorCommands(SearchNode node) implements CommandFamily {
       call.start(index);
       context.defer(call);
     } else {
-      executeInline(cursor, index, reply, shape);
+      executeInline(context, cursor, index, reply, shape);
     }
   }
 
   private void executeInline(
-      CursorRequest cursor, @Nullable IndexDefinition index, ReplyWriter reply, ReplyShape shape) {
+      ExecutionContext context,
+      CursorRequest cursor,
+      @Nullable IndexDefinition index,
+      ReplyWriter reply,
+      ReplyShape shape) {
     if (!node.cursors().mayOwn(cursor.id())
         && !node.host().peers().dataNodes(id -> NodeCursors.mayOwn(id, cursor.id())).isEmpty()) {
       throw CommandError.err("A transaction or script cannot use the cursor of another node");
     }
-    Reply result = node.cursors().use(cursor, index, _ -> {});
+    Reply result = new CursorUse(node, cursor, index).runInline(context);
     try {
       result.write(reply, shape);
     } catch (RuntimeException doesNotFit) {

@@ -3,6 +3,7 @@ package io.engramdb.node.search;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.search.aggregate.RowStream;
 import io.engramdb.node.search.live.ShardIndexes;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.QueryBudget;
@@ -25,18 +26,40 @@ final class Inline {
       switch (Planner.parse(node, request, index, planMemory)) {
         case Plan.Constant constant ->
             constant.reply().write(reply, node.shapeFor(context.client(), reply));
+        case Plan.Streamed streamed -> openCursor(node, context, streamed, planMemory, reply);
         case Operation<?> operation -> run(node, context, operation.onOneShard(), reply);
       }
     }
   }
 
+  private static void openCursor(
+      SearchNode node,
+      ExecutionContext context,
+      Plan.Streamed plan,
+      QueryBudget planMemory,
+      ReplyWriter reply) {
+    requireAllData(node, context);
+    String user = plan.request().user();
+    RowStream stream = plan.open(node.state() != ShardState.LEADING, planMemory);
+    try (QueryBudget budget = newBudget(node, stream.timeoutMs())) {
+      new CursorFill(node, stream, plan.index(), user, budget).runInline(context);
+      node.cursors()
+          .opening(stream.firstResult(), budget, plan.index(), user)
+          .write(reply, node.shapeFor(context.client(), reply));
+    }
+  }
+
+  /** Limits the time for which a command blocks the shard thread. */
+  static QueryBudget newBudget(SearchNode node, long requestedMs) {
+    long wantedMs = node.timeoutMs(requestedMs);
+    return node.newBudget(
+        Math.min(wantedMs == 0 ? Long.MAX_VALUE : wantedMs, ShardIndexes.MAX_INLINE_MS));
+  }
+
   private static <P> void run(
       SearchNode node, ExecutionContext context, Operation<P> operation, ReplyWriter reply) {
     requireAllData(node, context);
-    long wantedMs = node.timeoutMs(operation);
-    long timeoutMs =
-        Math.min(wantedMs == 0 ? Long.MAX_VALUE : wantedMs, ShardIndexes.MAX_INLINE_MS);
-    try (QueryBudget budget = node.newBudget(timeoutMs)) {
+    try (QueryBudget budget = newBudget(node, operation.timeoutMs())) {
       operation
           .merge(List.of(operation.runInline(context, budget)), budget)
           .write(reply, node.shapeFor(context.client(), reply));

@@ -5,6 +5,7 @@ import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.extension.ServerFeature;
 import io.engramdb.node.search.aggregate.AggregateResult;
 import io.engramdb.node.search.aggregate.Cursors;
+import io.engramdb.node.search.aggregate.RowStream;
 import io.engramdb.node.search.definitions.Definitions;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.QueryBudget;
@@ -67,6 +68,18 @@ final class NodeCursors {
         page.write(reply, shape);
       }
     };
+  }
+
+  /** See {@link Cursors#beginFill}. */
+  @Nullable RowStream beginFill(CursorRequest cursor, IndexDefinition index) {
+    return cursor.reads()
+        ? cursors.beginFill(
+            cursor.id(), index.id(), nameOf(cursor.request().user()), cursor.count())
+        : null;
+  }
+
+  void endFill(CursorRequest cursor) {
+    cursors.endFill(cursor.id());
   }
 
   /**

@@ -58,6 +58,11 @@ final class Parts {
 
   /** Any thread. */
   static <P> Reply merge(Operation<P> operation, List<Part<P>> parts, QueryBudget budget) {
+    return operation.merge(decode(operation, parts, budget), budget);
+  }
+
+  /** Any thread. */
+  static <P> List<P> decode(Operation<P> operation, List<Part<P>> parts, QueryBudget budget) {
     List<P> values = new ArrayList<>(parts.size());
     for (Part<P> part : parts) {
       values.add(
@@ -66,6 +71,6 @@ final class Parts {
             case Part.Remote<P> remote -> operation.decode(remote.encoded().bytes(), budget);
           });
     }
-    return operation.merge(values, budget);
+    return values;
   }
 }

@@ -2,6 +2,7 @@ package io.engramdb.node.search;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.search.aggregate.Aggregation;
+import io.engramdb.node.search.aggregate.SliceJob;
 import io.engramdb.node.search.fanout.v1.PartRequest.Kind;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.QueryBudget;
@@ -33,7 +34,7 @@ final class Planner {
   private Plan parse() {
     return switch (request.kind()) {
       case SEARCH -> search(QUERY);
-      case AGGREGATE -> aggregation(QUERY);
+      case AGGREGATE -> aggregationOrStream();
       case PROFILE -> profile();
       case INFO -> new InfoOperation(node.indexes(), index, request);
       case TAG_VALUES -> TagValuesOperation.parse(node.indexes(), index, request.args());
@@ -51,9 +52,26 @@ final class Planner {
     return new SearchOperation(node.indexes(), index, parseSearch(query));
   }
 
-  private Operation<?> aggregation(int query) {
-    Aggregation job =
-        Aggregation.parse(request.args(), query, index, request.defaults(), memory::reserve);
+  private Plan aggregationOrStream() {
+    SliceJob.Window window = request.window();
+    if (window != null) {
+      return new SliceOperation(
+          node.indexes(),
+          index,
+          parseAggregation(QUERY, index.withFirstFields(window.fields())).slice(window));
+    }
+    Aggregation job = parseAggregation(QUERY, index);
+    return job.canStream() && request.defaults().extended()
+        ? new Plan.Streamed(job, request, index)
+        : aggregation(job);
+  }
+
+  private Aggregation parseAggregation(int query, IndexDefinition definition) {
+    return Aggregation.parse(
+        request.args(), query, definition, request.defaults(), memory::reserve);
+  }
+
+  private Operation<?> aggregation(Aggregation job) {
     return new AggregateOperation(node.indexes(), index, job, node.cursors(), request.user());
   }
 
@@ -68,7 +86,10 @@ final class Planner {
     if (!args.is(keyword, "QUERY") || keyword + 1 == args.count()) {
       throw SearchErrors.of("The QUERY keyword is expected");
     }
-    Operation<?> query = args.is(2, "SEARCH") ? search(keyword + 1) : aggregation(keyword + 1);
+    Operation<?> query =
+        args.is(2, "SEARCH")
+            ? search(keyword + 1)
+            : aggregation(parseAggregation(keyword + 1, index));
     return new ProfileOperation<>(query, startNs, System.nanoTime() - startNs);
   }
 

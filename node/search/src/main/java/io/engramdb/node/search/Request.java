@@ -2,9 +2,12 @@ package io.engramdb.node.search;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.search.aggregate.SliceJob;
+import io.engramdb.node.search.fanout.v1.CursorWindow;
 import io.engramdb.node.search.fanout.v1.PartRequest;
 import io.engramdb.node.search.fanout.v1.PartRequest.Kind;
 import io.engramdb.node.search.model.Flavor;
@@ -19,8 +22,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param user null for a connection that needs no permissions
  * @param defaults the coordinator's, which all shards must use
+ * @param window limits an aggregation to one round of its cursor
  */
-record Request(Kind kind, Args args, @Nullable String user, QueryDefaults defaults) {
+record Request(
+    Kind kind,
+    Args args,
+    @Nullable String user,
+    QueryDefaults defaults,
+    SliceJob.@Nullable Window window) {
 
   /** Copies the arguments. */
   static Request of(Kind kind, Args args, ClientState client, SearchNode node) {
@@ -31,7 +40,8 @@ record Request(Kind kind, Args args, @Nullable String user, QueryDefaults defaul
         kind,
         args.detached(),
         user,
-        new QueryDefaults(dialect, Scorer.BM25STD, flavor, node.isExtended()));
+        new QueryDefaults(dialect, Scorer.BM25STD, flavor, node.isExtended()),
+        null);
   }
 
   static Request of(PartRequest message) {
@@ -41,7 +51,28 @@ record Request(Kind kind, Args args, @Nullable String user, QueryDefaults defaul
     var defaults =
         new QueryDefaults(
             message.getDialect(), Scorer.BM25STD, Flavor.REDISEARCH, message.getExtended());
-    return new Request(message.getKind(), Args.of(words), user, defaults);
+    return new Request(
+        message.getKind(),
+        Args.of(words),
+        user,
+        defaults,
+        message.hasWindow() ? windowOf(message.getWindow()) : null);
+  }
+
+  private static SliceJob.Window windowOf(CursorWindow message) {
+    Bytes after = message.hasAfter() ? Bytes.wrap(message.getAfter().toByteArray()) : null;
+    return new SliceJob.Window(
+        after, message.getRows(), message.getDocuments(), message.getFields());
+  }
+
+  private static CursorWindow toMessage(SliceJob.Window window) {
+    CursorWindow.Builder message =
+        CursorWindow.newBuilder()
+            .setRows(window.rows())
+            .setDocuments(window.documents())
+            .setFields(window.fields());
+    Bytes after = window.after();
+    return (after == null ? message : message.setAfter(ByteString.copyFrom(after.array()))).build();
   }
 
   PartRequest.Builder toMessage() {
@@ -53,6 +84,9 @@ record Request(Kind kind, Args args, @Nullable String user, QueryDefaults defaul
     for (int i = 0; i < args.count(); i++) {
       message.addWords(
           UnsafeByteOperations.unsafeWrap(args.array(), args.offset(i), args.length(i)));
+    }
+    if (window != null) {
+      message.setWindow(toMessage(window));
     }
     return user == null ? message : message.setUser(user);
   }

@@ -2,6 +2,7 @@ package io.engramdb.node.search;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.extension.ServerFeature;
@@ -11,6 +12,7 @@ import io.engramdb.node.search.fanout.PartClient;
 import io.engramdb.node.search.fanout.Ticker;
 import io.engramdb.node.search.live.ShardIndexes;
 import io.engramdb.node.search.model.Flavor;
+import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.results.ReplyShape;
 import io.engramdb.node.shard.ShardState;
@@ -61,8 +63,18 @@ record SearchNode(
     return knowsOwnSlots() && host.shard().keyspaces().slots().visible().equals(SlotSet.ALL);
   }
 
-  long timeoutMs(Operation<?> operation) {
-    return operation.timeoutMs() < 0 ? parameters.timeoutMs() : operation.timeoutMs();
+  /** Whether a name no longer stands for that definition. A node that is loading cannot tell. */
+  boolean hasChanged(String nameOrAlias, IndexDefinition planned) {
+    try {
+      return state().showsData() && !planned.equals(definitions.find(nameOrAlias));
+    } catch (CommandError unreadable) {
+      return true;
+    }
+  }
+
+  /** Replaces -1 by the default. */
+  long timeoutMs(long requestedMs) {
+    return requestedMs < 0 ? parameters.timeoutMs() : requestedMs;
   }
 
   /** A timeout of 0 means none. */

@@ -30,7 +30,7 @@ record ShardService(SearchNode node) implements PartServer.Handler {
   public CompletableFuture<EncodedPart> run(PartRequest message, QueryBudget budget) {
     Request request = Request.of(message);
     if (request.concernsCursor()) {
-      return CompletableFuture.completedFuture(useCursor(request, message, budget));
+      return useCursor(request, message, budget);
     }
     if (!node.state().showsData()) {
       throw new RetryException("their shard is changing its primary or loading");
@@ -59,14 +59,18 @@ record ShardService(SearchNode node) implements PartServer.Handler {
     }
   }
 
-  private EncodedPart useCursor(Request request, PartRequest message, QueryBudget budget) {
+  private CompletableFuture<EncodedPart> useCursor(
+      Request request, PartRequest message, QueryBudget budget) {
     IndexDefinition index = node.definitions().find(request.indexName());
     if (index != null) {
       checkPermission(request, index);
     }
-    CursorRequest cursor = CursorRequest.parse(request);
-    Reply reply =
-        node.cursors().use(cursor, index, bytes -> budget.reserve(ENCODING_COPIES * bytes));
+    return new CursorUse(node, CursorRequest.parse(request), index)
+        .start(bytes -> budget.reserve(ENCODING_COPIES * bytes))
+        .thenApply(reply -> encode(reply, message));
+  }
+
+  private static EncodedPart encode(Reply reply, PartRequest message) {
     ReplyBuffer buffer = new ReplyBuffer();
     RespReplyWriter writer =
         message.getProtocol() == 3 ? new Resp3ReplyWriter() : new Resp2ReplyWriter();

@@ -304,6 +304,18 @@ class SearchCommandsTest {
   }
 
   @Test
+  void aCursorWithoutAnOrderFollowsTheKeysThroughChanges() throws IOException {
+    check(client, "HSET d:3 n 3; HSET d:4 n 4; FT.ALIASADD a i", ":1|:1|+OK|");
+    String page = client.ask("FT.AGGREGATE a * LOAD 1 n WITHCURSOR COUNT 1");
+    String read = "FT.CURSOR READ i " + cursor(page);
+    assertTrue(page.startsWith("*2|*2|:4|*2|$1|n|$1|1|"), page);
+    check(client, "DEL d:2; FT.ALIASDEL a; FT.ALTER i SCHEMA ADD x TAG", ":1|+OK|+OK|");
+    checkContains(client, read, "*2|*2|:1|*2|$1|n|$1|3|");
+    checkContains(client, "MULTI; " + read + " COUNT 2; EXEC", "*2|*2|:1|*2|$1|n|$1|4|:0|");
+    checkContains(client, "MULTI; FT.AGGREGATE i * LOAD 1 n WITHCURSOR; EXEC", "$1|4|:0|");
+  }
+
+  @Test
   void dropWithDdDeletesOnlyDocuments() throws IOException {
     check(client, "SET d:text 1; FT.DROPINDEX i DD; KEYS *; FT._LIST", "+OK|+OK|*1|$6|d:text|*0|");
     check(client, "FT.CREATE i SCHEMA t TEXT; HSET h t x", "+OK|:1|");

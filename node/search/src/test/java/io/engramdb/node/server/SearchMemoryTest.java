@@ -10,9 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.net.RespSocket;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +36,8 @@ class SearchMemoryTest {
           "FT.SEARCH i * LIMIT 0 1000",
           "FT.PROFILE i SEARCH QUERY * LIMIT 0 1000",
           "FT.AGGREGATE i * LOAD 1 x",
-          "FT.AGGREGATE i * LOAD 1 x WITHCURSOR COUNT 1",
+          "FT.AGGREGATE i * LOAD 1 x WITHCURSOR COUNT 1000",
+          "FT.AGGREGATE i * LOAD 1 x SORTBY 1 @g MAX 1000 WITHCURSOR COUNT 1",
           "FT.AGGREGATE i * LOAD 1 x GROUPBY 0 REDUCE TOLIST 1 @x");
 
   private static final List<String> WITH_LARGE_ARGUMENTS =
@@ -73,9 +76,23 @@ class SearchMemoryTest {
           assertFalse(ask(client, enlarged).contains("internal error"), command + " " + word);
         }
       }
+      assertEquals(DOCUMENTS, export(client, cluster.direct(1)));
       assertEquals(DOCUMENTS, total(client.ask("FT.SEARCH i * LIMIT 0 5")));
       cluster.await(0, "INFO search", "search_query_memory_bytes:0\r");
       cluster.await(1, "INFO search", "search_query_memory_bytes:0\r");
     }
+  }
+
+  /** Counts the distinct rows of a cursor that two nodes read in turn. */
+  private static int export(RespSocket owner, RespSocket other) throws IOException {
+    String page = owner.ask("FT.AGGREGATE i * LOAD 1 x WITHCURSOR COUNT 2");
+    List<String> values = new ArrayList<>(SearchReplies.strings(page));
+    for (int read = 0; SearchReplies.cursor(page) != 0; read++) {
+      page = (read % 2 == 0 ? other : owner).ask("FT.CURSOR READ i " + SearchReplies.cursor(page));
+      values.addAll(SearchReplies.strings(page));
+    }
+    values.removeIf("x"::equals);
+    assertEquals(values.size(), Set.copyOf(values).size());
+    return values.size();
   }
 }

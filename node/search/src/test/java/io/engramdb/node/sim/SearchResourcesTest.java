@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.EvictionPolicy;
 import io.engramdb.node.engine.TierStats;
@@ -286,6 +287,68 @@ class SearchResourcesTest {
 
     search.of(replica).drop("idx");
     search.await(() -> graphFiles().isEmpty());
+  }
+
+  @Test
+  void theOldFieldsAnswerWhileNewOnesAreIndexed() {
+    primary.limitHeap(16 << 20);
+    search.start();
+    IndexDefinition created = search.define("idx PREFIX 1 d: SCHEMA n NUMERIC");
+    search.fill(3000, 1);
+    assertEquals(3000, search.rows(primary).size());
+
+    IndexDefinition altered = search.define("idx PREFIX 1 d: SCHEMA n NUMERIC n AS m TAG");
+    assertTrue(altered.isExtensionOf(created));
+    var tags =
+        search.of(primary).tagValues(altered, altered.fields().getLast(), QueryBudget.unlimited());
+    var rows = search.search(primary, search.all());
+    var status = search.of(primary).statistics(altered, QueryBudget.unlimited());
+    // The backfill's slices are timers, so it stands still.
+    search.awaitWithoutTime(() -> rows.isDone() && status.isDone());
+    assertEquals(3000, rows.join().part().size());
+    assertEquals(3000, status.join().part().statistics().documents());
+    assertTrue(status.join().part().backfilling());
+    assertFalse(tags.isDone() || primary.shard().indexRebuilds().isRunning());
+    assertEquals(List.of(Bytes.utf8("1")), search.get(tags).part());
+  }
+
+  @Test
+  void aRestartParsesOnlyWhatTheImageLacks() throws IOException {
+    search.start();
+    search.define(SearchWorld.SCHEMA);
+    assertFalse(replica.shard().indexRebuilds().isRunning(), "all members build a new index");
+    search.fill(1200, 1);
+    search.awaitReplica();
+    assertEquals(1200, search.rows(replica).size());
+    search.of(replica).stop();
+    search.call("DEL", "d:0");
+    search.call("HSET", "d:1", "n", "2");
+    search.call("HSET", "d:2", "unindexed", "2");
+    search.awaitReplica();
+
+    search.restart(replica);
+    assertTrue(replica.shard().indexRebuilds().isRunning());
+    assertEquals(search.rows(primary), search.rows(replica));
+    assertFalse(replica.shard().indexRebuilds().isRunning());
+    assertEquals(1198, search.of(replica).restoredDocuments());
+
+    search.of(replica).stop();
+    Path image = graphFiles().getFirst();
+    byte[] saved = Files.readAllBytes(image);
+    saved[saved.length / 2] ^= 1;
+    Files.write(image, saved);
+    search.restart(replica);
+    assertEquals(search.rows(primary), search.rows(replica));
+    assertEquals(0, search.of(replica).restoredDocuments());
+  }
+
+  @Test
+  @Tag("long")
+  void anIdleIndexIsSavedBeforeAnyStop() {
+    search.start();
+    search.define(SearchWorld.SCHEMA);
+    search.fill(1200, 1);
+    search.await(() -> graphFiles().stream().anyMatch(file -> file.toString().endsWith(".image")));
   }
 
   private static IndexDefinition withField(IndexDefinition old) {

@@ -20,9 +20,23 @@ public final class AggregateResult {
   final Columns columns;
   final List<Row> rows;
   final Cursors.@Nullable Request cursor;
+
+  /** Computes the rows that follow, if these are not all. */
+  final @Nullable RowStream rest;
+
   final long heapBytes;
 
   AggregateResult(long total, Columns columns, List<Row> rows, Cursors.@Nullable Request cursor) {
+    this(total, columns, rows, cursor, null);
+  }
+
+  AggregateResult(
+      long total,
+      Columns columns,
+      List<Row> rows,
+      Cursors.@Nullable Request cursor,
+      @Nullable RowStream rest) {
+    this.rest = rest;
     this.total = total;
     this.columns = columns;
     this.rows = rows;

@@ -24,6 +24,7 @@ import io.engramdb.node.search.results.PartReader;
 import io.engramdb.node.search.results.PartWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -119,6 +120,32 @@ public final class Aggregation implements SearchJob<Aggregation.Part, AggregateR
             && !field.has(Field.Flag.NOINDEX)
         ? new Selection.SortBy(field.name(), key.ascending())
         : null;
+  }
+
+  /** Whether it has a cursor whose rows need not be computed all at once. */
+  public boolean canStream() {
+    return cursor != null
+        && selection.knn() == null
+        && stages.stream()
+            .allMatch(
+                stage ->
+                    stage.barrier() instanceof Arrangement step
+                        && step.end() > 0
+                        && (step.keys() == null || step.keys().isEmpty()));
+  }
+
+  /** Requires {@link #canStream}. */
+  public RowStream stream(RowStream.Origin origin) {
+    return new RowStream(this, stages, origin, Objects.requireNonNull(cursor).pageRows());
+  }
+
+  /** Requires {@link #canStream}. */
+  public SliceJob slice(SliceJob.Window window) {
+    return new SliceJob(this, loader, stages.getFirst(), window);
+  }
+
+  AggregateResult resultOf(long total, List<Row> rows, @Nullable RowStream rest) {
+    return new AggregateResult(total, output, rows, cursor, rest);
   }
 
   @Override

@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open cursors of one node. Each holds the unread rows of a finished aggregation, so later
- * writes do not change its pages. Only the shard thread uses this class.
+ * The open cursors of one node. Each holds unread rows: all those of a finished aggregation, or the
+ * few that its {@link RowStream} has computed ahead. Only the shard thread uses this class.
  *
  * <p>An id holds the tag of its node above 32 random bits, which keeps it exact in JavaScript.
  */
@@ -32,7 +32,11 @@ public final class Cursors {
   private static final int COLUMN_BYTES = 128;
 
   /** The arguments of WITHCURSOR; 0 stands for the default. */
-  record Request(long count, long maxIdleMs) {}
+  record Request(long count, long maxIdleMs) {
+    long pageRows() {
+      return count == 0 ? DEFAULT_PAGE_ROWS : count;
+    }
+  }
 
   /** A reply to WITHCURSOR or FT.CURSOR READ. The id is 0 after the last page. */
   public record Page(AggregateResult rows, long cursorId) {
@@ -48,7 +52,12 @@ public final class Cursors {
     final String user;
     final Columns columns;
     final ArrayDeque<Row> rows;
+    final @Nullable RowStream stream;
     final long maxIdleMs;
+
+    /** Whether a read has the stream, which other threads then change. */
+    boolean filling;
+
     long pageRows;
     long usedAtMs;
     long heapBytes;
@@ -59,7 +68,16 @@ public final class Cursors {
       columns = result.columns;
       rows = new ArrayDeque<>(result.rows);
       maxIdleMs = request.maxIdleMs == 0 ? MAX_IDLE_MS : Math.min(request.maxIdleMs, MAX_IDLE_MS);
-      pageRows = request.count == 0 ? DEFAULT_PAGE_ROWS : request.count;
+      pageRows = request.pageRows();
+      stream = result.rest;
+    }
+
+    boolean hasExpired(long nowMs) {
+      return !filling && nowMs - usedAtMs > maxIdleMs;
+    }
+
+    boolean endsWith(int takenRows) {
+      return takenRows < pageRows && (stream == null || (!filling && stream.isExhausted()));
     }
   }
 
@@ -96,11 +114,12 @@ public final class Cursors {
     Request request = result.cursor == null ? new Request(0, 0) : result.cursor;
     var cursor = new Cursor(indexId, user, result, request);
     var page = new AggregateResult(result.total, result.columns, takePage(cursor), null);
-    if (page.rows.size() < cursor.pageRows) {
+    if (cursor.endsWith(page.rows.size())) {
       return new Page(page, 0);
     }
     long restBytes = result.heapBytes - page.heapBytes;
-    cursor.heapBytes = CURSOR_BYTES + restBytes;
+    cursor.heapBytes =
+        CURSOR_BYTES + restBytes + (result.rest == null ? 0 : result.rest.origin().heapBytes());
     for (Columns.Column column : result.columns.all()) {
       cursor.heapBytes += COLUMN_BYTES + column.name().length();
     }
@@ -123,20 +142,62 @@ public final class Cursors {
   }
 
   /**
+   * Lends the stream of a cursor that lacks rows for its next page, until {@link #endFill}.
+   *
+   * @return null if {@link #read} can go ahead
+   * @throws CommandError as {@link #read} does
+   */
+  public @Nullable RowStream beginFill(long id, long indexId, String user, long count) {
+    Cursor cursor = findIdle(id, indexId, user, count);
+    RowStream stream = cursor.stream;
+    if (stream == null || stream.isExhausted() || cursor.rows.size() >= cursor.pageRows) {
+      return null;
+    }
+    stream.want(cursor.pageRows - cursor.rows.size(), cursor.pageRows);
+    cursor.filling = true;
+    return stream;
+  }
+
+  /**
+   * Takes over the rows of the stream, unless the cursor has been closed.
+   *
+   * @throws CommandError if they do not fit, after which the cursor must be closed
+   */
+  public void endFill(long id) {
+    Cursor cursor = cursors.get(id);
+    if (cursor != null && cursor.stream != null) {
+      cursor.filling = false;
+      cursor.usedAtMs = clockMs.getAsLong();
+      List<Row> rows = cursor.stream.drain();
+      long bytes = Row.heapBytes(rows);
+      budget.reserve(bytes);
+      heapBytes += bytes;
+      cursor.heapBytes += bytes;
+      cursor.rows.addAll(rows);
+    }
+  }
+
+  private Cursor findIdle(long id, long indexId, String user, long count) {
+    Cursor cursor = find(id, indexId, user);
+    if (cursor == null || cursor.filling) {
+      throw SearchErrors.of(
+          cursor == null ? "Cursor not found" : "Cursor is being read by another client");
+    }
+    cursor.pageRows = count > 0 ? count : cursor.pageRows;
+    return cursor;
+  }
+
+  /**
    * Takes the next page.
    *
    * @param count the rows of this page and of later ones; 0 keeps the number
    * @throws CommandError unless this user has such a cursor on this index
    */
   public Page read(long id, long indexId, String user, long count) {
-    Cursor cursor = find(id, indexId, user);
-    if (cursor == null) {
-      throw SearchErrors.of("Cursor not found");
-    }
-    cursor.pageRows = count > 0 ? count : cursor.pageRows;
+    Cursor cursor = findIdle(id, indexId, user, count);
     List<Row> rows = takePage(cursor);
     var page = new AggregateResult(rows.size(), cursor.columns, rows, null);
-    boolean ends = rows.size() < cursor.pageRows;
+    boolean ends = cursor.endsWith(rows.size());
     release(cursor, ends ? cursor.heapBytes : page.heapBytes);
     if (ends) {
       cursors.remove(id);
@@ -161,7 +222,7 @@ public final class Cursors {
   /** Closes the cursors that have been idle too long. The owner calls it about once a second. */
   public void expire() {
     long nowMs = clockMs.getAsLong();
-    closeIf(cursor -> nowMs - cursor.usedAtMs > cursor.maxIdleMs);
+    closeIf(cursor -> cursor.hasExpired(nowMs));
   }
 
   /** Closes the cursors of the indexes whose ids fail the test. */
@@ -184,7 +245,7 @@ public final class Cursors {
     return cursor != null
             && cursor.indexId == indexId
             && cursor.user.equals(user)
-            && clockMs.getAsLong() - cursor.usedAtMs <= cursor.maxIdleMs
+            && !cursor.hasExpired(clockMs.getAsLong())
         ? cursor
         : null;
   }

@@ -22,12 +22,18 @@ final class Pipeline {
   /** Row steps, and the barrier that receives their rows. */
   record Stage(List<Step.RowStep> steps, Step.Barrier barrier) {
 
-    /** Returns whether the row reached the collector. */
-    boolean feed(Row row, Step.Collector collector, RowBudget budget) {
+    /** Runs the row steps. The caller ends the row in the budget. */
+    boolean passes(Row row, RowBudget budget) {
       boolean passes = true;
       for (int i = 0; passes && i < steps.size(); i++) {
         passes = steps.get(i).run(row, budget);
       }
+      return passes;
+    }
+
+    /** Returns whether the row reached the collector. */
+    boolean feed(Row row, Step.Collector collector, RowBudget budget) {
+      boolean passes = passes(row, budget);
       if (passes) {
         collector.add(row);
       }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.IntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -87,6 +88,35 @@ final class DocumentTable implements Saveable {
   /** The position before the document with the least key. */
   OrderedEntries.Cursor inKeyOrder() {
     return keys.start();
+  }
+
+  /** The documents with the next so many keys after one, which need not exist. */
+  RoaringBitmap nextKeys(Bytes after, long count, Meter meter) {
+    IdCollector next = new IdCollector(idLimit(), meter);
+    OrderedEntries.Cursor at = keys.seek(after.array());
+    if (at.hasEntry() && keys.strings().compare(at.id(), after.array()) == 0) {
+      at.advance();
+    }
+    for (long left = count; left > 0 && at.hasEntry(); left--, at.advance()) {
+      meter.step();
+      next.add(at.id());
+    }
+    return next.build();
+  }
+
+  /** Those of the documents whose keys follow one. */
+  RoaringBitmap withKeysAfter(Bytes after, RoaringBitmap documents, Meter meter) {
+    IdCollector later = new IdCollector(idLimit(), meter);
+    long code = keys.code(after.array());
+    for (IntIterator each = documents.getIntIterator(); each.hasNext(); ) {
+      meter.step();
+      int document = each.next();
+      long own = keyCode(document);
+      if (own > code || (own == code && keys.strings().compare(document, after.array()) > 0)) {
+        later.add(document);
+      }
+    }
+    return later.build();
   }
 
   /** A code that never decreases with the key. */

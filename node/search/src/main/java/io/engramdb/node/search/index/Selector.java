@@ -1,5 +1,6 @@
 package io.engramdb.node.search.index;
 
+import io.engramdb.node.base.Bytes;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.Hit;
 import io.engramdb.node.search.model.Hits;
@@ -20,6 +21,9 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** Runs one selection: the filter, then KNN, then the ranking. */
 final class Selector {
+  /** How many keys a page tries for each wanted hit, before it evaluates the filter on all. */
+  private static final int[] KEYS_PER_HIT = {1, 4, 32};
+
   private final IndexDefinition definition;
   private final DocumentTable table;
   private final Fields fields;
@@ -49,11 +53,39 @@ final class Selector {
 
   /** Null makes all documents visible. */
   Hits run(@Nullable RoaringBitmap visible) {
+    Selection.KeyPage page = selection.page();
+    Bytes after = page == null ? null : page.after();
+    return after == null ? runOnAll(visible) : runAfter(after, visible);
+  }
+
+  /** Tries the next keys first, so that a page of a broad filter costs no more than its rows. */
+  private Hits runAfter(Bytes after, @Nullable RoaringBitmap visible) {
+    for (int keysPerHit : KEYS_PER_HIT) {
+      long count = (long) keysPerHit * selection.limit();
+      RoaringBitmap next = table.nextKeys(after, count, meter);
+      Part filtered =
+          evaluation.run(
+              selection.filter(),
+              visible == null ? next : meter.hold(RoaringBitmap.and(next, visible)));
+      if (filtered.documents().getCardinality() >= selection.limit()
+          || next.getCardinality() < count) {
+        return rank(filtered, filtered.documents(), null);
+      }
+      evaluation.distances().clear();
+    }
+    Part filtered = evaluation.run(selection.filter(), visible);
+    return rank(filtered, table.withKeysAfter(after, filtered.documents(), meter), null);
+  }
+
+  private Hits runOnAll(@Nullable RoaringBitmap visible) {
     Part filtered = evaluation.run(selection.filter(), visible);
     Selection.Knn knn = selection.knn();
     Distances nearest = knn == null ? null : nearest(knn, filtered.documents());
+    return rank(filtered, nearest == null ? filtered.documents() : nearest.documents(), nearest);
+  }
+
+  private Hits rank(Part filtered, RoaringBitmap matches, @Nullable Distances nearest) {
     evaluation.distances().forEach(each -> distances.putIfAbsent(each.getKey(), each.getValue()));
-    RoaringBitmap matches = nearest == null ? filtered.documents() : nearest.documents();
     int total = matches.getCardinality();
     int count = Math.min(total, selection.limit());
     if (count == 0) {
@@ -79,6 +111,9 @@ final class Selector {
   }
 
   private List<Hit> first(int count, Ranking ranking, @Nullable Distances nearest) {
+    if (selection.page() != null) {
+      return ranking.byKey(count);
+    }
     Selection.SortBy sortBy = selection.sortBy();
     if (sortBy != null) {
       return ranking.bySortKey(count, sortKeys(sortBy.name()), sortBy.ascending(), true);

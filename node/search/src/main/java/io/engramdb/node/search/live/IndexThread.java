@@ -29,7 +29,7 @@ final class IndexThread {
   /** Bounds the changes that are applied in one pause of a save. */
   private static final int ROUNDS_PER_PAUSE = 8;
 
-  final GraphFiles files;
+  final IndexFiles files;
   final boolean hasFlashTier;
   final FailureLog failures = new FailureLog();
   final AtomicLong linkedVectors = new AtomicLong();
@@ -43,7 +43,7 @@ final class IndexThread {
   /** Complements the permit of {@link LockSupport}, which any lock or flash read may consume. */
   private volatile boolean signaled;
 
-  IndexThread(GraphFiles files, boolean hasFlashTier) {
+  IndexThread(IndexFiles files, boolean hasFlashTier) {
     this.files = files;
     this.hasFlashTier = hasFlashTier;
   }

@@ -78,7 +78,7 @@ public final class ShardIndexes implements IndexRebuilds.Source {
       DiskSpace disk,
       Supplier<KeyRing> keys) {
     this.shard = shard;
-    GraphFiles files = new GraphFiles(directory.resolve(DIRECTORY), disk, keys);
+    IndexFiles files = new IndexFiles(directory.resolve(DIRECTORY), disk, keys);
     fileKey = files.keyId();
     // Before the member serves, so that it cannot report encryption while a graph is still plain.
     files.encryptAll();

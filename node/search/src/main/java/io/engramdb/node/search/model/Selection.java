@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param language stems the words of the query
  * @param scorer null if nothing needs scores, which are then 0
  * @param limit how many of the first hits are wanted; 0 only counts
+ * @param page if present, it decides the order instead
  */
 public record Selection(
     Query filter,
@@ -17,7 +18,25 @@ public record Selection(
     Language language,
     @Nullable Scorer scorer,
     @Nullable SortBy sortBy,
-    int limit) {
+    int limit,
+    @Nullable KeyPage page) {
+
+  public Selection(
+      Query filter,
+      @Nullable Knn knn,
+      Language language,
+      @Nullable Scorer scorer,
+      @Nullable SortBy sortBy,
+      int limit) {
+    this(filter, knn, language, scorer, sortBy, limit, null);
+  }
+
+  /**
+   * Selects matches in the order of their keys.
+   *
+   * @param after only later keys are selected, and the total is then unspecified; null at first
+   */
+  public record KeyPage(@Nullable Bytes after) {}
 
   /**
    * Keeps the k matches that are nearest to a vector.

@@ -14,6 +14,7 @@ import io.engramdb.node.search.model.Hit;
 import io.engramdb.node.search.model.Hits;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.QueryBudget;
+import io.engramdb.node.search.model.SearchJob;
 import io.engramdb.node.search.query.QueryDefaults;
 import io.engramdb.node.search.results.ReplyShape;
 import io.engramdb.node.search.schema.SchemaParser;
@@ -72,17 +73,29 @@ final class TestShards {
 
   AggregateResult run(String request, QueryBudget budget) {
     Aggregation job = parse(request);
-    List<Aggregation.Part> parts = new ArrayList<>();
+    return job.merge(parts(job, budget), budget);
+  }
+
+  /** Runs rounds until the stream has its page. */
+  void fill(RowStream stream, QueryBudget budget) {
+    while (stream.lacksRows()) {
+      SliceJob round = stream.nextSlice(indexes.size());
+      stream.accept(round, parts(round, budget), budget);
+    }
+  }
+
+  private <P> List<P> parts(SearchJob<P, ?> job, QueryBudget budget) {
+    List<P> parts = new ArrayList<>();
     for (Index index : indexes) {
       Hits hits = index.select(job.selection(), null, QueryBudget.unlimited());
       var builder = job.newPart(hits.total(), budget);
       for (Hit hit : hits.hits()) {
         builder.add(hit, needed(documents.get(hit.key()), job.needs()));
       }
-      Aggregation.Part part = builder.build();
+      P part = builder.build();
       parts.add(parts.isEmpty() ? part : job.decode(job.encode(part, budget), budget));
     }
-    return job.merge(parts, budget);
+    return parts;
   }
 
   private static Content needed(Content content, ContentNeeds needs) {

@@ -7,6 +7,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.search.model.Content;
 import io.engramdb.node.search.model.Hit;
 import io.engramdb.node.search.model.Hits;
+import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.Selection;
 import io.engramdb.node.search.query.ArgumentReader;
@@ -29,7 +30,11 @@ final class TestIndex {
 
   /** Takes the arguments of FT.CREATE, from the name on. */
   TestIndex(String... arguments) {
-    index = new Index(SchemaParser.parse(arguments));
+    this(SchemaParser.parse(arguments));
+  }
+
+  TestIndex(IndexDefinition definition) {
+    index = new Index(definition);
   }
 
   static int slotOf(String key) {

@@ -45,8 +45,8 @@ import org.slf4j.LoggerFactory;
  * only time, so nothing is synced. With a data key, the files are encrypted. Index thread, except
  * where noted.
  */
-final class GraphFiles {
-  private static final Logger LOG = LoggerFactory.getLogger(GraphFiles.class);
+final class IndexFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(IndexFiles.class);
   private static final String TEMPORARY = "saving.tmp";
   private static final int BUFFER_BYTES = 64 << 10;
 
@@ -58,7 +58,7 @@ final class GraphFiles {
   private final Supplier<KeyRing> keys;
   private volatile long snapshotBytes;
 
-  GraphFiles(Path directory, DiskSpace disk, Supplier<KeyRing> keys) {
+  IndexFiles(Path directory, DiskSpace disk, Supplier<KeyRing> keys) {
     this.keys = keys;
     this.directory = directory;
     this.disk = disk;
@@ -279,7 +279,7 @@ final class GraphFiles {
         ids.stream()
             .flatMap(id -> Stream.of(graphsOf(id), imageOf(id)))
             .collect(Collectors.toSet());
-    list().stream().filter(file -> !kept.contains(file)).forEach(GraphFiles::delete);
+    list().stream().filter(file -> !kept.contains(file)).forEach(IndexFiles::delete);
   }
 
   private List<Path> list() {

@@ -1,0 +1,54 @@
+package io.engramdb.node.server;
+
+import static io.engramdb.node.server.SearchReplies.cursor;
+import static io.engramdb.node.server.SearchReplies.strings;
+import static io.engramdb.node.server.SearchReplies.words;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.engramdb.node.base.FeatureVersion;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A streaming cursor returns each document once, although shards change between its pages. */
+@NullMarked
+@Tag("long")
+class SearchCursorFaultsTest {
+  private static final int DOCUMENTS = 60;
+
+  @Test
+  void aCursorOutlivesSlotMovesAndFailovers(@TempDir Path root) throws Exception {
+    try (SearchCluster cluster = new SearchCluster(root)) {
+      cluster.start();
+      cluster.nodes.await(0, "INFO catalog", "feature_version:" + FeatureVersion.LATEST.number());
+      SearchCluster.Client client = cluster.new Client(1);
+      client.read(words("FT.CREATE", "i", "SCHEMA", "n", "NUMERIC"));
+      List<String> keys = IntStream.range(0, DOCUMENTS).mapToObj(n -> "d:" + n).sorted().toList();
+      for (String key : keys) {
+        client.write(words("HSET", key, "n", 1));
+      }
+      String page =
+          cluster.nodes.direct(0).ask("FT.AGGREGATE i * LOAD 1 __key WITHCURSOR COUNT 11");
+      List<String> found = new ArrayList<>(strings(page));
+      Random faults = new Random(1);
+      for (int read = 0; cursor(page) != 0; read++) {
+        switch (read) {
+          case 0, 3 -> cluster.moveSlots(faults);
+          case 1 -> cluster.kill(1);
+          case 2 -> cluster.handOver(0);
+          default -> {}
+        }
+        page = client.read(words("FT.CURSOR", "READ", "i", cursor(page)));
+        found.addAll(strings(page));
+      }
+      found.removeIf("__key"::equals);
+      assertEquals(keys, found);
+    }
+  }
+}
