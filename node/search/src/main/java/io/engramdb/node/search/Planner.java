@@ -35,6 +35,7 @@ final class Planner {
     return switch (request.kind()) {
       case SEARCH -> search(QUERY);
       case AGGREGATE -> aggregationOrStream();
+      case HYBRID -> hybrid();
       case PROFILE -> profile();
       case INFO -> new InfoOperation(node.indexes(), index, request);
       case TAG_VALUES -> TagValuesOperation.parse(node.indexes(), index, request.args());
@@ -64,6 +65,13 @@ final class Planner {
     return job.canStream() && request.defaults().extended()
         ? new Plan.Streamed(job, request, index)
         : aggregation(job);
+  }
+
+  private Operation<?> hybrid() {
+    long startNs = System.nanoTime();
+    Aggregation job =
+        Aggregation.parseHybrid(request.args(), QUERY, index, request.defaults(), memory::reserve);
+    return new HybridOperation(node.indexes(), index, job, request.defaults().flavor(), startNs);
   }
 
   private Aggregation parseAggregation(int query, IndexDefinition definition) {

@@ -24,6 +24,7 @@ record ReadCommands(SearchNode node) implements CommandFamily {
     Routing allShards = Routing.ANY_NODE.forWholeCluster();
     add(table, "ft.search", "1.0.0", -3, Kind.SEARCH, allShards);
     add(table, "ft.aggregate", "1.1.0", -3, Kind.AGGREGATE, allShards);
+    add(table, "ft.hybrid", "8.4.0", -7, Kind.HYBRID, allShards);
     add(table, "ft.profile", "2.2.0", -5, Kind.PROFILE, allShards);
     add(table, "ft.info", "1.0.0", -2, Kind.INFO, allShards);
     add(table, "ft.tagvals", "1.0.0", 3, Kind.TAG_VALUES, allShards);

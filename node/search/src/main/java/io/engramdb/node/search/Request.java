@@ -106,7 +106,10 @@ record Request(
 
   /** Whether it counts in the query metrics. */
   boolean isQuery() {
-    return kind == Kind.SEARCH || kind == Kind.AGGREGATE || kind == Kind.PROFILE;
+    return kind == Kind.SEARCH
+        || kind == Kind.AGGREGATE
+        || kind == Kind.HYBRID
+        || kind == Kind.PROFILE;
   }
 
   CommandError noSuchIndex() {

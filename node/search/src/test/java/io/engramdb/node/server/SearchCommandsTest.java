@@ -246,6 +246,35 @@ class SearchCommandsTest {
   }
 
   @Test
+  void hybridHasTheLayoutOfRediSearch() throws IOException {
+    String hybrid = "FT.HYBRID i SEARCH cat VSIM @v aaaa COMBINE RRF 2 CONSTANT 1 LIMIT 0 1";
+    check(
+        client,
+        "FT.ALTER i SCHEMA ADD v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2; HSET d:2 v"
+            + " aaaa",
+        "+OK|:1|");
+    String row = "$5|__key|$3|d:1|$7|__score|$3|0.5|+warnings|*0|+execution_time|";
+    checkContains(client, hybrid, "*8|+total_results|:2|+results|*1|*4|" + row + "$");
+    checkContains(client, "HELLO 3; " + hybrid, "%4|+total_results|:2|+results|*1|%2|" + row + ",");
+  }
+
+  @Test
+  void normalizedScorersEndAtOne() throws IOException {
+    String search = "FT.SEARCH i cat WITHSCORES NOCONTENT SCORER BM25STD";
+    check(client, "HSET d:3 t \"cat and mouse\" n 0", ":2|");
+    List<String> plain = SearchReplies.strings(client.ask(search));
+    double best = Double.parseDouble(plain.get(1));
+    double second = Double.parseDouble(plain.get(3));
+    assertEquals(second / best, firstScore(search + ".NORM LIMIT 1 1"), 1e-9);
+    assertEquals(second / best, firstScore(search + ".NORM SORTBY n LIMIT 0 1"), 1e-9);
+    assertEquals(Math.tanh(best / 4), firstScore(search + ".TANH"), 1e-9);
+  }
+
+  private double firstScore(String search) throws IOException {
+    return Double.parseDouble(SearchReplies.strings(client.ask(search)).get(1));
+  }
+
+  @Test
   void explainsAndProfiles() throws IOException {
     checkContains(client, "FT.EXPLAIN i @g:{a}", "TAG:@g {");
     checkContains(client, "FT.EXPLAINCLI i @g:{a}", "+TAG:@g {|");

@@ -36,6 +36,7 @@ class SearchMemoryTest {
           "FT.SEARCH i * LIMIT 0 1000",
           "FT.PROFILE i SEARCH QUERY * LIMIT 0 1000",
           "FT.AGGREGATE i * LOAD 1 x",
+          "FT.HYBRID i SEARCH * VSIM @v aaaa COMBINE RRF 2 WINDOW 1000 LOAD 1 x",
           "FT.AGGREGATE i * LOAD 1 x WITHCURSOR COUNT 1000",
           "FT.AGGREGATE i * LOAD 1 x SORTBY 1 @g MAX 1000 WITHCURSOR COUNT 1",
           "FT.AGGREGATE i * LOAD 1 x GROUPBY 0 REDUCE TOLIST 1 @x");
@@ -45,6 +46,7 @@ class SearchMemoryTest {
           "FT.SEARCH i @g:{$t} PARAMS 2 t a RETURN 1 g",
           "FT.AGGREGATE i * APPLY 1 AS x LIMIT 0 1",
           "FT.PROFILE i SEARCH QUERY * NOCONTENT",
+          "FT.HYBRID i SEARCH * VSIM @v aaaa KNN 2 K 1 FILTER * COMBINE RRF 0",
           "FT.EXPLAIN i *",
           "FT.EXPLAINCLI i *",
           "FT.INFO i",
@@ -59,7 +61,10 @@ class SearchMemoryTest {
       cluster.await(0, "MODULE LIST", "search");
       cluster.await(1, "MODULE LIST", "search");
       RespSocket writer = cluster.endpoint(0);
-      check(writer, "FT.CREATE i SCHEMA g TAG", "+OK|");
+      check(
+          writer,
+          "FT.CREATE i SCHEMA g TAG v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2",
+          "+OK|");
       for (int n = 0; n < DOCUMENTS; n++) {
         String value = n + "x".repeat(VALUE_BYTES);
         assertEquals(":2|", ask(writer, words("HSET", n, "g", "a", "x", value)));

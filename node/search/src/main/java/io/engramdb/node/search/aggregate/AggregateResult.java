@@ -9,6 +9,7 @@ import io.engramdb.node.search.results.ReplyShape;
 import io.engramdb.node.search.results.ResultMap;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of a finished aggregation, or one page of them. Immutable. */
@@ -77,16 +78,42 @@ public final class AggregateResult {
       } else {
         reply.array(2 * names.size());
       }
-      for (int i = 0; i < names.size(); i++) {
-        reply.bulk(names.get(i).array());
-        write(reply, values.get(i));
-      }
+      writeFields(reply, names, values);
       if (shape == ReplyShape.MAPS) {
         ResultMap.endRow(reply);
       }
     }
     if (shape == ReplyShape.MAPS) {
       ResultMap.end(reply, total);
+    }
+  }
+
+  /** Writes the reply of FT.HYBRID in RediSearch's layout. */
+  public void writeHybrid(ReplyWriter reply, ReplyShape shape, double elapsedMs) {
+    IntConsumer beginPairs =
+        shape == ReplyShape.MAPS ? reply::map : pairs -> reply.array(2 * pairs);
+    beginPairs.accept(4);
+    reply.simple("total_results");
+    reply.integer(total);
+    reply.simple("results");
+    reply.array(rows.size());
+    List<Bytes> names = new ArrayList<>();
+    List<Value> values = new ArrayList<>();
+    for (Row row : rows) {
+      collectFields(row, names, values);
+      beginPairs.accept(names.size());
+      writeFields(reply, names, values);
+    }
+    reply.simple("warnings");
+    reply.array(0);
+    reply.simple("execution_time");
+    reply.real(elapsedMs);
+  }
+
+  private static void writeFields(ReplyWriter reply, List<Bytes> names, List<Value> values) {
+    for (int i = 0; i < names.size(); i++) {
+      reply.bulk(names.get(i).array());
+      write(reply, values.get(i));
     }
   }
 

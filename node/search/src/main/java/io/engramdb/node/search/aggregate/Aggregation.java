@@ -12,6 +12,7 @@ import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.Hit;
 import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.Normalization;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.Scorer;
 import io.engramdb.node.search.model.SearchJob;
@@ -73,7 +74,34 @@ public final class Aggregation implements SearchJob<Aggregation.Part, AggregateR
     stages = pipeline.stages();
     output = pipeline.columns();
     timeoutMs = options.timeoutMs();
-    selection = select(query, options, addsScores ? options.scorer() : null);
+    selection =
+        select(query, options, addsScores ? options.scorer() : null)
+            .normalized(options.normalization());
+  }
+
+  /** For FT.HYBRID, whose first step is a {@link Fusion}. */
+  Aggregation(Selection selection, long timeoutMs, RowLoader loader, Pipeline pipeline) {
+    this.selection = selection;
+    this.timeoutMs = timeoutMs;
+    this.loader = loader;
+    cursor = null;
+    needs = loader.needs();
+    stages = pipeline.stages();
+    output = pipeline.columns();
+  }
+
+  /** Parses FT.HYBRID from its SEARCH on, as {@link #parse} does. It has no dialect 1. */
+  public static Aggregation parseHybrid(
+      Args args,
+      int first,
+      IndexDefinition definition,
+      QueryDefaults defaults,
+      LongConsumer reserve) {
+    defaults.requireExtended("FT.HYBRID");
+    var options =
+        new QueryOptions(
+            definition, new QueryDefaults(2, defaults.scorer(), defaults.flavor(), true));
+    return new HybridParser(definition, new ArgumentReader(args, first, reserve), options).parse();
   }
 
   /**
@@ -126,6 +154,7 @@ public final class Aggregation implements SearchJob<Aggregation.Part, AggregateR
   public boolean canStream() {
     return cursor != null
         && selection.knn() == null
+        && selection.normalization() != Normalization.BY_HIGHEST
         && stages.stream()
             .allMatch(
                 stage ->

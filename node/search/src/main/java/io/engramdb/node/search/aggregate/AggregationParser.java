@@ -13,6 +13,7 @@ import io.engramdb.node.search.query.QueryParser;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -39,6 +40,7 @@ final class AggregationParser {
   private int words;
   private long wordBytes;
   private boolean addsScores;
+  private boolean loads;
   private Cursors.@Nullable Request cursor;
 
   AggregationParser(IndexDefinition definition, ArgumentReader arguments, QueryOptions options) {
@@ -47,15 +49,41 @@ final class AggregationParser {
     this.options = options;
   }
 
-  Aggregation parse(Bytes queryText) {
+  /** Reads what follows the clauses of FT.HYBRID. */
+  void readHybridSteps() {
+    readAll(this::readHybridOption);
+  }
+
+  /** Whether the request has a LOAD. */
+  boolean loads() {
+    return loads;
+  }
+
+  void addTo(Pipeline pipeline) {
+    steps.forEach(step -> step.accept(pipeline));
+  }
+
+  private boolean readHybridOption() {
+    if (arguments.nextIs("WITHCURSOR")) {
+      throw SearchErrors.unsupported("WITHCURSOR in FT.HYBRID");
+    }
+    // Any order will do for NOSORT.
+    return arguments.accept("NOSORT");
+  }
+
+  private void readAll(BooleanSupplier readOption) {
     while (arguments.hasNext()) {
-      if (!readStep() && !readOption() && !options.read(arguments)) {
+      if (!readStep() && !readOption.getAsBoolean() && !options.read(arguments)) {
         throw arguments.unknownArgument();
       }
       if (steps.size() > MAX_STEPS) {
         throw SearchErrors.of("Aggregation has more than " + MAX_STEPS + " steps");
       }
     }
+  }
+
+  Aggregation parse(Bytes queryText) {
+    readAll(this::readOption);
     ParsedQuery query = QueryParser.parse(queryText, definition, options, arguments::reserve);
     var loader =
         new RowLoader(definition, options.returnsAllMatches(), options.defaults().extended());
@@ -67,7 +95,7 @@ final class AggregationParser {
     if (query.knn() != null) {
       pipeline.nearest(query.knn());
     }
-    steps.forEach(step -> step.accept(pipeline));
+    addTo(pipeline);
     return new Aggregation(query, options, addsScores, loader, pipeline, cursor);
   }
 
@@ -130,6 +158,7 @@ final class AggregationParser {
   }
 
   private void readLoad() {
+    loads = true;
     if (arguments.accept("*")) {
       steps.add(pipeline -> pipeline.loader().loadAll());
       return;

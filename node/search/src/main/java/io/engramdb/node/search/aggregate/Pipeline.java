@@ -72,6 +72,19 @@ final class Pipeline {
     ordered = true;
   }
 
+  /** It must be the first step. */
+  void fuse(Fusion fusion) {
+    steps.add(fusion);
+    ordered = true;
+  }
+
+  /** Keeps the first rows, unless the request has said how many since the last GROUPBY. */
+  void limitByDefault(int count) {
+    if (!limited) {
+      limit(0, count);
+    }
+  }
+
   /** The loader, as long as the rows are documents. */
   RowLoader loader() {
     if (columns != loader.columns()) {

@@ -19,6 +19,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Turns a hit into the first row of the pipeline. Only parsing changes what it loads. */
@@ -44,6 +45,10 @@ final class RowLoader {
   private final boolean groupsAllValues;
   private final Columns columns = new Columns();
   private final Map<Bytes, Source> hitProperties = new HashMap<>();
+
+  /** The properties that a step computes, each with the slots that it must fill. */
+  private final Map<Bytes, List<Integer>> computed = new HashMap<>();
+
   private final List<Load> loads = new ArrayList<>();
   private final BitSet readSlots = new BitSet();
 
@@ -75,6 +80,19 @@ final class RowLoader {
     addHitProperty(SCORE, (hit, _, _) -> new Value.Numeric(hit.score()));
   }
 
+  /** Adds a slot that is no property, and returns it. */
+  int addHidden(Function<Hit, @Nullable Value> source) {
+    int slot = columns.newSlot();
+    loads.add(new Load(slot, (hit, _, _) -> source.apply(hit), null, null));
+    markRead(slot);
+    return slot;
+  }
+
+  /** Declares a property that the first step computes. The list gets each slot that loads it. */
+  void addComputed(Bytes name, List<Integer> slots) {
+    computed.put(name, slots);
+  }
+
   private void addHitProperty(Bytes name, Source source) {
     hitProperties.put(name, source);
     load(name, name);
@@ -100,7 +118,10 @@ final class RowLoader {
   @Nullable Column loadImplicitly(Bytes name) {
     Field field = definition.field(name.toString());
     boolean loadsAll = columns.allFieldsSlot() >= 0;
-    if (field == null && !loadsAll && !hitProperties.containsKey(name)) {
+    if (field == null
+        && !loadsAll
+        && !hitProperties.containsKey(name)
+        && !computed.containsKey(name)) {
       return null;
     }
     return load(name, name, field != null && !loadsAll && hasFoldedSortKey(field));
@@ -117,6 +138,11 @@ final class RowLoader {
 
   private Column load(Bytes property, Bytes name, boolean folded) {
     Column column = columns.add(name);
+    List<Integer> computedSlots = computed.get(property);
+    if (computedSlots != null) {
+      computedSlots.add(column.slot());
+      return column;
+    }
     Source ofHit = hitProperties.get(property);
     if (ofHit != null) {
       loads.add(new Load(column.slot(), ofHit, null, null));

@@ -61,16 +61,8 @@ public final class SliceJob implements SearchJob<SliceJob.Slice, SliceJob.Slice>
     this.loader = loader;
     this.stage = stage;
     this.window = window;
-    Selection all = whole.selection();
     selection =
-        new Selection(
-            all.filter(),
-            null,
-            all.language(),
-            all.scorer(),
-            null,
-            window.documents,
-            new Selection.KeyPage(window.after));
+        whole.selection().withLimit(window.documents).paged(new Selection.KeyPage(window.after));
   }
 
   public Window window() {

@@ -18,7 +18,7 @@ sealed interface Step {
   }
 
   /** Needs all its input before it has any output. */
-  sealed interface Barrier extends Step permits Arrangement, Grouping {
+  sealed interface Barrier extends Step permits Arrangement, Fusion, Grouping {
     Collector start(QueryBudget budget);
   }
 

@@ -11,7 +11,7 @@ import java.util.Locale;
 /** RediSearch's commands that have rows only to be refused by name. */
 public final class RefusedCommands implements CommandFamily {
   private static final String NAMES =
-      "ft.hybrid ft.spellcheck ft.sugadd ft.sugget ft.sugdel ft.suglen ft.synadd ft.synupdate"
+      "ft.spellcheck ft.sugadd ft.sugget ft.sugdel ft.suglen ft.synadd ft.synupdate"
           + " ft.syndump ft.dictadd ft.dictdel ft.dictdump ft.add ft.del ft.get ft.mget";
 
   @Override

@@ -9,21 +9,26 @@ import io.engramdb.node.search.columns.Saveable;
 import io.engramdb.node.search.model.Content;
 import io.engramdb.node.search.model.ContentNeeds;
 import io.engramdb.node.search.model.Field;
+import io.engramdb.node.search.model.Hit;
 import io.engramdb.node.search.model.Hits;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.IndexDefinition.KeyType;
 import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.Selection;
+import io.engramdb.node.search.model.Value;
 import io.engramdb.node.search.text.AnalyzedText;
 import io.engramdb.node.search.text.TextIndex;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * One index of one shard. It has no lock, and its methods need three kinds of access:
@@ -278,9 +283,26 @@ public final class Index {
   public Hits select(Selection selection, @Nullable SlotSet visibleSlots, QueryBudget budget) {
     budget.checkTime();
     try (Meter meter = new Meter(budget)) {
-      return new Selector(definition, table, fields, text, selection, meter)
-          .run(table.visible(visibleSlots, meter));
+      RoaringBitmap visible = table.visible(visibleSlots, meter);
+      Hits hits = new Selector(definition, table, fields, text, selection, meter).run(visible);
+      Selection united = selection.united();
+      return united == null
+          ? hits
+          : unite(hits, new Selector(definition, table, fields, text, united, meter).run(visible));
     }
+  }
+
+  private static Hits unite(Hits scored, Hits measured) {
+    Map<Bytes, Hit> all = new LinkedHashMap<>();
+    for (Hit hit : scored.hits()) {
+      all.put(hit.key(), new Hit(hit.key(), hit.version(), hit.score(), Value.NULL, Map.of()));
+    }
+    for (Hit hit : measured.hits()) {
+      Hit same = all.get(hit.key());
+      double score = same == null ? Double.NaN : same.score();
+      all.put(hit.key(), new Hit(hit.key(), hit.version(), score, Value.NULL, hit.distances()));
+    }
+    return new Hits(all.size(), List.copyOf(all.values()));
   }
 
   /**

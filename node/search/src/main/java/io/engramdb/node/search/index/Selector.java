@@ -6,12 +6,14 @@ import io.engramdb.node.search.model.Hit;
 import io.engramdb.node.search.model.Hits;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.Meter;
+import io.engramdb.node.search.model.Normalization;
 import io.engramdb.node.search.model.Scorer;
 import io.engramdb.node.search.model.Selection;
 import io.engramdb.node.search.text.FinalScore;
 import io.engramdb.node.search.text.TextIndex;
 import io.engramdb.node.search.text.TextSearch;
 import io.engramdb.node.search.vector.Neighbors;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +93,8 @@ final class Selector {
     if (count == 0) {
       return new Hits(total, List.of());
     }
-    Ranking ranking = new Ranking(table, matches, distances, finalScores(filtered), meter);
+    Ranking ranking =
+        new Ranking(table, matches, distances, normalized(finalScores(filtered), matches), meter);
     return new Hits(total, first(count, ranking, nearest));
   }
 
@@ -149,6 +152,27 @@ final class Selector {
           case TFIDF, TFIDF_DOCNORM -> true;
           case DOCSCORE -> false;
         };
+  }
+
+  private IntToDoubleFunction normalized(IntToDoubleFunction scores, RoaringBitmap matches) {
+    Normalization normalization = scorer == null ? Normalization.NONE : selection.normalization();
+    return switch (normalization) {
+      case NONE -> scores;
+      case TANH -> document -> normalization.apply(scores.applyAsDouble(document), 0);
+      case BY_HIGHEST -> {
+        // Scores can be computed only once, in ascending order.
+        meter.reserve((long) (Integer.BYTES + Double.BYTES) * matches.getCardinality());
+        int[] documents = matches.toArray();
+        double[] all = new double[documents.length];
+        for (int i = 0; i < all.length; i++) {
+          meter.step();
+          all[i] = scores.applyAsDouble(documents[i]);
+        }
+        double highest = Arrays.stream(all).max().orElse(0);
+        yield document ->
+            normalization.apply(all[Arrays.binarySearch(documents, document)], highest);
+      }
+    };
   }
 
   private IntToDoubleFunction finalScores(Part filtered) {

@@ -19,6 +19,10 @@ public record FieldUse(int count, boolean allText) {
 
   public static FieldUse of(Selection selection, IndexDefinition definition) {
     FieldUse use = of(selection.filter());
+    Selection united = selection.united();
+    if (united != null) {
+      use = use.plus(of(united, definition));
+    }
     Selection.Knn knn = selection.knn();
     if (knn != null) {
       use = use.plus(of(knn.field()));

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param scorer null if nothing needs scores, which are then 0
  * @param limit how many of the first hits are wanted; 0 only counts
  * @param page if present, it decides the order instead
+ * @param united a selection whose hits are added, in no order. A hit then has the score of this
+ *     selection, or NaN, and the distances of that one
  */
 public record Selection(
     Query filter,
@@ -19,7 +21,9 @@ public record Selection(
     @Nullable Scorer scorer,
     @Nullable SortBy sortBy,
     int limit,
-    @Nullable KeyPage page) {
+    Normalization normalization,
+    @Nullable KeyPage page,
+    @Nullable Selection united) {
 
   public Selection(
       Query filter,
@@ -28,7 +32,23 @@ public record Selection(
       @Nullable Scorer scorer,
       @Nullable SortBy sortBy,
       int limit) {
-    this(filter, knn, language, scorer, sortBy, limit, null);
+    this(filter, knn, language, scorer, sortBy, limit, Normalization.NONE, null, null);
+  }
+
+  public Selection withLimit(int hits) {
+    return new Selection(filter, knn, language, scorer, sortBy, hits, normalization, page, united);
+  }
+
+  public Selection normalized(Normalization how) {
+    return new Selection(filter, knn, language, scorer, sortBy, limit, how, page, united);
+  }
+
+  public Selection paged(KeyPage keys) {
+    return new Selection(filter, knn, language, scorer, null, limit, normalization, keys, united);
+  }
+
+  public Selection unitedWith(Selection other) {
+    return new Selection(filter, knn, language, scorer, sortBy, limit, normalization, page, other);
   }
 
   /**

@@ -57,7 +57,7 @@ final class QueryContext {
     Bytes name = scanner.word();
     Bytes value = options.parameter(name);
     if (value == null) {
-      throw SearchErrors.of("No such parameter `" + QueryErrors.excerpt(name) + "`");
+      throw QueryErrors.noSuchParameter(name);
     }
     expand(value.length());
     return value;

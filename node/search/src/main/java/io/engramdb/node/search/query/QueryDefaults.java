@@ -2,6 +2,7 @@ package io.engramdb.node.search.query;
 
 import io.engramdb.node.search.model.Flavor;
 import io.engramdb.node.search.model.Scorer;
+import io.engramdb.node.search.model.SearchErrors;
 
 /**
  * What applies to a request without DIALECT or SCORER. All shards must use the same values.
@@ -12,4 +13,11 @@ import io.engramdb.node.search.model.Scorer;
 public record QueryDefaults(int dialect, Scorer scorer, Flavor flavor, boolean extended) {
   public static final QueryDefaults STANDARD =
       new QueryDefaults(1, Scorer.BM25STD, Flavor.REDISEARCH, true);
+
+  /** Refuses what the nodes of an earlier release could not compute. */
+  public void requireExtended(String name) {
+    if (!extended) {
+      throw SearchErrors.of("ERR " + name + " is available once all nodes are upgraded");
+    }
+  }
 }

@@ -2,6 +2,7 @@ package io.engramdb.node.search.query;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.SearchErrors;
 import java.nio.charset.StandardCharsets;
 
@@ -13,6 +14,20 @@ public final class QueryErrors {
 
   public static CommandError unknownProperty(Bytes name) {
     return SearchErrors.of("Property `" + excerpt(name) + "` not loaded nor in schema");
+  }
+
+  public static CommandError noSuchParameter(Bytes name) {
+    return SearchErrors.of("No such parameter `" + excerpt(name) + "`");
+  }
+
+  public static CommandError vectorSize(Bytes vector, FieldType.Vector type) {
+    return SearchErrors.of(
+        VectorParser.PROBLEM
+            + "query vector blob size ("
+            + vector.length()
+            + ") does not match index's expected size ("
+            + type.blobBytes()
+            + ").");
   }
 
   /** Shortens a client's text for an error. */

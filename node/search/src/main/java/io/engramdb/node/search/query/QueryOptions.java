@@ -3,6 +3,7 @@ package io.engramdb.node.search.query;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.Language;
+import io.engramdb.node.search.model.Normalization;
 import io.engramdb.node.search.model.Scorer;
 import io.engramdb.node.search.model.SearchErrors;
 import java.util.HashMap;
@@ -25,6 +26,7 @@ public final class QueryOptions {
   private final QueryDefaults defaults;
   private int dialect;
   private Scorer scorer;
+  private Normalization normalization = Normalization.NONE;
   private Language language;
   private long timeoutMs = -1;
   private boolean verbatim;
@@ -54,7 +56,7 @@ public final class QueryOptions {
     } else if (arguments.accept("NOSTOPWORDS")) {
       keepsStopWords = true;
     } else if (arguments.accept("SCORER")) {
-      scorer = scorerNamed(QueryErrors.excerpt(arguments.bytes("SCORER")));
+      readScorer(QueryErrors.excerpt(arguments.bytes("SCORER")));
     } else if (arguments.accept("LANGUAGE")) {
       language = languageNamed(QueryErrors.excerpt(arguments.bytes("LANGUAGE")));
     } else if (arguments.accept("SLOP")) {
@@ -106,6 +108,19 @@ public final class QueryOptions {
     return (int) dialect;
   }
 
+  private void readScorer(String name) {
+    normalization =
+        switch (name.toUpperCase(Locale.ROOT)) {
+          case "BM25STD.NORM" -> Normalization.BY_HIGHEST;
+          case "BM25STD.TANH" -> Normalization.TANH;
+          default -> Normalization.NONE;
+        };
+    if (normalization != Normalization.NONE) {
+      defaults.requireExtended("SCORER " + name);
+    }
+    scorer = normalization == Normalization.NONE ? scorerNamed(name) : Scorer.BM25STD;
+  }
+
   private static Scorer scorerNamed(String name) {
     String upperCase = name.toUpperCase(Locale.ROOT);
     return switch (upperCase) {
@@ -115,8 +130,7 @@ public final class QueryOptions {
       case "TFIDF.DOCNORM" -> Scorer.TFIDF_DOCNORM;
       case "DISMAX" -> Scorer.DISMAX;
       case "DOCSCORE" -> Scorer.DOCSCORE;
-      case "HAMMING", "BM25STD.NORM", "BM25STD.TANH" ->
-          throw SearchErrors.unsupported("SCORER " + upperCase);
+      case "HAMMING" -> throw SearchErrors.unsupported("SCORER " + upperCase);
       default -> throw SearchErrors.of("No such scorer " + name);
     };
   }
@@ -155,6 +169,10 @@ public final class QueryOptions {
 
   public Scorer scorer() {
     return scorer;
+  }
+
+  public Normalization normalization() {
+    return normalization;
   }
 
   public Language language() {

@@ -5,14 +5,13 @@ import io.engramdb.node.search.model.Decimals;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.Query;
-import io.engramdb.node.search.model.SearchErrors;
 import io.engramdb.node.search.model.Selection;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Parses KNN and VECTOR_RANGE, and collects the names of their distances. */
 final class VectorParser {
-  private static final String PROBLEM = "Error parsing vector similarity query: ";
+  static final String PROBLEM = "Error parsing vector similarity query: ";
   private static final double DEFAULT_EPSILON = 0.01;
 
   /** More than any shard holds, and small enough that a wider beam does not overflow. */
@@ -117,13 +116,7 @@ final class VectorParser {
   private Bytes vector(FieldType.Vector type) {
     Bytes vector = context.parameter();
     if (vector.length() != type.blobBytes()) {
-      throw SearchErrors.of(
-          PROBLEM
-              + "query vector blob size ("
-              + vector.length()
-              + ") does not match index's expected size ("
-              + type.blobBytes()
-              + ").");
+      throw QueryErrors.vectorSize(vector, type);
     }
     return vector;
   }

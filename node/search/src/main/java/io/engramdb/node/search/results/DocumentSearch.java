@@ -10,6 +10,7 @@ import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.Hit;
 import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.Normalization;
 import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.SearchJob;
@@ -39,6 +40,9 @@ public final class DocumentSearch implements SearchJob<SearchResult, SearchResul
   private final int pageEnd;
   private final int hitsWithoutContent;
 
+  /** Whether the merge divides the scores by the highest one of all shards. */
+  private final boolean normalizesMerged;
+
   private DocumentSearch(
       SearchArguments arguments, IndexDefinition definition, LongConsumer reserve) {
     ParsedQuery query = QueryParser.parse(arguments.query, definition, arguments.options, reserve);
@@ -49,7 +53,13 @@ public final class DocumentSearch implements SearchJob<SearchResult, SearchResul
     pageStart = arguments.offset;
     pageEnd = arguments.offset + arguments.limit;
     hitsWithoutContent = 0;
-    selection = selection(arguments, definition, query, sortBy);
+    Normalization normalization = arguments.options.normalization();
+    // In any other order, the rows need not include the best one.
+    normalizesMerged =
+        normalization == Normalization.BY_HIGHEST && sortBy == null && query.knn() == null;
+    selection =
+        selection(arguments, definition, query, sortBy)
+            .normalized(normalizesMerged ? Normalization.NONE : normalization);
     projection = new Projection(arguments, definition, distanceNames, sortField, reserve);
     layout =
         new SearchReply(
@@ -68,6 +78,7 @@ public final class DocumentSearch implements SearchJob<SearchResult, SearchResul
     pageStart = other.pageStart;
     pageEnd = other.pageEnd;
     hitsWithoutContent = pageStart;
+    normalizesMerged = other.normalizesMerged;
   }
 
   /**
@@ -163,15 +174,7 @@ public final class DocumentSearch implements SearchJob<SearchResult, SearchResul
 
   /** The same search where no other shard contributes, so that only the page is loaded. */
   public DocumentSearch onOneShard() {
-    return new DocumentSearch(
-        this,
-        new Selection(
-            selection.filter(),
-            selection.knn(),
-            selection.language(),
-            selection.scorer(),
-            selection.sortBy(),
-            Math.min(selection.limit(), pageEnd)));
+    return new DocumentSearch(this, selection.withLimit(Math.min(selection.limit(), pageEnd)));
   }
 
   @Override
@@ -288,7 +291,19 @@ public final class DocumentSearch implements SearchJob<SearchResult, SearchResul
 
   private SearchResult page(long total, List<Row> rows) {
     int end = Math.min(pageEnd, rows.size());
-    return new SearchResult(total, rows.subList(Math.min(pageStart, end), end));
+    List<Row> page = rows.subList(Math.min(pageStart, end), end);
+    return new SearchResult(
+        total,
+        normalizesMerged
+            ? page.stream().map(row -> normalized(row, rows.getFirst().hit().score())).toList()
+            : page);
+  }
+
+  private static Row normalized(Row row, double highest) {
+    Hit hit = row.hit();
+    double score = Normalization.BY_HIGHEST.apply(hit.score(), highest);
+    return new Row(
+        new Hit(hit.key(), hit.version(), score, hit.sortKey(), hit.distances()), row.fields());
   }
 
   /** Writes a result of {@link #merge}. */

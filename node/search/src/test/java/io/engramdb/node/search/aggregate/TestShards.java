@@ -65,10 +65,12 @@ final class TestShards {
     index.put(index.prepare(key, content, false), 0, documents.size());
   }
 
-  /** Takes the arguments from the query on. */
+  /** Takes the arguments from the query on, or those of FT.HYBRID from SEARCH on. */
   Aggregation parse(String request) {
     Args args = Args.of(words(request).stream().map(Bytes::array).toArray(byte[][]::new));
-    return Aggregation.parse(args, 0, definition, QueryDefaults.STANDARD, _ -> {});
+    return request.startsWith("SEARCH ")
+        ? Aggregation.parseHybrid(args, 0, definition, QueryDefaults.STANDARD, _ -> {})
+        : Aggregation.parse(args, 0, definition, QueryDefaults.STANDARD, _ -> {});
   }
 
   AggregateResult run(String request, QueryBudget budget) {
