@@ -89,6 +89,19 @@ class SearchClientsTest {
     check(python("REDISVL_PYTHON", "redis_vl.py"), allTargets);
   }
 
+  /** RedisVL's environment has an older redis-py, which the newer one hides. */
+  @Test
+  void redisVlHybrid() throws IOException {
+    List<String> locate =
+        List.of(System.getenv("REDIS_PY_PYTHON"), "-c", "import redis; print(redis.__path__[0])");
+    Path link = Files.createDirectories(INSTALLED.resolve("newer")).resolve("redis");
+    Files.deleteIfExists(link);
+    Files.createSymbolicLink(link, Path.of(run(locate).strip()));
+    check(
+        concat(List.of("env", "PYTHONPATH=newer"), python("REDISVL_PYTHON", "redis_vl_hybrid.py")),
+        standaloneTargets);
+  }
+
   @Test
   void nodeRedis() {
     check(List.of("node", "node-redis.mjs"), allTargets);

@@ -141,9 +141,11 @@ class SearchCommandsTest {
     String arrays = pipeline(client, commands);
     checkContains(client, "HELLO 3", "search|$3|ver|:21005|");
     String maps = pipeline(client, commands);
-    assertTrue(maps.startsWith("%5|+attributes|") && maps.contains("~3|$1|a|$1|b|$1|c|%"), maps);
+    assertTrue(maps.startsWith("%5|+attributes|") && maps.endsWith("~3|$1|a|$1|b|$1|c|"), maps);
+    assertTrue(pipeline(client, "FT.INFO i").startsWith("%"));
     check(client, "CLIENT SETINFO LIB-NAME GlideJS; " + commands, "+OK|" + arrays);
     assertTrue(pipeline(client, "FT._LIST").startsWith("*"));
+    assertTrue(pipeline(client, "FT.INFO i").startsWith("*"));
     check(client, "CONFIG SET search-resp3-replies maps; " + commands, "+OK|" + maps);
     check(client, "CONFIG SET search-resp3-replies auto", "+OK|");
   }

@@ -276,6 +276,7 @@ class SearchResourcesTest {
     search.define(withField(created));
     assertEquals(10, awaitLinks(210));
 
+    search.of(replica).stop();
     Path file = graphFiles().getFirst();
     byte[] saved = Files.readAllBytes(file);
     saved[saved.length / 2] ^= 1;
@@ -301,14 +302,16 @@ class SearchResourcesTest {
     assertTrue(altered.isExtensionOf(created));
     var tags =
         search.of(primary).tagValues(altered, altered.fields().getLast(), QueryBudget.unlimited());
-    var rows = search.search(primary, search.all());
-    var status = search.of(primary).statistics(altered, QueryBudget.unlimited());
-    // The backfill's slices are timers, so it stands still.
-    search.awaitWithoutTime(() -> rows.isDone() && status.isDone());
-    assertEquals(3000, rows.join().part().size());
-    assertEquals(3000, status.join().part().statistics().documents());
-    assertTrue(status.join().part().backfilling());
+    SearchWorld.Gate gate = search.gate();
+    SearchWorld.Range job = search.all();
+    job.onSelect = gate;
+    var rows = search.search(primary, job);
+    gate.awaitArrival();
+    assertTrue(search.gauges(primary).backfilling());
+    assertEquals(3000, search.gauges(primary).documents());
     assertFalse(tags.isDone() || primary.shard().indexRebuilds().isRunning());
+    gate.open();
+    assertEquals(3000, search.get(rows).part().size());
     assertEquals(List.of(Bytes.utf8("1")), search.get(tags).part());
   }
 
@@ -326,8 +329,9 @@ class SearchResourcesTest {
     search.call("HSET", "d:2", "unindexed", "2");
     search.awaitReplica();
 
-    search.restart(replica);
+    search.beginRestart(replica);
     assertTrue(replica.shard().indexRebuilds().isRunning());
+    search.await(() -> replica.shard().state().showsData());
     assertEquals(search.rows(primary), search.rows(replica));
     assertFalse(replica.shard().indexRebuilds().isRunning());
     assertEquals(1198, search.of(replica).restoredDocuments());

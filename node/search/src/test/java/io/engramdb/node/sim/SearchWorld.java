@@ -67,6 +67,7 @@ final class SearchWorld implements AutoCloseable {
     private static final Bytes FIELD = Bytes.utf8("n");
 
     private final Query filter;
+    private final Thread shardThread = Thread.currentThread();
 
     /** Runs on the pool under the read lock. */
     Runnable onSelect = () -> {};
@@ -82,7 +83,10 @@ final class SearchWorld implements AutoCloseable {
 
     @Override
     public Selection selection() {
-      onSelect.run();
+      // During a backfill, the shard thread also asks which fields a search needs.
+      if (!Thread.currentThread().equals(shardThread)) {
+        onSelect.run();
+      }
       return new Selection(filter, null, Language.ENGLISH, null, null, Integer.MAX_VALUE);
     }
 
@@ -204,13 +208,17 @@ final class SearchWorld implements AutoCloseable {
 
   /** Restarts a node, which learns the definition while it loads. */
   void restart(SimNode node) {
+    beginRestart(node);
+    await(() -> node.shard().state().showsData());
+  }
+
+  void beginRestart(SimNode node) {
     of(node).stop();
     node.crash();
     inbox.clear();
     world.start(node);
     attach(node);
     of(node).define(definition);
-    await(() -> node.shard().state().showsData());
   }
 
   ShardIndexes of(SimNode node) {

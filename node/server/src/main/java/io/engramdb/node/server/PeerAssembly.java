@@ -80,15 +80,7 @@ record PeerAssembly(
             () -> durable.shard().state().showsData() ? durable.appliedIndex() : -1);
     context.tasks().add(() -> progress.refresh(sampler.newest()));
     durable.chooseSuccessorsBy(progress);
-    RebuildFailover rebuilds =
-        new RebuildFailover(
-            durable,
-            context.scheduler(),
-            memberMessages,
-            progress::isLagging,
-            members::otherDataMembers);
-    context.tasks().add(rebuilds::tick);
-    durable.learnOfIndexing(rebuilds::isRebuilding);
+    followIndexRebuilds(context, storage, memberMessages, progress);
     guardLastCopy(context, storage, progress, silent);
     RollbackFailover.install(durable, context.scheduler(), progress, members::otherDataMembers);
     ClusterNews news =
@@ -115,6 +107,22 @@ record PeerAssembly(
         progress,
         barriers,
         news);
+  }
+
+  private static void followIndexRebuilds(
+      ShardContext context,
+      StorageAssembly storage,
+      MessageRouter memberMessages,
+      ReplicaProgress progress) {
+    RebuildFailover rebuilds =
+        new RebuildFailover(
+            storage.durable(),
+            context.scheduler(),
+            memberMessages,
+            progress::isLagging,
+            storage.members()::otherDataMembers);
+    context.tasks().add(rebuilds::tick);
+    storage.durable().learnOfIndexing(rebuilds::isRebuilding);
   }
 
   private static void guardLastCopy(

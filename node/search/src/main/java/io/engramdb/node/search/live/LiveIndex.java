@@ -149,9 +149,9 @@ final class LiveIndex {
     if (feed != null) {
       feed.retire(ending);
       feed = null;
+      rebuilds = false;
     }
     failure = null;
-    rebuilds = false;
     advanceSoon();
   }
 
@@ -169,6 +169,7 @@ final class LiveIndex {
       retryNanos = MIN_RETRY_NANOS;
     }
     reset(SharedIndex.Ending.ABANDON);
+    rebuilds = false;
     failure = new Failure(error, context.scheduler().nanoTime(), context.keyspaces().usedBytes());
   }
 
