@@ -16,6 +16,11 @@ public final class IndexRebuilds {
     /** Must be false for work that all members do at once, such as building a new index. */
     boolean isRebuilding();
 
+    /** Whether every index can answer: none has failed, and none lacks documents. */
+    default boolean isComplete() {
+      return !isRebuilding();
+    }
+
     /** Grows while a rebuild makes progress. */
     long readBytes();
   }
@@ -28,6 +33,10 @@ public final class IndexRebuilds {
 
   public boolean isRunning() {
     return sources.stream().anyMatch(Source::isRebuilding);
+  }
+
+  public boolean areComplete() {
+    return sources.stream().allMatch(Source::isComplete);
   }
 
   public long readBytes() {

@@ -492,13 +492,18 @@ public final class DurableShard {
 
   /** Sets which replicas a transfer without a target chooses only as a last resort. */
   public void chooseSuccessorsBy(ReplicaProgress progress) {
-    Predicate<String> unready = member -> progress.isLagging(member) || isIndexing(member);
+    Predicate<String> ready = member -> !progress.isLagging(member) && !isIndexing(member);
+    // One that is indexing can serve keys at once, so it yields only to one that is ready.
+    Predicate<String> unready =
+        member ->
+            progress.isLagging(member)
+                || (isIndexing(member) && settings.otherDataMembers().get().stream().anyMatch(ready));
     handOver.avoid(unready);
     gate.lagging = unready;
     gate.loading = progress::isLoading;
   }
 
-  /** Sets which other members rebuild their indexes. They are a last resort too. */
+  /** Sets which other members rebuild their indexes. They are a second choice. */
   public void learnOfIndexing(Predicate<String> members) {
     indexing = members;
   }

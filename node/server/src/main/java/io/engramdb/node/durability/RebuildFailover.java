@@ -1,5 +1,7 @@
 package io.engramdb.node.durability;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.engramdb.node.peer.MessageRouter;
 import io.engramdb.node.peer.ShardMessages;
 import io.engramdb.node.peer.v1.IndexState;
@@ -33,16 +35,19 @@ public final class RebuildFailover {
    */
   private static final long AFTER_OWN_TRANSFER_NS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Clients wait during a transfer, so a replica that has failed one is left alone for a while. */
-  private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(10);
-
   private final DurableShard durable;
   private final ShardScheduler scheduler;
   private final MessageRouter messages;
-  private final Predicate<String> lagging;
+  private final ReplicaProgress progress;
   private final Supplier<List<String>> dataReplicas;
   private final Map<String, Long> rebuildingUntilNs = new HashMap<>();
-  private final Map<String, Long> untriedUntilNs = new HashMap<>();
+
+  /** Clients wait during a transfer, so each replica gets one attempt per rebuild. */
+  private final Set<String> tried = new HashSet<>();
+
+  /** An index of this primary's term, which a successor must have applied; -1 on a replica. */
+  private long requiredIndex = -1;
+
   private long ownTransfers;
   private long silentUntilNs;
 
@@ -55,12 +60,12 @@ public final class RebuildFailover {
       DurableShard durable,
       ShardScheduler scheduler,
       MessageRouter messages,
-      Predicate<String> lagging,
+      ReplicaProgress progress,
       Supplier<List<String>> dataReplicas) {
     this.durable = durable;
     this.scheduler = scheduler;
     this.messages = messages;
-    this.lagging = lagging;
+    this.progress = progress;
     this.dataReplicas = dataReplicas;
     silentUntilNs = scheduler.nanoTime();
     messages.onShardThread(ShardMessages.INDEX_STATE, this::received);
@@ -75,11 +80,16 @@ public final class RebuildFailover {
   public void tick() {
     long nowNs = scheduler.nanoTime();
     rebuildingUntilNs.values().removeIf(endNs -> nowNs - endNs > 0);
-    untriedUntilNs.values().removeIf(endNs -> nowNs - endNs > 0);
     noteOwnTransfer();
     Shard shard = durable.shard();
-    if (shard.indexRebuilds().isRunning()
-        && shard.keyspaces().features().current().supportsExtendedSearch()) {
+    if (!shard.state().leads()) {
+      requiredIndex = -1;
+    } else if (requiredIndex < 0) {
+      requiredIndex = durable.appliedIndex();
+    }
+    if (!shard.indexRebuilds().isRunning()) {
+      tried.clear();
+    } else if (shard.keyspaces().features().current().supportsExtendedSearch()) {
       dataReplicas.get().forEach(member -> send(member, true));
     }
   }
@@ -108,15 +118,17 @@ public final class RebuildFailover {
       rebuildingUntilNs.put(from, nowNs + REBUILDING_VALID_NS);
       noteOwnTransfer();
       if (shard.state() == ShardState.FOLLOWING
-          && !shard.indexRebuilds().isRunning()
+          && shard.indexRebuilds().areComplete()
           && nowNs - silentUntilNs >= 0) {
         send(from, false);
       }
     } else if (shard.state() == ShardState.LEADING
         && shard.indexRebuilds().isRunning()
         && !durable.isHandingOver()
-        && !lagging.test(from)
-        && untriedUntilNs.putIfAbsent(from, nowNs + RETRY_NS) == null) {
+        && requiredIndex >= 0
+        && progress.confirm(from, requiredIndex)
+        && !progress.isLagging(from)
+        && tried.add(from)) {
       LOG.info("Transferring leadership to {}, which has its indexes", from);
       shard.beginTurn();
       durable.transferLeadership(from, TRANSFER_TIMEOUT_MS, _ -> {});

@@ -119,7 +119,7 @@ record PeerAssembly(
             storage.durable(),
             context.scheduler(),
             memberMessages,
-            progress::isLagging,
+            progress,
             storage.members()::otherDataMembers);
     context.tasks().add(rebuilds::tick);
     storage.durable().learnOfIndexing(rebuilds::isRebuilding);

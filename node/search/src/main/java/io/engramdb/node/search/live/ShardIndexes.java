@@ -283,6 +283,13 @@ public final class ShardIndexes implements IndexRebuilds.Source {
   }
 
   @Override
+  public boolean isComplete() {
+    return indexes.values().stream()
+        .map(LiveIndex::feed)
+        .allMatch(feed -> feed != null && feed.hasAllDocuments());
+  }
+
+  @Override
   public long readBytes() {
     return indexes.values().stream()
         .map(LiveIndex::feed)

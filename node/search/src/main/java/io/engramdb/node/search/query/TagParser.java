@@ -118,7 +118,8 @@ final class TagParser {
    * misspelled parameter, which fails the query.
    */
   private boolean isParameter(int at, int tagStart) {
-    if (!context.options.hasParameters() || !scanner.isParameterAt(at)) {
+    // Shards of an earlier release would take the name literally.
+    if (!context.options.defaults().extended() || !context.options.hasParameters() || !scanner.isParameterAt(at)) {
       return false;
     }
     boolean startsWord = at == tagStart || QueryScanner.isSpace(scanner.at(at - 1));
