@@ -11,10 +11,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the names and values of FT.INFO, as maps or flat arrays, and what both flavors share. */
-abstract class InfoWriter {
+final class InfoWriter {
   private static final String NONE = "N/A";
 
-  final ReplyWriter reply;
+  private final ReplyWriter reply;
   final boolean maps;
 
   /** The pairs that the innermost open map has so far. */
@@ -25,12 +25,12 @@ abstract class InfoWriter {
     maps = shape == ReplyShape.MAPS;
   }
 
-  final void state(IndexStatus status) {
+  void state(IndexStatus status) {
     String working = status.backfilling() ? "backfill_in_progress" : "ready";
     text("state", status.failure() == null ? working : "failed");
   }
 
-  final void errors(IndexStatus status) {
+  void errors(IndexStatus status) {
     name("Index Errors");
     map(() -> errorPairs(status));
   }
@@ -44,12 +44,12 @@ abstract class InfoWriter {
     text("background indexing status", Objects.requireNonNullElse(status.failure(), "OK"));
   }
 
-  final void map(Runnable content) {
+  void map(Runnable content) {
     map(content, List.of());
   }
 
   /** Only an array can end with flags. */
-  final void map(Runnable content, List<String> flags) {
+  void map(Runnable content, List<String> flags) {
     int outer = pairs;
     pairs = 0;
     int mark = reply.beginArray();
@@ -63,17 +63,17 @@ abstract class InfoWriter {
     pairs = outer;
   }
 
-  final void name(String name) {
+  void name(String name) {
     pairs++;
     reply.simple(name);
   }
 
-  final void integer(String name, long value) {
+  void integer(String name, long value) {
     name(name);
     reply.integer(value);
   }
 
-  final void number(String name, double value) {
+  void number(String name, double value) {
     name(name);
     if (maps) {
       reply.real(value);
@@ -82,20 +82,20 @@ abstract class InfoWriter {
     }
   }
 
-  final void text(String name, @Nullable String value) {
+  void text(String name, @Nullable String value) {
     if (value != null) {
       name(name);
       text(Bytes.utf8(value));
     }
   }
 
-  final void texts(List<String> values) {
+  void texts(List<String> values) {
     reply.array(values.size());
     values.forEach(reply::simple);
   }
 
   /** Only printable ASCII is safe in a simple string. */
-  final void text(Bytes value) {
+  void text(Bytes value) {
     for (byte each : value.array()) {
       if (each < ' ') {
         reply.bulk(value.array());

@@ -19,16 +19,19 @@ import org.jspecify.annotations.Nullable;
  * Writes FT.INFO in valkey-search's layout, which has no bare flags and sends many numbers as text.
  * The names by which RediSearch's clients poll an index follow, because Valkey's are forks of them.
  */
-final class ValkeyInfoReply extends InfoWriter {
+final class ValkeyInfoReply {
   private static final String PUNCTUATION = "!\"#$%&'()*+,-./:;<=>?@[]^`{|}~";
   private static final int MIN_STEM_SIZE = 4;
   private static final double BYTES_PER_MB = 1 << 20;
 
+  private final ReplyWriter reply;
+  private final InfoWriter out;
   private final IndexDefinition index;
   private final IndexStatus status;
 
   ValkeyInfoReply(ReplyWriter reply, ReplyShape shape, IndexDefinition index, IndexStatus status) {
-    super(reply, shape);
+    this.reply = reply;
+    out = new InfoWriter(reply, shape);
     this.index = index;
     this.status = status;
   }
@@ -40,15 +43,15 @@ final class ValkeyInfoReply extends InfoWriter {
    */
   void write(Args request, double mostProgress) {
     String mode = mode(request);
-    map(
+    out.map(
         () -> {
-          text("mode", mode);
-          text("index_name", index.name());
-          name("index_definition");
-          map(this::definition);
-          name("attributes");
+          out.text("mode", mode);
+          out.text("index_name", index.name());
+          out.name("index_definition");
+          out.map(this::definition);
+          out.name("attributes");
           reply.array(index.fields().size());
-          index.fields().forEach(field -> map(() -> field(field)));
+          index.fields().forEach(field -> out.map(() -> field(field)));
           counts(mode != null);
           flag("backfill_in_progress", status.backfilling());
           fraction("backfill_complete_percent", status.progress());
@@ -56,13 +59,13 @@ final class ValkeyInfoReply extends InfoWriter {
             fraction("backfill_complete_percent_max", mostProgress);
             fraction("backfill_complete_percent_min", status.progress());
           }
-          state(status);
+          out.state(status);
           textOptions();
-          integer("indexing", status.backfilling() ? 1 : 0);
-          number("percent_indexed", status.progress());
-          number("total_index_memory_sz_mb", status.statistics().totalBytes() / BYTES_PER_MB);
-          integer("unlinked_vectors", status.unlinkedVectors());
-          errors(status);
+          out.integer("indexing", status.backfilling() ? 1 : 0);
+          out.number("percent_indexed", status.progress());
+          out.number("total_index_memory_sz_mb", status.statistics().totalBytes() / BYTES_PER_MB);
+          out.integer("unlinked_vectors", status.unlinkedVectors());
+          out.errors(status);
         });
   }
 
@@ -76,73 +79,73 @@ final class ValkeyInfoReply extends InfoWriter {
   }
 
   private void definition() {
-    text("key_type", index.keyType().name());
-    name("prefixes");
+    out.text("key_type", index.keyType().name());
+    out.name("prefixes");
     reply.array(index.prefixes().size());
-    index.prefixes().forEach(this::text);
-    text("filter", index.filter());
-    number("default_score", index.score());
-    text("score_field", index.scoreField());
+    index.prefixes().forEach(out::text);
+    out.text("filter", index.filter());
+    out.number("default_score", index.score());
+    out.text("score_field", index.scoreField());
   }
 
   private void counts(boolean asText) {
     IndexStatistics statistics = status.statistics();
-    BiConsumer<String, Long> count = asText ? this::countAsText : this::integer;
+    BiConsumer<String, Long> count = asText ? this::countAsText : out::integer;
     count.accept("num_docs", statistics.documents());
     count.accept(
         "num_records",
         statistics.fieldSizes().isEmpty()
             ? statistics.records()
             : statistics.fieldSizes().stream().mapToLong(Long::longValue).sum());
-    integer("num_terms", statistics.terms());
+    out.integer("num_terms", statistics.terms());
     countAsText("hash_indexing_failures", statistics.failures());
     // A search sees every write, so no client has a queue to wait for.
     countAsText("mutation_queue_size", 0);
-    text("recent_mutations_queue_delay", "0 sec");
+    out.text("recent_mutations_queue_delay", "0 sec");
   }
 
   private void textOptions() {
     if (index.fields().stream().anyMatch(field -> field.type() instanceof FieldType.Text)) {
-      text("punctuation", PUNCTUATION);
+      out.text("punctuation", PUNCTUATION);
       List<Bytes> words = new StopWords(index).sorted();
-      name("stop_words");
+      out.name("stop_words");
       reply.array(words.size());
-      words.forEach(this::text);
+      words.forEach(out::text);
       flag("with_offsets", !index.options().contains(IndexDefinition.Option.NOOFFSETS));
-      integer("min_stem_size", MIN_STEM_SIZE);
+      out.integer("min_stem_size", MIN_STEM_SIZE);
     }
-    text("language", index.language().name().toLowerCase(Locale.ROOT));
+    out.text("language", index.language().name().toLowerCase(Locale.ROOT));
   }
 
   private void field(Field field) {
-    text("identifier", field.identifier());
-    text("attribute", field.name());
+    out.text("identifier", field.identifier());
+    out.text("attribute", field.name());
     switch (field.type()) {
       case FieldType.Text text -> {
-        text("type", "TEXT");
+        out.text("type", "TEXT");
         flag("WITH_SUFFIX_TRIE", field.has(Field.Flag.WITHSUFFIXTRIE));
         flag("NO_STEM", text.noStem());
-        number("WEIGHT", text.weight());
+        out.number("WEIGHT", text.weight());
       }
       case FieldType.Tag tag -> {
-        text("type", "TAG");
+        out.text("type", "TAG");
         boolean none = tag.separator() == FieldType.Tag.NO_SEPARATOR;
-        text("SEPARATOR", none ? "" : Character.toString(tag.separator()));
+        out.text("SEPARATOR", none ? "" : Character.toString(tag.separator()));
         flag("CASESENSITIVE", tag.caseSensitive());
         size(field);
       }
       case FieldType.Numeric _ -> {
-        text("type", "NUMERIC");
+        out.text("type", "NUMERIC");
         size(field);
       }
       case FieldType.Geo _ -> {
-        text("type", "GEO");
+        out.text("type", "GEO");
         size(field);
       }
       case FieldType.Vector vector -> {
-        text("type", "VECTOR");
-        name("index");
-        map(() -> vector(field, vector));
+        out.text("type", "VECTOR");
+        out.name("index");
+        out.map(() -> vector(field, vector));
       }
     }
     if (!(field.type() instanceof FieldType.Vector)) {
@@ -155,19 +158,19 @@ final class ValkeyInfoReply extends InfoWriter {
 
   private void vector(Field field, FieldType.Vector vector) {
     // Vectors take no room in advance, so the capacity is that of the document ids.
-    integer("capacity", status.statistics().maxDocumentId());
-    integer("dimensions", vector.dimensions());
-    text("distance_metric", vector.metric().name());
+    out.integer("capacity", status.statistics().maxDocumentId());
+    out.integer("dimensions", vector.dimensions());
+    out.text("distance_metric", vector.metric().name());
     size(field);
-    text("data_type", vector.elementType().name());
-    name("algorithm");
-    map(
+    out.text("data_type", vector.elementType().name());
+    out.name("algorithm");
+    out.map(
         () -> {
-          text("name", vector.algorithm().name());
+          out.text("name", vector.algorithm().name());
           if (vector.algorithm() == FieldType.Algorithm.HNSW) {
-            integer("m", vector.m());
-            integer("ef_construction", vector.efConstruction());
-            integer("ef_runtime", vector.efRuntime());
+            out.integer("m", vector.m());
+            out.integer("ef_construction", vector.efConstruction());
+            out.integer("ef_runtime", vector.efRuntime());
           }
         });
   }
@@ -184,12 +187,12 @@ final class ValkeyInfoReply extends InfoWriter {
   }
 
   private void countAsText(String name, long count) {
-    name(name);
+    out.name(name);
     reply.bulk(Long.toString(count));
   }
 
   private void fraction(String name, double value) {
-    name(name);
+    out.name(name);
     reply.bulk(String.format(Locale.ROOT, "%f", value));
   }
 }
