@@ -41,6 +41,9 @@ add_server_flags() {
     -XX:+PerfDisableSharedMem
     # Keeps machine code out of the AOT cache, which may be used on another CPU model.
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
+    # A method that the training run did not optimize would need 100 to 250 times the usual calls:
+    # minutes of load, for one that runs once per record.
+    -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=1
     # AES-GCM uses the CPU's instructions only in optimized code, and works on few, large blocks.
     # At the usual thresholds, a new process would decrypt tens of megabytes in slow code.
     -XX:CompileCommand=quiet
