@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class CipherRehearsal {
-  private static final Duration LENGTH = Duration.ofSeconds(2);
+  private static final Duration LENGTH = Duration.ofSeconds(1);
   private static final int MAX_SIZE_BITS = 17;
 
   private CipherRehearsal() {}

@@ -1,8 +1,7 @@
 package io.engramdb.node.cli;
 
-import io.engramdb.node.orchestration.local.ClusterMember;
-import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.replication.RespClient;
+import io.engramdb.node.replication.ServerAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -32,7 +31,7 @@ final class RehearsalLoad {
   private static final int KEYS = 200;
 
   /** One request per line: {@code %k} is a key number, {@code %v} a value of 64 bytes. */
-  private static final String[] REQUESTS = {
+  private static final String[] COMMON_REQUESTS = {
     "SET key:%k %v",
     "GET key:%k",
     "SET key:%k %v EX 3600",
@@ -77,23 +76,29 @@ final class RehearsalLoad {
     "PING",
   };
 
-  private final ClusterMember primary;
-  private final ClusterSettings settings;
+  private final ServerAddress primary;
+  private final List<String> requests;
+  private final int connections;
   private final int timeoutMs;
   private final byte[] value = "v".repeat(64).getBytes(StandardCharsets.US_ASCII);
 
-  RehearsalLoad(ClusterMember primary, ClusterSettings settings, int timeoutMs) {
+  RehearsalLoad(ServerAddress primary, int timeoutMs) {
+    this(primary, List.of(COMMON_REQUESTS), CLIENTS, timeoutMs);
+  }
+
+  RehearsalLoad(ServerAddress primary, List<String> requests, int connections, int timeoutMs) {
     this.primary = primary;
-    this.settings = settings;
+    this.requests = requests;
+    this.connections = connections;
     this.timeoutMs = timeoutMs;
   }
 
   /** Returns when each client has sent its requests for so long, or throws what one has met. */
   void run(long lengthNs) throws IOException, InterruptedException {
     long endNs = System.nanoTime() + lengthNs;
-    try (ExecutorService threads = Executors.newFixedThreadPool(CLIENTS)) {
+    try (ExecutorService threads = Executors.newFixedThreadPool(connections)) {
       List<Callable<Void>> clients = new ArrayList<>();
-      for (int i = 0; i < CLIENTS; i++) {
+      for (int i = 0; i < connections; i++) {
         int client = i;
         clients.add(() -> work(client, endNs));
       }
@@ -106,13 +111,13 @@ final class RehearsalLoad {
   }
 
   private Void work(int client, long endNs) throws IOException {
-    try (RespClient connection = RespClient.connect(primary.address(settings, null), timeoutMs)) {
+    try (RespClient connection = RespClient.connect(primary, timeoutMs)) {
       int round = client;
       while (System.nanoTime() < endNs) {
         // Like an application: one kind of request for a while, then another one, then all mixed.
         int pipeline = PIPELINES[round % PIPELINES.length];
-        for (int request = 0; request < REQUESTS.length; request++) {
-          send(connection, REQUESTS[request], round, pipeline);
+        for (String request : requests) {
+          send(connection, request, round, pipeline);
         }
         round++;
       }

@@ -1,6 +1,7 @@
 package io.engramdb.node.cli;
 
 import io.engramdb.node.config.ConfigException;
+import io.engramdb.node.orchestration.local.CertificateMaker;
 import io.engramdb.node.orchestration.local.ClusterDirectory;
 import io.engramdb.node.orchestration.local.ClusterFile;
 import io.engramdb.node.orchestration.local.ClusterMember;
@@ -8,6 +9,7 @@ import io.engramdb.node.orchestration.local.ClusterPlan;
 import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.orchestration.local.MemberConfig;
 import io.engramdb.node.replication.RespClient;
+import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.node.server.NodeMain;
 import io.engramdb.snapshot.objects.TemporaryFiles;
 import java.io.IOException;
@@ -16,16 +18,18 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 
 /**
- * {@code engram rehearse}: runs a cluster of three nodes in this process and in a temporary
+ * {@code engram rehearse}: runs two clusters of three nodes in this process and in a temporary
  * directory under a load like that of applications, so that the launcher can keep what the JVM
  * learns from it (loaded and linked classes, which methods are hot) for the next starts. Not for
  * users.
@@ -35,7 +39,7 @@ final class RehearseCommand implements Callable<Integer> {
   private static final int TIMEOUT_MS = 5000;
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final long POLL_MS = 50;
-  private static final Duration LOAD = Duration.ofSeconds(8);
+  private static final Duration LOAD = Duration.ofSeconds(7);
   private static final int SNAPSHOTS = 4;
   private static final int KEYS = 50_000;
   private static final String HOST = "127.0.0.1";
@@ -48,15 +52,13 @@ final class RehearseCommand implements Callable<Integer> {
       CipherRehearsal.run();
       Path root = Files.createTempDirectory(TemporaryFiles.directory(), "engram-rehearsal-");
       try {
-        ClusterDirectory files = new ClusterDirectory(root);
-        ClusterFile cluster = onFreePorts(ClusterPlan.create(SETTINGS));
-        List<List<String>> nodes = new ArrayList<>();
-        for (ClusterMember member : cluster.members()) {
-          MemberConfig.write(files, cluster, member);
-          String file = files.configFile(member).toString();
-          nodes.add(List.of(file, "--log-create", "yes", "--enable-debug-command", "yes"));
-        }
-        NodeMain.rehearse(nodes, () -> use(awaitPrimary(cluster)));
+        // The plain cluster is first, so that what the JVM optimizes for it depends on no class of
+        // TLS or a feature. A later start waits for all such classes before it optimizes early.
+        train(root.resolve("plain"), SETTINGS, RehearseCommand::use);
+        train(
+            root.resolve("secure"),
+            FeatureTraining.secure(SETTINGS, root.resolve("data.key")),
+            primary -> FeatureTraining.run(primary, TIMEOUT_MS));
       } finally {
         ClusterDirectory.delete(root);
       }
@@ -64,6 +66,30 @@ final class RehearseCommand implements Callable<Integer> {
     } catch (IOException | ConfigException e) {
       throw new CliException("rehearsal failed: " + e.getMessage(), e);
     }
+  }
+
+  private interface Clients {
+    void run(ServerAddress primary) throws IOException, InterruptedException;
+  }
+
+  private static void train(Path root, ClusterSettings settings, Clients clients)
+      throws ConfigException, IOException, InterruptedException {
+    ClusterDirectory files = new ClusterDirectory(Files.createDirectory(root));
+    ClusterFile cluster = onFreePorts(ClusterPlan.create(settings));
+    if (settings.tls()) {
+      new CertificateMaker(files.tls(), Instant.now())
+          .ensure(cluster.members().stream().map(ClusterMember::name).toList(), Set.of(HOST));
+    }
+    Path authority = settings.tls() ? CertificateMaker.authorityFile(files.tls()) : null;
+    List<List<String>> nodes = new ArrayList<>();
+    List<ServerAddress> addresses = new ArrayList<>();
+    for (ClusterMember member : cluster.members()) {
+      MemberConfig.write(files, cluster, member);
+      String file = files.configFile(member).toString();
+      nodes.add(List.of(file, "--log-create", "yes", "--enable-debug-command", "yes"));
+      addresses.add(member.address(settings, authority));
+    }
+    NodeMain.rehearse(nodes, () -> clients.run(awaitPrimary(addresses)));
   }
 
   private static ClusterFile onFreePorts(ClusterFile plan) throws IOException {
@@ -88,12 +114,12 @@ final class RehearseCommand implements Callable<Integer> {
     return socket.getLocalPort();
   }
 
-  private static ClusterMember awaitPrimary(ClusterFile cluster)
+  private static ServerAddress awaitPrimary(List<ServerAddress> members)
       throws IOException, InterruptedException {
     long deadlineNs = System.nanoTime() + LIMIT.toNanos();
     while (System.nanoTime() < deadlineNs) {
-      for (ClusterMember member : cluster.members()) {
-        try (RespClient client = RespClient.connect(member.address(SETTINGS, null), TIMEOUT_MS)) {
+      for (ServerAddress member : members) {
+        try (RespClient client = RespClient.connect(member, TIMEOUT_MS)) {
           Map<String, String> facts = RespClient.infoFields(client.call("INFO", "raft"));
           if (facts.getOrDefault("raft_state", "").equals("leading")) {
             return member;
@@ -105,19 +131,19 @@ final class RehearseCommand implements Callable<Integer> {
     throw new IOException("no primary within " + LIMIT.toSeconds() + " s");
   }
 
-  private static void use(ClusterMember primary) throws IOException, InterruptedException {
-    try (RespClient client = RespClient.connect(primary.address(SETTINGS, null), TIMEOUT_MS)) {
+  private static void use(ServerAddress primary) throws IOException, InterruptedException {
+    try (RespClient client = RespClient.connect(primary, TIMEOUT_MS)) {
       client.call("PING");
       client.call("INFO", "replication");
     }
-    new RehearsalLoad(primary, SETTINGS, TIMEOUT_MS).run(LOAD.toNanos());
+    new RehearsalLoad(primary, TIMEOUT_MS).run(LOAD.toNanos());
     snapshots(primary);
   }
 
   /** Of many keys: otherwise the first one is made by code that is being compiled. */
-  private static void snapshots(ClusterMember primary) throws IOException {
+  private static void snapshots(ServerAddress primary) throws IOException {
     int timeoutMs = (int) LIMIT.toMillis();
-    try (RespClient client = RespClient.connect(primary.address(SETTINGS, null), timeoutMs)) {
+    try (RespClient client = RespClient.connect(primary, timeoutMs)) {
       for (int number = 0; number < SNAPSHOTS; number++) {
         // There is none of a state that one was made of already.
         client.call("DEBUG", "POPULATE", Integer.toString(KEYS), "saved" + number);
