@@ -92,7 +92,9 @@ record MemberEndpoint(
   /** Who may speak to this member. Empty: welcome. */
   String refusal(Hello hello) {
     if (!hello.clusterId().equals(clusterId)) {
-      return "it belongs to cluster " + hello.clusterId() + ", not " + clusterId;
+      // The caller reads this, and the whole id would admit it to a port without TLS.
+      String own = clusterId.toString().substring(0, 8);
+      return "it belongs to cluster " + hello.clusterId() + ", not " + own + "-...";
     }
     if (hello.lane() == Lane.CLUSTER) {
       // Shards know each other by address: whoever listens there is meant.
