@@ -150,6 +150,10 @@ final class MemberRpc implements RaftServerRpc {
     }
   }
 
+  void stopListening() {
+    listener.close();
+  }
+
   @Override
   public InetSocketAddress getInetSocketAddress() {
     return listener.address();

@@ -469,6 +469,11 @@ public final class RatisTxLog implements TxLog {
     }
   }
 
+  /** Closes the log port, but not its connections. For a shard that need not survive a fault. */
+  public void stopListening() {
+    ((MemberRpc) server().getServerRpc()).stopListening();
+  }
+
   /** Declares the newest feature version whose records the owner can replay. Before the start. */
   public void supportFeatureVersion(int version) {
     fence.support(version);

@@ -207,6 +207,12 @@ final class ClientPorts implements AutoCloseable {
     }
   }
 
+  /** Closes the TCP ports, but not their connections. */
+  void stopListening() {
+    listening.values().forEach(ListeningSocket::close);
+    listening.clear();
+  }
+
   /** Closes ports and connections. */
   @Override
   public void close() {

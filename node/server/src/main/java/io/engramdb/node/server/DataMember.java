@@ -9,6 +9,7 @@ import io.engramdb.node.encryption.DataKeys;
 import io.engramdb.node.net.HttpEndpoint;
 import io.engramdb.node.net.HttpEndpoint.Page;
 import io.engramdb.node.net.IoThreads;
+import io.engramdb.node.shard.Shard;
 import io.engramdb.txlog.wire.OpenFiles;
 import java.io.IOException;
 import java.util.HashMap;
@@ -73,6 +74,10 @@ final class DataMember implements MemberRuntime {
     openMonitoring(opened.pages().byPath().keySet());
     opened.start();
     admin.openIfConfigured(this::hasServed);
+  }
+
+  NodeRuntime node() {
+    return node;
   }
 
   private boolean hasServed() {
@@ -143,9 +148,18 @@ final class DataMember implements MemberRuntime {
     if (score != null) {
       context.tasks().add(() -> score.role(opened.durable().shard().state().leads()));
     }
+    if (!context.isSnapshotter()) {
+      reportToRehearsal(context, opened.durable().shard());
+    }
     shard = opened;
     opened.listen();
     return opened;
+  }
+
+  private void reportToRehearsal(ShardContext context, Shard opened) {
+    ReplicaWatch.Entry entry = node.replicas().add(configuration);
+    context.tasks().add(() -> entry.report(opened.state(), shutdown.isRunning(), context.budget()));
+    context.stopTasks().add(entry::remove);
   }
 
   private void closeShard() {

@@ -25,7 +25,8 @@ public final class HostMain {
     ProcessEnd.onUncaught();
     MemberLog.install();
     try {
-      MemberHost host = new MemberHost(file, new NodeRuntime(HostFile.read(file).shards()));
+      NodeRuntime node = new NodeRuntime(HostFile.read(file).shards());
+      MemberHost host = new MemberHost(file, node);
       try (FileChannel lockFile =
               FileChannel.open(
                   Path.of(file + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -35,6 +36,7 @@ public final class HostMain {
         }
         DurableFiles.syncPath(file);
         onShutdown(host::stop);
+        NodeRehearsal.start(node);
         while (true) {
           host.poll();
           LockSupport.parkNanos(POLL.toNanos());
@@ -62,6 +64,7 @@ public final class HostMain {
       for (int i = 0; i < files.size(); i++) {
         members.get(i).start(bundle.flags(files.get(i), data));
       }
+      NodeRehearsal.start(node);
       while (!members.stream().allMatch(HostedMember::hasEnded)) {
         LockSupport.parkNanos(POLL.toNanos());
       }

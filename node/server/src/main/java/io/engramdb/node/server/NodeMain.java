@@ -41,6 +41,9 @@ public final class NodeMain {
       StartFiles files = StartFiles.sync(configuration);
       Runtime.getRuntime().addShutdownHook(new Thread(member::stop, "shutdown"));
       member.start();
+      if (role == MemberSetting.Role.DATA && member instanceof DataMember data) {
+        NodeRehearsal.start(data.node());
+      }
       while (true) {
         member.maintain();
         files.follow();

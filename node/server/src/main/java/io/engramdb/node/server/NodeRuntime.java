@@ -31,6 +31,7 @@ final class NodeRuntime {
   private final int shares;
   private final long shareBytes;
   private final long nativeShareBytes;
+  private final ReplicaWatch replicas;
   private final Map<Path, Path> memberFilesByDirectory = new ConcurrentHashMap<>();
 
   /** Divides the heap of this JVM. */
@@ -51,6 +52,11 @@ final class NodeRuntime {
         limitMb == null
             ? NativeBudget.UNLIMITED
             : NativeBudget.shareOf(limitMb << 20, heapBytes, shares);
+    replicas = new ReplicaWatch(nativeShareBytes);
+  }
+
+  ReplicaWatch replicas() {
+    return replicas;
   }
 
   Features features() {

@@ -1,6 +1,7 @@
 package io.engramdb.node.server;
 
 import ch.qos.logback.classic.LoggerContext;
+import io.engramdb.node.rehearsal.ScratchThreads;
 import io.engramdb.txlog.api.MemberRefusedException;
 import java.nio.file.FileSystemException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,9 +41,11 @@ public final class ProcessEnd {
         (thread, failure) -> fatal("uncaught in thread " + thread.getName(), failure));
   }
 
-  /** An error after which memory can't be trusted; does not return. */
+  /** An error after which memory can't be trusted; returns only on a scratch shard's thread. */
   public static void fatal(String what, Throwable failure) {
-    halt(INVARIANT, what, failure);
+    if (!ScratchThreads.contain(failure)) {
+      halt(INVARIANT, what, failure);
+    }
   }
 
   /**

@@ -168,6 +168,12 @@ final class ShardRuntime {
     scheduler().execute(this::logWhenReady);
   }
 
+  /** Accepts no further connections from clients or members; established ones stay. */
+  void stopListening() {
+    ports.stopListening();
+    storage.log().stopListening();
+  }
+
   private synchronized boolean isStopped() {
     return stopped;
   }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Returns freed native memory to the operating system. RocksDB allocates on many threads, and glibc
  * would keep the peak of each thread's arena resident. Does nothing with other C libraries.
  */
-final class NativeHeap {
+public final class NativeHeap {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
   private static final @Nullable MethodHandle MALLOC_TRIM = findMallocTrim();
 
@@ -35,9 +35,13 @@ final class NativeHeap {
   static void trimIfDue() {
     long last = TRIMMED_NANOS.get();
     long now = System.nanoTime();
-    if (MALLOC_TRIM != null
-        && now - last >= INTERVAL.toNanos()
-        && TRIMMED_NANOS.compareAndSet(last, now)) {
+    if (now - last >= INTERVAL.toNanos() && TRIMMED_NANOS.compareAndSet(last, now)) {
+      trim();
+    }
+  }
+
+  public static void trim() {
+    if (MALLOC_TRIM != null) {
       try {
         MALLOC_TRIM.invokeExact(0L);
       } catch (Throwable impossible) {

@@ -106,6 +106,7 @@ class LayeringTest {
             "NodeRuntime",
             "MemberShutdown",
             "DataMember",
+            "NodeRehearsal",
             "VoterMember",
             "HostedMember",
             "MemberHost",

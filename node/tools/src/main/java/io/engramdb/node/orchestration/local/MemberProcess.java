@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -145,9 +146,8 @@ final class MemberProcess {
       builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
       Map<String, String> environment = builder.environment();
       // What the user set for the command is not meant for the servers, but for these.
-      environment
-          .keySet()
-          .removeIf(name -> name.startsWith("ENGRAM_") && !name.equals("ENGRAM_JAVA_OPTS"));
+      Set<String> passed = Set.of("ENGRAM_JAVA_OPTS", "ENGRAM_REPLICA_REHEARSAL");
+      environment.keySet().removeIf(name -> name.startsWith("ENGRAM_") && !passed.contains(name));
       environment.put("ENGRAM_HEAP", heap);
       environment.put("ENGRAM_BUILD", "no");
       environment.put("ENGRAM_JAVA", Launcher.java());

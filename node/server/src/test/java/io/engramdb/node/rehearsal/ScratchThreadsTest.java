@@ -1,0 +1,46 @@
+package io.engramdb.node.rehearsal;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.engramdb.node.server.ProcessEnd;
+import java.io.IOException;
+import java.util.Timer;
+import java.util.TimerTask;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class ScratchThreadsTest {
+  private final Throwable bug = new IllegalStateException();
+
+  @Test
+  void aFatalErrorEndsOnlyTheScratchShard() throws Exception {
+    try (ScratchThreads threads = ScratchThreads.enter()) {
+      Thread.ofPlatform().start(() -> ProcessEnd.fatal("a bug", bug)).join();
+      assertSame(bug, assertThrows(IOException.class, threads::check).getCause());
+    }
+    assertFalse(ScratchThreads.contain(bug));
+  }
+
+  @Test
+  void aSharedTimerAndItsThreadsStayReal() throws IOException {
+    CompletableFuture<Boolean> contained = new CompletableFuture<>();
+    try (ScratchThreads threads = ScratchThreads.enter()) {
+      Timer timer = new Timer(true);
+      timer.schedule(
+          new TimerTask() {
+            @Override
+            public void run() {
+              boolean own = ScratchThreads.contain(bug);
+              Thread.ofPlatform()
+                  .start(() -> contained.complete(own || ScratchThreads.contain(bug)));
+            }
+          },
+          0);
+      assertFalse(contained.join());
+      timer.cancel();
+      threads.check();
+    }
+  }
+}
