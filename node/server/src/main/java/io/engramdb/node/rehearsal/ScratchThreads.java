@@ -1,5 +1,6 @@
 package io.engramdb.node.rehearsal;
 
+import java.util.regex.Pattern;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.filter.Filter;
@@ -14,6 +15,10 @@ import org.slf4j.LoggerFactory;
  * only that shard. A thread inherits the mark from its creator, which covers Ratis and Netty too.
  */
 public final class ScratchThreads implements AutoCloseable {
+  /** Ratis, Netty and the JDK start these on first use, and run the tasks of all members on them. */
+  private static final Pattern SHARED_THREAD =
+      Pattern.compile("(Timer-|timer)\\d+|globalEventExecutor.*|ForkJoinPool.*");
+
   private static final InheritableThreadLocal<@Nullable ScratchThreads> MARK =
       new InheritableThreadLocal<>() {
         @Override
@@ -65,10 +70,8 @@ public final class ScratchThreads implements AutoCloseable {
     return threads == null || isSharedThread() ? null : threads;
   }
 
-  /** Ratis and Netty start these on first use, and then run the tasks of all members on them. */
   private static boolean isSharedThread() {
-    String name = Thread.currentThread().getName();
-    return name.startsWith("Timer-") || name.startsWith("globalEventExecutor");
+    return SHARED_THREAD.matcher(Thread.currentThread().getName()).matches();
   }
 
   void fail(Throwable cause) {

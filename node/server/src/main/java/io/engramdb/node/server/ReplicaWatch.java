@@ -16,7 +16,7 @@ final class ReplicaWatch {
   /** Several times what a scratch shard takes, because the real data may grow at any moment. */
   private static final long MIN_SPARE_HEAP_BYTES = 96L << 20;
 
-  private static final long MIN_SPARE_NATIVE_BYTES = 64L << 20;
+  private static final long MIN_SPARE_NATIVE_BYTES = 96L << 20;
 
   private final List<Entry> entries = new CopyOnWriteArrayList<>();
   private final long nativeShareBytes;

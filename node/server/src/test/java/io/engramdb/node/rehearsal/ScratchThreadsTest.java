@@ -1,5 +1,7 @@
 package io.engramdb.node.rehearsal;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -23,11 +25,12 @@ class ScratchThreadsTest {
     assertFalse(ScratchThreads.contain(bug));
   }
 
-  @Test
-  void aSharedTimerAndItsThreadsStayReal() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"Timer-0", "timer1", "ForkJoinPool.commonPool-delayScheduler"})
+  void aSharedTimerAndItsThreadsStayReal(String name) throws IOException {
     CompletableFuture<Boolean> contained = new CompletableFuture<>();
     try (ScratchThreads threads = ScratchThreads.enter()) {
-      Timer timer = new Timer(true);
+      Timer timer = new Timer(name, true);
       timer.schedule(
           new TimerTask() {
             @Override
