@@ -47,8 +47,6 @@ public final class Command {
       err = Files.createTempFile("engram-it-", ".err");
       ProcessBuilder builder =
           new ProcessBuilder(c).redirectOutput(out.toFile()).redirectError(err.toFile());
-      // A rehearsal would take the CPUs from the tests that run beside this one.
-      builder.environment().put("ENGRAM_REPLICA_REHEARSAL", "no");
       builder.environment().putAll(environment);
       if (directory != null) {
         builder.directory(directory.toFile());

@@ -117,7 +117,6 @@ final class Host {
         .keySet()
         .removeIf(name -> name.startsWith("ENGRAM_") && !name.startsWith("ENGRAM_JAVA"));
     environment.put("ENGRAM_BUILD", "no");
-    environment.put("ENGRAM_REPLICA_REHEARSAL", "no");
     environment.put("ENGRAM_HEAP", "256m");
     environment.merge("ENGRAM_JAVA_OPTS", javaOptions, (given, own) -> given + " " + own);
     environment.put("LD_PRELOAD", System.getProperty("engram.faketime"));

@@ -20,7 +20,7 @@ final class EngramParameters {
     t.bool("primary-spreading", false);
     t.integer("primary-spreading-delay-ms", 10_000, 0, 86_400_000);
     t.integer("primary-spreading-pause-ms", 60_000, 0, 86_400_000);
-    t.bool("replica-rehearsal", true);
+    t.bool("replica-rehearsal", false);
     t.text("admin-bind", "").atStart();
     t.integer("admin-port", 0, 0, 65_535).atStart();
     t.integer("endpoint-port", 0, 0, 65_535).atStart();

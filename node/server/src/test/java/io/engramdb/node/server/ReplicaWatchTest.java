@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 
 @NullMarked
 class ReplicaWatchTest {
+  private static final Map<String, String> ON = Map.of("ENGRAM_REPLICA_REHEARSAL", "yes");
+
   private final MemoryBudget budget = new MemoryBudget(512L << 20);
   private final ReplicaWatch watch = new ReplicaWatch(NativeBudget.UNLIMITED);
 
@@ -27,7 +29,7 @@ class ReplicaWatchTest {
   @Test
   void everyShardOfTheProcessMustFollow() throws ConfigException {
     assertNull(watch.replica());
-    Configuration configuration = configuration(Map.of());
+    Configuration configuration = configuration(ON);
     watch.add(configuration).report(ShardState.FOLLOWING, false, budget);
     ReplicaWatch.Entry other = watch.add(configuration);
     for (ShardState state : ShardState.values()) {
@@ -41,16 +43,16 @@ class ReplicaWatchTest {
   }
 
   @Test
-  void theSettingSwitchesItOff() throws ConfigException {
+  void itIsOffByDefault() throws ConfigException {
     watch
-        .add(configuration(Map.of("ENGRAM_REPLICA_REHEARSAL", "no")))
+        .add(configuration(Map.of()))
         .report(ShardState.FOLLOWING, false, budget);
     assertNull(watch.replica());
   }
 
   @Test
   void itNeedsSpareMemoryInAndOutsideTheHeap() throws ConfigException {
-    ReplicaWatch.Entry entry = watch.add(configuration(Map.of()));
+    ReplicaWatch.Entry entry = watch.add(configuration(ON));
     entry.report(ShardState.FOLLOWING, false, new MemoryBudget(128L << 20));
     assertNull(watch.replica());
     budget.track(MemoryBudget.Use.DATA, () -> 350L << 20);
@@ -59,7 +61,7 @@ class ReplicaWatchTest {
 
     ReplicaWatch limited = new ReplicaWatch(32L << 20);
     limited
-        .add(configuration(Map.of()))
+        .add(configuration(ON))
         .report(ShardState.FOLLOWING, false, new MemoryBudget(512L << 20));
     assertNull(limited.replica());
   }
