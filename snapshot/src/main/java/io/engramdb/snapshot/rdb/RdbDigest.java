@@ -75,26 +75,33 @@ public final class RdbDigest implements RdbVisitor {
   // --- hashing
 
   private void chain(byte[] bytes) {
-    int length = bytes.length;
-    int blocks = length / BLOCK_BYTES;
-    for (int i = 0; i < blocks; i++) {
-      int at = i * BLOCK_BYTES;
+    chain(bytes, 0, bytes.length);
+  }
+
+  private void chain(byte[] bytes, int offset, int length) {
+    int at = offset;
+    int end = offset + length;
+    for (; end - at >= BLOCK_BYTES; at += BLOCK_BYTES) {
       mix((long) LONGS.get(bytes, at), (long) LONGS.get(bytes, at + Long.BYTES));
     }
-    long k1 = 0;
-    long k2 = 0;
-    for (int i = length - 1; i >= blocks * BLOCK_BYTES; i--) {
-      int place = i % BLOCK_BYTES;
-      long value = bytes[i] & 0xffL;
-      if (place >= Long.BYTES) {
-        k2 |= value << 8 * (place - Long.BYTES);
-      } else {
-        k1 |= value << 8 * place;
-      }
-    }
+    int left = end - at;
+    long k1 = left >= Long.BYTES ? (long) LONGS.get(bytes, at) : tail(bytes, at, left);
+    long k2 = left > Long.BYTES ? tail(bytes, at + Long.BYTES, left - Long.BYTES) : 0;
     h1 ^= Long.rotateLeft(k1 * C1, 31) * C2;
     h2 ^= Long.rotateLeft(k2 * C2, 33) * C1;
     finish(length);
+  }
+
+  /** Fewer than eight bytes as a little-endian number. */
+  private static long tail(byte[] bytes, int offset, int length) {
+    if (bytes.length - offset >= Long.BYTES) {
+      return (long) LONGS.get(bytes, offset) & ((1L << (Byte.SIZE * length)) - 1);
+    }
+    long value = 0;
+    for (int i = length - 1; i >= 0; i--) {
+      value = (value << Byte.SIZE) | (bytes[offset + i] & 0xff);
+    }
+    return value;
   }
 
   private void chain(long one, long other) {
@@ -134,7 +141,11 @@ public final class RdbDigest implements RdbVisitor {
     h2 = 0;
     chain(key.database(), type);
     chain(key.name());
-    chain(key.expireAtMs(), 0);
+    beginValue(key.expireAtMs(), withoutOrder);
+  }
+
+  private void beginValue(long expireAtMs, boolean withoutOrder) {
+    chain(expireAtMs, 0);
     key1 = h1;
     key2 = h2;
     unordered = withoutOrder;
@@ -149,8 +160,13 @@ public final class RdbDigest implements RdbVisitor {
 
   private void endElement() {
     long low = elementsLow + h1;
-    elementsHigh += h2 + (Long.compareUnsigned(low, h1) < 0 ? 1 : 0);
+    elementsHigh += h2 + carry(elementsLow, h1, low);
     elementsLow = low;
+  }
+
+  /** The carry of an unsigned addition, without a branch: it would be mispredicted often. */
+  private static long carry(long one, long other, long sum) {
+    return ((one & other) | ((one | other) & ~sum)) >>> (Long.SIZE - 1);
   }
 
   private void count() {
@@ -160,7 +176,7 @@ public final class RdbDigest implements RdbVisitor {
 
   private void add() {
     long low = sumLow + h1;
-    sumHigh += h2 + (Long.compareUnsigned(low, h1) < 0 ? 1 : 0);
+    sumHigh += h2 + carry(sumLow, h1, low);
     sumLow = low;
   }
 
@@ -232,9 +248,13 @@ public final class RdbDigest implements RdbVisitor {
   public void scoredMember(byte[] member, double score) {
     beginElement();
     chain(member);
+    chainScore(score);
+    endElement();
+  }
+
+  private void chainScore(double score) {
     // Minus zero is zero.
     chain(Double.doubleToLongBits(score == 0 ? 0 : score), 0);
-    endElement();
   }
 
   @Override
@@ -249,6 +269,86 @@ public final class RdbDigest implements RdbVisitor {
     chain(value);
     chain(expireAtMs, 0);
     endElement();
+  }
+
+  // --- batches: the same sums as from the events of their keys
+
+  @Override
+  public boolean prefersBatches() {
+    return true;
+  }
+
+  @Override
+  public void batch(KeyBatch batch) throws IOException {
+    for (int key = 0; key < batch.keys(); key++) {
+      addKey(batch, key);
+    }
+  }
+
+  private void addKey(KeyBatch batch, int key) throws IOException {
+    int type =
+        switch (batch.kind(key)) {
+          case STRING -> STRING;
+          case LIST -> LIST;
+          case SET -> SET;
+          case SORTED_SET -> SORTED_SET;
+          case HASH -> HASH;
+          case STREAM, MODULE -> throw batch.unsupported(key);
+        };
+    h1 = 0;
+    h2 = 0;
+    chain(batch.database(key), type);
+    chain(batch.array(), batch.nameOffset(key), batch.nameLength(key));
+    beginValue(batch.expireAtMs(key), type != STRING && type != LIST);
+    int at = batch.contentOffset(key);
+    int end = batch.contentEnd(key);
+    if (type == STRING) {
+      chain(batch.array(), at, end - at);
+    } else if (type == HASH) {
+      addFields(batch, at, end);
+    } else {
+      addElements(batch, at, end, type);
+    }
+    endKey();
+  }
+
+  private void addFields(KeyBatch batch, int from, int end) {
+    for (int at = from; at < end; ) {
+      beginElement();
+      at = chainText(batch, chainText(batch, at));
+      chain(RdbKey.NO_EXPIRY, 0);
+      endElement();
+    }
+  }
+
+  private void addElements(KeyBatch batch, int from, int end, int type) {
+    for (int at = from; at < end; ) {
+      if (type == LIST) {
+        at = chainText(batch, at);
+        continue;
+      }
+      beginElement();
+      int next = chainText(batch, type == SORTED_SET ? at + Double.BYTES : at);
+      if (type == SORTED_SET) {
+        chainScore(batch.score(at));
+      }
+      endElement();
+      at = next;
+    }
+  }
+
+  /** Returns the offset after the text. */
+  private int chainText(KeyBatch batch, int at) {
+    byte[] bytes = batch.array();
+    int length = bytes[at] & 0xff;
+    if (length >= Long.BYTES) {
+      chain(bytes, batch.textOffset(at), batch.textLength(at));
+      return batch.textEnd(at);
+    }
+    // What chain does for so short a text, in half the instructions.
+    h1 ^= Long.rotateLeft(tail(bytes, at + 1, length) * C1, 31) * C2;
+    finish(length);
+    return at + 1 + length;
   }
 
   // --- streams: the entries in order, the groups as elements without order

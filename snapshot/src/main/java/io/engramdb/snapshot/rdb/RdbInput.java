@@ -47,7 +47,7 @@ final class RdbInput {
   private static final int LZF = 0xc3;
 
   private final InputStream in;
-  private final long sizeBytes;
+  private long sizeBytes;
   private final int maxStringSizeBytes;
   private final byte[] buffer;
   private int at;
@@ -96,6 +96,28 @@ final class RdbInput {
     limit = 0;
     unsummed = 0;
     bufferOffset = offset;
+  }
+
+  void expectSize(long bytes) {
+    sizeBytes = bytes;
+  }
+
+  /** The buffer, for parsing in place from {@link #bufferPosition} to {@link #bufferLimit}. */
+  byte[] buffer() {
+    return buffer;
+  }
+
+  int bufferPosition() {
+    return at;
+  }
+
+  int bufferLimit() {
+    return limit;
+  }
+
+  /** Consumes the buffer up to that position. */
+  void consumeTo(int position) {
+    at = position;
   }
 
   void onProgress(LongConsumer listener) {

@@ -90,15 +90,15 @@ final class RdbOutput {
   }
 
   private void drain() throws IOException {
-    pass(buffer, at);
+    pass(buffer, 0, at);
     at = 0;
   }
 
-  private void pass(byte[] bytes, int size) throws IOException {
+  private void pass(byte[] bytes, int offset, int size) throws IOException {
     if (sums) {
-      checksum = RdbChecksum.update(checksum, bytes, 0, size);
+      checksum = RdbChecksum.update(checksum, bytes, offset, size);
     }
-    out.write(bytes, 0, size);
+    out.write(bytes, offset, size);
     written += size;
   }
 
@@ -146,13 +146,17 @@ final class RdbOutput {
   }
 
   void writeRaw(byte[] bytes, int size) throws IOException {
+    writeRaw(bytes, 0, size);
+  }
+
+  void writeRaw(byte[] bytes, int offset, int size) throws IOException {
     if (size > buffer.length) {
       drain();
-      pass(bytes, size);
+      pass(bytes, offset, size);
       return;
     }
     room(size);
-    System.arraycopy(bytes, 0, buffer, at, size);
+    System.arraycopy(bytes, offset, buffer, at, size);
     at += size;
   }
 
@@ -168,7 +172,7 @@ final class RdbOutput {
     writeBlob(string, string.length);
   }
 
-  private void writeNumber(int number) throws IOException {
+  void writeNumber(int number) throws IOException {
     int size = number == (byte) number ? 1 : number == (short) number ? 2 : 4;
     writeByte(0xc0 | size >> 1);
     writeLittle(number, size);

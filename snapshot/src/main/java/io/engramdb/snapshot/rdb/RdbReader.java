@@ -39,6 +39,7 @@ public final class RdbReader implements Closeable {
   private final ModuleReader modules;
   private final ValueReader values;
   private final MemberSet keys;
+  private final @Nullable BatchReader batches;
   private boolean watchesKeys;
   private final RdbKey key = new RdbKey();
   private RdbVersion version = new RdbVersion(false, 0);
@@ -53,6 +54,7 @@ public final class RdbReader implements Closeable {
     this.values = new ValueReader(input, limits, modules);
     this.keys = new MemberSet(limits.trackedKeys());
     this.watchesKeys = limits.trackedKeys() > 0;
+    this.batches = BatchReader.suits(limits) ? new BatchReader(input) : null;
   }
 
   /** A reader of a file, which may be gzipped. */
@@ -116,13 +118,31 @@ public final class RdbReader implements Closeable {
     input.onProgress(listener);
   }
 
+  /** Sets the size of a stream that was still growing, so that strings are allocated only once. */
+  public void expectSize(long sizeBytes) {
+    input.expectSize(sizeBytes);
+  }
+
+  /**
+   * Reads at least up to an offset between two items, and asks the stream for nothing beyond it.
+   * {@link #read} continues with the same visitor.
+   */
+  public void readUpTo(long boundary, RdbVisitor visitor) throws IOException {
+    guarded(
+        () -> {
+          while (offset() < boundary) {
+            if (!readNext(visitor)) {
+              throw input.fault(RdbFault.MALFORMED, offset() - 1, "the end mark comes too early");
+            }
+          }
+        });
+  }
+
   /** Reads everything. Returns after {@link RdbVisitor#end}, or fails. */
   public void read(RdbVisitor visitor) throws IOException {
     guarded(
         () -> {
-          version = readHeader();
-          visitor.header(version);
-          while (readItem(visitor)) {
+          while (readNext(visitor)) {
             // One item after the other until the end mark.
           }
           checkChecksum();
@@ -254,6 +274,21 @@ public final class RdbReader implements Closeable {
       throw input.fault(RdbFault.UNSUPPORTED_VERSION, 0, "RDB version " + found + " can't be read");
     }
     return found;
+  }
+
+  /** Reads the header, a batch of keys, or one item; false if that was the end mark. */
+  private boolean readNext(RdbVisitor visitor) throws IOException {
+    if (input.offset() == 0) {
+      version = readHeader();
+      visitor.header(version);
+      return true;
+    }
+    boolean batched =
+        batches != null
+            && recordStart < 0
+            && visitor.prefersBatches()
+            && batches.read((int) key.database, visitor);
+    return batched || readItem(visitor);
   }
 
   /** Reads what comes next; false if that was the end mark. */

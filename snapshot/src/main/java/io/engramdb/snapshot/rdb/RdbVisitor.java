@@ -173,6 +173,21 @@ public interface RdbVisitor {
   /** The value that began last is complete. Not called after a string or a module value. */
   void endKey() throws IOException;
 
+  /**
+   * Whether a reader should pass small keys in batches, where its limits allow that. Such keys have
+   * no record offset.
+   */
+  default boolean prefersBatches() {
+    return false;
+  }
+
+  /** Several complete keys. The batch belongs to the caller, and is valid during this call. */
+  default void batch(KeyBatch batch) throws IOException {
+    for (int key = 0; key < batch.keys(); key++) {
+      batch.replay(key, this);
+    }
+  }
+
   /** The file is complete and its checksum was right, or there was none. */
   default void end() throws IOException {}
 }

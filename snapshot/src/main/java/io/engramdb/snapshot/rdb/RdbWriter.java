@@ -137,14 +137,27 @@ public class RdbWriter extends ValueWriter {
     }
   }
 
+  /** Writes the keys of a batch, neither packed nor compressed. */
+  @Override
+  public void batch(KeyBatch batch) throws IOException {
+    for (int key = 0; key < batch.keys(); key++) {
+      beginRecord(batch.database(key), batch.expireAtMs(key));
+      BatchWriter.write(batch, key, output);
+    }
+  }
+
+  private void beginRecord(long number, long expireAtMs) throws IOException {
+    Invariant.check(output.sizeBytes() >= HEADER_SIZE_BYTES, "the header is missing");
+    select(number);
+    if (expireAtMs != RdbKey.NO_EXPIRY) {
+      output.writeByte(RdbOpcode.EXPIRE_TIME_MS);
+      output.writeLittle(expireAtMs, Long.BYTES);
+    }
+  }
+
   @Override
   void writePrefix(RdbKey key, int type) throws IOException {
-    Invariant.check(output.sizeBytes() >= HEADER_SIZE_BYTES, "the header is missing");
-    select(key.database());
-    if (key.expireAtMs() != RdbKey.NO_EXPIRY) {
-      output.writeByte(RdbOpcode.EXPIRE_TIME_MS);
-      output.writeLittle(key.expireAtMs(), Long.BYTES);
-    }
+    beginRecord(key.database(), key.expireAtMs());
     if (key.idleSeconds() != RdbKey.NO_IDLE) {
       output.writeByte(RdbOpcode.IDLE);
       output.writeLength(key.idleSeconds());

@@ -49,6 +49,10 @@ public final class SnapshotDirectory {
   /** Largest manifest that is read. */
   private static final long MAX_MANIFEST_BYTES = 1 << 16;
 
+  /** A node's own files may hold strings of any size, and the digest reveals duplicates. */
+  static final RdbLimits LIMITS =
+      RdbLimits.DEFAULT.withStringSizeBytes(Integer.MAX_VALUE - 8).withTracked(0, 0);
+
   private final Path root;
 
   /** Names of snapshots that turned out to be none. */
@@ -150,10 +154,20 @@ public final class SnapshotDirectory {
   /** As {@link #verify(SnapshotUpload, SnapshotManifest)}, and reports the bytes parsed so far. */
   public void verify(SnapshotUpload upload, SnapshotManifest manifest, LongConsumer onOffset)
       throws IOException {
+    verify(upload, manifest, new SnapshotVerifier(), onOffset);
+  }
+
+  /** The same, with a verifier that may have parsed the beginning of the file already. */
+  public void verify(
+      SnapshotUpload upload,
+      SnapshotManifest manifest,
+      SnapshotVerifier verifier,
+      LongConsumer onOffset)
+      throws IOException {
     verifyChecksum(upload, manifest);
-    RdbDigest digest = new RdbDigest();
-    readKeys(upload.file(), digest, onOffset);
-    compare(manifest, digest);
+    try (SeekableByteChannel file = FileCipher.open(upload.file(), keys.get())) {
+      compare(manifest, verifier.finish(file, onOffset));
+    }
   }
 
   /**
@@ -195,9 +209,7 @@ public final class SnapshotDirectory {
   }
 
   private void readKeys(Path file, RdbVisitor to, LongConsumer onOffset) throws IOException {
-    RdbLimits limits =
-        RdbLimits.DEFAULT.withStringSizeBytes(Integer.MAX_VALUE - 8).withTracked(0, 0);
-    try (RdbReader reader = RdbReader.open(file, keys.get(), limits, ModulePolicy.FAIL)) {
+    try (RdbReader reader = RdbReader.open(file, keys.get(), LIMITS, ModulePolicy.FAIL)) {
       reader.onProgress(onOffset);
       reader.acceptModules(_ -> true).read(to);
     }

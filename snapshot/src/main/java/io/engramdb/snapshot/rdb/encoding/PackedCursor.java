@@ -91,6 +91,16 @@ public abstract class PackedCursor {
         : Arrays.copyOfRange(blob, textStart, textStart + textLength);
   }
 
+  /** Where the current element begins in the blob, if it is stored as text. */
+  public final int textOffset() {
+    return textStart;
+  }
+
+  /** The length of the current element, if it is stored as text. */
+  public final int textLength() {
+    return textLength;
+  }
+
   /** Bytes of the blob. */
   public final int sizeBytes() {
     return lengthBytes;
