@@ -4,6 +4,7 @@ import io.engramdb.node.engine.records.Records;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.HeapSize;
+import io.engramdb.node.engine.value.InlineHash;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.StringValue;
@@ -183,6 +184,13 @@ public final class Entry {
   /** Whether the key holds a small collection that is serialized in its record. */
   boolean isInlineCollection() {
     return records().isCollection(address());
+  }
+
+  /** Whether {@link #stringRange} is an {@link InlineHash} that no command has opened. */
+  public boolean isClosedInlineHash() {
+    return isInlineCollection()
+        && InlineHash.isAt(stringArray(), stringOffset())
+        && table.open.get(address) == null;
   }
 
   /** The heap besides the data that {@link #value} may hold until the command ends. */

@@ -1,5 +1,6 @@
 package io.engramdb.node.engine;
 
+import io.engramdb.node.engine.records.ArenaCursor;
 import io.engramdb.node.engine.records.Cleaner;
 import io.engramdb.node.engine.records.KeyIndex;
 import io.engramdb.node.engine.records.Records;
@@ -86,14 +87,25 @@ final class KeyTable {
   Entry create(int hash, byte[] key, int offset, int length, Value value) {
     ByteRange inline = encoder.encode(value);
     if (inline != null) {
-      long address = records.create(key, offset, length, inline.length());
-      return new Entry(this, hash, records.putCollection(address, inline));
+      return createInline(hash, key, offset, length, inline, true);
     }
     int stringBytes = Entry.stringBytes(value);
     long address = records.create(key, offset, length, Math.max(0, stringBytes));
     Entry entry = new Entry(this, hash, address);
     entry.setValue(value);
     return entry;
+  }
+
+  /** As {@link #create}, for a short string or a collection in its inline form. */
+  Entry createInline(
+      int hash, byte[] key, int offset, int length, ByteRange value, boolean isCollection) {
+    long address = records.create(key, offset, length, value.length());
+    return new Entry(
+        this,
+        hash,
+        isCollection
+            ? records.putCollection(address, value)
+            : records.putString(address, value.array(), value.offset(), value.length()));
   }
 
   void add(Entry entry, boolean mayGrow) {
@@ -146,6 +158,12 @@ final class KeyTable {
   /** Visits some keys; see {@link KeyIndex#scan}. The visitor must not change anything. */
   long scan(long cursor, Consumer<? super Entry> visitor) {
     return index.scan(cursor, (hash, address) -> visitor.accept(new Entry(this, hash, address)));
+  }
+
+  /** Visits some keys; see {@link ArenaCursor#advance}. The visitor must not change anything. */
+  boolean advance(ArenaCursor cursor, int count, Consumer<? super Entry> visitor) {
+    return cursor.advance(
+        records, count, address -> visitor.accept(new Entry(this, records.hash(address), address)));
   }
 
   /** Visits every key, as they lie in memory. The visitor must not change anything. */

@@ -448,13 +448,18 @@ public final class Keyspace {
   /** A new entry, known to everything but the table of keys. */
   Entry prepare(byte[] key, int offset, int length, Value value) {
     int hash = ByteHash.of(key, offset, length);
-    Entry entry = keys.create(hash, key, offset, length, value);
+    Entry entry = register(keys.create(hash, key, offset, length, value));
+    meet(value);
+    return entry;
+  }
+
+  /** Enters a new entry into every account and index but the table of keys. */
+  Entry register(Entry entry) {
     entry.setMark(owner.mark);
     entry.setAccess(owner.access().created(owner.nowMs()));
     owner.largest().note(entry, keys.charge(entry));
     perSlot.addKey(entry, 1);
     indexFields(entry);
-    meet(value);
     owner.changeCount++;
     return entry;
   }

@@ -1,7 +1,10 @@
 package io.engramdb.node.engine;
 
+import io.engramdb.node.engine.dict.ByteHash;
 import io.engramdb.node.engine.records.KeyIndex;
+import io.engramdb.node.engine.records.Records;
 import io.engramdb.node.engine.value.ByteRange;
+import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 
 /**
@@ -33,7 +36,35 @@ public final class KeyspaceFilling {
    * @param expireAtMs Unix milliseconds, or {@link Entry#NO_EXPIRY}
    */
   public void add(byte[] key, Value value, long expireAtMs) {
-    Entry entry = keyspace.prepare(key, 0, key.length, value);
+    add(ByteRange.of(key), value, expireAtMs);
+  }
+
+  /** As {@link #add(byte[], Value, long)}. */
+  public void add(ByteRange key, Value value, long expireAtMs) {
+    enqueue(keyspace.prepare(key.array(), key.offset(), key.length(), value), expireAtMs);
+  }
+
+  /** Adds a key with a copy of a string. */
+  public void addString(ByteRange key, ByteRange string, long expireAtMs) {
+    if (string.length() > Records.MAX_STRING_BYTES) {
+      add(key, StringValue.owning(string.copy()), expireAtMs);
+    } else {
+      enqueue(prepareInline(key, string, false), expireAtMs);
+    }
+  }
+
+  /** Adds a key with a collection in its inline form. */
+  public void addInlineCollection(ByteRange key, ByteRange collection, long expireAtMs) {
+    enqueue(prepareInline(key, collection, true), expireAtMs);
+  }
+
+  private Entry prepareInline(ByteRange key, ByteRange value, boolean isCollection) {
+    int hash = ByteHash.of(key.array(), key.offset(), key.length());
+    return keyspace.register(
+        keys.createInline(hash, key.array(), key.offset(), key.length(), value, isCollection));
+  }
+
+  private void enqueue(Entry entry, long expireAtMs) {
     if (expireAtMs != Entry.NO_EXPIRY) {
       keyspace.expireAt(entry, expireAtMs);
     }

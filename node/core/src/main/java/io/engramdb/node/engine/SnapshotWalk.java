@@ -2,6 +2,7 @@ package io.engramdb.node.engine;
 
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.engine.records.ArenaCursor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -16,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  * databases switch to the other one. Entries that have been shown, and entries created later, carry
  * the new mark. An entry that still has the old mark is shown just before its first change: {@link
  * Keyspace} calls {@link #saveFirst} on every change, so no command can forget it. So each entry is
- * shown once, in its old state, and new entries never are, wherever the walk has got to. The walk
- * uses the cursor of {@link KeyTable#scan}, which misses nothing while the table is resized.
+ * shown once, in its old state, and new entries never are, wherever the walk has got to.
+ *
+ * <p>The walk first reads a table's arena in order, which causes no cache misses. If entries have
+ * moved behind it meanwhile, it finds them with {@link KeyTable#scan}, which misses nothing.
  *
  * <p>It goes through the tables that existed at the beginning, not through the databases: a table
  * that FLUSHALL drops or SWAPDB moves is still walked to its end, and both commands cost nothing
@@ -40,6 +43,9 @@ public final class SnapshotWalk {
     void entry(int database, Entry entry, long expireAtMs);
   }
 
+  /** Records of the arena that count as much as a bucket. */
+  private static final int RECORDS_PER_BUCKET = 4;
+
   /** Empty buckets that count as much as an entry. */
   private static final int BUCKETS_PER_ENTRY = 8;
 
@@ -51,6 +57,10 @@ public final class SnapshotWalk {
 
   private final Keyspaces keyspaces;
   private final KeyTable[] tables;
+
+  /** The entries of each table that still have the old mark. */
+  private final int[] unmarked;
+
   private final int newMark;
   private final BitSet flushed = new BitSet();
 
@@ -60,6 +70,10 @@ public final class SnapshotWalk {
   private @Nullable Visitor visitor;
   private @Nullable SlotSet slots;
   private int database;
+
+  /** Null once it has passed the arena of the current table. */
+  private @Nullable ArenaCursor arena = new ArenaCursor();
+
   private long cursor;
 
   /** Buckets from the cursor on that were read ahead. */
@@ -73,8 +87,10 @@ public final class SnapshotWalk {
     this.keyspaces = keyspaces;
     this.visitor = visitor;
     tables = new KeyTable[keyspaces.count()];
+    unmarked = new int[tables.length];
     for (int i = 0; i < tables.length; i++) {
       tables[i] = keyspaces.database(i).table();
+      unmarked[i] = tables[i].size();
       if (tables[i].cold instanceof ColdTable cold) {
         cold.partition.retain();
         retained.add(cold.partition);
@@ -169,14 +185,10 @@ public final class SnapshotWalk {
     long end = shown + entries;
     long buckets = (long) entries * BUCKETS_PER_ENTRY;
     while (database < tables.length && shown < end && buckets > 0) {
-      if (preloaded == 0) {
-        tables[database].preloadScan(cursor, BUCKETS_PRELOADED);
-        preloaded = BUCKETS_PRELOADED;
-      }
-      cursor = tables[database].scan(cursor, this::meet);
-      preloaded--;
       buckets--;
-      if (cursor == 0) {
+      if (unmarked[database] == 0 || !advance(tables[database])) {
+        arena = new ArenaCursor();
+        cursor = 0;
         preloaded = 0;
         database++;
       }
@@ -191,6 +203,23 @@ public final class SnapshotWalk {
     return true;
   }
 
+  /** Passes a few records or one bucket. Returns false at the end of the table. */
+  private boolean advance(KeyTable table) {
+    if (arena != null) {
+      if (!table.advance(arena, RECORDS_PER_BUCKET, this::meet)) {
+        arena = null;
+      }
+      return true;
+    }
+    if (preloaded == 0) {
+      table.preloadScan(cursor, BUCKETS_PRELOADED);
+      preloaded = BUCKETS_PRELOADED;
+    }
+    cursor = table.scan(cursor, this::meet);
+    preloaded--;
+    return cursor != 0;
+  }
+
   private void meet(Entry entry) {
     if (entry.mark() != newMark) {
       show(database, entry);
@@ -199,6 +228,7 @@ public final class SnapshotWalk {
 
   private void show(int number, Entry entry) {
     entry.setMark(newMark);
+    unmarked[number]--;
     if (slots != null && !slots.contains(keyspaces.database(number).slotOf(entry))) {
       return;
     }

@@ -1,5 +1,6 @@
 package io.engramdb.node.rdb;
 
+import io.engramdb.snapshot.rdb.KeyBatch;
 import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbVisitor;
@@ -132,6 +133,17 @@ public final class RdbPipe implements RdbVisitor {
   @Override
   public void function(byte[] source) throws IOException {
     add(source.length, to -> to.function(source));
+  }
+
+  @Override
+  public boolean prefersBatches() {
+    return true;
+  }
+
+  @Override
+  public void batch(KeyBatch batch) throws IOException {
+    KeyBatch own = batch.copy();
+    add(own.heapBytes(), to -> to.batch(own));
   }
 
   @Override

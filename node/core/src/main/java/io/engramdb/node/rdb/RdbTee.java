@@ -1,5 +1,6 @@
 package io.engramdb.node.rdb;
 
+import io.engramdb.snapshot.rdb.KeyBatch;
 import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.NodeLoader;
 import io.engramdb.snapshot.rdb.RdbKey;
@@ -58,6 +59,17 @@ public final class RdbTee implements RdbVisitor {
   public void function(byte[] source) throws IOException {
     first.function(source);
     second.function(source);
+  }
+
+  @Override
+  public boolean prefersBatches() {
+    return first.prefersBatches() && second.prefersBatches();
+  }
+
+  @Override
+  public void batch(KeyBatch batch) throws IOException {
+    first.batch(batch);
+    second.batch(batch);
   }
 
   @Override

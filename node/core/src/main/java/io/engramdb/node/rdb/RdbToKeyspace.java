@@ -6,8 +6,12 @@ import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.KeyspaceFilling;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.LibraryHead;
+import io.engramdb.node.engine.value.ByteRange;
+import io.engramdb.node.engine.value.InlineHash;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.snapshot.rdb.KeyBatch;
+import io.engramdb.snapshot.rdb.KeyVisitor.Kind;
 import io.engramdb.snapshot.rdb.RdbFault;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbRefusal;
@@ -26,6 +30,8 @@ public final class RdbToKeyspace extends ValueLoader {
   private static final int KEYS_PER_CHECK = 256;
 
   private final Keyspaces into;
+  private final ValueLimits limits;
+  private final InlineHash hashes = new InlineHash();
   private KeyspaceFilling[] fillings = {};
   private final long maxSizeBytes;
   private long keys;
@@ -41,6 +47,7 @@ public final class RdbToKeyspace extends ValueLoader {
   public RdbToKeyspace(Keyspaces into, ValueLimits limits, long maxSizeBytes) {
     super(limits, into.modules().types(), _ -> {});
     this.into = into;
+    this.limits = limits;
     this.maxSizeBytes = maxSizeBytes;
     fillAll();
     into.beginCommand(0, ExpiryMode.REPLAY, false);
@@ -89,6 +96,42 @@ public final class RdbToKeyspace extends ValueLoader {
   @Override
   protected void loaded(long database, byte[] name, Value loaded, long expireAtMs, long idleSeconds)
       throws IOException {
+    filling(database).add(name, loaded, expiry(expireAtMs));
+    countKey();
+  }
+
+  @Override
+  public boolean prefersBatches() {
+    return true;
+  }
+
+  @Override
+  public void batch(KeyBatch batch) throws IOException {
+    for (int key = 0; key < batch.keys(); key++) {
+      add(batch, key);
+      countKey();
+    }
+  }
+
+  /** Strings and small hashes go into the arena as bytes, without an object for their value. */
+  private void add(KeyBatch batch, int key) throws RdbRefusal {
+    KeyspaceFilling filling = filling(batch.database(key));
+    ByteRange name = new ByteRange(batch.array(), batch.nameOffset(key), batch.nameLength(key));
+    long expiry = expiry(batch.expireAtMs(key));
+    int from = batch.contentOffset(key);
+    int end = batch.contentEnd(key);
+    if (batch.kind(key) == Kind.STRING) {
+      filling.addString(name, new ByteRange(batch.array(), from, end - from), expiry);
+    } else if (batch.kind(key) == Kind.HASH
+        && hashes.encode(batch.array(), from, end, batch.elements(key), limits)
+            instanceof ByteRange inline) {
+      filling.addInlineCollection(name, inline, expiry);
+    } else {
+      filling.add(name, BatchValues.of(batch, key, limits), expiry);
+    }
+  }
+
+  private KeyspaceFilling filling(long database) throws RdbRefusal {
     if (database >= fillings.length) {
       if (!into.provides(database)) {
         throw new RdbRefusal(
@@ -96,9 +139,15 @@ public final class RdbToKeyspace extends ValueLoader {
       }
       fillAll();
     }
+    return fillings[(int) database];
+  }
+
+  private static long expiry(long expireAtMs) {
     // A time before 1970 is one like 1970 to an engine that knows none before it.
-    long expiry = expireAtMs == RdbKey.NO_EXPIRY ? Entry.NO_EXPIRY : Math.max(0, expireAtMs);
-    fillings[(int) database].add(name, loaded, expiry);
+    return expireAtMs == RdbKey.NO_EXPIRY ? Entry.NO_EXPIRY : Math.max(0, expireAtMs);
+  }
+
+  private void countKey() throws RdbRefusal {
     if (++keys % KEYS_PER_CHECK == 0) {
       checkSize();
     }

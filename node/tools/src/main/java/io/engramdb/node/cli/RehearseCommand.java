@@ -42,6 +42,8 @@ final class RehearseCommand implements Callable<Integer> {
   private static final Duration LOAD = Duration.ofSeconds(7);
   private static final int SNAPSHOTS = 4;
   private static final int KEYS = 50_000;
+  private static final String SMALL_HASHES =
+      "for i = 1, 10000 do redis.call('HSET', ARGV[1] .. ':' .. i, 'a', i, 'b', 'x', 'c', 'y') end";
   private static final String HOST = "127.0.0.1";
   private static final ClusterSettings SETTINGS =
       ClusterSettings.builder().host(HOST).electionTimeoutMs(500).heap("256m").build();
@@ -147,8 +149,11 @@ final class RehearseCommand implements Callable<Integer> {
       for (int number = 0; number < SNAPSHOTS; number++) {
         // There is none of a state that one was made of already.
         client.call("DEBUG", "POPULATE", Integer.toString(KEYS), "saved" + number);
+        client.call("EVAL", SMALL_HASHES, "0", "hash" + number);
         client.call("SAVE");
       }
+      // Loads the snapshot as a start does.
+      client.call("DEBUG", "RELOAD");
     }
   }
 }

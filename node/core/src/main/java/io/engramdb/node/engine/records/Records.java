@@ -193,6 +193,14 @@ public final class Records {
     return emptiest;
   }
 
+  int segmentCount() {
+    return segments.length;
+  }
+
+  byte[] segmentArray(int segment) {
+    return segments[segment];
+  }
+
   int endOf(int segment) {
     return ends[segment];
   }
