@@ -97,6 +97,9 @@ public final class CommandExecutor implements TransactionPort {
 
   private @Nullable CommandMeter meter;
 
+  private long commandCount;
+  private long writeNanos;
+
   CommandExecutor(
       Keyspaces keyspaces,
       AccessTracker tracker,
@@ -153,6 +156,16 @@ public final class CommandExecutor implements TransactionPort {
   /** What the last execution's reply depends on. */
   public Outcome outcome() {
     return outcome;
+  }
+
+  /** The commands that have run so far. */
+  public long commandCount() {
+    return commandCount;
+  }
+
+  /** The time that write commands have taken so far, also those in scripts and transactions. */
+  long writeNanos() {
+    return writeNanos;
   }
 
   /** Whether a request is running; no other may start until it has ended. */
@@ -520,6 +533,8 @@ public final class CommandExecutor implements TransactionPort {
     clockNanos = System.nanoTime();
     long elapsedNanos = clockNanos - startNanos;
     outcome.elapsedNanos = elapsedNanos;
+    commandCount++;
+    writeNanos += spec.isWrite() && failure == null ? elapsedNanos : 0;
     if (repeats()) {
       return elapsedNanos;
     }

@@ -41,6 +41,7 @@ public final class ReplayExecutor extends HandlerContext {
   private long lastLogTime;
   private final ClockRecorder clock = new ClockRecorder();
   private long appliedRecords;
+  private long applyNanos;
   private @Nullable OpenRun openRun;
   private long openRunEpoch;
   private @Nullable EffectFilter filter;
@@ -145,6 +146,17 @@ public final class ReplayExecutor extends HandlerContext {
    * @param epoch the record's epoch
    */
   public void apply(long epoch, byte[] record) {
+    long startNanos = System.nanoTime();
+    applyRecord(epoch, record);
+    applyNanos += System.nanoTime() - startNanos;
+  }
+
+  /** The time that {@link #apply} has taken so far. */
+  long applyNanos() {
+    return applyNanos;
+  }
+
+  private void applyRecord(long epoch, byte[] record) {
     Invariant.check(EffectCodec.isReadable(record), "a record of unknown format");
     if (openRun != null && openRunEpoch != epoch) {
       openRun = null;

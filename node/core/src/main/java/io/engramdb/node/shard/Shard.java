@@ -271,6 +271,11 @@ public final class Shard {
     return keyspaces;
   }
 
+  /** The time that this member has spent on executing writes and on applying those of others. */
+  public long writeNanos() {
+    return executor.writeNanos() + replay.applyNanos();
+  }
+
   public ReplayExecutor replay() {
     return replay;
   }

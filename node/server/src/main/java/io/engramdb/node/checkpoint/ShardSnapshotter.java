@@ -2,6 +2,7 @@ package io.engramdb.node.checkpoint;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.SnapshotStatus;
+import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.shard.MemoryPosition;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
@@ -62,6 +63,9 @@ public final class ShardSnapshotter {
   /** And for so long: where much is written, sizes are no time for a replica to make one in. */
   private static final long LAST_PATIENCE_MS = 30_000;
 
+  /** Members measure the same writes differently, so their patience in time is this much longer. */
+  private static final long REPLAY_PATIENCE_FACTOR = 2;
+
   /** Marks of the log within one size between two snapshots. */
   private static final long MARKS_PER_SIZE = 128;
 
@@ -100,6 +104,10 @@ public final class ShardSnapshotter {
   private final HeardMarks marks = new HeardMarks();
   private long markEveryBytes = 1;
   private long bytesSince;
+  private final ReplayDebt replayDebt;
+
+  /** Since when the replay time has exceeded the patience of a member that copies; -1: not. */
+  private long overdueSinceMs = -1;
 
   /** Since when a primary has lacked one for longer than the others have patience; -1: not. */
   private long leftSinceMs = -1;
@@ -132,6 +140,7 @@ public final class ShardSnapshotter {
     SnapshotRun.track(shard.memory().budget(), () -> run);
     exporter = new SlotExporter(shard, scheduler, settings.writer(), pins, new ForExports());
     pressure = new DiskPressure(shard, settings.disk());
+    replayDebt = new ReplayDebt(() -> settings.writeNanos().applyAsLong(shard));
     lastSavedMs = scheduler.wallMs();
   }
 
@@ -197,9 +206,25 @@ public final class ShardSnapshotter {
     return bytesSince;
   }
 
+  /** Whether the log since the last snapshot takes so long to replay that another one is due. */
+  boolean isReplayLong() {
+    return exceedsReplayLimit(1);
+  }
+
+  private boolean exceedsReplayLimit(long times) {
+    long settingBytes = settings.logSizeBytes().getAsLong();
+    Keyspaces data = shard.keyspaces();
+    return settingBytes > 0
+        && bytesSince > 0
+        && replayDebt.nanos() / times
+            >= ReplayDebt.limitNanos(settingBytes, data.keyCount(), data.totalBytes());
+  }
+
   /** One of another member was copied instead; it may be an old one. */
   void copied(SnapshotManifest copy) {
+    long bytesBefore = Math.max(1, bytesSince);
     bytesSince = Math.min(bytesSince, marks.bytesBehind(copy.index()));
+    replayDebt.reduceTo((double) bytesSince / bytesBefore);
     savedIndex = copy.index();
     savedSizeBytes = copy.sizeBytes();
     pressure.snapshotCopied(copy.sizeBytes());
@@ -276,21 +301,32 @@ public final class ShardSnapshotter {
       }
     }
     long limit = intervalBytes();
-    markEveryBytes = Math.max(1, limit / MARKS_PER_SIZE);
+    // Expensive writes make a snapshot due long before the limit.
+    markEveryBytes = Math.max(1, Math.min(limit, bytesSince) / MARKS_PER_SIZE);
     leftSinceMs = leads ? leftSinceMs : -1;
     boolean itsTurn =
         leads
             ? peers.dataMembers().isEmpty() || isLeftToPrimary(limit, nowMs)
             : shard.state() == ShardState.FOLLOWING && (!peers.copiesAsReplica() || isLeft(limit));
-    if (limit > 0
-        && bytesSince >= limit
-        && itsTurn
+    boolean dueByTime = isDueByReplayTime(leads, nowMs);
+    if ((dueByTime || (limit > 0 && bytesSince >= limit && itsTurn))
         && pressure.allowsScheduledSnapshot()
         && run == null
         && wantedUntilMs == 0
         && nowMs - failedMs >= RETRY_MS) {
       start();
     }
+  }
+
+  private boolean isDueByReplayTime(boolean leads, long nowMs) {
+    boolean follows = shard.state() == ShardState.FOLLOWING;
+    if (leads ? peers.dataMembers().isEmpty() : follows && !peers.copiesAsReplica()) {
+      return isReplayLong();
+    }
+    long patience = REPLAY_PATIENCE_FACTOR * patienceSizes(leads, peers.replicasCopy(), false);
+    boolean overdue = (leads || follows) && exceedsReplayLimit(patience);
+    overdueSinceMs = !overdue ? -1 : overdueSinceMs < 0 ? nowMs : overdueSinceMs;
+    return overdue && nowMs - overdueSinceMs >= LAST_PATIENCE_MS && !copying.getAsBoolean();
   }
 
   private boolean isLeft(long limit) {
@@ -375,6 +411,7 @@ public final class ShardSnapshotter {
       return "A snapshot can't be made just now";
     }
     bytesSince = 0;
+    replayDebt.reduceTo(0);
     if (head.index() == savedIndex) {
       // There is one of exactly this state.
       lastFailed = false;

@@ -266,7 +266,7 @@ public final class SnapshotExchange {
     if (!round.isRunning() && announcer.isRoundDue(nowMs)) {
       round.begin(this::othersAnswered);
     }
-    if (peers.copiesAsReplica()) {
+    if (peers.copiesAsReplica() || needsCopyForReplayTime()) {
       lookForCopy(nowMs);
     }
   }
@@ -312,7 +312,14 @@ public final class SnapshotExchange {
 
   private boolean lacksSnapshot() {
     long interval = snapshotter.intervalBytes();
-    return interval > 0 && snapshotter.bytesSince() >= interval;
+    return (interval > 0 && snapshotter.bytesSince() >= interval) || snapshotter.isReplayLong();
+  }
+
+  /** A primary's usual rounds follow the log's size, which may grow slowly. */
+  private boolean needsCopyForReplayTime() {
+    return snapshotter.isReplayLong()
+        && shard.state() == ShardState.LEADING
+        && !peers.dataMembers().isEmpty();
   }
 
   private boolean areSnapshottersAway() {

@@ -14,6 +14,7 @@ import io.engramdb.node.engine.SnapshotWalk;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.rdb.EntriesToBatch;
 import io.engramdb.node.rdb.KeyImage;
 import io.engramdb.node.rdb.ModuleImage;
 import io.engramdb.node.rdb.RdbTee;
@@ -88,9 +89,6 @@ final class SnapshotRun {
   /** Time of one slice, but for the last entry's. */
   private static final long SLICE_NANOS = 500_000;
 
-  /** Pause between slices, three times as long as a slice: commands come first. */
-  private static final long PAUSE_MICROS = 1_500;
-
   /** The AUX field of an export that holds one loaded script, as in RDB files of Redis 6. */
   private static final byte[] SCRIPT = "lua".getBytes(StandardCharsets.US_ASCII);
 
@@ -112,7 +110,9 @@ final class SnapshotRun {
   private final RdbWriter writer;
   private final RdbDigest digest = new RdbDigest();
   private final RdbVisitor keys;
+  private final EntriesToBatch smallKeys;
   private final SnapshotWalk walk;
+  private final SnapshotPace pace;
 
   private final Keyspaces keyspaces;
 
@@ -171,12 +171,16 @@ final class SnapshotRun {
     totalKeys = keyspaces.keyCount();
     changeCount = keyspaces.writes().total();
     guard = new SpaceGuard(settings.disk(), shard.limits().logDiskLow);
-    stream = new SnapshotStream(directory, settings.writer(), guard);
+    pace = new SnapshotPace(shard);
+    // Only commands fill the queue beyond the walk's limit. An export is not verified here.
+    long verifiesUpToBytes = slots == null ? pauseAtBytes + pauseAtBytes / 2 : 0;
+    stream = new SnapshotStream(directory, settings.writer(), guard, verifiesUpToBytes);
     // Neither compressed nor summed: that would be the shard's time. The newer version only where
     // it
     // is needed: fewer servers read it.
     writer = RdbWriter.unsummed(stream, version(keyspaces));
     keys = slots != null ? writer : new RdbTee(writer, digest, (name, value) -> {});
+    smallKeys = new EntriesToBatch(keys);
     cold = new ColdKeys(clock, settings.writer(), keys, pauseAtBytes, this::abandon);
     keyedRows = new KeyedRows(writer, this::abandon, this::abandonIfBehind);
     writer.header(writer.version());
@@ -259,32 +263,42 @@ final class SnapshotRun {
       return;
     }
     try {
-      RdbKey key = new RdbKey(database, entry.key(), expireAtMs);
-      if (entry.isCold() && !cold.isFull()) {
-        cold.add(key, entry.pin());
-        return;
-      }
-      Value value = entry.peekValue();
-      long valueBytes = value.sizeBytes();
-      boolean imaged =
-          valueBytes > LARGE_VALUE_BYTES
-              && (valueBytes <= imageBytesLeft
-                  || stream.waitingBytes() + valueBytes > pauseAtBytes);
-      memory.force(imaged ? SnapshotMemory.indexBytes(value) : valueBytes);
-      if (broken != null) {
-        return;
-      }
-      if (imaged) {
-        held.imageTaken(value);
-        imageBytesLeft -= valueBytes;
-        images.add(image(key, value));
+      long bytesBefore = sizeBytes();
+      if (!smallKeys.add(database, entry, expireAtMs)) {
+        showAlone(new RdbKey(database, entry.key(), expireAtMs), entry);
+      } else if (sizeBytes() > bytesBefore) {
+        memory.force(sizeBytes() - bytesBefore);
       } else {
-        ValueToRdb.say(key, value, keys);
+        return;
       }
+      stream.markBoundary(sizeBytes());
     } catch (IOException | ColdReadException e) {
       abandon(String.valueOf(e.getMessage()));
     }
     abandonIfBehind();
+  }
+
+  private void showAlone(RdbKey key, Entry entry) throws IOException {
+    if (entry.isCold() && !cold.isFull()) {
+      cold.add(key, entry.pin());
+      return;
+    }
+    Value value = entry.peekValue();
+    long valueBytes = value.sizeBytes();
+    boolean imaged =
+        valueBytes > LARGE_VALUE_BYTES
+            && (valueBytes <= imageBytesLeft || stream.waitingBytes() + valueBytes > pauseAtBytes);
+    memory.force(imaged ? SnapshotMemory.indexBytes(value) : valueBytes);
+    if (broken != null) {
+      return;
+    }
+    if (imaged) {
+      held.imageTaken(value);
+      imageBytesLeft -= valueBytes;
+      images.add(image(key, value));
+    } else {
+      ValueToRdb.say(key, value, keys);
+    }
   }
 
   private void abandonIfBehind() {
@@ -431,12 +445,15 @@ final class SnapshotRun {
         break;
       }
     }
+    stream.markBoundary(sizeBytes());
     cold.advance();
     if (walked && cold.isDrained()) {
       whenDone.run();
       return;
     }
-    scheduler.scheduleMicros(() -> walk(scheduler, whenDone), PAUSE_MICROS);
+    // Unlike execute, this lets the event loop poll its sockets first, even without a pause.
+    scheduler.scheduleMicros(
+        () -> walk(scheduler, whenDone), pace.pauseMicros(walked || cold.hasBacklog()));
   }
 
   /** All keys were met: the snapshot thread takes over. */
@@ -472,6 +489,7 @@ final class SnapshotRun {
 
   private SnapshotUpload writeRest() throws IOException {
     stream.handOver();
+    smallKeys.flush();
     while (!images.isEmpty()) {
       stopIfCancelled();
       images.removeFirst().say(keys);
@@ -506,7 +524,7 @@ final class SnapshotRun {
     SnapshotManifest manifest =
         head.manifest(shard, digest, upload, writer.version().number(), nowMs)
             .withClock(clockHistory);
-    directory.verify(upload, manifest, _ -> stopVerifyingIfNeeded());
+    directory.verify(upload, manifest, stream.verifier(), _ -> stopVerifyingIfNeeded());
     directory.publish(upload, manifest);
     return manifest;
   }

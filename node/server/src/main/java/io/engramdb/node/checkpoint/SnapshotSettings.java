@@ -1,9 +1,11 @@
 package io.engramdb.node.checkpoint;
 
+import io.engramdb.node.shard.Shard;
 import io.engramdb.snapshot.store.SnapshotDirectory;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 
 /**
  * How a shard keeps snapshots.
@@ -16,6 +18,7 @@ import java.util.function.LongSupplier;
  *     asked
  * @param peers the other members
  * @param disk the disk of the log
+ * @param writeNanos the time that a shard's writes have taken, by which their replay is estimated
  */
 public record SnapshotSettings(
     SnapshotDirectory directory,
@@ -24,4 +27,5 @@ public record SnapshotSettings(
     UUID shard,
     LongSupplier logSizeBytes,
     SnapshotPeers peers,
-    DiskSpace disk) {}
+    DiskSpace disk,
+    ToLongFunction<Shard> writeNanos) {}

@@ -3,6 +3,7 @@ package io.engramdb.node.checkpoint;
 import io.engramdb.snapshot.rdb.RdbChecksum;
 import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.snapshot.store.SnapshotUpload;
+import io.engramdb.snapshot.store.SnapshotVerifier;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -41,7 +42,22 @@ final class SnapshotStream extends OutputStream {
   /** Made with the first bytes; thread of snapshots. */
   private @Nullable SnapshotUpload upload;
 
-  SnapshotStream(SnapshotDirectory directory, Executor writer, SpaceGuard guard) {
+  /** Parses the chunks after they are written; thread of snapshots. */
+  private final SnapshotVerifier verifier = new SnapshotVerifier();
+
+  private final long verifiesUpToBytes;
+
+  /** The newest offset in the file that is known to lie between two items. */
+  private long boundary;
+
+  /**
+   * Creates a stream.
+   *
+   * @param verifiesUpToBytes once more than this waits, verification is left to the complete file
+   */
+  SnapshotStream(
+      SnapshotDirectory directory, Executor writer, SpaceGuard guard, long verifiesUpToBytes) {
+    this.verifiesUpToBytes = verifiesUpToBytes;
     this.directory = directory;
     this.writer = writer;
     this.guard = guard;
@@ -55,6 +71,15 @@ final class SnapshotStream extends OutputStream {
   /** Why the file cannot be completed, or null. */
   @Nullable IOException failure() {
     return failure;
+  }
+
+  /** The encoder is between two items, at that offset. */
+  void markBoundary(long offset) {
+    boundary = offset;
+  }
+
+  SnapshotVerifier verifier() {
+    return verifier;
   }
 
   @Override
@@ -89,6 +114,8 @@ final class SnapshotStream extends OutputStream {
   /** From now on the thread of snapshots, which calls this, is the one that encodes. */
   void handOver() {
     handedOver = true;
+    // Parsing a large value beside its image would need the memory of both.
+    verifier.stopFollowing();
   }
 
   private void send() {
@@ -97,19 +124,24 @@ final class SnapshotStream extends OutputStream {
     chunk = new byte[CHUNK_BYTES];
     used = 0;
     waitingBytes.addAndGet(length);
+    long known = boundary;
     if (handedOver) {
-      store(full, length);
+      store(full, length, known);
     } else {
-      writer.execute(() -> store(full, length));
+      writer.execute(() -> store(full, length, known));
     }
   }
 
-  private void store(byte[] bytes, int length) {
+  private void store(byte[] bytes, int length, long knownBoundary) {
     try {
       if (failure == null) {
         guard.beforeWrite(length);
         checksum = RdbChecksum.update(checksum, bytes, 0, length);
         upload().write(bytes, length);
+        if (waitingBytes() > verifiesUpToBytes) {
+          verifier.stopFollowing();
+        }
+        verifier.follow(bytes, length, knownBoundary);
       }
     } catch (IOException e) {
       failure = e;

@@ -152,7 +152,8 @@ record StorageAssembly(
         log.shardId(),
         () -> context.configuration().number("snapshot-log-size"),
         peers,
-        disk);
+        disk,
+        Shard::writeNanos);
   }
 
   private static Path snapshotDirectory(TxLogConfig log) {

@@ -14,6 +14,7 @@ final class SimScheduler implements ShardScheduler {
 
   private static final long NANOS_PER_MS = 1_000_000;
   private static final long MAX_TASK_DELAY_NANOS = 40_000;
+  private static final long SLICE_NANOS = 500_000;
 
   private final SimLogCluster world;
   private final String name;
@@ -85,6 +86,16 @@ final class SimScheduler implements ShardScheduler {
   public void schedule(Runnable task, long delayMs) {
     long own = delayMs * NANOS_PER_MS;
     after(own - own / 1_000_000 * ratePpm, task);
+  }
+
+  /** Work that continues without a pause still takes time, in which other events occur. */
+  @Override
+  public void scheduleMicros(Runnable task, long delayMicros) {
+    if (delayMicros == 0) {
+      after(SLICE_NANOS, task);
+    } else {
+      ShardScheduler.super.scheduleMicros(task, delayMicros);
+    }
   }
 
   private void after(long delayNanos, Runnable task) {

@@ -42,6 +42,7 @@ final class SimSnapshots {
   private long stalledUntilNs;
   private SimDisks disks = new SimDisks();
   private long logSizeBytes = LOG_SIZE_BYTES;
+  private long nanosPerWrite;
 
   SimSnapshots(SimWorld world) {
     this.world = world;
@@ -57,6 +58,11 @@ final class SimSnapshots {
     disks = newDisks;
     logSizeBytes = newLogSizeBytes;
     return this;
+  }
+
+  /** Makes each write count as that much replay time; by default writes take none. */
+  void chargeWrites(long ms) {
+    nanosPerWrite = ms * 1_000_000;
   }
 
   /** Delays the tasks that the snapshot threads receive from now on. */
@@ -88,7 +94,8 @@ final class SimSnapshots {
         SHARD,
         () -> logSizeBytes,
         peers(node, scheduler, random),
-        disks.attach(node, directory.root()));
+        disks.attach(node, directory.root()),
+        shard -> nanosPerWrite * shard.keyspaces().writes().total());
   }
 
   private SnapshotPeers peers(SimNode node, SimScheduler scheduler, Random random) {
