@@ -21,21 +21,20 @@ public final class KeyBatch {
   private static final VarHandle DOUBLES =
       MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.LITTLE_ENDIAN);
 
-  private static final Kind[] KINDS = Kind.values();
   private static final int MAX_LENGTH_BYTES = 5;
   private static final int MAX_NUMBER_BYTES = 20;
 
   // The row of one key in the index.
-  private static final int KIND = 0;
-  private static final int DATABASE = 1;
-  private static final int NAME = 2;
-  private static final int CONTENT = 3;
-  private static final int END = 4;
-  private static final int ELEMENTS = 5;
-  private static final int ROW = 6;
+  private static final int DATABASE = 0;
+  private static final int NAME = 1;
+  private static final int CONTENT = 2;
+  private static final int END = 3;
+  private static final int ELEMENTS = 4;
+  private static final int ROW = 5;
 
   private byte[] bytes = {};
   private int[] index = {};
+  private Kind[] kinds = {};
   private long[] expiries = {};
   private int keys;
 
@@ -52,12 +51,13 @@ public final class KeyBatch {
       Kind kind, int database, long expireAtMs, byte[] name, int nameOffset, int nameLength) {
     if (keys == expiries.length) {
       expiries = Arrays.copyOf(expiries, 16 + 2 * keys);
+      kinds = Arrays.copyOf(kinds, expiries.length);
       index = Arrays.copyOf(index, ROW * expiries.length);
     }
     at = sizeBytes();
     int row = keys * ROW;
     expiries[keys] = expireAtMs;
-    index[row + KIND] = kind.ordinal();
+    kinds[keys] = kind;
     index[row + DATABASE] = database;
     index[row + NAME] = at;
     append(name, nameOffset, nameLength);
@@ -137,6 +137,7 @@ public final class KeyBatch {
     copy.bytes = Arrays.copyOf(bytes, sizeBytes());
     copy.index = Arrays.copyOf(index, keys * ROW);
     copy.expiries = Arrays.copyOf(expiries, keys);
+    copy.kinds = Arrays.copyOf(kinds, keys);
     copy.keys = keys;
     return copy;
   }
@@ -154,7 +155,7 @@ public final class KeyBatch {
 
   /** The heap that the arrays take. */
   public long heapBytes() {
-    return bytes.length + (long) Integer.BYTES * index.length + (long) Long.BYTES * expiries.length;
+    return bytes.length + (long) Integer.BYTES * index.length + 2L * Long.BYTES * expiries.length;
   }
 
   /** The array to which all offsets refer. */
@@ -163,7 +164,7 @@ public final class KeyBatch {
   }
 
   public Kind kind(int key) {
-    return KINDS[index[key * ROW + KIND]];
+    return kinds[key];
   }
 
   public int database(int key) {
