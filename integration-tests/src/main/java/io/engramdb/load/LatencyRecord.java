@@ -18,25 +18,28 @@ final class LatencyRecord {
   private final List<String> names;
   private final List<Histogram> histograms = new ArrayList<>();
   private final Histogram lag = new Histogram(MAX_NS, DIGITS);
-  private final long fromNs;
-  private final long untilNs;
+  private long fromNs;
+  private long untilNs;
   private long answeredCount;
+  private long totalCount;
   private long failureCount;
   private long unansweredCount;
   private @Nullable String firstFailure;
 
   /**
    * @param names of the kinds
-   * @param fromNs begin of the measured window
-   * @param untilNs its end
    */
-  LatencyRecord(List<String> names, long fromNs, long untilNs) {
+  LatencyRecord(List<String> names) {
     this.names = names;
-    this.fromNs = fromNs;
-    this.untilNs = untilNs;
     for (int i = 0; i < names.size(); i++) {
       histograms.add(new Histogram(MAX_NS, DIGITS));
     }
+  }
+
+  /** Sets the measured window, before the first request. */
+  void setWindow(long fromNs, long untilNs) {
+    this.fromNs = fromNs;
+    this.untilNs = untilNs;
   }
 
   /** An open loop's request left later than it should have. */
@@ -47,6 +50,7 @@ final class LatencyRecord {
   }
 
   void answered(int kind, long intendedNs, long nowNs, @Nullable String failure) {
+    totalCount++;
     if (failure != null) {
       failureCount++;
       firstFailure = firstFailure == null ? failure : firstFailure;
@@ -86,6 +90,7 @@ final class LatencyRecord {
     StringBuilder out = new StringBuilder("{");
     out.append(number("seconds", seconds)).append(", ");
     out.append("\"answered\": ").append(answeredCount).append(", ");
+    out.append("\"total\": ").append(totalCount).append(", ");
     out.append(number("rate", answeredCount / seconds)).append(", ");
     out.append("\"failures\": ").append(failureCount).append(", ");
     out.append("\"unanswered\": ").append(unansweredCount).append(", ");

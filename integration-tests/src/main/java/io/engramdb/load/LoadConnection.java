@@ -9,6 +9,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.SplittableRandom;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** One socket and the requests that are unanswered on it. Used by the loop's thread alone. */
@@ -23,6 +24,7 @@ final class LoadConnection implements Wire.Answers {
   private static final int MASK = MAX_IN_FLIGHT - 1;
 
   private final SocketChannel channel;
+  private final Transport transport;
   private final SelectionKey key;
   private final Wire wire;
   private final SplittableRandom random;
@@ -40,6 +42,7 @@ final class LoadConnection implements Wire.Answers {
 
   private LoadConnection(
       SocketChannel channel,
+      Transport transport,
       Selector selector,
       Wire wire,
       SplittableRandom random,
@@ -47,6 +50,7 @@ final class LoadConnection implements Wire.Answers {
       int pipeline)
       throws IOException {
     this.channel = channel;
+    this.transport = transport;
     this.key = channel.register(selector, SelectionKey.OP_READ, this);
     this.wire = wire;
     this.random = random;
@@ -58,6 +62,7 @@ final class LoadConnection implements Wire.Answers {
   /** Connects and sends what the protocol begins with. */
   static LoadConnection open(
       InetSocketAddress address,
+      @Nullable SSLContext tls,
       Selector selector,
       Wire wire,
       SplittableRandom random,
@@ -65,12 +70,19 @@ final class LoadConnection implements Wire.Answers {
       int pipeline)
       throws IOException {
     SocketChannel channel = SocketChannel.open(address);
-    channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-    channel.configureBlocking(false);
-    LoadConnection connection =
-        new LoadConnection(channel, selector, wire, random, record, pipeline);
-    wire.begin(connection.out);
-    return connection;
+    try {
+      channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+      Transport transport =
+          tls == null ? new Transport.Plain(channel) : TlsTransport.connect(channel, tls);
+      channel.configureBlocking(false);
+      LoadConnection connection =
+          new LoadConnection(channel, transport, selector, wire, random, record, pipeline);
+      wire.begin(connection.out);
+      return connection;
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
   }
 
   void close() throws IOException {
@@ -89,25 +101,21 @@ final class LoadConnection implements Wire.Answers {
         && wire.mayWrite();
   }
 
-  /** Puts a request into the buffer; {@link #flush} sends it. */
-  void send(int kind, long sequence, long shouldBeSentNs) {
+  /** Puts the wire's request {@code unit} into the buffer; {@link #flush} sends it. */
+  void send(int kind, int unit, long sequence, long shouldBeSentNs) {
     int place = (int) (sent & MASK);
     intendedNs[place] = shouldBeSentNs;
     kinds[place] = (byte) kind;
     open[place] = true;
-    wire.write(out, kind, sequence, random);
+    wire.write(out, unit, sequence, random);
     sent++;
     inFlight++;
   }
 
   /** Sends what the socket takes; returns whether nothing is left. */
   boolean flush() throws IOException {
-    if (out.position() > 0) {
-      out.flip();
-      channel.write(out);
-      out.compact();
-    }
-    boolean done = out.position() == 0;
+    boolean done = transport.write(out.flip());
+    out.compact();
     if (done == awaitsWrite) {
       awaitsWrite = !done;
       key.interestOps(done ? SelectionKey.OP_READ : SelectionKey.OP_READ | SelectionKey.OP_WRITE);
@@ -117,8 +125,7 @@ final class LoadConnection implements Wire.Answers {
 
   /** Reads what has arrived and records the answers. */
   void receive() throws IOException {
-    int count = channel.read(in);
-    if (count < 0) {
+    if (!transport.read(in)) {
       throw new EOFException("the server closed a connection");
     }
     nowNs = System.nanoTime();

@@ -4,13 +4,15 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.SSLContext;
 
 /** The loop: sends what is due, takes what has arrived, until the time or the requests are over. */
-final class LoadLoop {
+final class LoadLoop implements AutoCloseable {
   private static final double NS_PER_SECOND = 1e9;
   // How long answers are awaited when nothing is sent any more.
   private static final long DRAIN_NS = 10_000_000_000L;
@@ -22,13 +24,15 @@ final class LoadLoop {
   private final SplittableRandom random;
   private final List<LoadConnection> connections = new ArrayList<>();
   private final int[] kindOfPercent = new int[LoadOptions.PERCENT];
-  private final long beginNs;
-  private final long endNs;
+  private final List<RespWire.Unit> units;
+  private final Selector selector;
   private final LatencyRecord record;
   private final double intervalNs;
+  private long beginNs;
+  private long endNs;
   private long issued;
 
-  LoadLoop(LoadOptions options) {
+  LoadLoop(LoadOptions options) throws IOException {
     this.options = options;
     random = new SplittableRandom(options.seed());
     intervalNs = options.openLoop() ? NS_PER_SECOND / options.ratePerSecond() : 0;
@@ -39,37 +43,37 @@ final class LoadLoop {
         at++;
       }
     }
-    beginNs = System.nanoTime();
-    long fromNs = beginNs + (long) (options.warmUpSeconds() * NS_PER_SECOND);
-    endNs =
-        options.requestCount() > 0
-            ? beginNs + Long.MAX_VALUE / 2
-            : fromNs + (long) (options.measureSeconds() * NS_PER_SECOND);
-    List<String> names = options.mix().stream().map(LoadOptions.Kind::name).toList();
-    record = new LatencyRecord(names, fromNs, endNs);
-  }
-
-  /** Runs the load and returns the result as JSON. */
-  String run() throws IOException {
-    try (Selector selector = Selector.open()) {
-      connect(selector);
-      try {
-        return load(selector);
-      } finally {
-        for (LoadConnection connection : connections) {
-          connection.close();
-        }
-      }
+    Path recording = options.recording();
+    if (recording == null) {
+      units =
+          options.mix().stream()
+              .map(kind -> RespWire.Unit.of(kind.commands(), options.dataBytes()))
+              .toList();
+      record = new LatencyRecord(options.mix().stream().map(LoadOptions.Kind::name).toList());
+    } else {
+      units = Recording.read(recording);
+      record = new LatencyRecord(List.of("recording"));
     }
+    selector = Selector.open();
   }
 
-  private void connect(Selector selector) throws IOException {
+  void connect() throws IOException {
     InetSocketAddress address = new InetSocketAddress(options.host(), options.port());
+    Path certificate = options.certificate();
+    SSLContext tls = certificate == null ? null : TlsTransport.trusting(certificate);
     for (int i = 0; i < options.connectionCount(); i++) {
       connections.add(
           LoadConnection.open(
-              address, selector, wire(), random.split(), record, options.pipeline()));
+              address, tls, selector, wire(), random.split(), record, options.pipeline()));
     }
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (LoadConnection connection : connections) {
+      connection.close();
+    }
+    selector.close();
   }
 
   private Wire wire() {
@@ -80,41 +84,53 @@ final class LoadLoop {
       return new EtcdWire(
           authority, put.get(1), put.get(2), options.dataBytes(), options.keyCount(), max);
     }
-    List<RespWire.Unit> units =
-        options.mix().stream()
-            .map(kind -> RespWire.Unit.of(kind.commands(), options.dataBytes()))
-            .toList();
     return new RespWire(units, options.keyCount(), max);
   }
 
-  private String load(Selector selector) throws IOException {
-    long nowNs = System.nanoTime();
+  /** Runs the load on the open connections and returns the result as JSON. */
+  String run() throws IOException {
+    beginNs = System.nanoTime();
+    long fromNs = beginNs + (long) (options.warmUpSeconds() * NS_PER_SECOND);
+    endNs =
+        options.requestCount() > 0
+            ? beginNs + Long.MAX_VALUE / 2
+            : fromNs + (long) (options.measureSeconds() * NS_PER_SECOND);
+    record.setWindow(fromNs, endNs);
+    for (LoadConnection connection : connections) {
+      refill(connection);
+      connection.flush();
+    }
+    long nowNs = beginNs;
     while (!over(nowNs)) {
-      if (options.openLoop()) {
-        issueDue(nowNs);
-      } else {
-        connections.forEach(this::refill);
-      }
-      await(selector, flushAll());
-      for (SelectionKey key : selector.selectedKeys()) {
-        if (key.isReadable()) {
-          ((LoadConnection) key.attachment()).receive();
-        }
-      }
-      selector.selectedKeys().clear();
+      turn(nowNs);
       nowNs = System.nanoTime();
     }
-    if (options.openLoop()) {
-      for (LoadConnection connection : connections) {
-        connection.abandon(nowNs);
-      }
-      // Those that were due and could not even be sent.
-      while (intendedNs() < endNs) {
-        record.unanswered(0, intendedNs(), nowNs);
-        issued++;
-      }
+    for (LoadConnection connection : connections) {
+      connection.abandon(nowNs);
+    }
+    // Those that were due and could not even be sent.
+    while (options.openLoop() && intendedNs() < endNs) {
+      record.unanswered(0, intendedNs(), nowNs);
+      issued++;
     }
     return record.json(nowNs);
+  }
+
+  /** Each connection sends again as soon as it has its answers, like an independent client. */
+  private void turn(long nowNs) throws IOException {
+    if (options.openLoop()) {
+      issueDue(nowNs);
+    }
+    await();
+    for (SelectionKey key : selector.selectedKeys()) {
+      LoadConnection connection = (LoadConnection) key.attachment();
+      if (key.isReadable()) {
+        connection.receive();
+      }
+      refill(connection);
+      connection.flush();
+    }
+    selector.selectedKeys().clear();
   }
 
   private boolean over(long nowNs) {
@@ -124,9 +140,9 @@ final class LoadLoop {
     if (nowNs < endNs) {
       return false;
     }
-    // Only an open loop owes an answer to each request that it should have sent.
-    boolean allSent = intendedNs() >= endNs;
-    return !options.openLoop() || allSent && !waiting() || nowNs >= endNs + DRAIN_NS;
+    // Requests left in flight would take CPU time from the next measurement.
+    boolean allSent = !options.openLoop() || intendedNs() >= endNs;
+    return allSent && !waiting() || nowNs >= endNs + DRAIN_NS;
   }
 
   private boolean waiting() {
@@ -150,9 +166,8 @@ final class LoadLoop {
         // It will leave late, and its latency counts from when it should have left.
         return;
       }
-      connection.send(kind(), issued, intendedNs);
+      send(connection, intendedNs);
       record.left(intendedNs, nowNs);
-      issued++;
     }
   }
 
@@ -161,21 +176,23 @@ final class LoadLoop {
   }
 
   private void refill(LoadConnection connection) {
-    if (!options.sliding() && connection.inFlight() > 0) {
+    if (options.openLoop() || !options.sliding() && connection.inFlight() > 0) {
       return;
     }
     long nowNs = System.nanoTime();
-    while (connection.inFlight() < options.pipeline() && connection.hasRoom()) {
+    while (nowNs < endNs && connection.inFlight() < options.pipeline() && connection.hasRoom()) {
       if (options.requestCount() > 0 && issued == options.requestCount()) {
         return;
       }
-      connection.send(kind(), issued, nowNs);
-      issued++;
+      send(connection, nowNs);
     }
   }
 
-  private int kind() {
-    return options.mix().size() == 1 ? 0 : kindOfPercent[random.nextInt(LoadOptions.PERCENT)];
+  private void send(LoadConnection connection, long intendedNs) {
+    int kind = options.mix().size() <= 1 ? 0 : kindOfPercent[random.nextInt(LoadOptions.PERCENT)];
+    int unit = options.recording() == null ? kind : (int) (issued % units.size());
+    connection.send(kind, unit, issued, intendedNs);
+    issued++;
   }
 
   private boolean flushAll() throws IOException {
@@ -186,8 +203,8 @@ final class LoadLoop {
     return all;
   }
 
-  private void await(Selector selector, boolean allSent) throws IOException {
-    if (!options.openLoop() || !allSent || System.nanoTime() >= endNs) {
+  private void await() throws IOException {
+    if (!options.openLoop() || !flushAll() || System.nanoTime() >= endNs) {
       selector.select(SELECT_MS);
       return;
     }

@@ -1,6 +1,9 @@
 package io.engramdb.load;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 
 /** Command line of the load generator; see {@link LoadOptions#USAGE}. */
 public final class LoadMain {
@@ -9,8 +12,13 @@ public final class LoadMain {
 
   private LoadMain() {}
 
-  /** Runs one load and prints its result. */
-  public static void main(String[] args) {
+  /** Runs one load and prints its result, or with {@code --serve} the loads on standard input. */
+  public static void main(String[] args) throws IOException {
+    if (args.length == 1 && args[0].equals("--serve")) {
+      LoadService.serve(
+          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)), System.out);
+      return;
+    }
     LoadOptions options;
     try {
       options = LoadOptions.parse(args);
@@ -19,8 +27,9 @@ public final class LoadMain {
       System.exit(WRONG_USE);
       return;
     }
-    try {
-      System.out.println(new LoadLoop(options).run());
+    try (LoadLoop loop = new LoadLoop(options)) {
+      loop.connect();
+      System.out.println(loop.run());
     } catch (IOException | IllegalStateException e) {
       System.err.println("load: " + e.getMessage());
       System.exit(FAILED);

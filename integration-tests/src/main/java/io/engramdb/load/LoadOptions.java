@@ -1,13 +1,16 @@
 package io.engramdb.load;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What to send, where and how fast.
  *
  * @param etcd gRPC instead of RESP
+ * @param certificate the server's, for TLS
  * @param connectionCount sockets
  * @param pipeline requests that each connection keeps unanswered in the closed loop
  * @param sliding whether an answer makes room for the next request at once; else a connection waits
@@ -20,11 +23,13 @@ import java.util.List;
  * @param dataBytes size of {@code {data}}
  * @param seed of keys and mix
  * @param mix kinds of requests
+ * @param recording a {@link Recording} to send in turn, instead of a mix
  */
 record LoadOptions(
     String host,
     int port,
     boolean etcd,
+    @Nullable Path certificate,
     int connectionCount,
     int pipeline,
     boolean sliding,
@@ -35,7 +40,8 @@ record LoadOptions(
     long keyCount,
     int dataBytes,
     long seed,
-    List<Kind> mix) {
+    List<Kind> mix,
+    @Nullable Path recording) {
 
   static final int PERCENT = 100;
   private static final int MAX_CONNECTIONS = 10_000;
@@ -48,8 +54,10 @@ record LoadOptions(
       usage: LoadMain --port P [--host H] [--etcd] [--connections N] [--pipeline N] [--sliding]
                       [--rate PER_SECOND] [--warm-up SECONDS] [--seconds SECONDS]
                       [--requests N] [--keys N] [--data BYTES] [--seed N]
-                      --request 'PERCENT COMMAND ...' [--request ...]
-      Words of a command may hold {key}, {number}, {seq} and {data}; a word ';' begins
+                      [--tls CERTIFICATE]
+                      (--request 'PERCENT COMMAND ...' [--request ...] | --recording FILE)
+             LoadMain --serve
+      Words of a command may hold {key}, {number}, {seq}, {data} and {space}; a word ';' begins
       another command of the same request. Without --rate: closed loop. Prints JSON.\
       """;
 
@@ -102,8 +110,11 @@ record LoadOptions(
     require(warmUpSeconds >= 0 && measureSeconds > 0, "--warm-up, --seconds");
     require(requestCount >= 0 && (requestCount == 0 || !openLoop()), "--requests");
     require(keyCount > 0 && dataBytes >= 0, "--keys, --data");
-    require(!mix.isEmpty() && mix.size() <= MAX_KINDS, "--request");
-    require(mix.stream().mapToInt(Kind::percent).sum() == PERCENT, "--request: not 100 percent");
+    require(mix.isEmpty() == (recording != null), "either --request or --recording");
+    require(mix.size() <= MAX_KINDS, "--request");
+    require(
+        mix.isEmpty() || mix.stream().mapToInt(Kind::percent).sum() == PERCENT,
+        "--request: not 100 percent");
     require(!etcd || mix.size() == 1 && mix.getFirst().commands().size() == 1, "--etcd: one PUT");
   }
 
@@ -118,6 +129,8 @@ record LoadOptions(
     private String host = "127.0.0.1";
     private int port;
     private boolean etcd;
+    private @Nullable Path certificate;
+    private @Nullable Path recording;
     private int connections = 50;
     private int pipeline = 1;
     private boolean sliding;
@@ -156,6 +169,8 @@ record LoadOptions(
         case "--requests" -> requests = Long.parseLong(text);
         case "--keys" -> keys = Long.parseLong(text);
         case "--data" -> dataBytes = Integer.parseInt(text);
+        case "--tls" -> certificate = Path.of(text);
+        case "--recording" -> recording = Path.of(text);
         case "--seed" -> seed = Long.parseLong(text);
         case "--request" -> mix.add(Kind.parse(text));
         default -> require(false, name);
@@ -167,6 +182,7 @@ record LoadOptions(
           host,
           port,
           etcd,
+          certificate,
           connections,
           pipeline,
           sliding,
@@ -177,7 +193,8 @@ record LoadOptions(
           keys,
           dataBytes,
           seed,
-          List.copyOf(mix));
+          List.copyOf(mix),
+          recording);
     }
   }
 }

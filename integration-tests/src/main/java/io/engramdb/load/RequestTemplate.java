@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
  * The bytes of one request, with holes for numbers. What a hole gets is drawn anew each time:
  * {@code {key}} is {@code key:} and twelve digits of a random key, {@code {number}} the digits
  * alone, {@code {seq}} twelve digits of the request's sequence number, {@code {data}} is filler of
- * a fixed size. So one request costs one copy and a few digits.
+ * a fixed size, and {@code {space}} is a blank. So one request costs one copy and a few digits.
  */
 final class RequestTemplate {
   /** Digits of a key's number, as redis-benchmark writes them. */
@@ -98,6 +98,9 @@ final class RequestTemplate {
         } else if (word.startsWith("{data}", at)) {
           raw(data);
           at += "{data}".length();
+        } else if (word.startsWith("{space}", at)) {
+          raw(" ");
+          at += "{space}".length();
         } else {
           raw(word.substring(at, at + 1));
           at++;

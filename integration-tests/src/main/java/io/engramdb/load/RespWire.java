@@ -8,15 +8,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * RESP2. A request may be several commands ({@code SET k v ; WAIT 1 0}); it is answered when all of
- * them are. An error, or a WAIT with fewer replicas than asked for, fails it.
+ * them are. An error, or a WAIT with fewer replicas than asked for, fails it. So does a recorded
+ * command's reply of another size than expected.
  */
 final class RespWire implements Wire {
   private static final int NO_WAIT = 0;
+  private static final int ANY_SIZE = 0;
   private static final int MAX_ERROR_CHARS = 200;
   private static final int DECIMAL = 10;
 
   /** One request of the mix, as bytes and as what to expect. */
-  record Unit(RequestTemplate template, int commandCount, int replicasWanted) {
+  record Unit(RequestTemplate template, int commandCount, int replicasWanted, int replyBytes) {
+    static Unit recorded(byte[] command, int replyBytes) {
+      return new Unit(new RequestTemplate.Builder(0).raw(command).build(), 1, NO_WAIT, replyBytes);
+    }
+
     static Unit of(List<List<String>> commands, int dataBytes) {
       RequestTemplate.Builder out = new RequestTemplate.Builder(dataBytes);
       int replicas = NO_WAIT;
@@ -29,14 +35,14 @@ final class RespWire implements Wire {
           replicas = Integer.parseInt(words.get(1));
         }
       }
-      return new Unit(out.build(), commands.size(), replicas);
+      return new Unit(out.build(), commands.size(), replicas, ANY_SIZE);
     }
   }
 
   private final List<Unit> units;
   private final long keyCount;
   // Kinds of the requests in flight, by their number.
-  private final byte[] kinds;
+  private final int[] kinds;
   private final int maxRequestBytes;
   private long written;
   private long answered;
@@ -50,7 +56,7 @@ final class RespWire implements Wire {
   RespWire(List<Unit> units, long keyCount, int maxInFlight) {
     this.units = units;
     this.keyCount = keyCount;
-    this.kinds = new byte[maxInFlight];
+    this.kinds = new int[maxInFlight];
     maxRequestBytes =
         units.stream().mapToInt(unit -> unit.template().sizeBytes()).max().orElseThrow();
   }
@@ -73,7 +79,7 @@ final class RespWire implements Wire {
   @Override
   public void write(ByteBuffer out, int kind, long sequence, SplittableRandom random) {
     units.get(kind).template().write(out, sequence, random, keyCount);
-    kinds[(int) (written & (kinds.length - 1))] = (byte) kind;
+    kinds[(int) (written & (kinds.length - 1))] = kind;
     written++;
   }
 
@@ -84,12 +90,12 @@ final class RespWire implements Wire {
       if (end < 0) {
         return;
       }
-      reply(in, answers);
+      reply(in, end - in.position(), answers);
       in.position(end);
     }
   }
 
-  private void reply(ByteBuffer in, Answers answers) {
+  private void reply(ByteBuffer in, int size, Answers answers) {
     if (answered == written) {
       throw new IllegalStateException("a reply that nobody asked for");
     }
@@ -97,6 +103,8 @@ final class RespWire implements Wire {
     byte type = in.get(in.position());
     if (type == '-') {
       failure = line(in);
+    } else if (unit.replyBytes() != ANY_SIZE && size != unit.replyBytes()) {
+      failure = "a reply has " + size + " bytes instead of " + unit.replyBytes();
     } else if (type == ':' && unit.replicasWanted() != NO_WAIT) {
       boolean last = repliesSeen == unit.commandCount() - 1;
       if (last && number(in, in.position() + 1) < unit.replicasWanted()) {

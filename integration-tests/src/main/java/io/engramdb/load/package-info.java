@@ -1,5 +1,6 @@
 /**
- * A load generator for benchmarks: one thread, non-blocking sockets, RESP or etcd's gRPC.
+ * A load generator for benchmarks: one thread, non-blocking sockets, RESP (also over TLS) or etcd's
+ * gRPC.
  *
  * <p>It either keeps a number of requests outstanding (closed loop, for throughput) or sends at a
  * fixed rate whatever the server does (open loop, for latency). In the open loop a latency counts

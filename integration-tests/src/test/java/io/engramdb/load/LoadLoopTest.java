@@ -60,7 +60,10 @@ class LoadLoopTest {
       System.arraycopy(words, 0, all, 0, words.length);
       all[words.length] = "--request";
       all[words.length + 1] = "100 GET {key}";
-      return new ObjectMapper().readTree(new LoadLoop(LoadOptions.parse(all)).run());
+      try (LoadLoop loop = new LoadLoop(LoadOptions.parse(all))) {
+        loop.connect();
+        return new ObjectMapper().readTree(loop.run());
+      }
     }
 
     @Override
@@ -79,6 +82,16 @@ class LoadLoopTest {
       // 400 of 1000 requests were due during the stall, so a tenth waited 300 ms or longer. A loop
       // that stops sending while it waits would have seen one slow request.
       assertTrue(latency.get("p90").asDouble() > STALL_MS / 2.0, latency::toString);
+    }
+  }
+
+  @Test
+  void aTimedLoopAwaitsItsRequestsButRatesOnlyThoseAnsweredInTime() throws IOException {
+    try (SlowServer server = new SlowServer(1)) {
+      JsonNode result = server.load("--seconds 0.2 --pipeline 7");
+      assertEquals(0, result.get("answered").asInt());
+      assertEquals(7, result.get("total").asInt());
+      assertEquals(0, result.get("unanswered").asInt());
     }
   }
 

@@ -47,6 +47,13 @@ class RespWireTest {
   }
 
   @Test
+  void aWordMayContainBlanks() {
+    write(wire("ECHO a{space}b"), 0, 0);
+    assertEquals(
+        "*2\r\n$4\r\nECHO\r\n$3\r\na b\r\n", new String(out.array(), 0, out.position(), UTF_8));
+  }
+
+  @Test
   void answersAreCountedInOrderHoweverTheyAreCut() {
     RespWire wire = wire("GET {key}");
     for (int i = 0; i < 5; i++) {
