@@ -1,7 +1,14 @@
 """A line of the result: one figure of Engram, its peer's, and what was asked for."""
 
-import statistics
-from dataclasses import dataclass, field
+import math
+from dataclasses import asdict, dataclass, field
+from statistics import median
+from typing import Any
+
+from .processes import BenchError
+
+OURS = "ours"
+CONFIDENCE = 0.95
 
 
 @dataclass(frozen=True)
@@ -22,7 +29,7 @@ class Target:
 
 @dataclass
 class Spread:
-    """Median of several rounds, and how far they lay apart."""
+    """A median and its confidence interval."""
 
     median: float
     low: float
@@ -30,33 +37,80 @@ class Spread:
 
     @staticmethod
     def of(values: list[float]) -> "Spread":
-        return Spread(statistics.median(values), min(values), max(values))
+        """The interval of the sign test, which assumes no distribution.
+
+        Up to eight values, it is their range.
+        """
+        ordered, count = sorted(values), len(values)
+        outside = 0
+        while 2 * _at_most(outside + 1, count) <= 1 - CONFIDENCE:
+            outside += 1
+        return Spread(median(ordered), ordered[outside], ordered[-1 - outside])
+
+
+def _at_most(heads: int, tosses: int) -> float:
+    return sum(math.comb(tosses, each) for each in range(heads + 1)) / (1 << tosses)
 
 
 @dataclass
 class Line:
     row: str
+    # With `conditions`, a format for their median.
     work: str
     unit: str
-    ours: Spread
-    peer_name: str = ""
-    peer: Spread | None = None
-    # Of the medians; low and high are those of single rounds.
-    ratio: Spread | None = None
+    # One figure per round.
+    ours: list[float]
+    # The same rounds of each peer. The line names the one with the highest median.
+    peers: dict[str, list[float]] = field(default_factory=dict)
     target: Target | None = None
-    # Processor time per operation of all processes of each server.
-    ours_us_per_op: float | None = None
-    peer_us_per_op: float | None = None
+    # What each start has measured or chosen for the work, such as the offered rate.
+    conditions: list[float] = field(default_factory=list)
+    # See Rounds for these three.
+    cold: list[str] = field(default_factory=list)
+    discarded: int = 0
+    missing: int = 0
     # Everything that was measured, for the JSON.
-    rounds: dict[str, list] = field(default_factory=dict)
+    rounds: dict[str, list[Any]] = field(default_factory=dict)
 
-    @property
-    def met(self) -> bool | None:
-        if self.target is None:
-            return None
-        if self.target.of_ratio:
-            return None if self.ratio is None else self.target.met(self.ratio.median)
-        return self.target.met(self.ours.median)
+    def add(self, other: "Line") -> None:
+        """Takes in the same line of another start."""
+        if (self.work, self.peers.keys()) != (other.work, other.peers.keys()):
+            raise BenchError(f"the starts measured different work: {self.work}; {other.work}")
+        self.ours = self.ours + other.ours
+        self.peers = {name: own + other.peers[name] for name, own in self.peers.items()}
+        self.rounds = {name: own + other.rounds[name] for name, own in self.rounds.items()}
+        self.conditions = self.conditions + other.conditions
+        self.cold = sorted({*self.cold, *other.cold})
+        self.discarded += other.discarded
+        self.missing += other.missing
+
+    def summary(self) -> dict[str, Any]:
+        """The line as the JSON file has it."""
+        name = max(self.peers, key=lambda each: median(self.peers[each]), default="")
+        theirs = self.peers.get(name, [])
+        ratios = [a / b for a, b in zip(self.ours, theirs) if b]
+        judged = ratios if self.target is not None and self.target.of_ratio else self.ours
+        return {
+            "row": self.row,
+            "work": self.work.format(median(self.conditions)) if self.conditions else self.work,
+            "unit": self.unit,
+            "ours": asdict(Spread.of(self.ours)),
+            "peer_name": name,
+            "peer": asdict(Spread.of(theirs)) if theirs else None,
+            "ratio": asdict(Spread.of(ratios)) if ratios else None,
+            "target": str(self.target or ""),
+            "met": self.target.met(median(judged)) if self.target and judged else None,
+            "ours_us_per_op": self._us_per_op(OURS),
+            "peer_us_per_op": self._us_per_op(name),
+            "cold": self.cold,
+            "discarded": self.discarded,
+            "missing": self.missing,
+            "rounds": self.rounds,
+        }
+
+    def _us_per_op(self, name: str) -> float | None:
+        samples = [each for each in self.rounds.get(name, []) if hasattr(each, "server_us_per_op")]
+        return median(each.server_us_per_op for each in samples) if samples else None
 
 
 def compare(
@@ -69,16 +123,9 @@ def compare(
     target: Target | None = None,
 ) -> Line:
     """A line of two servers that were measured in turns."""
-    of_rounds = [a / b for a, b in zip(ours, peer) if b]
-    ours_spread, peer_spread = Spread.of(ours), Spread.of(peer)
-    ratio = None
-    if of_rounds and peer_spread.median:
-        ratio = Spread(
-            ours_spread.median / peer_spread.median, min(of_rounds), max(of_rounds)
-        )
-    return Line(row, work, unit, ours_spread, peer_name, peer_spread, ratio, target)
+    return Line(row, work, unit, ours, {peer_name: peer}, target)
 
 
 def alone(row: str, work: str, unit: str, ours: list[float], target: Target | None = None) -> Line:
     """A line without a peer."""
-    return Line(row, work, unit, Spread.of(ours), target=target)
+    return Line(row, work, unit, ours, target=target)

@@ -36,10 +36,9 @@ def free_ports(count: int) -> int:
 
 
 def cpu_seconds(pid: int) -> float:
-    """User and system time that a process has used, in steps of a tick (10 ms)."""
-    # The second field may hold blanks and parentheses.
-    fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-    return (int(fields[11]) + int(fields[12])) / TICKS_PER_SECOND
+    """User and system time that a process has used."""
+    # The process's CPU clock, as clock_getcpuclockid(3) names it. /proc counts in steps of 10 ms.
+    return time.clock_gettime(~pid << 3 | 2)
 
 
 def thread_cpu_ns(pid: int, name: str) -> int:

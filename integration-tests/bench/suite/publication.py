@@ -3,41 +3,41 @@
 import argparse
 import json
 import shlex
-import statistics
 import textwrap
+from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
+from .disturbance import disturbances
 from .processes import BenchError
 from .rows import ROWS
+from .sizes import FULL
 
 PAGE = Path(__file__).resolve().parents[1] / "RESULTS.md"
 WIDTH = 160
-# In CPUs. It is not lower because the kernel's work for the servers' disks counts as other load.
-MAX_OTHER_LOAD = 0.2
-COLUMNS = ("Work", "Engram", "Compared with", "Ratio [range]", "CPU µs/op")
+COLUMNS = ("Work", "Engram", "Compared with", "Ratio [95 %]", "CPU µs/op")
 INTRODUCTION = """\
 `integration-tests/bench/run {arguments}` generated this page from one run of commit {engram}.
 
 All clients and servers shared one machine: {processors} CPUs ({model}), {memory} GiB, Linux \
 {kernel}. Peers: {peers}.
 
-Each figure is the median of up to {rounds} interleaved rounds; brackets hold the range of the \
-rounds. A throughput round lasts {seconds:g} s. Differences below 15 % are noise. `c` is the \
-number of connections and `P` the pipeline depth. CPU time is that of all of a server's \
+A ratio is the median of paired rounds, and brackets hold its 95 % confidence interval. Throughput \
+has {rounds} rounds of {seconds:g} s on each of {starts} fresh starts. The floor is the least that \
+processes which only append and sync can do. A line marked cold did not finish its warm-up. `c` is \
+the number of connections and `P` the pipeline depth. CPU time is that of all of a server's \
 processes, Engram's first. See the [method](../DESIGN.md#benchmarks)."""
 
 
 def publish(results: Path) -> None:
     run = json.loads(results.read_text())
     machine, sizes = run["machine"], run["sizes"]
-    if run["failures"] or sizes["name"] != "full" or machine["engram"].endswith("-dirty"):
-        raise BenchError("only a run of a commit, at full size and without failures, is published")
-    require_quiet(run["lines"])
+    require_sound(run)
     machine["arguments"] = without_paths(machine["arguments"])
     introduction = INTRODUCTION.format(
         **machine,
         memory=round(machine["memory_bytes"] / 2**30),
+        starts=sizes["starts"],
         rounds=sizes["rounds"],
         seconds=sizes["measure_seconds"],
     )
@@ -53,20 +53,20 @@ def publish(results: Path) -> None:
     PAGE.write_text("\n".join(page) + "\n")
 
 
-def require_quiet(lines: list[dict[str, Any]]) -> None:
-    loads: dict[str, list[float]] = {}
-    for line in lines:
-        for samples in line["rounds"].values():
-            for sample in samples:
-                if isinstance(sample, dict) and "other_load" in sample:
-                    loads.setdefault(line["row"], []).append(sample["other_load"])
-    medians = {row: statistics.median(samples) for row, samples in loads.items()}
-    disturbed = [f"{row} ({load:.2f})" for row, load in medians.items() if load > MAX_OTHER_LOAD]
-    if disturbed:
-        raise BenchError(
-            f"a disturbed run is not published: the median other load exceeds {MAX_OTHER_LOAD} CPUs"
-            f" in {', '.join(disturbed)}"
-        )
+def require_sound(run: dict[str, Any]) -> None:
+    if run["sizes"] != json.loads(json.dumps(asdict(FULL))):
+        raise BenchError("only a run at full size is published, with all its rounds and starts")
+    if run["failures"] or not run["finished"]:
+        raise BenchError("a run with failed or unfinished rows is not published")
+    if not run["machine"]["engram"] or run["machine"]["engram"].endswith("-dirty"):
+        raise BenchError("only a run of a commit is published")
+    problems = [
+        f"  {line['row']}, {line['work']}: {problem}"
+        for line in run["lines"]
+        for problem in disturbances(line)
+    ]
+    if problems:
+        raise BenchError("\n".join(["a disturbed run is not published:", *dict.fromkeys(problems)]))
 
 
 def without_paths(arguments: str) -> str:
@@ -92,7 +92,7 @@ def cells(line: dict[str, Any]) -> list[str]:
         own += f" [{figure(ours['low'], '')}-{figure(ours['high'], '')}]"
     cpu = line["ours_us_per_op"], line["peer_us_per_op"]
     return [
-        line["work"],
+        line["work"] + (" (cold)" if line["cold"] else ""),
         own,
         f"{line['peer_name']}: {figure(peer['median'], unit)}" if peer else "",
         "{median:.2f} [{low:.2f}-{high:.2f}]".format(**ratio) if ratio else "",

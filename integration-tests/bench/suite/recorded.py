@@ -1,14 +1,13 @@
-"""A load of many different requests, for searches. redis-benchmark can only repeat one."""
+"""Requests that Python prepares, for searches: their replies, and loads that repeat them."""
 
-import select
 import socket
-import time
+import struct
 from collections.abc import Iterable
-from dataclasses import dataclass
+from pathlib import Path
 from typing import BinaryIO
 
-from .clients import Sample
-from .processes import BenchError, machine_busy_seconds
+from .clients import Load
+from .processes import BenchError
 from .resp import ANSWER_SECONDS
 from .servers import Server
 
@@ -62,77 +61,15 @@ def ask_all(server: Server, requests: Iterable[bytes]) -> list[Reply]:
     return [reply for reply, _ in _exchange(server, list(requests))]
 
 
-@dataclass
-class _Client:
-    connection: socket.socket
-    sent_at: float = 0.0
-    missing_bytes: int = 0
+def recorded_load(
+    name: str, server: Server, requests: list[bytes], connections: int, directory: Path
+) -> Load:
+    """A load that sends read requests in turn.
 
-
-class RecordedLoad:
-    """Sends read requests in turn, one at a time on each connection.
-
-    It asks each once beforehand, and then only counts the bytes of a reply. That keeps the client
-    cheap, and a reply of another length fails the measurement.
+    It asks each once beforehand. A reply of another length then fails the measurement.
     """
-
-    def __init__(self, name: str, server: Server, requests: list[bytes], connections: int) -> None:
-        self._name = name
-        self._connections = connections
-        sizes = [size for _, size in _exchange(server, requests)]
-        self._exchanges = list(zip(requests, sizes, strict=True))
-
-    def label(self) -> str:
-        return f"{self._name} c{self._connections}"
-
-    def run(self, server: Server, seconds: float, _rate: float) -> Sample:
-        clients = [_Client(_connect(server)) for _ in range(self._connections)]
-        served, own, busy = server.cpu_seconds(), time.process_time(), machine_busy_seconds()
-        began = time.monotonic()
-        try:
-            latencies = sorted(self._loop(clients, began + seconds))
-        finally:
-            for client in clients:
-                client.connection.close()
-        elapsed, count = time.monotonic() - began, len(latencies)
-        served, own = server.cpu_seconds() - served, time.process_time() - own
-        return Sample(
-            rate=count / elapsed,
-            p50_ms=1e3 * latencies[count // 2],
-            p99_ms=1e3 * latencies[count * 99 // 100],
-            server_us_per_op=1e6 * served / count,
-            client_us_per_op=1e6 * own / count,
-            other_load=max(0.0, (machine_busy_seconds() - busy - served - own) / elapsed),
-        )
-
-    def _loop(self, clients: list[_Client], end: float) -> list[float]:
-        latencies: list[float] = []
-        waiting = {client.connection.fileno(): client for client in clients}
-        poll = select.poll()
-        for number, client in enumerate(clients):
-            client.connection.setblocking(True)
-            poll.register(client.connection, select.POLLIN)
-            self._send(client, number, time.monotonic())
-        while waiting:
-            ready = poll.poll(1e3 * ANSWER_SECONDS)
-            if not ready:
-                raise BenchError(f"{self._name}: a reply is shorter than it was, or missing")
-            for descriptor, _ in ready:
-                client = waiting[descriptor]
-                data = client.connection.recv(1 << 16)
-                client.missing_bytes -= len(data)
-                if not data or client.missing_bytes < 0:
-                    raise BenchError(f"{self._name}: the reply has changed to {data[:200]!r}")
-                if client.missing_bytes == 0:
-                    now = time.monotonic()
-                    latencies.append(now - client.sent_at)
-                    if now < end:
-                        self._send(client, len(clients) + len(latencies), now)
-                    else:
-                        poll.unregister(waiting.pop(descriptor).connection)
-        return latencies
-
-    def _send(self, client: _Client, number: int, now: float) -> None:
-        data, client.missing_bytes = self._exchanges[number % len(self._exchanges)]
-        client.sent_at = now
-        client.connection.sendall(data)
+    file = directory / "recording"
+    with file.open("wb") as out:
+        for data, (_, reply_bytes) in zip(requests, _exchange(server, requests), strict=True):
+            out.write(struct.pack(">ii", reply_bytes, len(data)) + data)
+    return Load((), 1, connections, recording=str(file), name=name)

@@ -9,10 +9,11 @@ import shlex
 import subprocess
 import sys
 from pathlib import Path
+from typing import Any
 
-from .lines import Line, Spread
-from .servers import ROOT
-from .sizes import Sizes
+from .disturbance import disturbances
+from .lines import Line
+from .servers import launcher
 
 
 def _figure(value: float, unit: str) -> str:
@@ -21,38 +22,44 @@ def _figure(value: float, unit: str) -> str:
     return f"{value:,.3g} {unit}" if value < 1_000 else f"{value:,.0f} {unit}"
 
 
-def _ratio(ratio: Spread | None) -> str:
-    return "" if ratio is None else f"{ratio.median:.2f} [{ratio.low:.2f}-{ratio.high:.2f}]"
+def _ratio(ratio: dict[str, float] | None) -> str:
+    return "" if ratio is None else "{median:.2f} [{low:.2f}-{high:.2f}]".format(**ratio)
 
 
-def _ours(line: Line) -> str:
-    text = _figure(line.ours.median, line.unit)
-    if line.ratio is None:
-        text += f" [{line.ours.low:,.3g}-{line.ours.high:,.3g}]"
+def _ours(line: dict[str, Any]) -> str:
+    text = _figure(line["ours"]["median"], line["unit"])
+    if line["ratio"] is None:
+        low, high = (_figure(line["ours"][end], "").strip() for end in ("low", "high"))
+        text += f" [{low}-{high}]"
     return text
 
 
-def _cpu(line: Line) -> str:
-    if line.ours_us_per_op is None or line.peer_us_per_op is None:
-        return ""
-    return f"{line.ours_us_per_op:.1f} / {line.peer_us_per_op:.1f}"
+def _cpu(line: dict[str, Any]) -> str:
+    cpu = line["ours_us_per_op"], line["peer_us_per_op"]
+    return "" if None in cpu else "{:.1f} / {:.1f}".format(*cpu)
 
 
-def table(lines: list[Line]) -> str:
-    heads = ["row", "work", "engram", "peer", "", "ratio [min-max]", "target", "met", "CPU us/op"]
+def _remarks(line: dict[str, Any]) -> str:
+    remarks = [f"cold: {', '.join(line['cold'])}"] if line["cold"] else []
+    return "; ".join(remarks + disturbances(line))
+
+
+def table(lines: list[dict[str, Any]]) -> str:
+    heads = ["row", "work", "engram", "peer", "", "ratio [95 %]", "target", "met", "CPU us/op", ""]
     cells = [heads]
     for line in lines:
         cells.append(
             [
-                line.row,
-                line.work,
+                line["row"],
+                line["work"],
                 _ours(line),
-                line.peer_name,
-                "" if line.peer is None else _figure(line.peer.median, line.unit),
-                _ratio(line.ratio),
-                "" if line.target is None else str(line.target),
-                {True: "yes", False: "NO", None: ""}[line.met],
+                line["peer_name"],
+                "" if line["peer"] is None else _figure(line["peer"]["median"], line["unit"]),
+                _ratio(line["ratio"]),
+                line["target"],
+                {True: "yes", False: "NO", None: ""}[line["met"]],
                 _cpu(line),
+                _remarks(line),
             ]
         )
     widths = [max(len(row[column]) for row in cells) for column in range(len(heads))]
@@ -61,9 +68,14 @@ def table(lines: list[Line]) -> str:
     )
 
 
+def _checkout() -> Path:
+    """That of the measured servers, which ENGRAM_LAUNCHER may name."""
+    return Path(launcher()).resolve().parent
+
+
 def _output(*command: str) -> str:
     try:
-        done = subprocess.run(command, capture_output=True, text=True, cwd=ROOT)
+        done = subprocess.run(command, capture_output=True, text=True, cwd=_checkout())
         return done.stdout.strip().split("\n")[0]
     except OSError:
         return ""
@@ -94,21 +106,17 @@ def machine(peers: list[str]) -> dict[str, object]:
         "peers": ", ".join(_version(peer) for peer in peers),
         "start_archives": [
             path.name
-            for path in (ROOT / "node" / "target").iterdir()
+            for path in (_checkout() / "node" / "target").iterdir()
             if path.suffix in (".jsa", ".aot")
         ],
     }
 
 
-def save(
-    path: Path, sizes: Sizes, begun: dict[str, object], lines: list[Line], failures: dict[str, str]
-) -> None:
-    entries = [{**dataclasses.asdict(line), "met": line.met} for line in lines]
-    document = {
-        "machine": begun,
-        "sizes": dataclasses.asdict(sizes),
-        "lines": entries,
-        "failures": failures,
-    }
+def plain(lines: list[Line]) -> list[dict[str, Any]]:
+    """The lines as dictionaries, lists and numbers."""
+    return json.loads(json.dumps([line.summary() for line in lines], default=dataclasses.asdict))
+
+
+def save(path: Path, run: dict[str, Any]) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(json.dumps(document, indent=1) + "\n")
+    path.write_text(json.dumps(run, indent=1) + "\n")

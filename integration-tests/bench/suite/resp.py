@@ -76,7 +76,13 @@ def has_command(port: int, name: str) -> bool:
         return isinstance(answer, list) and answer[0] is not None
 
 
-def info(port: int) -> dict[str, str]:
+def is_write(port: int, name: str) -> bool:
     with Resp(port) as resp:
-        lines = str(resp.ask("INFO", "everything")).splitlines()
+        answer = resp.ask("COMMAND", "INFO", name)
+        return isinstance(answer, list) and "write" in answer[0][2]
+
+
+def info(port: int, section: str = "everything") -> dict[str, str]:
+    with Resp(port) as resp:
+        lines = str(resp.ask("INFO", section)).splitlines()
     return dict(line.split(":", 1) for line in lines if ":" in line)

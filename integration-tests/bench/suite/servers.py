@@ -18,7 +18,7 @@ from .processes import (
     resident_bytes,
     thread_cpu_ns,
 )
-from .threads import COMPILERS, microseconds_by_role
+from .sizes import NODES
 
 ROOT = Path(__file__).resolve().parents[3]
 START_SECONDS = 120.0
@@ -31,10 +31,22 @@ class Server:
     port: int
     # Whether it compiles its code while it runs.
     compiles = False
+    # How many processes log each write, and how far they are apart.
+    copies = 1
+    round_trip_seconds = 0.0
+
+    @property
+    def origin(self) -> "Server":
+        """The server that has the data."""
+        return self
 
     def pids(self) -> list[int]:
         """All processes, the one that clients talk to first."""
         raise NotImplementedError
+
+    def helper_pids(self) -> list[int]:
+        """Other processes that its work needs. Their CPU time counts as the client's."""
+        return []
 
     def stop(self) -> None:
         raise NotImplementedError
@@ -42,8 +54,12 @@ class Server:
     def cpu_seconds(self) -> float:
         return sum(cpu_seconds(pid) for pid in self.pids())
 
-    def compiler_seconds(self) -> float:
-        return microseconds_by_role(self.pids())[COMPILERS] / 1e6
+    def stop_compaction(self) -> None:
+        """Switches automatic snapshots or log rewrites off, and waits for a running one."""
+
+    def log_records(self) -> int:
+        """How many an Engram node has appended as primary since its start."""
+        return int(resp.info(self.port, "raft")["raft_records_appended"])
 
     def resident_bytes(self) -> int:
         return sum(resident_bytes(pid) for pid in self.pids())
@@ -52,14 +68,31 @@ class Server:
 class Front(Server):
     """Another port that leads to a running server."""
 
-    def __init__(self, name: str, port: int, pids: list[int], compiles: bool) -> None:
+    def __init__(self, name: str, port: int, server: Server, proxy: Child | None = None) -> None:
         self.name = name
         self.port = port
-        self.compiles = compiles
-        self._pids = pids
+        self.compiles = server.compiles
+        self._server = server
+        self._proxy = proxy
+
+    @property
+    def origin(self) -> Server:
+        return self._server
 
     def pids(self) -> list[int]:
-        return self._pids
+        return ([self._proxy.pid] if self._proxy else []) + self._server.pids()
+
+
+def switch_off_compaction(ports: list[int], directive: str = "snapshot-log-size") -> None:
+    for port in ports:
+        with resp.Resp(port) as client:
+            client.ask("CONFIG", "SET", directive, "0")
+    await_true(lambda: not any(map(_compacts, ports)), "compaction ends", START_SECONDS)
+
+
+def _compacts(port: int) -> bool:
+    state = resp.info(port, "persistence")
+    return "1" in (state["rdb_bgsave_in_progress"], state["aof_rewrite_in_progress"])
 
 
 class Lone(Server):
@@ -114,29 +147,21 @@ class Redis(Lone):
         command += ["--dir", str(directory), *(flags or ("--appendonly", "no"))]
         self._start(command, directory / "output", {})
 
-
-# One fsync per turn of its loop; the file is never rewritten during a measurement.
-ALWAYS_FLAGS = (
-    *("--appendonly", "yes", "--appendfsync", "always"),
-    *("--auto-aof-rewrite-percentage", "0"),
-)
+    def stop_compaction(self) -> None:
+        switch_off_compaction([self.port], "auto-aof-rewrite-percentage")
 
 
-def redis_always(directory: Path) -> Redis:
-    return Redis("redis-always", directory, *ALWAYS_FLAGS)
+# One fsync per turn of its loop.
+ALWAYS_FLAGS = ("--appendonly", "yes", "--appendfsync", "always")
 
 
-class RedisWithReplicas(Server):
-    """A Redis primary and two replicas, by default all with appendfsync always."""
+class ValkeyWithReplicas(Server):
+    """A Valkey primary and two replicas, all with the given appendfsync."""
 
-    def __init__(
-        self,
-        directory: Path,
-        name: str = "redis-wait",
-        flags: tuple[str, ...] = ALWAYS_FLAGS,
-        program: str = "redis-server",
-    ) -> None:
-        self.name = name
+    def __init__(self, directory: Path, fsync: str) -> None:
+        self.name = "3 valkeys"
+        program = "valkey-server"
+        flags = ("--appendonly", "yes", "--appendfsync", fsync, "--repl-diskless-sync-delay", "0")
         self._members: list[Redis] = []
         try:
             self._members.append(Redis("primary", directory / "primary", *flags, program=program))
@@ -145,7 +170,7 @@ class RedisWithReplicas(Server):
             for number in (1, 2):
                 home = directory / f"replica{number}"
                 self._members.append(Redis("replica", home, *following, program=program))
-            await_true(self._in_step, "replicas of Redis", START_SECONDS)
+            await_true(self._in_step, "replicas of Valkey", START_SECONDS)
         except BaseException:
             self.stop()
             raise
@@ -153,6 +178,10 @@ class RedisWithReplicas(Server):
     def _in_step(self) -> bool:
         lines = resp.info(self.port)
         return all("state=online" in lines.get(f"slave{number}", "") for number in (0, 1))
+
+    def stop_compaction(self) -> None:
+        for member in self._members:
+            member.stop_compaction()
 
     def pids(self) -> list[int]:
         return [member.child.pid for member in self._members]
@@ -261,6 +290,9 @@ class EngramNode(Lone):
         environment = {"ENGRAM_HEAP": heap, "ENGRAM_JAVA_OPTS": java_opts, "ENGRAM_BUILD": "no"}
         self._start(command, directory / "output", environment)
 
+    def stop_compaction(self) -> None:
+        switch_off_compaction([self.port])
+
     def jcmd(self, *words: str) -> str:
         """Asks the JVM of the node."""
         tool = Path(java()).parent / "jcmd"
@@ -276,6 +308,7 @@ class EngramZones(Server):
 
     name = "engram"
     compiles = True
+    copies = NODES
 
     def __init__(self, directory: Path, *flags: str, shards: int = 1) -> None:
         self._directory = directory
@@ -293,6 +326,22 @@ class EngramZones(Server):
         self._pids = [node["pid"] for node in nodes]
         self._ports = [node["port"] for node in nodes]
         self.port = self._ports[0]
+
+    def stop_compaction(self) -> None:
+        switch_off_compaction(self._ports)
+
+    def fail_over(self) -> None:
+        """Makes a replica the primary, and returns when it has accepted a write."""
+        self._pids.reverse()
+        self._ports.reverse()
+        with resp.Resp(self.port) as client:
+            client.ask("FAILOVER", "TO", "127.0.0.1", str(self._ports[0]))
+        self.port = self._ports[0]
+        await_true(self._leads, "the failover", START_SECONDS)
+
+    def _leads(self) -> bool:
+        role = resp.info(self.port, "replication")["role"]
+        return role == "master" and resp.answers(self.port, "SET", "started", "yes")
 
     def kill_replica(self) -> int:
         """Ends one at once; gives its port."""
@@ -355,7 +404,12 @@ class EngramRegion(EngramZones):
             self.stop()
             raise
         self._pids = [node["pid"] for node in own]
+        self._peer_pids = [node["pid"] for node in peer]
+        self._ports = [node["port"] for node in own + peer]
         self.port, self.peer_port = own[0]["port"], peer[0]["port"]
+
+    def helper_pids(self) -> list[int]:
+        return self._peer_pids
 
     def await_peer(self) -> None:
         """Waits until the peer has applied every earlier write."""
@@ -365,6 +419,8 @@ class EngramRegion(EngramZones):
 
     def await_settled(self) -> None:
         """Waits until neither region has a journal."""
+        if self._is_settled():
+            return
         self.await_peer()
         await_true(self._is_settled, "no journal is left", START_SECONDS)
 

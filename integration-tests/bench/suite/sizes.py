@@ -1,11 +1,11 @@
 """How much is measured: every number that decides how long a run takes, with its unit."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 NODES = 3
 VALUE_BYTES = 64
+KEYS = 100_000
 CONNECTIONS = 50
-MANY_CONNECTIONS = 200
 # Heaps of lone Engram nodes. Data may be half of a heap, as with `engram up`.
 HEAP = "2g"
 LARGE_HEAP = "5g"
@@ -17,14 +17,26 @@ class Sizes:
     """One scale of the suite."""
 
     name: str
+    # How often a row starts its servers anew, and its rounds on each start.
+    starts: int
     rounds: int
-    # Each measurement; its requests are counted out from the rate of the warm-up.
+    # Rounds that the floor discards are repeated, up to so many times the number of rounds in all.
+    attempts_per_round: int
+    # One measurement of throughput, and one of a p99 or of writes between regions.
     measure_seconds: float
-    # Longest load before the first measurement of each kind, so that the JVM has compiled.
+    long_round_seconds: float
+    # What a server logs before its writes are measured, and the longest time for that.
+    warm_up_records: int
+    max_record_seconds: float
+    # Longest wait for a load's cost to become stable.
     warm_up_seconds: float
-    # The same for the first load of a server that compiles its code while it runs: what happens a
-    # thousand times a second, like a record of the log, is compiled to the end after a minute.
-    first_warm_up_seconds: float
+    # Of the writes in the rows about compaction and restarts.
+    sustained_seconds: float
+    # How long a new primary has been a replica, and the time that is compared.
+    replica_seconds: float
+    takeover_seconds: float
+    saved_hashes: int
+    restarted_hashes: int
     # Keys of the throughput rows.
     keys: int
     # Keys of the rows about tails and pauses.
@@ -42,15 +54,27 @@ class Sizes:
     missed_megabytes: int
     settle_seconds: float
     idle_seconds: float
-    fsyncs: int
+
+    @property
+    def tiny(self) -> bool:
+        return self.name == "quick"
 
 
 FULL = Sizes(
     name="full",
+    starts=3,
     rounds=5,
-    measure_seconds=3.0,
-    warm_up_seconds=20.0,
-    first_warm_up_seconds=60.0,
+    attempts_per_round=3,
+    measure_seconds=0.5,
+    long_round_seconds=3.0,
+    warm_up_records=100_000,
+    max_record_seconds=600.0,
+    warm_up_seconds=40.0,
+    sustained_seconds=60.0,
+    replica_seconds=120.0,
+    takeover_seconds=5.0,
+    saved_hashes=2_000_000,
+    restarted_hashes=8_000_000,
     keys=1_000_000,
     many_keys=5_000_000,
     open_loop_seconds=20.0,
@@ -63,16 +87,34 @@ FULL = Sizes(
     missed_megabytes=2_048,
     settle_seconds=10.0,
     idle_seconds=20.0,
-    fsyncs=1_000,
+)
+
+# The same work on one start and with less patience, to judge a change. It cannot be published.
+SHORT = replace(
+    FULL,
+    name="short",
+    starts=1,
+    attempts_per_round=2,
+    max_record_seconds=100.0,
+    warm_up_seconds=6.0,
 )
 
 # For a look at whether everything works; its figures say nothing.
 QUICK = Sizes(
     name="quick",
+    starts=1,
     rounds=2,
-    measure_seconds=0.4,
-    warm_up_seconds=0.8,
-    first_warm_up_seconds=0.8,
+    attempts_per_round=1,
+    measure_seconds=0.1,
+    long_round_seconds=0.5,
+    warm_up_records=200,
+    max_record_seconds=1.0,
+    warm_up_seconds=0.2,
+    sustained_seconds=1.0,
+    replica_seconds=2.0,
+    takeover_seconds=1.0,
+    saved_hashes=50_000,
+    restarted_hashes=50_000,
     keys=50_000,
     many_keys=100_000,
     open_loop_seconds=1.5,
@@ -85,5 +127,4 @@ QUICK = Sizes(
     missed_megabytes=24,
     settle_seconds=1.0,
     idle_seconds=2.0,
-    fsyncs=200,
 )

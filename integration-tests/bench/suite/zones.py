@@ -6,10 +6,23 @@ from pathlib import Path
 
 from . import resp
 from .processes import Child, await_true, free_ports
-from .servers import START_SECONDS, Server, launcher
+from .servers import START_SECONDS, Server, launcher, switch_off_compaction
 from .sizes import NODES
 
 RELAY = Path(__file__).with_name("delay.py")
+
+
+def start_relay(directory: Path, round_trip_seconds: float, routes: dict[int, int]) -> Child:
+    """Returns when the relay listens. `routes` maps its ports to their targets."""
+    pairs = [f"{port}:{target}" for port, target in routes.items()]
+    command = [sys.executable, "-I", str(RELAY), str(round_trip_seconds / 2), *pairs]
+    relay = Child("relay", command, directory / "relay.out")
+    try:
+        await_true(lambda: all(map(resp.listens, routes)), "the relay", START_SECONDS, relay)
+    except BaseException:
+        relay.stop()
+        raise
+    return relay
 
 
 class DistantZones(Server):
@@ -17,17 +30,19 @@ class DistantZones(Server):
 
     name = "engram"
     compiles = True
+    copies = NODES
 
     def __init__(self, directory: Path, heap: str, round_trip_seconds: float) -> None:
         first = free_ports(3 * NODES)
         self._clients, self._logs, self._relayed = (
             range(first + NODES * kind, first + NODES * (kind + 1)) for kind in range(3)
         )
-        routes = [f"{port}:{to}" for port, to in zip(self._relayed, self._logs, strict=True)]
-        command = [sys.executable, "-I", str(RELAY), str(round_trip_seconds / 2), *routes]
+        self.round_trip_seconds = round_trip_seconds
+        routes = dict(zip(self._relayed, self._logs, strict=True))
         self._nodes: list[Child] = []
         with contextlib.ExitStack() as stack:
-            stack.callback(Child("relay", command, directory / "relay.out").stop)
+            self._relay = start_relay(directory, round_trip_seconds, routes)
+            stack.callback(self._relay.stop)
             for node in range(NODES):
                 self._nodes.append(self._start(node, directory / f"n{node}", heap))
                 stack.callback(self._nodes[-1].stop)
@@ -63,8 +78,14 @@ class DistantZones(Server):
                 return True
         return False
 
+    def stop_compaction(self) -> None:
+        switch_off_compaction(list(self._clients))
+
     def pids(self) -> list[int]:
         return [node.pid for node in self._nodes]
+
+    def helper_pids(self) -> list[int]:
+        return [self._relay.pid]
 
     def stop(self) -> None:
         self._running.close()

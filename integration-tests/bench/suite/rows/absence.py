@@ -36,6 +36,7 @@ class Returning(threading.Thread):
 
 
 def absence(context: Context) -> list[Line]:
+    context.compaction = True
     sizes = context.sizes
     server = context.run_server(lambda: EngramZones(context.disk() / "engram"))
     fill_strings(server, sizes.keys)
@@ -45,9 +46,7 @@ def absence(context: Context) -> list[Line]:
     )
     writes.fill(server, (sizes.missed_megabytes << 20) // LARGE_VALUE_BYTES)
     context.say(f"{sizes.missed_megabytes} MB were written while a replica was away")
-    closed = Load(MIXED, sizes.keys)
-    closed.run(server, sizes.warm_up_seconds)
-    rate = int(SHARE_OF_HIGHEST * closed.run(server, sizes.measure_seconds).rate)
+    rate = int(SHARE_OF_HIGHEST * context.capacity(server, Load(MIXED, sizes.keys, writes=True)))
     load = Load(MIXED, sizes.keys, rate=rate)
     # Snapshots and cuts of the log that the writes caused come to their end.
     time.sleep(sizes.settle_seconds)
@@ -59,15 +58,15 @@ def absence(context: Context) -> list[Line]:
     after = load.run(server, sizes.open_loop_seconds)
     context.say(
         f"the replica followed after {returning.seconds:.1f} s; p99.9 of GET afterwards"
-        f" {_p999(after, server)} ms"
+        f" {_p999(after)} ms"
     )
     line = compare(
         context.row,
         f"GET p99.9 while a replica returns, {rate:,}/s",
         "ms",
-        [_p999(during, server)],
+        [_p999(during)],
         "before",
-        [_p999(before, server)],
+        [_p999(before)],
         Target(2.0, at_least=False),
     )
     line.rounds = {"ours": [during], "peer": [before], "afterwards": [after]}

@@ -3,17 +3,17 @@
 import socket
 import time
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
 from threading import Event
 
-from ..clients import RedisBenchmark, Sample
-from ..context import Context, Side
-from ..lines import Line, Target, alone
+from ..clients import Load, Sample
+from ..context import Context
+from ..lines import Line, Target
 from ..processes import BenchError
 from ..resp import ANSWER_SECONDS, Resp
+from ..rounds import Side
 from ..servers import EngramNode, EngramZones, Server
 from ..sizes import HEAP
-from .workloads import KEYS, PIPELINE
+from .workloads import SET_PIPELINED
 
 END_OF_REPLY = b"+PONG\r\n"
 BUFFER_BYTES = 16 << 20
@@ -43,40 +43,37 @@ def follow(port: int, cursor: str, load_ended: Event) -> int:
                 return events
 
 
-@dataclass(frozen=True)
-class FollowedBenchmark(RedisBenchmark):
+class FollowedLoad(Load):
     """The same load with a reader beside it."""
 
-    def run(self, server: Server, seconds: float, rate: float) -> Sample:
+    def run(self, server: Server, seconds: float) -> Sample:
         with Resp(server.port) as client:
             cursor = str(client.ask("CHANGES", "START", "NOW"))
         load_ended = Event()
         with ThreadPoolExecutor(1) as pool:
             reader = pool.submit(follow, server.port, cursor, load_ended)
             try:
-                sample = super().run(server, seconds, rate)
+                sample = super().run(server, seconds)
             finally:
                 load_ended.set()
             ended = time.monotonic()
             events = reader.result()
-        if events < int(rate * seconds):
-            raise BenchError(f"the reader got only {events} of {int(rate * seconds)} writes")
+        if events < sample.details["total"]:
+            raise BenchError(f"the reader got only {events} of {sample.details['total']} writes")
         sample.details["lag_ms"] = 1e3 * (time.monotonic() - ended)
         return sample
 
 
 def with_reader(context: Context, server: Server, label: str) -> list[Line]:
-    followed, plain = context.samples(
-        [
-            Side(server, FollowedBenchmark("set", PIPELINE, KEYS)),
-            Side(server, RedisBenchmark("set", PIPELINE, KEYS)),
-        ]
+    followed = Side(server, SET_PIPELINED.as_a(FollowedLoad))
+    rounds = context.measure([followed, Side(server, SET_PIPELINED, "no reader")])
+    rounds.work = f"SET, {label}"
+    lag = rounds.against(
+        work=f"the reader's lag at the end, {label}",
+        unit="ms",
+        figure=lambda sample: float(sample.details["lag_ms"]),
     )
-    lags = [sample.details["lag_ms"] for sample in followed]
-    return [
-        context.compare_rates(f"SET, {label}", followed, "no reader", plain, Target(0.8)),
-        alone(context.row, f"the reader's lag at the end, {label}", "ms", lags),
-    ]
+    return [*rounds.lines("no reader", target=Target(0.8)), lag]
 
 
 def one_node(context: Context) -> list[Line]:

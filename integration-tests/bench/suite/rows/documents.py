@@ -1,12 +1,12 @@
 """JSON commands against plain GET and SET of the same text on the same node."""
 
 import json
-from dataclasses import replace
 
-from ..clients import RedisBenchmark, Sample
-from ..context import Context, Side
-from ..lines import Line, Target, alone, compare
-from ..resp import Resp
+from ..clients import Sample, command
+from ..context import Context
+from ..lines import Line, Target, alone
+from ..resp import Resp, is_write
+from ..rounds import Side
 from ..servers import EngramNode
 from ..sizes import HEAP, MEMORY_ROW_HEAP
 from .memory import _live_bytes
@@ -17,7 +17,7 @@ PIPELINE = 16
 KEYS = 10_000
 # Each is about 1 KB.
 ITEMS_OF_LARGE = 1_000
-STRING, DOCUMENT = "string:__rand_int__", "document:__rand_int__"
+STRING, DOCUMENT = "string:{number}", "document:{number}"
 
 
 def customer(number: int) -> dict[str, object]:
@@ -54,15 +54,15 @@ COMPARISONS: dict[Command, list[tuple[str, Command, float]]] = {
 }
 
 
-def fill(server: EngramNode, command: Command, count: int) -> None:
+def fill(server: EngramNode, words: Command, count: int) -> None:
     with Resp(server.port) as client:
         for number in range(count):
-            key = command[1].replace("__rand_int__", f"{number:012}")
-            client.ask(command[0], key, *command[2:])
+            key = words[1].replace("{number}", f"{number:012}")
+            client.ask(words[0], key, *words[2:])
 
 
-def cpu(samples: list[Sample]) -> list[float]:
-    return [sample.server_us_per_op for sample in samples]
+def cpu(sample: Sample) -> float:
+    return sample.server_us_per_op
 
 
 def cpu_lines(context: Context) -> list[Line]:
@@ -72,14 +72,19 @@ def cpu_lines(context: Context) -> list[Line]:
     fill(server, ("JSON.SET", "large", "$", LARGE_TEXT), 1)
     lines = []
     for plain, others in COMPARISONS.items():
-        base = RedisBenchmark(f"{plain[0]} of 1 KB", PIPELINE, KEYS, arguments=plain)
-        loads = [replace(base, test=name, arguments=command) for name, command, _ in others]
-        peer, *measured = context.samples([Side(server, load) for load in (base, *loads)])
-        for load, ours, (_, _, limit) in zip(loads, measured, others, strict=True):
-            target = Target(limit, at_least=False)
-            line = compare(context.row, load.label(), "µs", cpu(ours), base.test, cpu(peer), target)
-            line.rounds = {"ours": ours, "peer": peer}
-            lines.append(line)
+        writes, base = is_write(server.port, plain[0]), f"{plain[0]} of 1 KB"
+        commands = {base: plain} | {name: words for name, words, _ in others}
+        sides = [
+            Side(server, command(name, PIPELINE, KEYS, *words, writes=writes), name)
+            for name, words in commands.items()
+        ]
+        rounds = context.measure(sides)
+        lines += rounds.over_floor()
+        for side, (name, _, limit) in zip(sides[1:], others, strict=True):
+            work, target = side.load.label(), Target(limit, at_least=False)
+            lines.append(
+                rounds.against(base, side=name, work=work, unit="µs", figure=cpu, target=target)
+            )
     server.stop()
     return lines
 

@@ -3,8 +3,9 @@
 import secrets
 from dataclasses import replace
 
-from ..context import Context, Side
+from ..context import Context
 from ..lines import Line, Target
+from ..rounds import Side
 from ..servers import EngramNode, EngramZones, Server
 from ..sizes import HEAP
 from .workloads import SET_LARGE, SET_PIPELINED
@@ -21,12 +22,13 @@ def key_flags(context: Context) -> tuple[str, ...]:
 def compare_writes(context: Context, encrypted: Server, plain: Server) -> list[Line]:
     plain.name = "no key"
     return [
-        context.throughput(Side(encrypted, load), Side(plain, load), target)
+        line
         for load, target in (
             (SET_PIPELINED, TARGET),
             (replace(SET_PIPELINED, data_bytes=1 << 10), None),
             (SET_LARGE, None),
         )
+        for line in context.throughput(Side(encrypted, load), Side(plain, load), target)
     ]
 
 

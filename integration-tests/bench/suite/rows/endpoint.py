@@ -1,12 +1,15 @@
 """The endpoint and twemproxy, each against the direct port of the same primary."""
 
+from dataclasses import replace
+
 from .. import resp
-from ..clients import RedisBenchmark
-from ..context import Context, Side
+from ..clients import GET, SET, fill_strings
+from ..context import Context
 from ..lines import Line, Target
 from ..processes import Child, await_true, free_ports
+from ..rounds import Side
 from ..servers import START_SECONDS, EngramZones, Front, Server
-from ..sizes import NODES
+from ..sizes import KEYS, NODES
 
 PIPELINE = 16
 
@@ -23,7 +26,7 @@ def nutcracker(context: Context, cluster: Server) -> Front:
     child = Child("nutcracker", command, directory / "output")
     context.callback(child.stop)
     await_true(lambda: resp.answers(port, "PING"), "nutcracker answers", START_SECONDS, child)
-    return Front("nutcracker", port, [child.pid, *cluster.pids()], compiles=False)
+    return Front("nutcracker", port, cluster, child)
 
 
 def endpoint(context: Context) -> list[Line]:
@@ -36,16 +39,17 @@ def endpoint(context: Context) -> list[Line]:
     local = int(setting[1])
     remote = first if local != first else first + 1
     fronts = [
-        (Front("same process", local, cluster.pids(), compiles=True), Target(0.9)),
-        (Front("one hop", remote, cluster.pids(), compiles=True), Target(0.5)),
+        (Front("same process", local, cluster), Target(0.9)),
+        (Front("one hop", remote, cluster), Target(0.5)),
         (nutcracker(context, cluster), None),
     ]
+    fill_strings(cluster, KEYS)
     lines = []
-    for test in ("set", "get"):
-        load = RedisBenchmark(test, PIPELINE, context.sizes.keys)
-        sides = [Side(cluster, load), *(Side(front, load) for front, _ in fronts)]
-        direct, *others = context.samples(sides)
-        for (front, target), samples in zip(fronts, others, strict=True):
+    for load in (replace(SET, pipeline=PIPELINE), replace(GET, pipeline=PIPELINE)):
+        sides = [Side(cluster, load, "direct"), *(Side(front, load) for front, _ in fronts)]
+        rounds = context.measure(sides)
+        lines += rounds.over_floor()
+        for front, target in fronts:
             work = f"{load.label()}, {front.name}"
-            lines.append(context.compare_rates(work, samples, "direct", direct, target))
+            lines.append(rounds.against("direct", side=front.name, work=work, target=target))
     return lines

@@ -1,18 +1,17 @@
 """A node with five times its memory in data, against Kvrocks and against a node without a tier."""
 
 import contextlib
-import itertools
 import os
 import socket
-import statistics
 from dataclasses import replace
 from pathlib import Path
 
 from .. import resp
 from ..clients import Load, Sample
-from ..context import Context, Side
-from ..lines import Line, Target, compare
+from ..context import Context
+from ..lines import Line, Target
 from ..processes import BenchError, free_ports
+from ..rounds import Side
 from ..servers import START_SECONDS, EngramNode, Lone, Server
 
 HEAP_MB = 256
@@ -21,12 +20,8 @@ VALUE_BYTES = 1024
 # Each group of keys is as large as maxmemory.
 GROUPS = 5
 FILL_PIPELINE = 256
-OPEN_LOOP_RATE = 10_000
 # So many that a hot request rarely waits for a cold one on its own connection.
 OPEN_LOOP_CONNECTIONS = 200
-# The generator's optimizing compiler would take a CPU for seconds, and this rate does not need it.
-OPEN_LOOP_JVM_FLAGS = ("-XX:TieredStopAtLevel=1",)
-SEEDS = itertools.count(1)
 
 HOT = ("100 GET 0:{number}",)
 UNIFORM = tuple(f"20 GET {group}:{{number}}" for group in range(GROUPS))
@@ -95,12 +90,12 @@ def tier_hits(server: Server) -> tuple[int, int]:
 
 
 class FlashLoad(Load):
-    """Each run starts with all tables in the page cache, and has its own sequence of keys."""
+    """Each run starts with all tables in the page cache."""
 
-    def run(self, server: Server, seconds: float, rate: float = 0) -> Sample:
+    def run(self, server: Server, seconds: float) -> Sample:
         cache_tables(server)
         before = tier_hits(server)
-        sample = Load.run(replace(self, seed=next(SEEDS)), server, seconds)
+        sample = super().run(server, seconds)
         memory, cold = (new - old for new, old in zip(tier_hits(server), before, strict=True))
         sample.details["from_flash"] = cold / max(1, memory + cold)
         return sample
@@ -109,46 +104,64 @@ class FlashLoad(Load):
 def throughput(
     context: Context, work: str, load: Load, tiered: Server, peer: Server, target: float
 ) -> Line:
-    line = context.throughput(Side(tiered, load), Side(peer, load), Target(target))
-    share = statistics.mean(sample.details["from_flash"] for sample in line.rounds["ours"])
-    line.work = f"{work} {load.label()}, {share:.0%} from flash"
+    (line,) = context.throughput(Side(tiered, load), Side(peer, load), Target(target))
+    line.work = f"{work} {load.label().split(maxsplit=1)[1]}, {{:.0%}} from flash"
+    line.conditions = [sample.details["from_flash"] for sample in line.rounds["ours"]]
     return line
 
 
-def hot_tail(context: Context, server: Server, hot_keys: int) -> list[Line]:
+def memory_mb(context: Context) -> int:
+    return 8 if context.sizes.tiny else HEAP_MB // 2
+
+
+def start_tiered(context: Context) -> tuple[EngramNode, int]:
+    """Returns a filled node, and the number of keys in each group."""
+    limit = memory_mb(context)
+    keys = (limit << 20) // VALUE_BYTES
+    flags = ("--maxmemory", f"{limit}mb", "--flash-size", f"{8 * limit}mb")
+    tiered = start_engram(context, "engram", *flags)
+    fill(tiered, range(GROUPS), keys)
+    return tiered, keys
+
+
+def hot_reads(context: Context) -> list[Line]:
     """More requests alone raise the p99, so they are also measured with hot keys."""
-    alone = FlashLoad(
-        HOT, hot_keys, OPEN_LOOP_CONNECTIONS, rate=OPEN_LOOP_RATE, jvm_flags=OPEN_LOOP_JVM_FLAGS
-    )
-    doubled = replace(alone, rate=2 * OPEN_LOOP_RATE)
-    loads = [alone, replace(doubled, requests=BESIDE_HOT), replace(doubled, requests=BESIDE_COLD)]
+    server, keys = start_tiered(context)
+    hot_keys = keys // 4
     # Several passes over the hot keys bring them back into memory.
-    FlashLoad(HOT, hot_keys, pipeline=16).run(server, context.sizes.measure_seconds)
-    loads[-1].run(server, context.sizes.warm_up_seconds)
-    samples: list[list[Sample]] = [[] for _ in loads]
-    for _ in range(context.sizes.rounds):
-        for load, results in zip(loads, samples, strict=True):
-            results.append(load.run(server, context.sizes.measure_seconds))
-    without, beside_hot, beside_cold = ([sample.p99_ms for sample in each] for each in samples)
-    work = "p99 of hot GET beside as many cold ones"
-    target = Target(2, at_least=False)
-    line = compare(context.row, work, "ms", beside_cold, "alone", without, target)
-    line.rounds = {"ours": samples[-1], "peer": samples[0]}
-    return [line, compare(context.row, work, "ms", beside_cold, "beside hot", beside_hot)]
+    FlashLoad(HOT, hot_keys, pipeline=16).run(server, context.sizes.long_round_seconds)
+    mix = FlashLoad(BESIDE_COLD, hot_keys, OPEN_LOOP_CONNECTIONS)
+    half = int(context.capacity(server, mix) / 2)
+    sides = [
+        Side(server, replace(mix, rate=half)),
+        Side(server, replace(mix, requests=HOT, rate=half // 2), "alone"),
+        Side(server, replace(mix, requests=BESIDE_HOT, rate=half), "beside hot"),
+    ]
+    rounds = context.measure(sides, context.sizes.long_round_seconds)
+    work = "p99 of hot GET beside as many cold ones, at half the capacity: {:,.0f}/s"
+    lines = [
+        rounds.against(peer, work=work, unit="ms", figure=lambda each: each.p99_ms, target=target)
+        for peer, target in (("alone", Target(3, at_least=False)), ("beside hot", None))
+    ]
+    for line in lines:
+        line.conditions = [half]
+    share = rounds.against(
+        work="reads from flash in that mix",
+        unit="%",
+        figure=lambda each: 100 * float(each.details["from_flash"]),
+    )
+    return [*lines, share]
 
 
 def flash(context: Context) -> list[Line]:
-    memory_mb = HEAP_MB // 2 if context.sizes.name == "full" else 8
-    keys = (memory_mb << 20) // VALUE_BYTES
+    tiered, keys = start_tiered(context)
     hot_keys = keys // 4
-    limits = ("--maxmemory", f"{memory_mb}mb")
-    tiered = start_engram(context, "engram", *limits, "--flash-size", f"{8 * memory_mb}mb")
+    limits = ("--maxmemory", f"{memory_mb(context)}mb")
     untiered = start_engram(context, "untiered", *limits)
     kvrocks = context.run_server(lambda: Kvrocks(context.disk()))
     fill(kvrocks, range(GROUPS), keys)
     with resp.Resp(kvrocks.port) as client:
         client.ask("COMPACT")
-    fill(tiered, range(GROUPS), keys)
     fill(untiered, range(1), hot_keys)
 
     lines = []
@@ -164,7 +177,6 @@ def flash(context: Context) -> list[Line]:
         for pipeline in (16, 1):
             load = FlashLoad(requests, count, pipeline=pipeline)
             lines.append(throughput(context, work, load, tiered, peer, target))
-    lines += hot_tail(context, tiered, hot_keys)
     for server in (tiered, kvrocks):
         context.say(f"{server.name} has {server.resident_bytes() >> 20} MB resident")
     return lines

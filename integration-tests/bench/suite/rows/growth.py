@@ -1,8 +1,11 @@
 """Whether a server with many keys is as fast as one with few."""
 
-from ..clients import RedisBenchmark, fill_strings
-from ..context import Context, Side
+from dataclasses import replace
+
+from ..clients import GET, SET, fill_strings
+from ..context import Context
 from ..lines import Line, Target
+from ..rounds import Side
 from ..servers import EngramNode, Redis
 from ..sizes import LARGE_HEAP
 
@@ -25,16 +28,13 @@ def growth(context: Context) -> list[Line]:
         for server in (ours[-1], peers[-1]):
             fill_strings(server, count)
     lines = []
-    for test in ("get", "set"):
-        loads = [RedisBenchmark(test, PIPELINE, count) for count in counts]
+    for base in (GET, SET):
+        loads = [replace(base, pipeline=PIPELINE, keys=count) for count in counts]
         sides = [Side(server, load) for server, load in zip(ours, loads)]
         sides += [Side(server, load) for server, load in zip(peers, loads)]
-        measured = context.samples(sides)
-        for who, many, few, target in (
-            ("Engram", measured[0], measured[1], Target(0.8)),
-            ("Redis", measured[2], measured[3], None),
-        ):
+        rounds = context.measure(sides)
+        lines += rounds.over_floor()
+        for who, (many, few), target in (("Engram", ours, Target(0.8)), ("Redis", peers, None)):
             work = f"{who}: {loads[0].label()}, {counts[0]:,} keys"
-            peer = f"itself, {counts[1]:,} keys"
-            lines.append(context.compare_rates(work, many, peer, few, target))
+            lines.append(rounds.against(few.name, side=many.name, work=work, target=target))
     return lines

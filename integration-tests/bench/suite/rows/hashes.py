@@ -1,4 +1,4 @@
-"""Millions of small hashes: pauses of the JVM, and a restart from a snapshot."""
+"""Millions of small hashes: pauses of the JVM, SAVE, and a restart from a snapshot."""
 
 import re
 import time
@@ -14,10 +14,10 @@ from ..context import Context
 from ..lines import Line, Target, alone, compare
 from ..processes import BenchError, Child, await_true, free_ports
 from ..resp import Resp, RespError, info, listens
-from ..servers import START_SECONDS, EngramNode, EngramZones, await_closed, launcher
+from ..servers import START_SECONDS, EngramNode, EngramZones, Redis, Server, await_closed, launcher
 from ..sizes import HEAP, NODES
+from ..usage import Meter
 
-FULL_KEYS, QUICK_KEYS = 8_000_000, 100_000
 HSET = "100 HSET key:{seq} f1 v1 f2 v2 f3 v3 f4 v4 f5 v5"
 FIRST_KEY = "key:000000000000"
 PIPELINE = 16
@@ -37,6 +37,12 @@ class Restart:
     longest_pause_ms: float = 0.0
 
 
+@dataclass
+class Timed:
+    seconds: float
+    other_load: float
+
+
 class Restartable:
     """A server that starts directly after its previous process was killed, as in a real restart.
 
@@ -52,14 +58,17 @@ class Restartable:
         self._pauses = directory / f"{name}.pauses"
         self._keys = keys
         self.child: Child | None = None
+        self.timings: list[Timed] = []
 
     def restart(self) -> Restart:
         self.stop()
         options = _log_pauses(self._pauses)
         environment = {"ENGRAM_HEAP": HEAP, "ENGRAM_JAVA_OPTS": options, "ENGRAM_BUILD": "no"}
-        began = time.monotonic()
+        meter, began = Meter([]), time.monotonic()
         self.child = Child(self.name, self._command, self._output, environment)
+        meter.add_new_server(self.child.pid)
         restart = _await_read(self.child, self.port, self._keys, began)
+        self.timings.append(Timed(restart.seconds, meter.usage().other_load))
         if self._pauses.exists():
             restart.longest_pause_ms = _longest_pause_ms(self._pauses)
         return restart
@@ -71,8 +80,35 @@ class Restartable:
             await_closed(self.port)
 
 
+def save(context: Context) -> list[Line]:
+    keys, directory = context.sizes.saved_hashes, context.disk()
+    servers: list[Server] = [
+        context.run_server(lambda: EngramNode("engram", directory / "engram", HEAP)),
+        context.run_server(lambda: Redis("redis", directory / "redis")),
+    ]
+    for server in servers:
+        context.prepare(server)
+        Load((HSET,), 1, pipeline=PIPELINE).fill(server, keys)
+        _timed_save(server)
+    ours, peer = context.interleave(servers, _timed_save)
+    own, theirs = ([each.seconds for each in timings] for timings in (ours, peer))
+    work, target = f"SAVE of {keys:,} hashes", Target(0.5, at_least=False)
+    line = compare(context.row, work, "s", own, "redis", theirs, target)
+    line.rounds = {"ours": ours, "peer": peer}
+    return [line]
+
+
+def _timed_save(server: Server) -> Timed:
+    with Resp(server.port) as resp:
+        # A server without a change might keep its previous snapshot.
+        resp.ask("INCR", "saves")
+        meter, began = Meter(server.pids()), time.monotonic()
+        resp.ask("SAVE")
+        return Timed(time.monotonic() - began, meter.usage().other_load)
+
+
 def hashes(context: Context) -> list[Line]:
-    keys = FULL_KEYS if context.sizes.name == "full" else QUICK_KEYS
+    keys = context.sizes.restarted_hashes
     directory = context.disk()
     engram = Restartable("engram", [launcher(), "node"], directory, keys)
     redis = Restartable("redis", ["redis-server", "--save", ""], directory, keys)
@@ -83,23 +119,23 @@ def hashes(context: Context) -> list[Line]:
     writing_ms, data_share = _fill(context, directory, keys)
     ours = [engram.restart() for _ in rounds]
     engram.stop()
-    _save_with_redis(redis, directory)
+    dump = _save_with_redis(context, directory, keys)
     peer = [redis.restart() for _ in rounds]
     redis.stop()
-    zones = _restart_zones(context, _snapshot(directory), keys, rounds)
+    zones = _restart_zones(context, dump, keys, rounds)
     context.say(
         " ".join(f"{a.seconds:.1f} s (Redis {b.seconds:.1f} s)" for a, b in zip(ours, peer))
     )
     restart = compare(
         context.row,
         f"restart with {keys:,} hashes, to the first read",
-        "keys/s",
-        [keys / each.seconds for each in ours],
+        "s",
+        [each.seconds for each in ours],
         "redis",
-        [keys / each.seconds for each in peer],
-        Target(1.0),
+        [each.seconds for each in peer],
+        Target(0.7, at_least=False),
     )
-    restart.rounds = {"ours": ours, "peer": peer}
+    restart.rounds = {"ours": engram.timings, "peer": redis.timings}
     return [
         alone(
             context.row,
@@ -163,18 +199,15 @@ def _fill(context: Context, directory: Path, keys: int) -> tuple[float, float]:
     return _longest_pause_ms(log), share
 
 
-def _snapshot(directory: Path) -> Path:
-    (snapshot,) = (directory / "engram" / "snapshots").glob("*.rdb")
-    return snapshot
-
-
-def _save_with_redis(redis: Restartable, directory: Path) -> None:
-    """Has Redis write its own file of the same data; loading ours is quicker than a second fill."""
-    (directory / "redis").mkdir()
-    (directory / "redis" / "dump.rdb").hardlink_to(_snapshot(directory))
-    redis.restart()
-    with Resp(redis.port) as resp:
+def _save_with_redis(context: Context, directory: Path, keys: int) -> Path:
+    """Returns Redis' own file of the same data."""
+    server = context.run_server(lambda: Redis("redis", directory / "redis"))
+    with Resp(server.port) as resp:
+        resp.ask("FLUSHALL")
+        Load((HSET,), 1, pipeline=PIPELINE).fill(server, keys)
         resp.ask("SAVE")
+    server.stop()
+    return directory / "redis" / "dump.rdb"
 
 
 def _restart_zones(context: Context, snapshot: Path, keys: int, rounds: range) -> list[Restart]:

@@ -3,14 +3,13 @@
 import time
 from dataclasses import replace
 
-from ..context import FIRST_RATE, Context
+from ..context import Context
 from ..lines import Line, Target, compare
 from ..servers import EngramZones
 from .workloads import SET_PIPELINED
 
 # About 1 MB.
 WRITES = replace(SET_PIPELINED, keys=10_000)
-PIECES = 12
 
 
 def _restart_seconds(cluster: EngramZones) -> float:
@@ -24,10 +23,8 @@ def restart(context: Context) -> list[Line]:
     empty, written = (
         context.run_server(lambda: EngramZones(context.disk() / "engram")) for _ in range(2)
     )
-    seconds = context.sizes.first_warm_up_seconds
-    rate = FIRST_RATE
-    for _ in range(PIECES):
-        rate = WRITES.run(written, seconds / PIECES, rate).rate
+    seconds = context.sizes.sustained_seconds
+    WRITES.run(written, seconds)
     ours, theirs = context.interleave([written, empty], _restart_seconds)
     work = f"restart of three nodes with 1 MB, after {seconds:.0f} s of writes"
     return [compare(context.row, work, "s", ours, "empty", theirs, Target(1.3, at_least=False))]

@@ -69,9 +69,9 @@ def snapshot(context: Context) -> list[Line]:
         context.row,
         f"GET p99.9 while snapshots are made, {rate:,.0f}/s",
         "ms",
-        [_p999(sample, server) for sample in during],
+        [_p999(sample) for sample in during],
         "before",
-        [_p999(sample, server) for sample in before],
+        [_p999(sample) for sample in before],
         Target(2.0, at_least=False),
     )
     times.rounds = {"ours": during, "peer": before}

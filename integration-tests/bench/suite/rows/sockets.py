@@ -1,36 +1,29 @@
 """The CPU time that an I/O thread takes off the thread that executes commands."""
 
-from dataclasses import dataclass
+from dataclasses import replace
 
-from ..clients import RedisBenchmark, Sample, fill_strings
-from ..context import Context, Side
-from ..lines import Line, Target, compare
+from ..clients import GET, Load, Sample, fill_strings
+from ..context import Context
+from ..lines import Line, Target
 from ..processes import free_ports
+from ..rounds import Side
 from ..servers import EngramNode, Front, Lone, Redis, Server
-from ..sizes import HEAP
-from .workloads import KEYS, tls_flags
+from ..sizes import HEAP, KEYS
+from .workloads import CERTIFICATE, tls_flags
 
 NO_PERSISTENCE = ("--appendonly", "no")
 
 
-class Port(Front):
-    """A plain or TLS port of one process."""
-
-    def __init__(self, process: Lone, port: int) -> None:
-        super().__init__(process.name, port, process.pids(), process.compiles)
-        self.process = process
-
-
-@dataclass(frozen=True)
-class ThreadBenchmark(RedisBenchmark):
+class ThreadLoad(Load):
     """Also measures the thread that executes the commands."""
 
-    def run(self, server: Server, seconds: float, rate: float) -> Sample:
-        assert isinstance(server, Port)
-        before_ns = server.process.executing_ns()
-        sample = super().run(server, seconds, rate)
-        spent_us = (server.process.executing_ns() - before_ns) / 1e3
-        sample.details["thread_us"] = spent_us / self.requests(seconds, rate)
+    def run(self, server: Server, seconds: float) -> Sample:
+        process = server.origin
+        assert isinstance(process, Lone)
+        before_ns = process.executing_ns()
+        sample = super().run(server, seconds)
+        spent_us = (process.executing_ns() - before_ns) / 1e3
+        sample.details["thread_us"] = spent_us / sample.details["total"]
         return sample
 
 
@@ -38,7 +31,7 @@ def io_threads(context: Context) -> list[Line]:
     directory = context.disk()
     files = tls_flags(directory)
 
-    def start(name: str, threads: int) -> tuple[Port, Port]:
+    def start(name: str, threads: int) -> tuple[Server, Server]:
         tls_port = free_ports(1)
         flags = (*files, "--tls-port", str(tls_port), "--io-threads", str(threads))
         home = directory / name.replace(" ", "-")
@@ -48,18 +41,21 @@ def io_threads(context: Context) -> list[Line]:
             else EngramNode(name, home, HEAP, flags=flags)
         )
         fill_strings(process, KEYS)
-        return Port(process, process.port), Port(process, tls_port)
+        return process, Front(name, tls_port, process)
 
     servers = [start("engram", 2), start("io-threads 1", 1), start("valkey", 2)]
     lines = []
-    for tls, ports in zip((False, True), zip(*servers, strict=True), strict=True):
-        load = ThreadBenchmark("get", 1, KEYS, tls=tls)
-        ours, *others = (
-            [sample.details["thread_us"] for sample in samples]
-            for samples in context.samples([Side(port, load) for port in ports])
-        )
-        work = f"command thread's CPU per {load.label()}, io-threads 2"
-        for port, theirs, limit in zip(ports[1:], others, (0.4, 1.0), strict=True):
-            target = Target(limit, at_least=False)
-            lines.append(compare(context.row, work, "µs", ours, port.name, theirs, target))
+    certificates = ("", str(directory / CERTIFICATE))
+    for certificate, ports in zip(certificates, zip(*servers, strict=True), strict=True):
+        load = replace(GET, certificate=certificate).as_a(ThreadLoad)
+        rounds = context.measure([Side(port, load) for port in ports])
+        for port, limit in zip(ports[1:], (0.4, 1.0), strict=True):
+            line = rounds.against(
+                port.name,
+                work=f"command thread's CPU per {load.label()}, io-threads 2",
+                unit="µs",
+                figure=lambda sample: float(sample.details["thread_us"]),
+                target=Target(limit, at_least=False),
+            )
+            lines.append(line)
     return lines

@@ -2,19 +2,19 @@
 
 from dataclasses import dataclass
 
-from ..clients import FILL_CONNECTIONS, FILL_PIPELINE, Load
+from ..clients import command, fill
 from ..context import Context
 from ..lines import Line, Target
-from ..resp import Resp
+from ..resp import Resp, is_write
+from ..rounds import Side
 from ..servers import EngramNode, Server
 from ..sizes import LARGE_HEAP
-from .workloads import PIPELINE, against_faster, command, start_peers
+from .workloads import PIPELINE, start_peers
 
 SMALL_KEYS = 10_000
 SMALL_ELEMENTS = 16
 LEVEL = Target(0.9)
-AHEAD = Target(1.1)
-TEN_KEYS = " ".join(["key:{}"] * 10)
+TEN_KEYS = " ".join(["{key}"] * 10)
 
 
 @dataclass(frozen=True)
@@ -78,26 +78,34 @@ FAMILIES = (
 
 # On short strings, among many keys.
 KEY_REQUESTS = (
-    "GET key:{}",
+    "GET {key}",
     "MGET " + TEN_KEYS,
-    "GETRANGE key:{} 8 15",
-    "EXISTS key:{}",
-    "TTL key:{}",
+    "GETRANGE {key} 8 15",
+    "EXISTS {key}",
+    "TTL {key}",
     "SCAN 0 COUNT 10",
-    "MSET " + TEN_KEYS.replace("{}", "{} value"),
-    "INCR counter:{}",
-    "APPEND log:{} x",
-    "EXPIRE key:{} 86400",
-    "DEL counter:{}",
-    "PUBLISH channel:{} message",
+    "MSET " + TEN_KEYS.replace("{key}", "{key} value"),
+    "INCR counter:{number}",
+    "APPEND log:{number} x",
+    "EXPIRE {key} 86400",
+    "SET gone:{seq} x ; DEL gone:{seq}",
+    "PUBLISH channel:{number} message",
     "PING",
 )
+# Sent for every key before a command is measured. Otherwise the server with the longer warm-up
+# would update keys while its peers still create them.
+PREPARATIONS = {
+    "GET": "SET key:{seq} {data}",
+    "MSET": "SET key:{seq} value",
+    "INCR": "SET counter:{seq} 1",
+    "APPEND": "APPEND log:{seq} x",
+    "EXPIRE": "EXPIRE key:{seq} 86400",
+}
 
 
 def _fill(servers: list[Server], request: str, count: int) -> None:
-    load = Load(("100 " + request,), 1, FILL_CONNECTIONS, FILL_PIPELINE)
     for server in servers:
-        load.fill(server, count)
+        fill(server, request, count)
 
 
 def _flush(servers: list[Server]) -> None:
@@ -108,9 +116,11 @@ def _flush(servers: list[Server]) -> None:
 
 def _line(context: Context, servers: list[Server], request: str, values: str, keys: int) -> Line:
     words = request.split()
-    load = command(f"{words[0]}, {values}", PIPELINE, keys, *words)
-    target = AHEAD if words[0] in ("MGET", "PFADD") else LEVEL
-    return against_faster(context, load, servers[0], servers[1:], target)
+    name = " and ".join(each.split()[0] for each in request.split(";"))
+    writes = is_write(servers[0].port, words[0])
+    load = command(f"{name}, {values}", PIPELINE, keys, *words, writes=writes)
+    rounds = context.measure([Side(server, load) for server in servers])
+    return rounds.against(*(peer.name for peer in servers[1:]), target=LEVEL)
 
 
 def _small(context: Context, servers: list[Server], family: Family) -> list[Line]:
@@ -120,7 +130,7 @@ def _small(context: Context, servers: list[Server], family: Family) -> list[Line
         _fill(servers, family.fill.format(key="small:{seq}", **fields), SMALL_KEYS)
     values = f"{family.name} of {SMALL_ELEMENTS}"
     return [
-        _line(context, servers, request.format(key="small:{}", **fields), values, SMALL_KEYS)
+        _line(context, servers, request.format(key="small:{number}", **fields), values, SMALL_KEYS)
         for request in family.requests
     ]
 
@@ -130,7 +140,7 @@ def _large(context: Context, servers: list[Server], family: Family) -> list[Line
     size = context.sizes.keys
     fill = family.fill.format(key="large", member="m:{seq}", number="{seq}", size=size)
     _fill(servers, fill, size)
-    fields = {"key": "large", "member": "m:{}", "number": "{}", "size": size}
+    fields = {"key": "large", "member": "m:{number}", "number": "{number}", "size": size}
     return [
         _line(context, servers, request.format(**fields), f"{family.name} of {size:,}", size)
         for request in family.requests
@@ -141,8 +151,13 @@ def sweep(context: Context) -> list[Line]:
     ours = context.run_server(lambda: EngramNode("engram", context.disk() / "engram", LARGE_HEAP))
     servers = [ours, *start_peers(context)]
     keys = context.sizes.keys
-    _fill(servers, "SET key:{seq} {data}", keys)
-    lines = [_line(context, servers, each, f"{keys:,} keys", keys) for each in KEY_REQUESTS]
+    for server in servers:
+        context.prepare(server)
+    lines = []
+    for request in KEY_REQUESTS:
+        if preparation := PREPARATIONS.get(request.split()[0]):
+            _fill(servers, preparation, keys)
+        lines.append(_line(context, servers, request, f"{keys:,} keys", keys))
     for family in FAMILIES:
         _flush(servers)
         lines += _small(context, servers, family) + _large(context, servers, family)

@@ -7,11 +7,12 @@ import time
 from collections import Counter
 from pathlib import Path
 
-from ..context import Context, Side
+from ..context import Context
 from ..corpus import definitions
 from ..lines import Line, Target, alone, compare
 from ..processes import BenchError
-from ..recorded import RecordedLoad, ask_all, request
+from ..recorded import ask_all, recorded_load, request
+from ..rounds import Side
 from ..servers import EngramNode, Redis, Server
 from ..sizes import HEAP
 from .memory import _live_bytes
@@ -81,6 +82,9 @@ def text(context: Context) -> list[Line]:
     lines = [compare(context.row, work, "/s", own, peer.name, theirs, Target(1.0))]
     for kind, each in queries(texts).items():
         requests = [request("FT.SEARCH", "t", query) for query in each]
-        sides = [Side(s, RecordedLoad(kind, s, requests, CONNECTIONS)) for s in servers]
-        lines.append(context.throughput(sides[0], sides[1], Target(1.0)))
+        sides = [
+            Side(server, recorded_load(kind, server, requests, CONNECTIONS, context.disk()))
+            for server in servers
+        ]
+        lines += context.throughput(sides[0], sides[1], Target(1.0))
     return [*lines, growth_line(context, ours, texts)]

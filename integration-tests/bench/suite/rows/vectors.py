@@ -7,12 +7,13 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-from ..context import Context, Side, rates
+from ..context import Context
 from ..corpus import DIMENSIONS, Embeddings, embeddings
 from ..lines import Line, Target, alone, compare
 from ..processes import BenchError, await_true
-from ..recorded import RecordedLoad, Reply, ask_all, request
+from ..recorded import Reply, ask_all, recorded_load, request
 from ..resp import info
+from ..rounds import Side
 from ..servers import EngramNode, Redis, Server
 from ..sizes import HEAP
 from .memory import _live_bytes
@@ -113,7 +114,8 @@ class Vectors:
             reached = recall(ask_all(server, requests), self.data.truth[step][:count])
             if reached >= goal:
                 self.context.say(f"{name}: {server.name} has {reached:.3f} with a beam of {beam}")
-                return Side(server, RecordedLoad(name, server, requests, CONNECTIONS))
+                load = recorded_load(name, server, requests, CONNECTIONS, self.context.disk())
+                return Side(server, load)
         raise BenchError(f"{name}: {server.name} reaches only {reached:.3f}")
 
     def search_lines(self, ours: Server, peer: Server) -> list[Line]:
@@ -122,10 +124,9 @@ class Vectors:
             name = f"{kind}, recall {goal}"
             searches = ((ours, knn), (peer, vsim()), (peer, vsim("NOTHREAD")))
             sides = [self.side(server, search, name, step, goal) for server, search in searches]
-            own, *theirs = self.context.samples(sides)
-            best = max(theirs, key=lambda samples: sum(rates(samples)))
-            label = sides[0].load.label()
-            lines.append(self.context.compare_rates(label, own, "VSIM", best, Target(limit)))
+            sides[1].name, sides[2].name = "VSIM", "VSIM NOTHREAD"
+            rounds = self.context.measure(sides)
+            lines += rounds.lines(*(side.name for side in sides[1:]), target=Target(limit))
         return lines
 
     def figure(self, work: str, unit: str, value: float, limit: float) -> Line:

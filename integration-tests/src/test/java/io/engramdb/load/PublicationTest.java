@@ -16,38 +16,61 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code bench/run --publish} in a copy of the suite. */
 class PublicationTest {
+  private static final String WRITE_RUN =
+      """
+      import dataclasses, pathlib, sys
+      from suite import lines, report, sizes
+      line = lines.compare("tls", "GET", "/s", [1, 2, 6], "valkey", [4, 2, 3])
+      line.rounds = {"ours": [{"other_load": load} for load in (0, 0.03, 1)]}
+      run = {"failures": {}, "finished": True, "sizes": dataclasses.asdict(sizes.FULL),
+        "machine": {"engram": "abc", "arguments": "--keep --json /a/b tls --dir=/c",
+          "processors": 2, "model": "", "memory_bytes": 0, "kernel": "", "peers": ""}}
+      exec(sys.argv[1])
+      report.save(pathlib.Path("run.json"), {**run, "lines": report.plain([line])})
+      """;
+
   @TempDir Path directory;
 
   @Test
-  void aDisturbedRunIsRefused() throws IOException {
-    Command.Result result = publish("0.6");
-    assertTrue(result.exitCode() == 1 && result.err().contains("tls (0.60)"), result::toString);
-    assertFalse(Files.exists(directory.resolve("bench/RESULTS.md")));
+  void aDisturbedRunIsRefused() {
+    assertRefused(
+        "line.rounds['ours'][1]['other_load'] = 0.6; line.missing = 2",
+        "tls, GET: other load of 0.60 CPUs\n  tls, GET: unsteady floor, rounds missing: 2");
   }
 
   @Test
-  void aQuietRunIsPublishedWithoutItsPaths() throws IOException {
-    publish("0.03").orFail();
-    String page = Files.readString(directory.resolve("bench/RESULTS.md"));
-    assertTrue(page.contains("bench/run --rounds 3 tls` generated"), page);
+  void aShortRunIsRefused() {
+    assertRefused("run['sizes'] = dataclasses.asdict(sizes.SHORT)", "only a run at full size");
   }
 
-  private Command.Result publish(String otherLoad) throws IOException {
-    Files.writeString(
-        directory.resolve("run.json"),
-        """
-        {"failures": {}, "sizes": {"name": "full", "rounds": 3, "measure_seconds": 1},
-         "machine": {"engram": "abc", "arguments": "--rounds 3 --json /a/b tls --dir=/c",
-           "processors": 2, "model": "", "memory_bytes": 0, "kernel": "", "peers": ""},
-         "lines": [{"row": "tls", "work": "GET", "unit": "/s", "peer": null, "ratio": null,
-           "ours": {"median": 1, "low": 1, "high": 1}, "ours_us_per_op": 1, "peer_us_per_op": 1,
-           "rounds": {"ours": [{"other_load": 0}, {"other_load": %s}, {"other_load": 1}]}}]}
-        """
-            .formatted(otherLoad));
+  @Test
+  void anInterruptedRunIsRefused() {
+    assertRefused("run['finished'] = False", "unfinished rows");
+  }
+
+  @Test
+  void aQuietRunIsPublishedWithoutItsPathsAndWithItsColdLinesMarked() throws IOException {
+    publish("line.cold = ['too few records']").orFail();
+    String page = Files.readString(directory.resolve("bench/RESULTS.md"));
+    assertTrue(page.contains("bench/run --keep tls` generated"), page);
+    assertTrue(page.contains("| GET (cold) | 2/s | valkey: 3/s | 1.00 [0.25-2.00] |"), page);
+  }
+
+  private void assertRefused(String change, String reason) {
+    Command.Result result = publish(change);
+    assertTrue(result.exitCode() == 1 && result.err().contains(reason), result::toString);
+    assertFalse(Files.exists(directory.resolve("bench/RESULTS.md")));
+  }
+
+  /** Publishes a sound run after a change to it, which is Python code. */
+  private Command.Result publish(String change) {
     String script =
-        "mkdir bench; cp -r \"$0\"/{run,suite} bench; bench/run --publish --json run.json";
+        """
+        mkdir bench; cp -r "$0"/{run,suite} bench; cd bench
+        python3 -c "$1" "$2"; ./run --publish --json run.json
+        """;
     String suite = Settings.root().resolve("integration-tests/bench").toString();
-    return Command.run(
-        Duration.ofMinutes(1), directory, Map.of(), List.of("bash", "-ec", script, suite));
+    List<String> command = List.of("bash", "-ec", script, suite, WRITE_RUN, change);
+    return Command.run(Duration.ofMinutes(1), directory, Map.of(), command);
   }
 }
