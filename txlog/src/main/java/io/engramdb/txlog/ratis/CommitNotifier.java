@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class CommitNotifier {
-  /** Ratis advances its commit index at this interval, so an earlier check would find nothing. */
+  /** Under load no check finds anything to send, and each one wakes the append thread. */
   private static final long CHECK_MS = 2;
 
   /** Limit of the backoff while acknowledged entries still lack a quorum. */

@@ -104,6 +104,11 @@ final class CommitWatch {
     changes--;
   }
 
+  /** The newest index that was reported as committed, in any term; -1 if none was. */
+  long committedIndex() {
+    return toldIndex.get();
+  }
+
   /** Something is on disk, here or at a follower; any thread. */
   void look() {
     long term = ledTerm;

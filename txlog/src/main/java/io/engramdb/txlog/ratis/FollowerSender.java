@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * <p>Ratis makes one per follower and wants a thread in each; here none runs. Entries leave on the
  * thread of appends, the same for all followers, and the thread on which this member would take
  * entries of another leader: so what was read from the log for one request is of one leader's log,
- * and Ratis' own check of the term, at the end of its making, holds for all of it. Heartbeats leave
- * on the thread of control by the clock, whatever the appends are doing.
+ * and the check of the term, at the end of its making, holds for all of it. Heartbeats leave on the
+ * thread of control by the clock, whatever the appends are doing.
  *
  * <p>Several appends are under way at a time, bounded by count and bytes. When one fails, or the
  * connection does, everything from it on is sent again; replies to what was sent before that count
@@ -75,6 +75,7 @@ final class FollowerSender extends LogAppenderBase {
 
   private final SenderRound round;
   private final PeerLinks links;
+  private final AppendRequests requests;
 
   /** The leader's; it lives for one term. */
   private final long term;
@@ -130,6 +131,7 @@ final class FollowerSender extends LogAppenderBase {
     // Made while Ratis makes the leader of this term, or by its configuration thread, both under
     // the server's lock: nobody is in another term meanwhile.
     this.term = server.getInfo().getCurrentTerm();
+    this.requests = new AppendRequests(server, leader, follower, round.commits(), term);
     this.requestTimeoutNs = TimeUnit.MILLISECONDS.toNanos(requestTimeoutMs);
   }
 
@@ -328,9 +330,7 @@ final class FollowerSender extends LogAppenderBase {
     }
     // Throws if this member is in a later term: its log could be of another leader by now.
     AppendEntriesRequestProto request =
-        getLeaderState()
-            .newAppendEntriesRequestProto(
-                follower, entries, previous, lastCallId.getAndIncrement());
+        requests.append(entries, previous, lastCallId.getAndIncrement());
     long last = next + entries.size() - 1;
     Append append = new Append(generation, next, last, request.getSerializedSize());
     underWay.add(append);
@@ -430,7 +430,8 @@ final class FollowerSender extends LogAppenderBase {
           idleSinceNs = System.nanoTime();
           round.notifier().senderIdle();
         }
-        getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
+        // Not through the leader state, which would recompute watches that nobody has set.
+        follower.updateCommitIndex(reply.getFollowerCommit());
         if (follower.updateMatchIndex(reply.getMatchIndex())) {
           round.commits().look();
           follower.updateNextIndex(reply.getMatchIndex() + 1);
@@ -469,7 +470,7 @@ final class FollowerSender extends LogAppenderBase {
       return true;
     }
     long match = getFollower().getMatchIndex();
-    long commit = Math.min(match, getRaftLog().getLastCommittedIndex());
+    long commit = Math.min(match, requests.commitIndex());
     if (commit > Math.max(announcedCommit, getFollower().getCommitIndex())) {
       announcedCommit = commit;
       // On the control thread, so that a heartbeat being built there cannot reset the trigger.
@@ -699,10 +700,7 @@ final class FollowerSender extends LogAppenderBase {
     // In this order: an index that was raised for an append is seen together with that append.
     long next = getFollower().getNextIndex();
     TermIndex previous = underWayCount == 0 ? getPrevious(next) : null;
-    AppendEntriesRequestProto request =
-        getLeaderState()
-            .newAppendEntriesRequestProto(
-                getFollower(), List.of(), previous, lastCallId.getAndIncrement());
+    AppendEntriesRequestProto request = requests.heartbeat(previous, lastCallId.getAndIncrement());
     resetHeartbeatTrigger();
     if (heartbeatsUnderWay++ == 0) {
       oldestHeartbeatNs = System.nanoTime();

@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -84,6 +85,14 @@ public final class RatisLogCluster implements AutoCloseable {
 
   public static RaftServer.Division division(RatisTxLog log) {
     return log.division();
+  }
+
+  RatisTxLog log(String name) {
+    return Objects.requireNonNull(logs.get(name));
+  }
+
+  MemberRpc rpc(String name) {
+    return (MemberRpc) log(name).server().getServerRpc();
   }
 
   public Path directory(String name) {
