@@ -70,6 +70,15 @@ public interface TxLog extends AutoCloseable {
   void start(LogListener listener, LogPosition snapshot) throws IOException;
 
   /**
+   * Sets whether {@link LogListener#onCommitted} may lag by some tens of milliseconds under load,
+   * which saves CPU time. It may not at first. {@link LogListener#onCommittedAhead} never lags.
+   */
+  default void allowSlowDelivery(boolean allowed) {}
+
+  /** Delivers what is committed, or else the next commit, without that lag. Any thread. */
+  default void expediteDelivery() {}
+
+  /**
    * What this member knows about leadership just now; for display and routing, never as a proof.
    */
   LogStatus status();

@@ -14,7 +14,7 @@ import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a member from applying committed entries more often than every two milliseconds.
+ * Keeps a member from applying committed entries more often than its {@link Pace} allows.
  *
  * <p>Ratis 3.3.0 wakes its applying thread for each append that tells a follower of a commit, just
  * before the follower acknowledges that append. Where processors are few, the thread was in the way
@@ -40,10 +40,10 @@ final class ApplyPace extends AwaitForSignal {
   }
 
   /** To be called when the member has started. */
-  static void begin(RaftServer.Division member) {
+  static void begin(RaftServer.Division member, Pace pace) {
     Object updater = updater(member);
     AwaitForSignal original = (AwaitForSignal) get(SIGNAL, updater);
-    set(SIGNAL, updater, new ApplyPace(new Pace()));
+    set(SIGNAL, updater, new ApplyPace(pace));
     // Whoever waits for the old one looks at the new one next.
     original.signal();
   }

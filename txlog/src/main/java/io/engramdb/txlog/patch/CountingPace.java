@@ -14,7 +14,7 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps Ratis from counting a leader's commits more often than every two milliseconds.
+ * Keeps Ratis from counting a leader's commits more often than its {@link Pace} allows.
  *
  * <p>Ratis 3.3.0 wakes a thread for each flush and each acknowledgement, which counts and wakes the
  * applying thread. With small records the two took a fifth of a processor from the thread that
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * option for it, so the queue from which the counting thread gets its events is exchanged for one
  * that makes it pause. Events are the same for it however many come meanwhile, so none is lost.
  *
- * <p>What is later by that pause: the commit index that followers hear, so that their data are so
- * much older; a change of members; and a leader's stepping down by itself.
+ * <p>What is later by that pause: the leader's own delivery, a change of members, and a leader's
+ * stepping down by itself. The last two never wait for a slow pause.
  */
 final class CountingPace {
   private static final Field ROLE = field(MEMBER + "RaftServerImpl", "role");
@@ -35,7 +35,7 @@ final class CountingPace {
   private CountingPace() {}
 
   /** To be called in each term that the member leads; nothing happens if it does so no more. */
-  static void begin(RaftServer.Division member) {
+  static void begin(RaftServer.Division member, Pace pace) {
     Object leader = leader(member);
     if (leader == null) {
       return;
@@ -43,14 +43,15 @@ final class CountingPace {
     Object events = get(EVENTS, leader);
     @SuppressWarnings("unchecked")
     BlockingQueue<Object> original = (BlockingQueue<Object>) get(QUEUE, events);
-    PacedQueue paced = new PacedQueue(new Pace());
+    Object count = get(COUNT, leader);
+    PacedQueue paced = new PacedQueue(pace, count);
     // Ratis adds events under this lock: none gets into the old queue afterwards.
     synchronized (events) {
       set(QUEUE, events, paced);
       original.drainTo(paced);
     }
     // Whoever waits at the old queue looks at the new one next.
-    original.add(get(COUNT, leader));
+    original.add(count);
   }
 
   /** Whether the member leads and counts at that pace. */
@@ -73,13 +74,30 @@ final class CountingPace {
 
     private final transient Pace pace;
 
-    PacedQueue(Pace pace) {
+    /** The event that asks for a count; only it may wait for a slow pause. */
+    private final transient Object count;
+
+    PacedQueue(Pace pace, Object count) {
       super(CAPACITY);
       this.pace = pace;
+      this.count = count;
+    }
+
+    @Override
+    public void put(Object event) throws InterruptedException {
+      super.put(event);
+      if (!count.equals(event)) {
+        pace.expedite();
+      }
     }
 
     @Override
     public @Nullable Object poll(long timeout, TimeUnit unit) throws InterruptedException {
+      // An event that was queued behind a count has lost its expedite() to that count.
+      Object next = peek();
+      if (next != null && !count.equals(next)) {
+        pace.expedite();
+      }
       pace.pause();
       Object event = super.poll(timeout, unit);
       if (event != null) {

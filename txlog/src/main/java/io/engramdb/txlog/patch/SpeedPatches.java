@@ -30,8 +30,8 @@ public final class SpeedPatches {
   }
 
   /** Call once the member has started. */
-  public void afterStart(RaftServer.Division member) {
-    apply("ApplyPace", () -> ApplyPace.begin(member));
+  public void afterStart(RaftServer.Division member, DeliveryPace pace) {
+    apply("ApplyPace", () -> ApplyPace.begin(member, pace.applying()));
     apply("SegmentWriter", () -> patchOpenSegment = new SegmentWriter(member)::look);
   }
 
@@ -43,8 +43,8 @@ public final class SpeedPatches {
   }
 
   /** Call in each term that the member leads. */
-  public static void afterElection(RaftServer.Division member) {
-    apply("CountingPace", () -> CountingPace.begin(member));
+  public static void afterElection(RaftServer.Division member, DeliveryPace pace) {
+    apply("CountingPace", () -> CountingPace.begin(member, pace.counting()));
   }
 
   static void apply(String name, Runnable patch) {

@@ -1,5 +1,6 @@
 package io.engramdb.txlog.ratis;
 
+import io.engramdb.txlog.patch.DeliveryPace;
 import io.engramdb.txlog.wire.FrameListener;
 import io.engramdb.txlog.wire.WireConnection;
 import io.engramdb.txlog.wire.WireLoop;
@@ -56,6 +57,7 @@ final class AppendInbox implements FrameListener {
   private final WireLoop loop;
   private final RaftServer server;
   private final AppendGuard guard;
+  private final DeliveryPace pace;
   private final Supplier<ApplyBacklog> backlog;
   private boolean pollingBacklog;
   private final ArrayDeque<Unanswered> unanswered = new ArrayDeque<>();
@@ -66,10 +68,16 @@ final class AppendInbox implements FrameListener {
   /** Whether a look at the queue is under way; set by whoever completes an append. */
   private final AtomicBoolean lookComes = new AtomicBoolean();
 
-  AppendInbox(WireLoop loop, RaftServer server, AppendGuard guard, Supplier<ApplyBacklog> backlog) {
+  AppendInbox(
+      WireLoop loop,
+      RaftServer server,
+      AppendGuard guard,
+      DeliveryPace pace,
+      Supplier<ApplyBacklog> backlog) {
     this.loop = loop;
     this.server = server;
     this.guard = guard;
+    this.pace = pace;
     this.backlog = backlog;
   }
 
@@ -113,6 +121,7 @@ final class AppendInbox implements FrameListener {
       throw new IOException("this member must first apply the entries that it has");
     }
     backlog.get().add(request, sizeBytes);
+    pace.appended(sizeBytes);
     return guard.append(server, request);
   }
 

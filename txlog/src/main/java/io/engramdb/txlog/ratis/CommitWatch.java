@@ -1,6 +1,7 @@
 package io.engramdb.txlog.ratis;
 
 import io.engramdb.txlog.api.LogListener;
+import io.engramdb.txlog.patch.DeliveryPace;
 import io.engramdb.txlog.patch.SpeedPatches;
 import java.util.Arrays;
 import java.util.Collection;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommitWatch {
   private final LogListener listener;
+  private final DeliveryPace pace;
   private final AtomicLong toldIndex = new AtomicLong(-1);
 
   private volatile @Nullable SenderRound senders;
@@ -68,8 +70,14 @@ final class CommitWatch {
     }
   }
 
-  CommitWatch(LogListener listener) {
+  CommitWatch(LogListener listener, DeliveryPace pace) {
     this.listener = listener;
+    this.pace = pace;
+  }
+
+  /** The pace of Ratis' own counting, which is suspended whenever this class cannot count. */
+  DeliveryPace pace() {
+    return pace;
   }
 
   /** Knows what followers have acknowledged. */
@@ -88,7 +96,7 @@ final class CommitWatch {
     ledTerm = term;
     RaftServer.Division member = division;
     if (member != null) {
-      SpeedPatches.afterElection(member);
+      SpeedPatches.afterElection(member, pace);
     }
   }
 
@@ -98,6 +106,7 @@ final class CommitWatch {
 
   synchronized void membershipChanges() {
     changes++;
+    pace.suspend();
   }
 
   synchronized void membershipChanged() {
@@ -114,10 +123,15 @@ final class CommitWatch {
     long term = ledTerm;
     SenderRound followers = senders;
     RaftServer.Division member = division;
-    if (term == 0 || followers == null || member == null || changes != 0) {
+    if (term == 0 || followers == null || member == null) {
       return;
     }
-    long index = majorityIndex(member, followers, term);
+    long index = changes == 0 ? majorityIndex(member, followers, term) : -1;
+    if (index < 0) {
+      // Replies now wait for Ratis' count.
+      pace.suspend();
+      return;
+    }
     // Last: what was read before belongs to this term if the term is still the same.
     if (index < startIndex
         || index <= toldIndex.get()

@@ -1,6 +1,7 @@
 package io.engramdb.txlog.ratis;
 
 import io.engramdb.txlog.api.Member;
+import io.engramdb.txlog.patch.DeliveryPace;
 import io.engramdb.txlog.wire.FrameListener;
 import io.engramdb.txlog.wire.PeerCertificate;
 import io.engramdb.txlog.wire.WireConnection;
@@ -48,6 +49,7 @@ final class ControlInbox implements FrameListener, AutoCloseable {
   private final MemberAddresses addresses;
   private final ThreadPoolExecutor requests;
   private final LeaderWatch watch;
+  private final DeliveryPace pace;
   private final LeaderCommit leaderCommit = new LeaderCommit();
   private volatile long heartbeatNs = System.nanoTime();
 
@@ -57,7 +59,9 @@ final class ControlInbox implements FrameListener, AutoCloseable {
       RaftServer server,
       MemberGate gate,
       MemberAuthenticator authenticator,
-      MemberAddresses addresses) {
+      MemberAddresses addresses,
+      DeliveryPace pace) {
+    this.pace = pace;
     this.loop = loop;
     this.server = server;
     this.gate = gate;
@@ -219,6 +223,8 @@ final class ControlInbox implements FrameListener, AutoCloseable {
         .whenComplete(
             (reply, failure) -> {
               if (failure == null) {
+                // A heartbeat announces the last commit before a pause of the writes.
+                pace.expedite();
                 reply(from, WireMessage.APPEND_REPLY, callId, reply);
               } else {
                 failed(from, callId, failure);

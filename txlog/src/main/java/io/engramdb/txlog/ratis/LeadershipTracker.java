@@ -37,6 +37,7 @@ final class LeadershipTracker {
 
   void elected(long term) {
     ledTerm = term;
+    commits.pace().leaderChanged(true);
     lane.hand(() -> listener.onElected(term));
   }
 
@@ -56,6 +57,7 @@ final class LeadershipTracker {
   }
 
   void leaderChanged(@Nullable String leader, long term) {
+    commits.pace().leaderChanged(false);
     lane.hand(() -> listener.onLeaderChanged(leader, term));
   }
 

@@ -94,7 +94,8 @@ final class MemberRpc implements RaftServerRpc {
     this.authenticator = new MemberAuthenticator(endpoint, control);
     this.addresses = new MemberAddresses(endpoint, control, this::route);
     this.controlInbox =
-        new ControlInbox(endpoint.self(), control, server, gate, authenticator, addresses);
+        new ControlInbox(
+            endpoint.self(), control, server, gate, authenticator, addresses, commits.pace());
     this.listener =
         new WireListener(
             endpoint.tls(),
@@ -105,7 +106,12 @@ final class MemberRpc implements RaftServerRpc {
                 Lane.APPENDS,
                 new Reader(
                     appends,
-                    new AppendInbox(appends, server, guard, () -> Objects.requireNonNull(backlog))),
+                    new AppendInbox(
+                        appends,
+                        server,
+                        guard,
+                        commits.pace(),
+                        () -> Objects.requireNonNull(backlog))),
                 Lane.MESSAGES,
                 new Reader(messages.loop(), messages),
                 Lane.CLUSTER,

@@ -14,6 +14,7 @@ import io.engramdb.txlog.api.ProposeResult;
 import io.engramdb.txlog.api.RecordKind;
 import io.engramdb.txlog.api.TxLog;
 import io.engramdb.txlog.api.TxLogConfig;
+import io.engramdb.txlog.patch.DeliveryPace;
 import io.engramdb.txlog.patch.RatisVersion;
 import io.engramdb.txlog.patch.SpeedPatches;
 import io.engramdb.txlog.wire.Lane;
@@ -55,6 +56,7 @@ public final class RatisTxLog implements TxLog {
   private final AppendGuard appendGuard = new AppendGuard();
   private final EpochGuard epochGuard = new EpochGuard();
   private final FeatureFence fence = new FeatureFence();
+  private final DeliveryPace pace = new DeliveryPace();
   private final Consumer<RaftProperties> overrides;
   private final MessageLanes messages;
   private final ClusterLane cluster;
@@ -180,7 +182,7 @@ public final class RatisTxLog implements TxLog {
       LogPosition begin)
       throws IOException {
     NoticeLane lane = new NoticeLane(config.self(), failure -> listenerFailed(listener, failure));
-    CommitWatch commits = new CommitWatch(listener);
+    CommitWatch commits = new CommitWatch(listener, pace);
     LeadershipTracker leadership = new LeadershipTracker(lane, listener, commits);
     CommittedEntryStateMachine bridge =
         config.selfMember().role() == Member.Role.LOG_VOTER
@@ -233,7 +235,7 @@ public final class RatisTxLog implements TxLog {
     storage.begin(division);
     running = all;
     server.start();
-    patches.afterStart(division);
+    patches.afterStart(division, pace);
     bridge.logOpened(division.getRaftLog());
     serverStarted = true;
     rpc.watchMembership(division, changes::changed);
@@ -325,10 +327,26 @@ public final class RatisTxLog implements TxLog {
     if (epoch == resignedTerm) {
       return ProposeResult.NOT_LEADER;
     }
+    if (kind == RecordKind.DATA || kind == RecordKind.LEASE_RENEWAL) {
+      pace.appended(length);
+    } else {
+      // The shard settles these only in order, and all later records wait for them.
+      pace.suspend();
+    }
     Running now = running;
     return now == null
         ? ProposeResult.UNAVAILABLE
         : now.submission.propose(epoch, sequence, kind, payload, offset, length, position);
+  }
+
+  @Override
+  public void allowSlowDelivery(boolean allowed) {
+    pace.allowSlow(allowed);
+  }
+
+  @Override
+  public void expediteDelivery() {
+    pace.expedite();
   }
 
   @Override
@@ -366,6 +384,7 @@ public final class RatisTxLog implements TxLog {
 
   @Override
   public CompletableFuture<Void> transferLeadership(@Nullable String target, long timeoutMs) {
+    pace.suspend();
     Running now = running;
     return now == null ? closedFuture() : now.membership.transfer(target, timeoutMs);
   }
@@ -428,6 +447,8 @@ public final class RatisTxLog implements TxLog {
     if (now == null) {
       throw new IOException("log of " + config.self() + " is closed");
     }
+    // A reader that follows the log waits for the next delivery.
+    pace.suspend();
     now.disk.replay(firstIndex, lastIndex, consumer);
   }
 
@@ -447,6 +468,7 @@ public final class RatisTxLog implements TxLog {
       return;
     }
     running = null;
+    pace.allowSlow(false);
     if (admission != null) {
       admission.close();
     }
@@ -535,6 +557,10 @@ public final class RatisTxLog implements TxLog {
     Running now = running;
     Invariant.check(now != null, "log of %s is closed", config.self());
     return now.bridge;
+  }
+
+  DeliveryPace pace() {
+    return pace;
   }
 
   AppendGuard appendGuard() {

@@ -63,6 +63,7 @@ public final class LogVoterServer implements AutoCloseable {
 
     Run(TxLogConfig with) {
       log = new RatisTxLog(with);
+      log.allowSlowDelivery(true);
       yield = new LeadershipYield(with.self(), log, log::members);
       purgeFloor = new PurgeFloor(with.self(), log);
       log.messages().receive(this::received);

@@ -25,7 +25,7 @@ class CountingPaceTest {
 
   @Test
   void theReaderPausesAfterAnEventForWhatIsLeft() throws Exception {
-    PacedQueue queue = new PacedQueue(new Pace(() -> nowNs, pausesNs::add));
+    PacedQueue queue = new PacedQueue(new Pace(() -> nowNs, pausesNs::add), "first");
     assertNull(queue.poll(0, TimeUnit.MILLISECONDS));
     queue.add("first");
     assertEquals("first", queue.poll(0, TimeUnit.MILLISECONDS));
@@ -37,6 +37,20 @@ class CountingPaceTest {
     nowNs += Pace.PAUSE_NS;
     assertNull(queue.poll(0, TimeUnit.MILLISECONDS));
     assertEquals(1, pausesNs.size(), "so much has passed already");
+  }
+
+  @Test
+  void onlyACountWaitsForASlowPause() throws Exception {
+    long slowNs = 10 * Pace.PAUSE_NS;
+    PacedQueue queue = new PacedQueue(new Pace(() -> nowNs, pausesNs::add, () -> slowNs), "count");
+    queue.put("count");
+    queue.put("step down");
+    assertEquals("count", queue.poll(0, TimeUnit.MILLISECONDS));
+    assertEquals("step down", queue.poll(0, TimeUnit.MILLISECONDS));
+    assertEquals(List.of(Pace.PAUSE_NS), pausesNs);
+    queue.put("count");
+    assertEquals("count", queue.poll(0, TimeUnit.MILLISECONDS));
+    assertEquals(slowNs, pausesNs.get(1));
   }
 
   @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.txlog.api.LogPosition;
 import io.engramdb.txlog.api.RecordKind;
+import io.engramdb.txlog.patch.DeliveryPace;
 import io.engramdb.txlog.sim.NoticeRecorder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -102,7 +103,7 @@ class EnvelopeAndGuardTest {
         heard,
         lane,
         new EpochGuard(),
-        new LeadershipTracker(lane, heard, new CommitWatch(heard)),
+        new LeadershipTracker(lane, heard, new CommitWatch(heard, new DeliveryPace())),
         () -> 9,
         LogPosition.NONE);
   }

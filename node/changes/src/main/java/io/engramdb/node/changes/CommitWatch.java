@@ -39,6 +39,9 @@ final class CommitWatch {
         end(waiter, true);
       }
     }
+    if (!waiters.isEmpty()) {
+      durable.log().expediteDelivery();
+    }
   }
 
   private void end(Waiter waiter, boolean holds) {
@@ -52,6 +55,7 @@ final class CommitWatch {
     }
     Waiter waiter = new Waiter(condition, new CompletableFuture<>());
     waiters.add(waiter);
+    durable.log().expediteDelivery();
     host.scheduler().schedule(() -> end(waiter, false), timeoutMs);
     return waiter.result();
   }

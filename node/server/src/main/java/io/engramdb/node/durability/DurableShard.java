@@ -786,6 +786,7 @@ public final class DurableShard {
     @Override
     public void tick(long nowMs) {
       gate.tick();
+      log.allowSlowDelivery(isDeliveryUnobserved());
       rollBackIfDrained();
       if (snapshotter != null) {
         snapshotter.tick(nowMs);
@@ -799,6 +800,12 @@ public final class DurableShard {
       } else if (isLoaded()) {
         loadProgress.end();
       }
+    }
+
+    /** A primary's clients depend on early commits; a replica's would see the lag. */
+    private boolean isDeliveryUnobserved() {
+      return shard.state() == ShardState.LEADING
+          || (shard.state() == ShardState.FOLLOWING && metrics.connectedClients == 0);
     }
 
     /** An archive that hears nothing for long could not tell silence from a lag. */

@@ -142,6 +142,7 @@ public final class ReadBarriers {
       } else if (!isReplica() || scheduler.nanoTime() - round.deadlineNs >= 0) {
         rounds.removeFirst().barrier.finish();
       } else {
+        durable.log().expediteDelivery();
         return;
       }
     }

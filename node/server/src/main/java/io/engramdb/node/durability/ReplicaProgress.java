@@ -33,6 +33,7 @@ public final class ReplicaProgress {
   private final ShardScheduler scheduler;
   private final Supplier<List<String>> dataReplicas;
   private final LongSupplier readableIndex;
+  private final Runnable expediteDelivery;
   private final Map<String, Replica> replicas = new HashMap<>();
 
   private static final class Replica {
@@ -50,16 +51,19 @@ public final class ReplicaProgress {
    *
    * @param dataReplicas names of the other voters that hold data
    * @param readableIndex newest index that reads on this node see; -1 while it serves none
+   * @param expediteDelivery called while a queried index is not readable yet
    */
   public ReplicaProgress(
       MessageRouter messages,
       ShardScheduler scheduler,
       Supplier<List<String>> dataReplicas,
-      LongSupplier readableIndex) {
+      LongSupplier readableIndex,
+      Runnable expediteDelivery) {
     this.messages = messages;
     this.scheduler = scheduler;
     this.dataReplicas = dataReplicas;
     this.readableIndex = readableIndex;
+    this.expediteDelivery = expediteDelivery;
     messages.onShardThread(
         ShardMessages.PROGRESS_QUERY,
         (primary, query) -> reportWhenReadable(primary, query.getIndex(), scheduler.nanoTime()));
@@ -147,6 +151,7 @@ public final class ReplicaProgress {
           ShardMessages.PROGRESS_REPORT,
           ProgressReport.newBuilder().setIndex(readable).build());
     } else if (scheduler.nanoTime() - queriedAtNs < QUERY_LIFETIME_NS) {
+      expediteDelivery.run();
       scheduler.schedule(() -> reportWhenReadable(primary, index, queriedAtNs), POLL_MS);
     }
   }

@@ -128,6 +128,16 @@ public final class EncryptedLog implements TxLog {
   }
 
   @Override
+  public void allowSlowDelivery(boolean allowed) {
+    log.allowSlowDelivery(allowed);
+  }
+
+  @Override
+  public void expediteDelivery() {
+    log.expediteDelivery();
+  }
+
+  @Override
   public LogStatus status() {
     return log.status();
   }

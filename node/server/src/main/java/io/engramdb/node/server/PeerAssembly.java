@@ -77,7 +77,8 @@ record PeerAssembly(
             memberMessages,
             context.scheduler(),
             members::otherDataMembers,
-            () -> durable.shard().state().showsData() ? durable.appliedIndex() : -1);
+            () -> durable.shard().state().showsData() ? durable.appliedIndex() : -1,
+            log::expediteDelivery);
     context.tasks().add(() -> progress.refresh(sampler.newest()));
     durable.chooseSuccessorsBy(progress);
     followIndexRebuilds(context, storage, memberMessages, progress);

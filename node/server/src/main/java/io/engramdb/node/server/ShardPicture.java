@@ -255,7 +255,9 @@ public final class ShardPicture implements ShardStatus {
 
   @Override
   public long commitIndex() {
-    return Math.max(durable.heardIndex(), sampler.newest().commitIndex());
+    // A primary settles its records before the log delivers them.
+    long known = Math.max(durable.appliedIndex(), durable.heardIndex());
+    return Math.max(known, sampler.newest().commitIndex());
   }
 
   @Override

@@ -223,7 +223,8 @@ final class SimNode {
             router,
             thread,
             settings.otherDataMembers(),
-            () -> own.shard().state().showsData() ? own.appliedIndex() : -1);
+            () -> own.shard().state().showsData() ? own.appliedIndex() : -1,
+            own.log()::expediteDelivery);
     progress = tracker;
     own.chooseSuccessorsBy(tracker);
     RollbackFailover.install(own, thread, tracker, settings.otherDataMembers());

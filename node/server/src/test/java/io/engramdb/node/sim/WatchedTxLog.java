@@ -20,6 +20,11 @@ final class WatchedTxLog implements TxLog {
   private final SimWorld world;
   private @Nullable CompletableFuture<Void> transfer;
 
+  /** What the shard has asked of the delivery; the simulated log has no pace. */
+  boolean slowDeliveryAllowed;
+
+  int expediteCount;
+
   WatchedTxLog(TxLog log, SimNode node, SimWorld world) {
     this.log = log;
     this.node = node;
@@ -49,6 +54,16 @@ final class WatchedTxLog implements TxLog {
   @Override
   public void start(LogListener listener) throws IOException {
     log.start(listener);
+  }
+
+  @Override
+  public void allowSlowDelivery(boolean allowed) {
+    slowDeliveryAllowed = allowed;
+  }
+
+  @Override
+  public void expediteDelivery() {
+    expediteCount++;
   }
 
   @Override
