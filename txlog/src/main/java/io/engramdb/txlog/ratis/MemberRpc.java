@@ -86,7 +86,8 @@ final class MemberRpc implements RaftServerRpc {
     this.requestTimeoutMs =
         RaftServerConfigKeys.Rpc.requestTimeout(server.getProperties())
             .toLong(TimeUnit.MILLISECONDS);
-    this.appends = new WireLoop("log-appends-" + endpoint.self());
+    // Only the loop's own thread can encrypt, so borrowing it would gain nothing with TLS.
+    this.appends = new WireLoop("log-appends-" + endpoint.self(), endpoint.tls() == null);
     this.control = new WireLoop("log-control-" + endpoint.self());
     this.round = new SenderRound(appends, control, commits);
     this.messages = unlogged.members();

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection whose hello was answered: frames in both directions. Only on the thread of its lane.
+ * A connection whose hello was answered: frames in both directions. Only on the thread of its lane;
+ * {@link #send} and {@link #flush} also inside {@link WireLoop#tryRun}.
  *
  * <p>A body is copied once on its way in, from the socket's buffer to the array that the listener
  * gets, and once on its way out. The array for a large body grows with what has arrived, so that a
@@ -44,6 +45,7 @@ public final class WireConnection extends ChannelInboundHandlerAdapter {
   private final Hello hello;
   private final FrameListener listener;
   private final FrameBudget budget;
+  private final DirectOutput direct;
   private final byte[] head = new byte[HEAD_BYTES];
   private int headFilled;
   private byte type;
@@ -59,6 +61,7 @@ public final class WireConnection extends ChannelInboundHandlerAdapter {
     this.hello = hello;
     this.listener = listener;
     this.budget = budget;
+    this.direct = new DirectOutput(channel, this);
   }
 
   /** The certificate of the member that connected; null without TLS. */
@@ -94,22 +97,45 @@ public final class WireConnection extends ChannelInboundHandlerAdapter {
 
   /** Puts a frame into the buffer of what is to be sent; on a closed connection nothing happens. */
   public void send(byte frameType, long frameCallId, Payload payload) {
-    Invariant.check(channel.eventLoop().inEventLoop(), "frame from a foreign thread");
+    boolean borrowed = isBorrowed();
     if (isClosed()) {
       return;
     }
     int size = payload.sizeBytes();
     Invariant.check(size <= MAX_BODY_BYTES, "frame of %d bytes", size);
+    if (borrowed) {
+      encode(frameType, frameCallId, payload, direct.reserve(HEAD_BYTES + size));
+      return;
+    }
     ByteBuf buffer = channel.alloc().directBuffer(HEAD_BYTES + size, HEAD_BYTES + size);
     try {
-      buffer.writeInt(size).writeByte(frameType).writeLong(frameCallId);
-      payload.writeTo(buffer.internalNioBuffer(buffer.writerIndex(), size));
-      buffer.writerIndex(HEAD_BYTES + size);
-    } catch (IOException e) {
+      encode(frameType, frameCallId, payload, buffer);
+    } catch (RuntimeException e) {
       buffer.release();
+      throw e;
+    }
+    direct.moveToChannel();
+    channel.write(buffer, channel.voidPromise());
+  }
+
+  private boolean isBorrowed() {
+    if (channel.eventLoop().inEventLoop()) {
+      return false;
+    }
+    Invariant.check(WireLoop.isBorrowed(channel.eventLoop()), "frame from a foreign thread");
+    return true;
+  }
+
+  /** Appends a whole frame to the buffer, or nothing. */
+  private static void encode(byte frameType, long frameCallId, Payload payload, ByteBuf buffer) {
+    int size = payload.sizeBytes();
+    int bodyStart = buffer.writerIndex() + HEAD_BYTES;
+    try {
+      payload.writeTo(buffer.internalNioBuffer(bodyStart, size));
+    } catch (IOException e) {
       throw new IllegalStateException("a frame can't be written", e);
     }
-    channel.write(buffer, channel.voidPromise());
+    buffer.writeInt(size).writeByte(frameType).writeLong(frameCallId).writerIndex(bodyStart + size);
   }
 
   /** Answers that a request failed. */
@@ -143,7 +169,12 @@ public final class WireConnection extends ChannelInboundHandlerAdapter {
 
   /** Sends what was put in. */
   public void flush() {
-    channel.flush();
+    if (isBorrowed()) {
+      direct.flush();
+    } else {
+      direct.moveToChannel();
+      channel.flush();
+    }
   }
 
   /** Ends it; {@link FrameListener#closed} follows. */
@@ -253,6 +284,7 @@ public final class WireConnection extends ChannelInboundHandlerAdapter {
   public void channelInactive(ChannelHandlerContext context) {
     closed = true;
     releaseBody();
+    direct.release();
     listener.closed(this);
   }
 
