@@ -5,10 +5,10 @@ import static io.engramdb.txlog.patch.RatisFields.field;
 import static io.engramdb.txlog.patch.RatisFields.get;
 import static io.engramdb.txlog.patch.RatisFields.set;
 
-import io.engramdb.txlog.wire.WireLoop;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -16,7 +16,7 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the thread of appends finish a follower's append once it is on disk.
+ * Lets the inbox of appends finish a follower's append once it is on disk.
  *
  * <p>Ratis 3.3.0 gives that to a pool, and the pool's thread then woke the thread of appends, which
  * sends the acknowledgement: one change of thread more than needed, while a client waits. There is
@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 final class AppendFinish extends AbstractExecutorService {
   private static final Field POOL = field(MEMBER + "RaftServerImpl", "serverExecutor");
 
-  private final WireLoop appends;
+  private final Executor appends;
   private final ExecutorService pool;
   private final AtomicReference<@Nullable Thread> disk;
 
-  AppendFinish(WireLoop appends, ExecutorService pool, AtomicReference<@Nullable Thread> disk) {
+  AppendFinish(Executor appends, ExecutorService pool, AtomicReference<@Nullable Thread> disk) {
     this.appends = appends;
     this.pool = pool;
     this.disk = disk;
@@ -43,7 +43,7 @@ final class AppendFinish extends AbstractExecutorService {
    * @param disk the disk thread; as long as it is not known, the pool does all
    */
   static void begin(
-      RaftServer.Division member, WireLoop appends, AtomicReference<@Nullable Thread> disk) {
+      RaftServer.Division member, Executor appends, AtomicReference<@Nullable Thread> disk) {
     set(POOL, member, new AppendFinish(appends, (ExecutorService) get(POOL, member), disk));
   }
 

@@ -1,8 +1,8 @@
 package io.engramdb.txlog.patch;
 
-import io.engramdb.txlog.wire.WireLoop;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.NullMarked;
@@ -24,7 +24,7 @@ public final class SpeedPatches {
   private volatile Runnable patchOpenSegment = () -> {};
 
   /** Call before the member starts. */
-  public void beforeStart(RaftServer.Division member, WireLoop appends) {
+  public void beforeStart(RaftServer.Division member, Executor appends) {
     apply("TermIndex cache", () -> SegmentMemory.forgetPositions());
     apply("AppendFinish", () -> AppendFinish.begin(member, appends, diskThread));
   }

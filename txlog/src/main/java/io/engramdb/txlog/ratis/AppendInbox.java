@@ -46,6 +46,9 @@ final class AppendInbox implements FrameListener {
   /** Interval at which a full backlog is checked. */
   private static final long BACKLOG_POLL_US = 1_000;
 
+  /** Too few bytes for entries that fill Ratis' disk queue; see {@link #finish}. */
+  private static final long MAX_DIRECT_BYTES = 64 << 10;
+
   /** One append that Ratis has, with where its reply goes. */
   private record Unanswered(
       WireConnection from,
@@ -123,6 +126,34 @@ final class AppendInbox implements FrameListener {
     backlog.get().add(request, sizeBytes);
     pace.appended(sizeBytes);
     return guard.append(server, request);
+  }
+
+  /**
+   * Disk thread: runs Ratis' completion of a flushed append. If the loop is idle, the disk thread
+   * borrows it and sends the acknowledgement itself.
+   *
+   * <p>The completion takes the log's lock, whose holder waits for the disk thread if the disk
+   * queue is full. With an idle loop and few unanswered bytes, that queue has room and nothing
+   * fills it.
+   */
+  void finish(Runnable completion) {
+    if (!loop.tryRun(() -> finishDirectly(completion))) {
+      loop.execute(completion);
+    }
+  }
+
+  private void finishDirectly(Runnable completion) {
+    if (unansweredBytes > MAX_DIRECT_BYTES) {
+      loop.execute(completion);
+      return;
+    }
+    // Keeps the completion from waking the loop.
+    lookComes.set(true);
+    try {
+      completion.run();
+    } finally {
+      answer();
+    }
   }
 
   private void look() {

@@ -62,6 +62,7 @@ final class MemberRpc implements RaftServerRpc {
   private final long requestTimeoutMs;
   private final WireLoop appends;
   private final WireLoop control;
+  private final AppendInbox inbox;
   private final ControlInbox controlInbox;
   private final WireListener listener;
   private final SenderRound round;
@@ -97,6 +98,9 @@ final class MemberRpc implements RaftServerRpc {
     this.controlInbox =
         new ControlInbox(
             endpoint.self(), control, server, gate, authenticator, addresses, commits.pace());
+    this.inbox =
+        new AppendInbox(
+            appends, server, guard, commits.pace(), () -> Objects.requireNonNull(backlog));
     this.listener =
         new WireListener(
             endpoint.tls(),
@@ -105,14 +109,7 @@ final class MemberRpc implements RaftServerRpc {
                 Lane.CONTROL,
                 new Reader(control, controlInbox),
                 Lane.APPENDS,
-                new Reader(
-                    appends,
-                    new AppendInbox(
-                        appends,
-                        server,
-                        guard,
-                        commits.pace(),
-                        () -> Objects.requireNonNull(backlog))),
+                new Reader(appends, inbox),
                 Lane.MESSAGES,
                 new Reader(messages.loop(), messages),
                 Lane.CLUSTER,
@@ -204,6 +201,10 @@ final class MemberRpc implements RaftServerRpc {
   private synchronized void route(String name, String address) {
     peers.computeIfAbsent(RaftPeerId.valueOf(name), _ -> newLinks(name, address)).address(address);
     messages.add(name, address, endpoint);
+  }
+
+  AppendInbox inbox() {
+    return inbox;
   }
 
   SenderRound round() {

@@ -209,7 +209,7 @@ public final class RatisTxLog implements TxLog {
       throw e;
     }
     MemberRpc rpc = (MemberRpc) server.getServerRpc();
-    patches.beforeStart(division, rpc.appends());
+    patches.beforeStart(division, rpc.inbox()::finish);
     rpc.backlog(new ApplyBacklog(division, listener.maxBacklogBytes()));
     bridge.deferWhenBusy(
         division, directory.segments(), directory.segments().toFile()::getUsableSpace);

@@ -105,7 +105,7 @@ public final class WireLoop implements Executor, AutoCloseable {
     }
   }
 
-  /** Runs the task after a while; only from the loop itself. */
+  /** Runs the task after a while; only from the loop itself or its borrower. */
   public Future<?> schedule(Runnable task, long delay, TimeUnit unit) {
     return thread.schedule(task, delay, unit);
   }
