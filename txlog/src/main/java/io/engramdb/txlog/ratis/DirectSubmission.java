@@ -36,6 +36,7 @@ final class DirectSubmission {
   private final RaftServer.Division division;
   private final RaftClientAsynchronousProtocol entrance;
   private final ProposalPoll poll;
+  private final SenderRound senders;
 
   /** Ratis recognises repetitions by client and call; neither is ever used twice. */
   private ClientId client = ClientId.randomId();
@@ -46,13 +47,14 @@ final class DirectSubmission {
   /** Epoch of which a proposal was refused: all later ones of it are, too. 0 = none. */
   private long refusedEpoch;
 
-  DirectSubmission(RaftServer.Division division, ProposalPoll poll) {
+  DirectSubmission(RaftServer.Division division, ProposalPoll poll, SenderRound senders) {
     Invariant.check(
         division instanceof RaftClientAsynchronousProtocol,
         "%s takes no requests on the caller's thread",
         division.getClass());
     this.division = division;
     this.poll = poll;
+    this.senders = senders;
     this.entrance = (RaftClientAsynchronousProtocol) division;
   }
 
@@ -70,7 +72,13 @@ final class DirectSubmission {
     ProposalMessage proposal =
         new ProposalMessage(
             epoch, sequence, RecordEnvelope.encode(kind, epoch, sequence, payload, offset, length));
-    ProposeResult result = submit(proposal, position);
+    ProposeResult result;
+    senders.beginProposal();
+    try {
+      result = submit(proposal, position);
+    } finally {
+      senders.endProposal(proposal.entry());
+    }
     if (result != ProposeResult.APPENDED) {
       // Ratis lost a permit by this; it must not lose another one in the same term.
       refusedEpoch = epoch;
@@ -86,7 +94,7 @@ final class DirectSubmission {
     } catch (IOException | RuntimeException e) {
       thrown = e;
     }
-    LogEntryProto entry = proposal.context == null ? null : proposal.context.getLogEntry();
+    LogEntryProto entry = proposal.entry();
     if (entry != null) {
       // It has its place in the log, whatever the reply says: its fate is open.
       position.term = entry.getTerm();

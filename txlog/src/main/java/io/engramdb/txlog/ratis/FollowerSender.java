@@ -32,8 +32,9 @@ import org.slf4j.LoggerFactory;
  * <p>Ratis makes one per follower and wants a thread in each; here none runs. Entries leave on the
  * thread of appends, the same for all followers, and the thread on which this member would take
  * entries of another leader: so what was read from the log for one request is of one leader's log,
- * and the check of the term, at the end of its making, holds for all of it. Heartbeats leave on the
- * thread of control by the clock, whatever the appends are doing.
+ * and the check of the term, at the end of its making, holds for all of it. A proposer may borrow
+ * that thread's loop, see {@link #sendDirectly}. Heartbeats leave on the thread of control by the
+ * clock, whatever the appends are doing.
  *
  * <p>Several appends are under way at a time, bounded by count and bytes. When one fails, or the
  * connection does, everything from it on is sent again; replies to what was sent before that count
@@ -137,6 +138,11 @@ final class FollowerSender extends LogAppenderBase {
 
   long term() {
     return term;
+  }
+
+  /** How often this sender has begun to resend. */
+  int generation() {
+    return generation;
   }
 
   // ---- what Ratis calls
@@ -254,6 +260,35 @@ final class FollowerSender extends LogAppenderBase {
       link.flush();
       getFollower().updateLastRpcSendTime(false);
     }
+  }
+
+  /**
+   * With the loop borrowed: sends an entry that was just appended, if the follower has been sent
+   * all earlier ones and has room. It reads no file and leaves every other case to {@link #step}.
+   *
+   * @return whether the entry was sent
+   */
+  boolean sendDirectly(LogEntryProto entry) {
+    WireLink link = links.appends();
+    boolean steady = heard && !blocked && !pausing && !reading && !snapshotNoticeUnderWay;
+    if (!steady || !started || !isRunning() || !link.isUp() || !link.isWritable() || !mayCall()) {
+      return false;
+    }
+    // An entry of another term may have been replaced. The request checks that this term lasts.
+    if (entry.getTerm() != term || getFollower().getNextIndex() != entry.getIndex()) {
+      return false;
+    }
+    try {
+      if (!send(entry.getIndex(), List.of(entry))) {
+        return false;
+      }
+    } catch (RuntimeException e) {
+      // The step that follows meets the same failure and handles it.
+      return false;
+    }
+    link.flush();
+    getFollower().updateLastRpcSendTime(false);
+    return true;
   }
 
   private boolean mayCall() {

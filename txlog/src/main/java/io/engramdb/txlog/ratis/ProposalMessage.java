@@ -1,5 +1,6 @@
 package io.engramdb.txlog.ratis;
 
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -19,6 +20,11 @@ final class ProposalMessage implements Message {
     this.epoch = epoch;
     this.sequence = sequence;
     this.content = content;
+  }
+
+  /** The entry that Ratis has made of it, if any. */
+  @Nullable LogEntryProto entry() {
+    return context == null ? null : context.getLogEntry();
   }
 
   @Override

@@ -225,7 +225,7 @@ public final class RatisTxLog implements TxLog {
             bridge,
             server,
             division,
-            new DirectSubmission(division, poll),
+            new DirectSubmission(division, poll, rpc.round()),
             new Membership(server, division, commits),
             gate,
             rpc.addresses(),

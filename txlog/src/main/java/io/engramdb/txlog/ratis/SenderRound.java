@@ -7,6 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +21,21 @@ final class SenderRound implements WireLink.Watcher {
 
   private static final long MAX_BEAT_MS = 1_000;
 
+  /** Larger entries are left to the append thread, so that commands run while they are copied. */
+  private static final int MAX_DIRECT_BYTES = 16 << 10;
+
   private final WireLoop appends;
   private final WireLoop control;
   private final CommitWatch commits;
   private final CommitNotifier notifier;
   private final List<FollowerSender> senders = new CopyOnWriteArrayList<>();
   private final AtomicBoolean stepComes = new AtomicBoolean();
+
+  /** The thread that is appending a proposal, and will send it or wake the loop afterwards. */
+  private volatile @Nullable Thread proposer;
+
+  /** The proposer's: whether a sender has asked for a step during the proposal. */
+  private boolean signaledByProposer;
 
   /** Control thread only: the next look at what is due; null if there is nobody to look after. */
   private @Nullable Future<?> nextBeat;
@@ -81,8 +91,42 @@ final class SenderRound implements WireLink.Watcher {
 
   /** Some sender has something to send. */
   void wake() {
-    if (!stepComes.getAndSet(true)) {
+    if (proposer == Thread.currentThread()) {
+      signaledByProposer = true;
+    } else if (!stepComes.getAndSet(true)) {
       appends.execute(this::step);
+    }
+  }
+
+  /** Defers the caller's signals until it calls {@link #endProposal}. */
+  void beginProposal() {
+    proposer = Thread.currentThread();
+  }
+
+  /**
+   * Sends the proposal from the calling thread to each follower that needs nothing else, and wakes
+   * the loop for the others.
+   *
+   * @param entry null if nothing was appended
+   */
+  void endProposal(@Nullable LogEntryProto entry) {
+    proposer = null;
+    if (!signaledByProposer) {
+      return;
+    }
+    signaledByProposer = false;
+    if (entry == null
+        || entry.getSerializedSize() > MAX_DIRECT_BYTES
+        || !appends.tryRun(() -> sendDirectly(entry))) {
+      wake();
+    }
+  }
+
+  private void sendDirectly(LogEntryProto entry) {
+    for (FollowerSender sender : senders) {
+      if (!sender.sendDirectly(entry)) {
+        sender.notifyLogAppender();
+      }
     }
   }
 
