@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * objects, and the collector copied each of them twice.
  *
  * <p>Of a map it has what {@code LogSegment} uses. The newest entries are kept as they came,
- * because that is where followers and the applying thread read; so are large ones, which are few
- * objects for their size. Without followers entries are given up as they are applied.
+ * because that is where followers and the applying thread read; so are large ones, until they are
+ * applied. Without followers entries are given up as they are applied.
  */
 final class EntryBytes extends ConcurrentHashMap<TermIndex, LogEntryProto> {
   private static final long serialVersionUID = 1;
@@ -40,6 +40,9 @@ final class EntryBytes extends ConcurrentHashMap<TermIndex, LogEntryProto> {
   /** By index: large ones, and those that did not follow the last one. */
   private final transient HashMap<Long, LogEntryProto> whole = new HashMap<>();
 
+  /** Large ones that are applied. */
+  private final transient PackedEntries packed;
+
   private final transient EntryChunks room;
 
   /** Full ones, null where all entries are gone, and the one that is being filled. */
@@ -58,6 +61,16 @@ final class EntryBytes extends ConcurrentHashMap<TermIndex, LogEntryProto> {
 
   EntryBytes(EntryChunks room) {
     this.room = room;
+    packed = new PackedEntries(room);
+  }
+
+  /** Moves an applied entry off the heap, if it is still there. */
+  synchronized void pack(long index) {
+    LogEntryProto entry = whole.get(index);
+    if (entry != null) {
+      packed.add(entry);
+      whole.remove(index);
+    }
   }
 
   @Override
@@ -86,7 +99,11 @@ final class EntryBytes extends ConcurrentHashMap<TermIndex, LogEntryProto> {
       return kept;
     }
     long place = hasPlace(index) ? places[(int) (index - first)] : 0;
-    return place == 0 ? whole.get(index) : read(place);
+    if (place != 0) {
+      return read(place);
+    }
+    LogEntryProto large = whole.get(index);
+    return large != null ? large : packed.get(index);
   }
 
   private static int slot(long index) {
@@ -148,7 +165,7 @@ final class EntryBytes extends ConcurrentHashMap<TermIndex, LogEntryProto> {
     }
     long place = hasPlace(index) ? places[(int) (index - first)] : 0;
     if (place == 0) {
-      held -= whole.remove(index) == null ? 0 : 1;
+      held -= whole.remove(index) != null || packed.remove(index) ? 1 : 0;
       return;
     }
     places[(int) (index - first)] = 0;
@@ -177,6 +194,7 @@ final class EntryBytes extends ConcurrentHashMap<TermIndex, LogEntryProto> {
   public synchronized void clear() {
     Arrays.fill(recent, null);
     whole.clear();
+    packed.clear();
     for (Chunk chunk : chunks) {
       if (chunk != null) {
         room.giveBack(chunk);

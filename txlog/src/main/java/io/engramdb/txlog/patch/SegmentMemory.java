@@ -86,6 +86,13 @@ public final class SegmentMemory {
     }
   }
 
+  /** A log with followers has applied this entry. On the thread that calls {@link #look}. */
+  public void applied(long index) {
+    if (seen != null && get(ENTRIES, seen) instanceof EntryBytes entries) {
+      entries.pack(index);
+    }
+  }
+
   /** A log that nobody follows has applied the entries up to this index. */
   public void appliedAlone(long index) {
     room.forget(index);

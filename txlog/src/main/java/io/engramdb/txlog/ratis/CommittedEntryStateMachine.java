@@ -257,6 +257,9 @@ class CommittedEntryStateMachine extends BaseStateMachine {
     if (!defers(index, sizeBytes, guard.isOwn(term) || listener.hasRoom(sizeBytes))) {
       deliver(entry);
     }
+    if (memory != null && !alone) {
+      memory.applied(index);
+    }
     updateLastAppliedTermIndex(term, index);
     return DONE;
   }

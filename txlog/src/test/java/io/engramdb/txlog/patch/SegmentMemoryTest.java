@@ -111,6 +111,32 @@ class SegmentMemoryTest {
   }
 
   @Test
+  void packedEntriesAreFoundAndOutliveTheReuseOfTheirChunks() {
+    EntryChunks room = new EntryChunks();
+    ArrayList<LogEntryProto> put = new ArrayList<>();
+    ArrayList<@Nullable LogEntryProto> found = new ArrayList<>();
+    for (int segment = 0; segment < 3; segment++) {
+      EntryBytes entries = new EntryBytes(room);
+      int first = put.size();
+      for (int i = 0; i < 20; i++) {
+        LogEntryProto entry = entry(1, put.size(), random.nextInt(600_000));
+        put.add(entry);
+        entries.put(TermIndex.valueOf(entry), entry);
+        entries.pack(entry.getIndex() - 1);
+      }
+      for (int index = first; index < put.size(); index++) {
+        found.add(entries.get(TermIndex.valueOf(1, index)));
+      }
+      assertTrue(put.get(first + 1).equals(entries.remove(TermIndex.valueOf(1, first + 1))), seed);
+      assertNull(entries.get(TermIndex.valueOf(1, first + 1)));
+      assertEquals(19, entries.size(), seed);
+      entries.clear();
+      assertTrue(room.freeCount() > 5, seed);
+    }
+    assertTrue(put.equals(found), seed);
+  }
+
+  @Test
   void withoutFollowersNothingStaysThatIsApplied() {
     EntryChunks room = new EntryChunks();
     EntryBytes entries = new EntryBytes(room);
