@@ -34,6 +34,7 @@ public final class DeliveryPace {
   private volatile boolean allowed;
   private volatile boolean leading;
   private volatile long suspendedUntilNs;
+  private volatile long committedNs;
 
   /** Starts at the normal pace. */
   public DeliveryPace() {
@@ -43,6 +44,7 @@ public final class DeliveryPace {
   DeliveryPace(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
     suspendedUntilNs = nanoTime.getAsLong();
+    committedNs = suspendedUntilNs;
   }
 
   private Pace newPace(BooleanSupplier slow) {
@@ -83,6 +85,18 @@ public final class DeliveryPace {
       pendingBytes.set(0);
       expedite();
     }
+  }
+
+  /**
+   * Reports a commit on the leader, and expedites it after a quiet period. The flush before the
+   * quorum has already woken the counting thread, which would now pause.
+   */
+  public void committed() {
+    long nowNs = nanoTime.getAsLong();
+    if (nowNs - committedNs >= slowPauseNs) {
+      expedite();
+    }
+    committedNs = nowNs;
   }
 
   /** For tests, in which a pause that nothing ends must be noticeable without a stopwatch. */

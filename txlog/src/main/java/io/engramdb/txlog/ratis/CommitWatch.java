@@ -141,6 +141,7 @@ final class CommitWatch {
     }
     if (toldIndex.getAndAccumulate(index, Math::max) < index) {
       listener.onCommittedAhead(term, index);
+      pace.committed();
     }
   }
 
