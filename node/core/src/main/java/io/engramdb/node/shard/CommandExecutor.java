@@ -163,7 +163,7 @@ public final class CommandExecutor implements TransactionPort {
     return commandCount;
   }
 
-  /** The time that write commands have taken so far, also those in scripts and transactions. */
+  /** The time of all commands that have changed data, also those in scripts and transactions. */
   long writeNanos() {
     return writeNanos;
   }
@@ -519,7 +519,8 @@ public final class CommandExecutor implements TransactionPort {
 
   /** Returns the time that the command took, in nanoseconds. */
   private long run(CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {
-    long startNanos = clockedRequests > 0 ? clockNanos : System.nanoTime();
+    long startNanos = clockedRequests > 0 && !context.inScript ? clockNanos : System.nanoTime();
+    long changesBefore = keyspaces.changeCount();
     CommandError failure =
         context.depth == 0
             ? invoke(spec, args, client, reply)
@@ -534,7 +535,7 @@ public final class CommandExecutor implements TransactionPort {
     long elapsedNanos = clockNanos - startNanos;
     outcome.elapsedNanos = elapsedNanos;
     commandCount++;
-    writeNanos += spec.isWrite() && failure == null ? elapsedNanos : 0;
+    writeNanos += spec.isWrite() && keyspaces.changeCount() != changesBefore ? elapsedNanos : 0;
     if (repeats()) {
       return elapsedNanos;
     }

@@ -141,7 +141,7 @@ final class SnapshotStream extends OutputStream {
         if (waitingBytes() > verifiesUpToBytes) {
           verifier.stopFollowing();
         }
-        verifier.follow(bytes, length, knownBoundary);
+        verify(bytes, length, knownBoundary);
       }
     } catch (IOException e) {
       failure = e;
@@ -149,6 +149,15 @@ final class SnapshotStream extends OutputStream {
       abort();
     } finally {
       waitingBytes.addAndGet(-length);
+    }
+  }
+
+  /** A fault of the codec costs this snapshot, not the node. */
+  private void verify(byte[] bytes, int length, long knownBoundary) throws IOException {
+    try {
+      verifier.follow(bytes, length, knownBoundary);
+    } catch (RuntimeException e) {
+      throw new IOException("the snapshot cannot be parsed: " + e, e);
     }
   }
 
