@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 
 /** Lettuce as a cluster client: TLS, user and password, a topology refresh each second. */
-@Tag("cluster")
+@Tag("long")
 class LettuceClusterTest extends ClusterChecklist {
   private static final Duration SHUTDOWN_LIMIT = Duration.ofSeconds(10);
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One cluster with few file descriptors and a foreign locale, in the roots of volumes. */
-@Tag("cluster")
+@Tag("long")
 @SharedFixture
 class ImperfectHostScenario {
   private static final Duration LIMIT = Duration.ofSeconds(60);
