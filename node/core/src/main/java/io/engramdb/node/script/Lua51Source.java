@@ -260,7 +260,9 @@ final class Lua51Source {
     int end = lexer.previousEnd() - 1;
     names.forEach(name -> lastMentions.putIfAbsent(name, 0));
     scanNested();
-    if (!unclosed && start < end && names.stream().allMatch(name -> lastMentions.getOrDefault(name, 0) < end)) {
+    if (!unclosed
+        && start < end
+        && names.stream().allMatch(name -> lastMentions.getOrDefault(name, 0) < end)) {
       insert(Insertion.ANY_ORDER, start);
       insert(Insertion.END_OF_ARGUMENTS, end);
     }

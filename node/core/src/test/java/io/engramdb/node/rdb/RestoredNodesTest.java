@@ -57,7 +57,8 @@ class RestoredNodesTest {
           NodeWriter to = (NodeWriter) visitor;
           to.beginStreamNodes(new RdbKey(), entries, 1);
           to.streamNode(first, listpack, listpack.length, entries);
-          to.streamState(new StreamState(entries, new StreamId(2, 0), first, StreamId.ZERO, entries));
+          to.streamState(
+              new StreamState(entries, new StreamId(2, 0), first, StreamId.ZERO, entries));
           to.endKey();
         };
     byte[] payload = DumpPayload.encode(RdbVersion.REDIS_7_0, false, source);

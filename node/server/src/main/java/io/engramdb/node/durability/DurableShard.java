@@ -495,9 +495,7 @@ public final class DurableShard {
     Predicate<String> ready = member -> !progress.isLagging(member) && !isIndexing(member);
     // One that is indexing can serve keys at once, so it yields only to one that is ready.
     Predicate<String> unready =
-        member ->
-            progress.isLagging(member)
-                || (isIndexing(member) && settings.otherDataMembers().get().stream().anyMatch(ready));
+        member -> progress.isLagging(member) || (isIndexing(member) && progress.anyReplica(ready));
     handOver.avoid(unready);
     gate.lagging = unready;
     gate.loading = progress::isLoading;

@@ -1,7 +1,5 @@
 package io.engramdb.node.durability;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.engramdb.node.peer.MessageRouter;
 import io.engramdb.node.peer.ShardMessages;
 import io.engramdb.node.peer.v1.IndexState;
@@ -9,10 +7,11 @@ import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;

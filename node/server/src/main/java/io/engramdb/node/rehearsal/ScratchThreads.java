@@ -1,12 +1,12 @@
 package io.engramdb.node.rehearsal;
 
-import java.util.regex.Pattern;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -15,7 +15,9 @@ import org.slf4j.LoggerFactory;
  * only that shard. A thread inherits the mark from its creator, which covers Ratis and Netty too.
  */
 public final class ScratchThreads implements AutoCloseable {
-  /** Ratis, Netty and the JDK start these on first use, and run the tasks of all members on them. */
+  /**
+   * Ratis, Netty and the JDK start these on first use, and run the tasks of all members on them.
+   */
   private static final Pattern SHARED_THREAD =
       Pattern.compile("(Timer-|timer)\\d+|globalEventExecutor.*|ForkJoinPool.*");
 

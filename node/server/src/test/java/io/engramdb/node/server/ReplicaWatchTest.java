@@ -44,9 +44,7 @@ class ReplicaWatchTest {
 
   @Test
   void itIsOffByDefault() throws ConfigException {
-    watch
-        .add(configuration(Map.of()))
-        .report(ShardState.FOLLOWING, false, budget);
+    watch.add(configuration(Map.of())).report(ShardState.FOLLOWING, false, budget);
     assertNull(watch.replica());
   }
 

@@ -119,7 +119,9 @@ final class TagParser {
    */
   private boolean isParameter(int at, int tagStart) {
     // Shards of an earlier release would take the name literally.
-    if (!context.options.defaults().extended() || !context.options.hasParameters() || !scanner.isParameterAt(at)) {
+    if (!context.options.defaults().extended()
+        || !context.options.hasParameters()
+        || !scanner.isParameterAt(at)) {
       return false;
     }
     boolean startsWord = at == tagStart || QueryScanner.isSpace(scanner.at(at - 1));
