@@ -63,7 +63,7 @@ class RestoredNodesTest {
         };
     byte[] payload = DumpPayload.encode(RdbVersion.REDIS_7_0, false, source);
     ValueLimits decodesNodes = new ValueLimits();
-    decodesNodes.streamBlockEntries = entries - 1;
+    decodesNodes.streamBlockEntries = entries - 1L;
 
     assertEquals(
         ValueDump.decode(payload, decodesNodes, ModuleTypes.NONE).sizeBytes(),
