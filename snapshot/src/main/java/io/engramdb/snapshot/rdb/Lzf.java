@@ -31,6 +31,9 @@ final class Lzf {
   /** The step grows by one with every 32 misses, so random data passes quickly. */
   private static final int SKIP_SHIFT = 5;
 
+  /** A short input is searched at every position, as Redis does. */
+  private static final int MAX_UNSKIPPED_BYTES = 256;
+
   /** Keeps the step small enough to find matches again where compressible data follows. */
   private static final int MAX_MISSES = 62 << SKIP_SHIFT;
 
@@ -155,6 +158,7 @@ final class Lzf {
     int literalStart = at;
     int to = 0;
     int misses = 0;
+    int maxMisses = end - start <= MAX_UNSKIPPED_BYTES ? 0 : MAX_MISSES;
     while (at <= last) {
       int three = three(in, at);
       int slot = hash(three, shift);
@@ -162,7 +166,7 @@ final class Lzf {
       table[slot] = at + bias;
       if (before < start || at - before > MAX_DISTANCE || three(in, before) != three) {
         at += 1 + (misses >> SKIP_SHIFT);
-        misses = Math.min(MAX_MISSES, misses + 1);
+        misses = Math.min(maxMisses, misses + 1);
         missedProbes++;
         continue;
       }
