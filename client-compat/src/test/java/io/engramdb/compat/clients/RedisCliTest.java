@@ -198,6 +198,7 @@ class RedisCliTest {
   }
 
   @Test
+  @Tag("long")
   void followsRedirectsFromAReplica(@Wants(Kind.SECURED) Cluster cluster) throws Exception {
     int primary = cluster.awaitWritable();
     int replica = cluster.othersThan(primary).getFirst();
@@ -214,6 +215,7 @@ class RedisCliTest {
   }
 
   @Test
+  @Tag("long")
   void clusterCheckFindsNothingWrong(@Wants(Kind.SECURED) Cluster cluster) throws Exception {
     String address = "127.0.0.1:" + cluster.awaitWritable();
     for (String verb : List.of("check", "info")) {

@@ -237,6 +237,7 @@ class SourceTaskIT {
   }
 
   @Test
+  @Tag("long")
   void aConnectorOfRelease03KeepsWholeRecordsUntilItGetsALimit() throws Exception {
     start();
     SourceRecord first = heartbeats.getFirst();

@@ -94,6 +94,7 @@ class CliScenario {
   }
 
   @Test
+  @Tag("long")
   void aClusterFromUpToDown() throws IOException {
     try (Cluster cluster = Cluster.start(ClusterOptions.plain())) {
       cluster.awaitHealthy();

@@ -24,8 +24,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Opens the data that a released build stored; {@code stored-data/write-fixture} wrote it. */
 @Tag("cluster")
@@ -71,9 +69,18 @@ class StoredDataScenario {
     Command.run(Cluster.CLI_LIMIT, "tar", "-xzf", archive, "-C", root.toString()).orFail();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"sharded", "standalone"})
-  void clusterDirectoryOpens(String mode) throws Exception {
+  @Test
+  void shardedDirectoryOpens() throws Exception {
+    assertDirectoryOpens("sharded");
+  }
+
+  @Test
+  @Tag("long")
+  void standaloneDirectoryOpens() throws Exception {
+    assertDirectoryOpens("standalone");
+  }
+
+  private void assertDirectoryOpens(String mode) throws Exception {
     Path directory = root.resolve(mode).resolve("cluster");
     Path settings = directory.resolve("cluster.json");
     Files.writeString(settings, Files.readString(settings).replace("@ROOT@", root.toString()));

@@ -126,6 +126,7 @@ class ReadAheadTest {
 
   @ParameterizedTest
   @MethodSource("wires")
+  @Tag("long")
   void aPipelineWrittenBeforeReadingCompletes(Wire wire) throws Exception {
     try (LocalServer local = serve(wire, ConnectionLimits.DEFAULT);
         RespSocket client = connect(wire, local)) {
