@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Command;
 import io.engramdb.it.harness.Settings;
 import java.io.IOException;
@@ -81,12 +82,12 @@ class FloorTest {
     }
   }
 
-  private static Socket awaitListener(int port) throws IOException, InterruptedException {
+  private static Socket awaitListener(int port) throws IOException {
     while (true) {
       try {
         return new Socket(LOOPBACK, port);
       } catch (ConnectException e) {
-        Thread.sleep(20);
+        Await.pause();
       }
     }
   }
