@@ -128,6 +128,7 @@ final class Coordination implements AsyncReply {
     }
     QueryBudget limits = budget;
     RowStream stream = plan.open(freshness == Freshness.ANY_REPLICA, planMemory);
+    stream.completeSmallResult(!node.hasAllSlots());
     CursorFill started = new CursorFill(node, stream, plan.index(), request.user(), limits);
     fill = started;
     then(

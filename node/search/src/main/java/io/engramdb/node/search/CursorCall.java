@@ -1,5 +1,6 @@
 package io.engramdb.node.search;
 
+import java.util.concurrent.TimeUnit;
 import io.engramdb.node.base.Failures;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.AsyncReply;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CursorCall implements AsyncReply, Ticker.Task {
   /** Shorter than the time for which the owner remembers its reply. */
-  private static final long TIMEOUT_MS = 10_000;
+  private static final long MAX_SILENCE_NS = TimeUnit.SECONDS.toNanos(10);
 
   private final SearchNode node;
   private final CursorRequest cursor;
@@ -50,7 +51,8 @@ final class CursorCall implements AsyncReply, Ticker.Task {
     this.cursor = cursor;
     this.client = client;
     this.shape = shape;
-    budget = node.newBudget(TIMEOUT_MS);
+    // Only the owner knows the cursor's TIMEOUT, and applies it.
+    budget = node.newBudget(0);
   }
 
   /** Never throws. The caller must call {@link #ended} in the end. */
@@ -125,7 +127,7 @@ final class CursorCall implements AsyncReply, Ticker.Task {
 
   @Override
   public void tick(long nowNs) {
-    if (budget.remainingMs() == 0) {
+    if (call != null && call.unconfirmedNs(nowNs) > MAX_SILENCE_NS) {
       result.completeExceptionally(unreachable());
     } else if (call != null) {
       call.tick(nowNs);

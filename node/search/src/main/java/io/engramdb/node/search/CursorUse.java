@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param index null if the request names none that exists
  */
 record CursorUse(SearchNode node, CursorRequest cursor, @Nullable IndexDefinition index) {
-  /** Well below the time for which a {@link CursorCall} waits for another node. */
+  /** After this time a page may be short, so that a selective FILTER does not exceed TIMEOUT. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /**

@@ -41,6 +41,7 @@ final class Inline {
     requireAllData(node, context);
     String user = plan.request().user();
     RowStream stream = plan.open(node.state() != ShardState.LEADING, planMemory);
+    stream.completeSmallResult(false);
     try (QueryBudget budget = newBudget(node, stream.timeoutMs())) {
       new CursorFill(node, stream, plan.index(), user, budget).runInline(context);
       node.cursors()

@@ -1,5 +1,9 @@
 package io.engramdb.node.server;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Semaphore;
+import io.engramdb.node.net.RespSocket;
+import io.engramdb.node.net.Eventually;
 import static io.engramdb.node.server.SearchReplies.cursor;
 import static io.engramdb.node.server.SearchReplies.strings;
 import static io.engramdb.node.server.SearchReplies.words;
@@ -20,7 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @Tag("long")
 class SearchCursorFaultsTest {
-  private static final int DOCUMENTS = 60;
+  /** More than a cursor computes at once. */
+  private static final int DOCUMENTS = 1100;
+
 
   @Test
   void aCursorOutlivesSlotMovesAndFailovers(@TempDir Path root) throws Exception {
@@ -34,7 +40,7 @@ class SearchCursorFaultsTest {
         client.write(words("HSET", key, "n", 1));
       }
       String page =
-          cluster.nodes.direct(0).ask("FT.AGGREGATE i * LOAD 1 __key WITHCURSOR COUNT 11");
+          cluster.nodes.direct(0).ask("FT.AGGREGATE i * LOAD 1 __key WITHCURSOR COUNT 201");
       List<String> found = new ArrayList<>(strings(page));
       Random faults = new Random(1);
       for (int read = 0; cursor(page) != 0; read++) {
@@ -49,6 +55,31 @@ class SearchCursorFaultsTest {
       }
       found.removeIf("__key"::equals);
       assertEquals(keys, found);
+    }
+  }
+
+  @Test
+  void aForwardedReadWaitsAsLongAsItsTimeout(@TempDir Path root) throws Exception {
+    try (TestCluster cluster = new TestCluster(root, 3)) {
+      cluster.startShards("0-8191", "8192-16383", "\"\"");
+      RespSocket owner = cluster.endpoint(0);
+      cluster.await(0, "INFO catalog", "feature_version:" + FeatureVersion.LATEST.number());
+      assertEquals("+OK|", owner.ask("FT.CREATE i SCHEMA n NUMERIC"));
+      for (int n = 0; n < DOCUMENTS; n++) {
+        assertEquals(":1|", owner.ask("HSET d:" + n + " n 1"));
+      }
+      long id = cursor(cluster.direct(0).ask("FT.AGGREGATE i * WITHCURSOR COUNT 1 TIMEOUT 14000"));
+      RespSocket forwarder = cluster.direct(2);
+
+      Semaphore resume = cluster.node(1).stall();
+      try {
+        forwarder.send("FT.CURSOR READ i " + id + " COUNT 9\r\n");
+        long dueNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(11);
+        Eventually.holds("the shard has been away for long", () -> System.nanoTime() - dueNs > 0);
+      } finally {
+        resume.release();
+      }
+      assertEquals(id, cursor(forwarder.reply()));
     }
   }
 }

@@ -119,6 +119,16 @@ class SearchShardsTest {
   }
 
   @Test
+  void aSmallCursorHasAnExactTotalAndServesTransactions() throws IOException {
+    RespSocket client = cluster.direct(0);
+    String page = client.ask("FT.AGGREGATE i * FILTER @n>1 WITHCURSOR COUNT 1");
+    assertTrue(page.startsWith("*2|*2|:10|"), page);
+    page = client.ask("FT.AGGREGATE i * LOAD 1 n WITHCURSOR COUNT 1");
+    String read = "FT.CURSOR READ i " + cursor(page) + " COUNT 6";
+    checkContains(client, "MULTI; " + read + "; " + read + "; EXEC", "*2|*6|:5|");
+  }
+
+  @Test
   void anAlteredIndexAndAnUpdatedAliasApplyAtOnce() throws IOException {
     check(cluster.direct(0), "FT.ALTER i SCHEMA ADD n AS m NUMERIC; FT.ALIASADD a i", "+OK|+OK|");
     assertEquals(3, total(cluster.direct(1).ask("FT.SEARCH a \"@m:[1 3]\" NOCONTENT")));

@@ -20,6 +20,9 @@ public final class RowStream {
   /** The rows of a round while the offset of a LIMIT discards them. */
   private static final int SKIPPED_ROWS = 256;
 
+  private static final int SMALL_RESULT_MATCHES = 1000;
+  private static final long SMALL_RESULT_BYTES = 512 << 10;
+
   /**
    * What the rounds repeat of the request that opened the cursor.
    *
@@ -38,6 +41,8 @@ public final class RowStream {
   private final long[] arrived;
 
   private List<Row> rows = new ArrayList<>();
+  private long rowBytes;
+  private boolean completesSmallResult;
   private long wantedRows;
   private long pageRows;
   private @Nullable Bytes after;
@@ -65,6 +70,18 @@ public final class RowStream {
     return job.timeoutMs();
   }
 
+  /**
+   * Makes the first page compute all rows if they are few. That makes its total exact despite
+   * FILTER, and lets transactions read the other pages, although they cannot ask other shards.
+   */
+  public void completeSmallResult(boolean onSeveralShards) {
+    completesSmallResult =
+        onSeveralShards
+            || stages.stream()
+                .flatMap(stage -> stage.steps().stream())
+                .anyMatch(Step.Filter.class::isInstance);
+  }
+
   void want(long missingRows, long rowsPerPage) {
     wantedRows = missingRows;
     pageRows = rowsPerPage;
@@ -76,7 +93,16 @@ public final class RowStream {
 
   /** Whether the page needs another round. */
   public boolean lacksRows() {
-    return !exhausted && rows.size() < wantedRows;
+    return !exhausted && (rows.size() < wantedRows || rowsAhead() > 0);
+  }
+
+  /** The rows beyond the page that the next round computes; at most as many as there are. */
+  private long rowsAhead() {
+    if (!completesSmallResult || rows.size() < wantedRows || matches > SMALL_RESULT_MATCHES) {
+      return 0;
+    }
+    long fitting = (SMALL_RESULT_BYTES - rowBytes) * rows.size() / Math.max(1, rowBytes);
+    return Math.clamp(fitting, 0, rows.size());
   }
 
   /** Plans the next round. Several shards give a little more than their share, to spare a round. */
@@ -85,6 +111,7 @@ public final class RowStream {
         shards <= 1
             ? wantedRows - rows.size()
             : Math.min(pageRows / shards, MAX_DOCUMENTS) * 5 / 4 + 1;
+    share = Math.max(share, Math.ceilDiv(rowsAhead(), Math.max(1, shards)));
     long skipped = 0;
     for (int stage = 0; stage < arrived.length; stage++) {
       skipped += Math.max(0, limitOf(stage).offset() - arrived[stage]);
@@ -118,6 +145,7 @@ public final class RowStream {
     if (slice.last == null) {
       matches = arrived[0] - filteredLate;
     }
+    rowBytes += keptBytes;
     return keptBytes;
   }
 
@@ -151,6 +179,8 @@ public final class RowStream {
   List<Row> drain() {
     List<Row> drained = rows;
     rows = new ArrayList<>();
+    rowBytes = 0;
+    completesSmallResult = false;
     return drained;
   }
 }

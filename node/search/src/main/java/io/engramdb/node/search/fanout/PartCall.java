@@ -45,6 +45,9 @@ public final class PartCall {
   private long repeatNs = FIRST_REPEAT_NS;
   private long sentNs;
 
+  /** When the newest request that the peer has answered was sent; at first, when the call began. */
+  private long confirmedNs;
+
   /** Repetitions since the peer's last reply, and the time of the first of them. */
   private int unanswered;
 
@@ -56,6 +59,7 @@ public final class PartCall {
     this.peer = peer;
     this.request = request;
     this.budget = budget;
+    confirmedNs = client.ticker().nowNs();
   }
 
   /**
@@ -89,6 +93,11 @@ public final class PartCall {
     return silent ? peer.address() + " does not answer" : null;
   }
 
+  /** The longest time for which the peer may have heard nothing of this call. */
+  public long unconfirmedNs(long nowNs) {
+    return nowNs - confirmedNs;
+  }
+
   /** Stops the peer's work and returns the memory. Has no effect on a call that has ended. */
   public void cancel() {
     fail(new RetryException("the request was canceled"));
@@ -114,6 +123,7 @@ public final class PartCall {
   }
 
   private void await(CompletableFuture<PartReply> call, Consumer<PartReply> onData) {
+    long requestNs = sentNs;
     var _ =
         call.whenComplete(
             (reply, failure) -> {
@@ -124,6 +134,7 @@ public final class PartCall {
                 if (reply == null) {
                   callFailed(Failures.causeOf(failure));
                 } else {
+                  confirmedNs += Math.max(0, requestNs - confirmedNs);
                   replied(reply, onData);
                 }
               } catch (RuntimeException e) {

@@ -79,6 +79,33 @@ class RowStreamTest {
   }
 
   @Test
+  void onlyASmallResultIsComputedAtOnce() {
+    TestShards shards = filled(3);
+    String request = "* FILTER @n>=100 WITHCURSOR COUNT 1";
+    assertEquals(200, computeFirstPage(shards, request).total);
+    assertEquals(200, computeFirstPage(shards, request).rows.size());
+
+    String wide = "* APPLY '" + "x".repeat(50_000) + "' AS x APPLY upper(@x) AS y WITHCURSOR COUNT 1";
+    assertTrue(computeFirstPage(shards, wide).rows.size() < 20);
+
+    for (int n = 0; n < 1000; n++) {
+      shards.hash("more:" + n + " n 100");
+    }
+    assertTrue(computeFirstPage(shards, request).rows.size() < 20);
+  }
+
+  private static AggregateResult computeFirstPage(TestShards shards, String request) {
+    RowStream stream = streamOf(shards.parse(request));
+    stream.completeSmallResult(true);
+    shards.fill(stream, QueryBudget.unlimited());
+    return stream.firstResult();
+  }
+
+  private static RowStream streamOf(Aggregation job) {
+    return job.stream(new RowStream.Origin(Args.of("unused"), QueryDefaults.STANDARD, 3, false, 0));
+  }
+
+  @Test
   void oneClientReadsAtATime() {
     TestShards shards = filled(1);
     Cursors.Page first = open(shards, shards.parse("* WITHCURSOR COUNT 2"));
@@ -101,8 +128,7 @@ class RowStreamTest {
 
   private Cursors.Page open(TestShards shards, Aggregation job) {
     assertTrue(job.canStream());
-    RowStream stream =
-        job.stream(new RowStream.Origin(Args.of("unused"), QueryDefaults.STANDARD, 3, false, 0));
+    RowStream stream = streamOf(job);
     shards.fill(stream, QueryBudget.unlimited());
     return cursors.open(stream.firstResult(), QueryBudget.unlimited(), 1, 1, "");
   }
