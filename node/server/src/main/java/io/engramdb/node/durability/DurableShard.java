@@ -1,5 +1,6 @@
 package io.engramdb.node.durability;
 
+import io.engramdb.node.durability.SuccessorChoice.Readiness;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.SlotSet;
@@ -143,7 +144,7 @@ public final class DurableShard {
             this::rebuild,
             why -> fail(new IllegalStateException(why)),
             this::lagsBehind);
-    handOver = new HandOver(shard, log, scheduler, parts.settings().otherDataMembers());
+    handOver = new HandOver(shard, log, scheduler, parts.settings().otherDataMembers(), gate.successors);
     metrics = parts.metrics();
     snapshots = parts.snapshots();
     loadProgress = new LoadProgress(scheduler::wallMs);
@@ -492,13 +493,16 @@ public final class DurableShard {
 
   /** Sets which replicas a transfer without a target chooses only as a last resort. */
   public void chooseSuccessorsBy(ReplicaProgress progress) {
-    Predicate<String> ready = member -> !progress.isLagging(member) && !isIndexing(member);
-    // One that is indexing can serve keys at once, so it yields only to one that is ready.
-    Predicate<String> unready =
-        member -> progress.isLagging(member) || (isIndexing(member) && progress.anyReplica(ready));
-    handOver.avoid(unready);
-    gate.lagging = unready;
-    gate.loading = progress::isLoading;
+    gate.successors.rankBy(
+        member -> {
+          if (progress.isLoading(member)) {
+            return Readiness.LOADING;
+          }
+          if (progress.isLagging(member)) {
+            return Readiness.LAGGING;
+          }
+          return isIndexing(member) ? Readiness.INDEXING : Readiness.READY;
+        });
   }
 
   /** Sets which other members rebuild their indexes. They are a second choice. */

@@ -6,7 +6,6 @@ import io.engramdb.node.shard.ShardState;
 import io.engramdb.txlog.api.TxLog;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,8 +33,8 @@ final class HandOver {
   private final TxLog log;
   private final ShardScheduler scheduler;
   private final Supplier<List<String>> candidates;
+  private final SuccessorChoice successors;
 
-  private Predicate<String> lagging = _ -> false;
   private Phase phase = Phase.NONE;
   private long attempt;
   private @Nullable String target;
@@ -43,11 +42,12 @@ final class HandOver {
   private long transferTimeoutMs;
   private Consumer<Boolean> onEnd = unused -> {};
 
-  HandOver(Shard shard, TxLog log, ShardScheduler scheduler, Supplier<List<String>> candidates) {
+  HandOver(Shard shard, TxLog log, ShardScheduler scheduler, Supplier<List<String>> candidates, SuccessorChoice successors) {
     this.shard = shard;
     this.log = log;
     this.scheduler = scheduler;
     this.candidates = candidates;
+    this.successors = successors;
   }
 
   boolean isRunning() {
@@ -98,7 +98,7 @@ final class HandOver {
     long mine = attempt;
     long leftMs = Math.max(1, (deadlineNanos - scheduler.nanoTime()) / 1_000_000);
     // Named, because a mere step-down would cost an election time-out.
-    String successor = target != null ? target : chooseSuccessor();
+    String successor = target != null ? target : successors.best(log.status(), candidates.get());
     log.transferLeadership(successor, Math.min(leftMs, transferTimeoutMs))
         .whenComplete(
             (unused, failure) ->
@@ -108,16 +108,6 @@ final class HandOver {
                         fail("transfer failed: " + failure.getMessage());
                       }
                     }));
-  }
-
-  /** A busy replica has the whole log too, but could not serve. */
-  private @Nullable String chooseSuccessor() {
-    List<String> all = candidates.get();
-    return Successor.readiest(log.status(), all, lagging);
-  }
-
-  void avoid(Predicate<String> laggingReplicas) {
-    lagging = laggingReplicas;
   }
 
   /** Leadership is gone, by this hand-over or otherwise. */

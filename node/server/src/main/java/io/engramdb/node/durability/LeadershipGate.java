@@ -6,11 +6,9 @@ import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.node.shard.ShardTier;
 import io.engramdb.txlog.api.TxLog;
-import java.util.List;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,11 +45,7 @@ final class LeadershipGate {
 
   PromotionCheck check = PromotionCheck.NONE;
 
-  /** The members to which an election is handed back only as a last resort. */
-  Predicate<String> lagging = _ -> false;
-
-  /** The members that have no data to serve, and so could not lead sooner than this one. */
-  Predicate<String> loading = _ -> false;
+  final SuccessorChoice successors = new SuccessorChoice();
 
   private final Shard shard;
   private final TxLog log;
@@ -298,14 +292,7 @@ final class LeadershipGate {
   }
 
   private boolean allOthersLoad() {
-    List<String> others = settings.otherDataMembers().get();
-    return others.stream().anyMatch(loading) && successor() == null;
-  }
-
-  private @Nullable String successor() {
-    List<String> others = settings.otherDataMembers().get();
-    return Successor.readiest(
-        log.status(), others.stream().filter(loading.negate()).toList(), lagging);
+    return successors.areAllLoading(log.status(), settings.otherDataMembers().get());
   }
 
   private void allowAnotherHandBack(long term) {
@@ -329,10 +316,7 @@ final class LeadershipGate {
     handBacks++;
     LOG.info("elected in term {} but {}: handing leadership over", term, why);
     transferTerm = term;
-    String target = successor();
-    if (target == null) {
-      target = Successor.furthest(log.status(), settings.otherDataMembers().get());
-    }
+    String target = successors.best(log.status(), settings.otherDataMembers().get());
     log.transferLeadership(target, HAND_BACK_TIMEOUT_MS)
         .whenComplete((unused, failure) -> scheduler.execute(() -> handBackEnded(term)));
     return true;

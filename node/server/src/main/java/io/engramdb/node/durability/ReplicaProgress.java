@@ -110,10 +110,6 @@ public final class ReplicaProgress {
     return replica != null && replica.loading;
   }
 
-  boolean anyReplica(Predicate<String> condition) {
-    return dataReplicas.get().stream().anyMatch(condition);
-  }
-
   /** Whether some data replicas are up, but none has served reads since this node was elected. */
   public boolean areAllLoading(Predicate<String> isUp) {
     List<String> running = dataReplicas.get().stream().filter(isUp).toList();

@@ -2,7 +2,6 @@ package io.engramdb.node.durability;
 
 import io.engramdb.txlog.api.LogStatus;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses who is to lead next. */
@@ -29,12 +28,5 @@ final class Successor {
       }
     }
     return best;
-  }
-
-  /** As {@link #furthest}, but a member that is loading or behind is the last resort. */
-  static @Nullable String readiest(
-      LogStatus status, List<String> dataMembers, Predicate<String> lagging) {
-    String prompt = furthest(status, dataMembers.stream().filter(lagging.negate()).toList());
-    return prompt != null ? prompt : furthest(status, dataMembers);
   }
 }
