@@ -37,6 +37,7 @@ class Sizes:
     takeover_seconds: float
     saved_hashes: int
     restarted_hashes: int
+    indexed_documents: int
     # Keys of the throughput rows.
     keys: int
     # Keys of the rows about tails and pauses.
@@ -75,6 +76,7 @@ FULL = Sizes(
     takeover_seconds=5.0,
     saved_hashes=2_000_000,
     restarted_hashes=8_000_000,
+    indexed_documents=500_000,
     keys=1_000_000,
     many_keys=5_000_000,
     open_loop_seconds=20.0,
@@ -115,6 +117,7 @@ QUICK = Sizes(
     takeover_seconds=1.0,
     saved_hashes=50_000,
     restarted_hashes=50_000,
+    indexed_documents=10_000,
     keys=50_000,
     many_keys=100_000,
     open_loop_seconds=1.5,

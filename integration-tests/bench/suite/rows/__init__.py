@@ -15,6 +15,7 @@ from .encryption import three_zones as encrypted_zones
 from .endpoint import endpoint
 from .flash import flash, hot_reads
 from .hashes import hashes, save
+from .indexes import indexes
 from .lag import lag
 from .moves import moves
 from .regions import regions
@@ -64,6 +65,7 @@ ROWS = [
     Row("json", "JSON commands vs our own GET and SET: CPU time; memory", documents),
     once("vectors", "vector search vs the vector sets of Redis; restart, updates", vectors),
     Row("text", "text search vs RediSearch 1.2", text),
+    Row("indexes", "a large text index: FT.ALTER, a restart, an export", indexes),
     Row("etcd", "three zones vs three nodes of etcd", quorum.etcd, ("etcd", "etcdctl")),
     Row("endpoint", "the endpoint and twemproxy vs the direct port", endpoint, ("nutcracker",)),
     Row("tail", "p99.9 of GET at half load vs Redis without persistence", latency.tail),
