@@ -111,11 +111,13 @@ class ExternalClientsTest {
   }
 
   @Test
+  @Tag("long")
   void queuesOfBullMq(@Wants(Kind.SINGLE) Cluster cluster) throws Exception {
     check(cluster, BULLMQ_CHECKS, "node", nodeClients().resolve("bullmq.mjs") + "");
   }
 
   @Test
+  @Tag("long")
   void queuesOfRq(@Wants(Kind.SINGLE) Cluster cluster) throws Exception {
     requirePython("rq", "python3-rq");
     check(cluster, RQ_CHECKS, PYTHON, "-B", clients().resolve("python/rq_queue.py") + "");

@@ -36,7 +36,7 @@ import redis.clients.jedis.JedisPubSub;
 /** What is published on any node of a cluster is heard on every node, by every client. */
 @SharedCluster.Wants(SharedCluster.Kind.OPEN)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-@Tag("cluster")
+@Tag("long")
 class PubSubClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final int LARGE_BYTES = 3_000_000;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("cluster")
+@Tag("long")
 class LocalStatusTest {
   /** These need the disk or the primary, so the shard thread cannot add them. */
   private static final Set<String> ONLY_ADMIN_API = Set.of("diagnostics", "promotable");

@@ -191,6 +191,7 @@ class SourceTaskIT {
   }
 
   @Test
+  @Tag("long")
   void theStreamsOfASnapshotFitIntoRecordsOfTheDefaultSize() throws Exception {
     fillStream("medium", 900, letters(1000));
     // The copy skips this database, whose many records would each take a durable write.
@@ -205,6 +206,7 @@ class SourceTaskIT {
   }
 
   @Test
+  @Tag("long")
   void aConsumerMayReadALargeBacklogAtOnce() throws Exception {
     start("record.max.bytes", "16384");
     fillStream("backlog", 700, "v");
@@ -279,6 +281,7 @@ class SourceTaskIT {
   }
 
   @Test
+  @Tag("long")
   void aLargeValueIsNotRead() throws Exception {
     copy.write("ACL", "SETUSER", "feed", "-hgetall");
     writeMany("HSET hash", 1000, i -> i + " " + letters(100));
@@ -297,6 +300,7 @@ class SourceTaskIT {
   }
 
   @Test
+  @Tag("long")
   void manyValuesArriveInPollsOfBoundedSize() throws Exception {
     start("values", "true");
     storeFirstOffset();
@@ -312,6 +316,7 @@ class SourceTaskIT {
   }
 
   @Test
+  @Tag("long")
   void aBatchWithTooManyValuesKeepsThatOfItsLastRecord() throws Exception {
     start("values", "true");
     copy.write("HSET", "hash", "large", letters(200_000));

@@ -215,6 +215,7 @@ class RoundTripTest {
 
   @ParameterizedTest
   @ValueSource(ints = {9, 10})
+  @Tag("long")
   void valuesThatAreLargerThanWhatIsHeldGoThrough(int version) throws Exception {
     Path file = temp.resolve("dump.rdb");
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {

@@ -27,7 +27,7 @@ import redis.clients.jedis.Jedis;
 
 /** The key browser, the slow log and the metrics against a real node. */
 @SharedFixture
-@Tag("cluster")
+@Tag("long")
 class NodeQueriesIT {
   private static final Map<String, String> CLUSTER = Map.of("ClusterName", "shop");
 

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands with {@code --cluster}, against members that no {@code engram up} manages. */
 @NullMarked
 @Timeout(180)
-@Tag("cluster")
+@Tag("long")
 class RemoteClusterTest {
 
   private static final String HOST = "127.0.0.1";
@@ -153,7 +153,6 @@ class RemoteClusterTest {
   }
 
   @Test
-  @Tag("long")
   void rebalanceAndBackupOfTwoShardsOverTls() throws Exception {
     plan(
         ClusterPlan.addShard(ClusterPlan.create(settings(0, true)), _ -> true),

@@ -6,7 +6,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 
 /** The archived log in a real S3 service. */
-@Tag("cluster")
+@Tag("long")
 class LogArchiveOnS3Test extends LogArchiveTest {
   @Override
   protected ObjectStore store() throws Exception {

@@ -110,6 +110,7 @@ class S3FaultsTest {
   }
 
   @Test
+  @Tag("long")
   void aServiceThatSaysNothingIsSlowWithinTheBound() {
     proxy.setMode(FaultyProxy.Mode.SILENT);
     try (S3Objects hasty = store(SHORT, S3Server.SECRET)) {
@@ -131,6 +132,7 @@ class S3FaultsTest {
   }
 
   @Test
+  @Tag("long")
   void nobodyAtThatPortIsUnreachable() throws IOException {
     proxy.close();
     assertEquals(StoreFault.UNREACHABLE, faultOf(store::check));
@@ -160,6 +162,7 @@ class S3FaultsTest {
   }
 
   @Test
+  @Tag("long")
   void aReadThatBreaksAllTheTimeEnds() throws IOException {
     store.put("x", Content.of(random(2 * PART)), false);
     proxy.breakAfterBytes = PART / 2;

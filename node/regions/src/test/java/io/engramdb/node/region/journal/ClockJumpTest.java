@@ -1,5 +1,6 @@
 package io.engramdb.node.region.journal;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -125,6 +126,7 @@ class ClockJumpTest {
   }
 
   @Test
+  @Tag("long")
   void regionsConvergeWhenTheirClocksAreCorrectedInTurn() {
     List<String> writes =
         List.of(
