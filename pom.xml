@@ -85,8 +85,11 @@
     <sqlite.version>3.53.4.0</sqlite.version>
     <!-- The flash tier. -->
     <rocksdb.version>11.8.1</rocksdb.version>
-    <!-- Search: stemmers and sets of documents. -->
+    <!-- Search: stemmers, Chinese words, phonetics, shapes and sets of documents. -->
     <lucene.version>10.6.0</lucene.version>
+    <icu.version>79.1</icu.version>
+    <commons-codec.version>1.22.1</commons-codec.version>
+    <jts.version>1.20.0</jts.version>
     <roaring.version>1.6.30</roaring.version>
     <!-- The Kubernetes operator and its client. -->
     <operator-sdk.version>5.3.2</operator-sdk.version>

@@ -52,6 +52,7 @@ DEPENDENTS: dict[str, list[str]] = {
     "docs/configuration.md": ["default"],
     "docs/monitoring.md": ["default", "install"],
     "*/THIRD-PARTY.md": ["install"],
+    "*/ICU-LICENSE": ["install"],
     "*.md": [],
     "docs/*": [],
     "integration-tests/release.json": [],

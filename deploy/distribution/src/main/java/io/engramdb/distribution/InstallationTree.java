@@ -49,7 +49,9 @@ final class InstallationTree {
 
     Path module = checkout.resolve("deploy/distribution");
     JavaRuntime.copyTo(root.resolve("runtime"), module.resolve("target"));
-    FileTrees.copy(module.resolve("THIRD-PARTY.md"), root.resolve("licenses/THIRD-PARTY.md"));
+    for (String name : List.of("THIRD-PARTY.md", "ICU-LICENSE")) {
+      FileTrees.copy(module.resolve(name), root.resolve("licenses").resolve(name));
+    }
     new Libraries(root.resolve("app"), root.resolve("licenses"), release).copyAll();
   }
 

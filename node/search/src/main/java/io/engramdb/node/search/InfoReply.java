@@ -102,6 +102,10 @@ final class InfoReply {
       }
       case FieldType.Numeric _ -> out.text("type", "NUMERIC");
       case FieldType.Geo _ -> out.text("type", "GEO");
+      case FieldType.GeoShape shape -> {
+        out.text("type", "GEOSHAPE");
+        out.text("coord_system", shape.coordinateSystem());
+      }
       case FieldType.Vector vector -> {
         out.text("type", "VECTOR");
         out.text("algorithm", vector.algorithm().name());

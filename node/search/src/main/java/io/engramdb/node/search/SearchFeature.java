@@ -13,6 +13,7 @@ import io.engramdb.node.search.definitions.DropCommands;
 import io.engramdb.node.search.definitions.ParameterCommands;
 import io.engramdb.node.search.definitions.RefusedCommands;
 import io.engramdb.node.search.definitions.SearchImport;
+import io.engramdb.node.search.definitions.SynonymCommands;
 import io.engramdb.node.search.fanout.PartServer;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,7 @@ public final class SearchFeature implements ServerFeature {
 
   @Override
   public List<CommandFamily> commands(ValueLimits limits) {
-    return List.of(new DefinitionCommands(), new RefusedCommands());
+    return List.of(new DefinitionCommands(), new SynonymCommands(), new RefusedCommands());
   }
 
   @Override

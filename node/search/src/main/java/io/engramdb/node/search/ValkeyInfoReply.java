@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * The names by which RediSearch's clients poll an index follow, because Valkey's are forks of them.
  */
 final class ValkeyInfoReply {
-  private static final String PUNCTUATION = "!\"#$%&'()*+,-./:;<=>?@[]^`{|}~";
-  private static final int MIN_STEM_SIZE = 4;
   private static final double BYTES_PER_MB = 1 << 20;
 
   private final ReplyWriter reply;
@@ -106,13 +104,13 @@ final class ValkeyInfoReply {
 
   private void textOptions() {
     if (index.fields().stream().anyMatch(field -> field.type() instanceof FieldType.Text)) {
-      out.text("punctuation", PUNCTUATION);
+      out.text("punctuation", index.text().punctuation());
       List<Bytes> words = new StopWords(index).sorted();
       out.name("stop_words");
       reply.array(words.size());
       words.forEach(out::text);
       flag("with_offsets", !index.options().contains(IndexDefinition.Option.NOOFFSETS));
-      out.integer("min_stem_size", MIN_STEM_SIZE);
+      out.integer("min_stem_size", index.text().minStemBytes());
     }
     out.text("language", index.language().name().toLowerCase(Locale.ROOT));
   }
@@ -136,6 +134,11 @@ final class ValkeyInfoReply {
       }
       case FieldType.Numeric _ -> {
         out.text("type", "NUMERIC");
+        size(field);
+      }
+      case FieldType.GeoShape shape -> {
+        out.text("type", "GEOSHAPE");
+        out.text("coord_system", shape.coordinateSystem());
         size(field);
       }
       case FieldType.Geo _ -> {

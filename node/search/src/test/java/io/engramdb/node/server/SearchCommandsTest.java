@@ -241,10 +241,12 @@ class SearchCommandsTest {
     check(
         client,
         "FT.CREATE j PREFIX 1 z: LANGUAGE_FIELD l SKIPINITIALSCAN SCHEMA t TEXT g TAG;"
-            + " HSET z:1 l Chinese t x g a; FT.SEARCH j @g:{a} NOCONTENT",
+            + " HSET z:1 l Japanese t x g a; FT.SEARCH j @g:{a} NOCONTENT",
         "+OK|:3|*2|:1|$3|z:1|");
     checkContains(
-        client, "FT.INFO j", "failures|:1|+last indexing error|+LANGUAGE Chinese is not supported");
+        client,
+        "FT.INFO j",
+        "failures|:1|+last indexing error|+LANGUAGE Japanese is not supported");
   }
 
   @Test

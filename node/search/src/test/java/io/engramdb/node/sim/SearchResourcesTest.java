@@ -357,19 +357,7 @@ class SearchResourcesTest {
 
   private static IndexDefinition withField(IndexDefinition old) {
     List<Field> fields = SchemaParser.parse(VECTORS + " t TEXT").fields();
-    return new IndexDefinition(
-        old.name(),
-        old.id(),
-        old.keyType(),
-        old.prefixes(),
-        null,
-        old.language(),
-        null,
-        old.score(),
-        null,
-        null,
-        old.options(),
-        fields);
+    return old.withFields(fields);
   }
 
   @Test

@@ -165,7 +165,7 @@ class ModuleImportTest {
   @Test
   void indexDefinitionsFollowTheSource() throws Exception {
     String[] stream = {
-      "FT._CREATEIFNX shapes SCHEMA s GEOSHAPE",
+      "FT._CREATEIFNX shapes TEMPORARY 9 SCHEMA s TAG",
       "FT._ALTERIFNX shapes SCHEMA ADD t TAG",
       "FT._ALIASADDIFNX s shapes",
       "FT.SYNUPDATE i group cat feline",
@@ -186,10 +186,11 @@ class ModuleImportTest {
     try (LoneNode node = node();
         Source source = new Source(SearchTransfersTest.rediSearchFile(), stream)) {
       try (ImportProcess work = begin(source, node)) {
-        work.awaitLine("warning: skipped FT.CREATE of the index shapes: GEOSHAPE is not supported");
+        work.awaitLine(
+            "warning: skipped FT.CREATE of the index shapes: TEMPORARY is not supported");
         checkIndexes(node.client);
         work.tellToEnd();
-        assertHas(work.done(), "1 index definitions", "3 warnings");
+        assertHas(work.done(), "1 index definitions", "2 warnings");
       }
     }
     try (TestCluster cluster = new TestCluster(directory.resolve("cluster"), 1);
@@ -207,6 +208,7 @@ class ModuleImportTest {
     Eventually.holds("the stream has ended", () -> client.ask("EXISTS end").equals(":1|"));
     check(client, "FT._LIST; FT._ALIASLIST", "*2|+i|+j|*2|*2|$1|a|$1|i|*2|$1|b|$1|j|");
     check(client, "FT.SEARCH b war NOCONTENT", "*2|:1|$3|d:1|");
+    check(client, "FT.SYNDUMP i", "*4|$3|cat|*1|$5|group|$6|feline|*1|$5|group|");
   }
 
   private static void checkDocuments(LoneNode node, String module) throws IOException {

@@ -79,12 +79,13 @@ class SearchTransfersTest {
         node.await("FT.SEARCH a @g:{c} NOCONTENT", "*2|:1|$3|d:2|");
       }
       assertEquals(
-          "+OK|".repeat(4),
+          "+OK|".repeat(5),
           cluster
               .nodes()
               .getLast()
               .ask(
-                  "FT.CREATE j SCHEMA t TEXT",
+                  "FT.CREATE j SCHEMA t TEXT PHONETIC dm:en s GEOSHAPE",
+                  "FT.SYNUPDATE j striped zebra okapi",
                   "FT.ALIASUPDATE a j",
                   "FT.CREATE gone SCHEMA t TEXT",
                   "FT.DROPINDEX gone"));
@@ -97,7 +98,7 @@ class SearchTransfersTest {
       TestNode node = cluster.nodes().getFirst();
       assertEquals(
           "*2|+i|+j|*1|*2|$1|a|$1|j|*2|:1|$3|d:9|",
-          node.ask("FT._LIST", "FT._ALIASLIST", "FT.SEARCH a zebra NOCONTENT"));
+          node.ask("FT._LIST", "FT._ALIASLIST", "FT.SEARCH a okapi NOCONTENT"));
       assertEquals("+OK|*0|", node.ask("FLUSHALL", "FT._LIST"));
     }
   }

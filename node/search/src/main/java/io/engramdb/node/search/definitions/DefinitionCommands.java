@@ -66,8 +66,7 @@ public final class DefinitionCommands implements CommandFamily {
         .categories(AclCategory.WRITE);
   }
 
-  private static void addition(
-      CommandTable.Builder table, String name, int arity, CommandHandler handler) {
+  static void addition(CommandTable.Builder table, String name, int arity, CommandHandler handler) {
     change(table, name, arity, handler).flags(DENYOOM).add(ANYWHERE, ENCODED);
   }
 

@@ -4,6 +4,7 @@ import static io.engramdb.node.search.definitions.Definitions.ALIASES;
 import static io.engramdb.node.search.definitions.Definitions.INDEXES;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.LogText;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CatalogChange;
@@ -13,6 +14,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.StateCommands;
+import io.engramdb.node.command.VersionRefusal;
 import io.engramdb.node.search.model.Flavor;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.SearchErrors;
@@ -49,9 +51,15 @@ final class DefinitionEdit {
   private final ClientState client;
   private final AclLog.Context where;
   private final Args request;
+  private final FeatureVersion version;
 
   private DefinitionEdit(
-      CatalogDraft draft, ClientState client, AclLog.Context where, Args request) {
+      CatalogDraft draft,
+      ClientState client,
+      AclLog.Context where,
+      Args request,
+      FeatureVersion version) {
+    this.version = version;
     this.draft = draft;
     this.client = client;
     this.where = where;
@@ -65,8 +73,9 @@ final class DefinitionEdit {
     String command = request.text(0).toLowerCase(Locale.ROOT);
     ClientState client = context.client();
     AclLog.Context where = context.mayDefer() ? AclLog.Context.TOP_LEVEL : AclLog.Context.MULTI;
+    FeatureVersion version = context.keyspaces().features().current();
     Consumer<CatalogDraft> change =
-        draft -> edit.accept(new DefinitionEdit(draft, client, where, request));
+        draft -> edit.accept(new DefinitionEdit(draft, client, where, request, version));
     try {
       StateCommands.changeEntries(context, new CatalogChange.EditEntries(command, change), reply);
     } catch (CommandError refused) {
@@ -80,6 +89,12 @@ final class DefinitionEdit {
           LogText.of(request.bytes(1)),
           ImportedIndex.reason(refused));
       reply.ok();
+    }
+  }
+
+  static void requireExtended(String subject, FeatureVersion current) {
+    if (!current.supportsExtendedSearch()) {
+      throw VersionRefusal.of(subject, FeatureVersion.CLOCK_STEPS, current);
     }
   }
 
@@ -126,6 +141,10 @@ final class DefinitionEdit {
 
   /** Creates or replaces a definition. The caller has checked the access to its keys. */
   void put(IndexDefinition index) {
+    String option = index.extendedOption();
+    if (option != null) {
+      requireExtended(option, version);
+    }
     if (!hasIndex(index.name()) && draft.names(INDEXES).size() >= MAX_INDEXES) {
       throw SearchErrors.of("Maximum number of indexes (" + MAX_INDEXES + ") reached");
     }

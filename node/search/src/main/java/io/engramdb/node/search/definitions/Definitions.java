@@ -84,7 +84,8 @@ public final class Definitions {
 
   /** Returns a hash that is the same on all nodes, and changes with FT.ALTER. */
   public static long fingerprint(IndexDefinition index) {
-    // ALTER only appends fields.
+    // ALTER only appends fields. Synonyms do not count: each shard expands its own, so searches
+    // need not wait until all shards have an update.
     return index.id() * 31 + index.fields().size();
   }
 

@@ -8,11 +8,17 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.CatalogRow;
 import io.engramdb.node.feature.AuxReader;
 import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.Synonyms;
 import io.engramdb.node.search.schema.SchemaParser;
 import io.engramdb.node.search.schema.StoredDefinition;
+import io.engramdb.node.search.text.CaseFolding;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * An index of another server, rebuilt as the arguments of FT.CREATE. So an import accepts and
@@ -22,6 +28,7 @@ final class ImportedIndex {
   /** With URL encoding, the stored form then fits into a catalog entry. */
   private static final int MAX_BYTES = 320 << 10;
 
+  private static final int MAX_ENTRY_BYTES = 1000 << 10;
   private static final int MAX_SHOWN_BYTES = 128;
 
   /** A list of arguments. It counts against the size of the whole definition. */
@@ -54,11 +61,25 @@ final class ImportedIndex {
   final Arguments options = new Arguments();
   final Arguments fields = new Arguments();
   final Arguments aliases = new Arguments();
+  private final Map<Bytes, Set<Bytes>> synonyms = new LinkedHashMap<>();
   private final byte[] name;
+  private long synonymBytes;
+  private boolean skipsSynonyms;
   private long sizeBytes;
 
   ImportedIndex(byte[] name) {
     this.name = name;
+  }
+
+  void addSynonym(byte[] group, byte[] term) {
+    synonymBytes += term.length + 1L;
+    skipsSynonyms |=
+        synonymBytes > SynonymCommands.MAX_BYTES || group.length > SynonymCommands.MAX_ID_BYTES;
+    if (!skipsSynonyms) {
+      synonyms
+          .computeIfAbsent(Bytes.wrap(group), _ -> new LinkedHashSet<>())
+          .add(CaseFolding.fold(Bytes.wrap(term)));
+    }
   }
 
   /** Names an index in a message. */
@@ -88,6 +109,9 @@ final class ImportedIndex {
     }
     try {
       sink.define(convert(database));
+      if (skipsSynonyms) {
+        sink.warn("skipped the synonyms of " + describe(name) + ": they are too large");
+      }
     } catch (CommandError refused) {
       sink.warn(skipped(name, reason(refused)));
     }
@@ -102,7 +126,8 @@ final class ImportedIndex {
     commands.add(create.toArray(byte[][]::new));
     // Shards that are seeded separately must agree on the id.
     long id = Integer.toUnsignedLong(Bytes.wrap(name).hashCode());
-    IndexDefinition index = SchemaParser.create(Args.of(commands.getFirst()), id);
+    IndexDefinition index =
+        withSynonyms(SchemaParser.create(Args.of(commands.getFirst()), id), commands);
     List<CatalogRow> rows = new ArrayList<>();
     rows.add(
         CatalogRow.unordered(
@@ -113,6 +138,26 @@ final class ImportedIndex {
       rows.add(CatalogRow.unordered(Definitions.ALIASES.name(), aliasName, Alias.to(index)));
     }
     return new AuxReader.Definition(describe(name), database, rows, commands);
+  }
+
+  /** Adds the synonyms in both forms, unless they do not fit. */
+  private IndexDefinition withSynonyms(IndexDefinition index, List<byte[][]> commands) {
+    Synonyms all = Synonyms.of(synonyms);
+    int bytes = all.stored().length();
+    skipsSynonyms |= bytes > SynonymCommands.MAX_BYTES || bytes + 3 * sizeBytes > MAX_ENTRY_BYTES;
+    if (skipsSynonyms) {
+      return index;
+    }
+    synonyms.forEach(
+        (group, terms) -> {
+          // With the option, a term of that name is not taken for it.
+          List<byte[]> update =
+              new ArrayList<>(
+                  List.of(ascii("FT.SYNUPDATE"), name, group.array(), ascii("SKIPINITIALSCAN")));
+          terms.forEach(term -> update.add(term.array()));
+          commands.add(update.toArray(byte[][]::new));
+        });
+    return index.withSynonyms(all);
   }
 
   static byte[] ascii(String word) {

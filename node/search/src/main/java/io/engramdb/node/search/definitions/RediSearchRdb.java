@@ -125,8 +125,7 @@ final class RediSearchRdb {
       readList("STOPWORDS", options);
     }
     if ((flags & SYNONYMS) != 0) {
-      skipSynonyms();
-      sink.warn("skipped the synonyms of " + ImportedIndex.describe(name) + ": not supported");
+      readSynonyms(index);
     }
     in.number(); // The timeout of a temporary index.
     for (long left = in.number(); left > 0; left--) {
@@ -156,7 +155,7 @@ final class RediSearchRdb {
       case NUMERIC -> out.add("NUMERIC");
       case GEO -> out.add("GEO");
       case VECTOR -> readVector(out);
-      case GEOSHAPE -> out.add("GEOSHAPE", in.number());
+      case GEOSHAPE -> out.add("GEOSHAPE", in.number() == 0 ? "FLAT" : "SPHERICAL");
       default -> throw new UnknownLayout("it has a field of an unknown type");
     }
     boolean strings = type == TEXT || type == TAG;
@@ -223,11 +222,11 @@ final class RediSearchRdb {
   }
 
   /** Each term is followed by the ids of its groups. */
-  private void skipSynonyms() throws IOException, UnknownLayout {
+  private void readSynonyms(ImportedIndex index) throws IOException, UnknownLayout {
     for (long terms = in.number(); terms > 0; terms--) {
-      in.string();
+      byte[] term = text();
       for (long groups = in.number(); groups > 0; groups--) {
-        in.string();
+        index.addSynonym(text(), term);
       }
     }
   }

@@ -21,17 +21,26 @@ public final class SearchImport {
   /** The form of each command that succeeds whatever the target has, by the source's form. */
   private static final Map<String, String> TOLERANT_FORMS =
       Map.of(
-          "CREATE", "FT._CREATEIFNX",
-          "ALTER", "FT._ALTERIFNX",
-          "DROPINDEX", "FT._DROPINDEXIFX",
-          "DROP", "FT._DROPIFX",
-          "ALIASADD", "FT.ALIASUPDATE",
-          "ALIASUPDATE", "FT.ALIASUPDATE",
-          "ALIASDEL", "FT._ALIASDELIFX");
+          "CREATE",
+          "FT._CREATEIFNX",
+          "ALTER",
+          "FT._ALTERIFNX",
+          "DROPINDEX",
+          "FT._DROPINDEXIFX",
+          "DROP",
+          "FT._DROPIFX",
+          "ALIASADD",
+          "FT.ALIASUPDATE",
+          "ALIASUPDATE",
+          "FT.ALIASUPDATE",
+          "ALIASDEL",
+          "FT._ALIASDELIFX",
+          "SYNUPDATE",
+          "FT.SYNUPDATE");
 
   /** These change no keys, so the import stays correct without them. */
   private static final Set<String> DISPENSABLE =
-      Set.of("SYNUPDATE", "SYNADD", "DICTADD", "DICTDEL", "CONFIG", "INTERNAL_UPDATE");
+      Set.of("SYNADD", "DICTADD", "DICTDEL", "CONFIG", "INTERNAL_UPDATE");
 
   private SearchImport() {}
 

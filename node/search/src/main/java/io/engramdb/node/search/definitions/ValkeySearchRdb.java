@@ -8,8 +8,10 @@ import io.engramdb.node.search.definitions.AuxItems.UnknownLayout;
 import io.engramdb.node.search.definitions.ImportedIndex.Arguments;
 import io.engramdb.snapshot.rdb.ModuleItems;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * Reads the index definitions of valkey-search from its AUX record: sections in Protocol Buffers,
@@ -18,6 +20,8 @@ import java.util.Locale;
 final class ValkeySearchRdb {
   private static final int ENCODING = 1;
   private static final int INDEX_SECTION = 1;
+  private static final Pattern DEFAULT_PUNCTUATION =
+      Pattern.compile(Pattern.quote(",.<>{}[]\"':;!@#$%^&*()-+=~/\\|") + "\\??");
 
   /** The fields of a message. Their numbers are the ordinals plus one. */
   private enum Section {
@@ -155,6 +159,10 @@ final class ValkeySearchRdb {
     addList("PREFIX", schema.strings(Schema.PREFIXES), out);
     if (hasText) {
       addList("STOPWORDS", schema.strings(Schema.STOP_WORDS), out);
+      long minStemSize = schema.number(Schema.MIN_STEM_SIZE);
+      out.addIf(minStemSize > 0, "MINSTEMSIZE", minStemSize);
+      byte[] punctuation = schema.string(Schema.PUNCTUATION);
+      out.addIf(!isDefaultPunctuation(punctuation), "PUNCTUATION", punctuation);
     }
     for (int bits : schema.field(Schema.SCORE).getFixed32List()) {
       out.add("SCORE", Float.intBitsToFloat(bits));
@@ -162,6 +170,14 @@ final class ValkeySearchRdb {
     for (Schema option : List.of(Schema.SCORE_FIELD, Schema.FILTER)) {
       out.addIf(schema.string(option).length > 0, option, schema.string(option));
     }
+  }
+
+  /** valkey-search stores its default, which then stands for Engram's, as it does in FT.CREATE. */
+  private static boolean isDefaultPunctuation(byte[] punctuation) {
+    return punctuation.length == 0
+        || DEFAULT_PUNCTUATION
+            .matcher(new String(punctuation, StandardCharsets.ISO_8859_1))
+            .matches();
   }
 
   private static void addList(String option, List<ByteString> values, Arguments out) {

@@ -24,9 +24,9 @@ final class DocumentRules {
   private static final String KEY_PROPERTY = "__key";
   private static final int MAX_LANGUAGE_BYTES = 32;
 
-  /** The languages that are written without spaces between words. */
+  /** The languages without spaces between words that the tokenizer cannot split. */
   private static final Set<String> UNSEGMENTED =
-      Set.of("burmese", "chinese", "japanese", "khmer", "lao", "thai", "tibetan");
+      Set.of("burmese", "japanese", "khmer", "lao", "thai", "tibetan");
 
   private final IndexDefinition definition;
   private final @Nullable Expression filter;

@@ -4,7 +4,7 @@ import io.engramdb.node.search.columns.Saveable;
 
 /** The part of an index that serves one field. */
 sealed interface FieldIndex extends Saveable
-    permits TextField, TagField, NumericField, GeoField, VectorField {
+    permits TextField, TagField, NumericField, GeoField, ShapeField, VectorField {
 
   /** Replaces what a document has in the field. */
   interface Change {

@@ -29,6 +29,7 @@ final class Fields implements Saveable {
   private final IdSet[] missing;
   private final Map<Bytes, List<Field>> byIdentifier = new HashMap<>();
   private final List<VectorField> vectorFields = new ArrayList<>();
+  private boolean hasShapes;
 
   /** Takes over the indexes of an earlier definition's fields, if there is one. */
   Fields(IndexDefinition definition, @Nullable Fields earlier) {
@@ -45,6 +46,7 @@ final class Fields implements Saveable {
       byIdentifier.computeIfAbsent(reader.identifier(), _ -> new ArrayList<>(1)).add(field);
       indexes[field.number()] = index;
       missing[field.number()] = owner == null ? new IdSet() : owner.missing(field);
+      hasShapes |= index instanceof ShapeField;
       if (index instanceof VectorField vectors) {
         vectorFields.add(vectors);
       }
@@ -57,6 +59,7 @@ final class Fields implements Saveable {
       case FieldType.Tag type -> new TagField(field, type, keyType);
       case FieldType.Numeric _ -> new NumericField(field);
       case FieldType.Geo _ -> new GeoField(field, keyType);
+      case FieldType.GeoShape type -> new ShapeField(field, type);
       case FieldType.Vector type -> new VectorField(field, type);
     };
   }
@@ -151,6 +154,27 @@ final class Fields implements Saveable {
 
   GeoField places(Field field) {
     return (GeoField) indexes[field.number()];
+  }
+
+  ShapeField shapes(Field field) {
+    return (ShapeField) indexes[field.number()];
+  }
+
+  boolean hasShapes() {
+    return hasShapes;
+  }
+
+  /** The most heap that validating one of a document's shapes takes. Thread-safe. */
+  long shapeCheckBytes(Content content) {
+    long bytes = 0;
+    @Nullable FieldValues[] all = read(content, false);
+    for (int i = 0; i < indexes.length; i++) {
+      FieldValues values = all[i];
+      if (values != null && indexes[i] instanceof ShapeField) {
+        bytes = Math.max(bytes, ShapeField.checkBytes(values));
+      }
+    }
+    return bytes;
   }
 
   VectorIndex vectors(Field field) {

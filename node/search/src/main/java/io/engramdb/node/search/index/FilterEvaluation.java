@@ -8,8 +8,10 @@ import io.engramdb.node.search.model.Scorer;
 import io.engramdb.node.search.text.TextSearch;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -32,6 +34,8 @@ final class FilterEvaluation {
   private final @Nullable Scorer scorer;
   private final Meter meter;
   private final List<Map.Entry<String, Distances>> distances = new ArrayList<>();
+  private final IdentityHashMap<Query.ShapeRelation, ShapeTest> shapeTests =
+      new IdentityHashMap<>(0);
 
   FilterEvaluation(
       DocumentTable table, Fields fields, TextSearch text, @Nullable Scorer scorer, Meter meter) {
@@ -44,8 +48,29 @@ final class FilterEvaluation {
 
   /** Evaluates a whole filter. One that has only stop words matches nothing. */
   Part run(Query filter, @Nullable RoaringBitmap candidates) {
+    if (fields.hasShapes()) {
+      prepareShapes(filter);
+    }
     Part part = evaluateRanked(filter, candidates);
     return part == null ? Part.unscored(new RoaringBitmap()) : part;
+  }
+
+  /** Validates all shapes, so that a bad one fails the query even if the evaluation skips it. */
+  private void prepareShapes(Query query) {
+    switch (query) {
+      case Query.ShapeRelation relation ->
+          shapeTests.computeIfAbsent(relation, _ -> ShapeTest.of(relation, meter));
+      case Query.And and -> and.children().forEach(this::prepareShapes);
+      case Query.Or or -> or.children().forEach(this::prepareShapes);
+      case Query.Not not -> prepareShapes(not.child());
+      case Query.Optionally optional -> prepareShapes(optional.child());
+      case Query.Weighted weighted -> prepareShapes(weighted.child());
+      default -> {}
+    }
+  }
+
+  private ShapeTest testOf(Query.ShapeRelation relation) {
+    return Objects.requireNonNull(shapeTests.get(relation));
   }
 
   /** The distances that vector ranges have yielded, by name. */
@@ -122,6 +147,10 @@ final class FilterEvaluation {
           among(candidates, fields.numbers(range.field()).within(range, candidates, ids, meter));
       case Query.GeoRadius radius ->
           among(candidates, fields.places(radius.field()).within(radius, candidates, ids, meter));
+      case Query.ShapeRelation shape ->
+          among(
+              candidates,
+              fields.shapes(shape.field()).related(testOf(shape), candidates, ids, meter));
       case Query.VectorRange range -> matchVectors(range, candidates);
       case Query.Missing missing -> among(candidates, fields.missing(missing.field()).bitmap());
       case Query.Keys keys -> among(candidates, find(keys.keys()));
@@ -286,6 +315,8 @@ final class FilterEvaluation {
       case Query.Tags tags -> Math.min(all, fields.tags(tags.field()).estimate(tags, meter));
       case Query.NumericRange range -> Math.min(all, fields.numbers(range.field()).estimate(range));
       case Query.GeoRadius radius -> Math.min(all, fields.places(radius.field()).estimate(radius));
+      // Each candidate costs an exact test, so cheaper parts go first.
+      case Query.ShapeRelation _ -> all + 1;
       case Query.Missing missing -> fields.missing(missing.field()).size();
       case Query.Keys keys -> keys.keys().size();
       case Query.Not _ -> all + 1;

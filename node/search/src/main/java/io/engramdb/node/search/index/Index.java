@@ -175,6 +175,15 @@ public final class Index {
     }
   }
 
+  /** The heap that {@link #prepare} needs for a moment to validate shapes. */
+  public long shapeCheckBytes(Content content) {
+    try {
+      return fields.hasShapes() && hasKeyType(content) ? fields.shapeCheckBytes(content) : 0;
+    } catch (InvalidValueException | CommandError excluded) {
+      return 0;
+    }
+  }
+
   /**
    * Adds or replaces a document, or removes it if it is {@linkplain PreparedDocument#isIndexed not
    * indexed}.

@@ -36,6 +36,9 @@ final class Selector {
   private final FilterEvaluation evaluation;
   private final Map<String, Distances> distances = new HashMap<>();
 
+  /** Set only if the scores are divided by it. */
+  private double highest;
+
   Selector(
       IndexDefinition definition,
       DocumentTable table,
@@ -95,7 +98,12 @@ final class Selector {
     }
     Ranking ranking =
         new Ranking(table, matches, distances, normalized(finalScores(filtered), matches), meter);
-    return new Hits(total, first(count, ranking, nearest));
+    List<Hit> hits = first(count, ranking, nearest);
+    if (selection.explains() && scorer != null) {
+      hits =
+          new ScoreExplainer(selection, table, evaluation, text, hits, meter).explainAll(highest);
+    }
+    return new Hits(total, hits);
   }
 
   private Distances nearest(Selection.Knn knn, RoaringBitmap allowed) {
@@ -168,7 +176,7 @@ final class Selector {
           meter.step();
           all[i] = scores.applyAsDouble(documents[i]);
         }
-        double highest = Arrays.stream(all).max().orElse(0);
+        highest = Arrays.stream(all).max().orElse(0);
         yield document ->
             normalization.apply(all[Arrays.binarySearch(documents, document)], highest);
       }

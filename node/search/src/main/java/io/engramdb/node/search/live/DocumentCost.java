@@ -11,6 +11,7 @@ import io.engramdb.node.search.model.Content;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.text.Separators;
 import io.engramdb.node.search.text.Tokenizer;
 import java.util.BitSet;
 import java.util.Objects;
@@ -37,7 +38,8 @@ final class DocumentCost {
       return true;
     }
     // The parsed document and its entries exist at the same time.
-    long usualBytes = 2 * index.estimateBytes(content, sharesValues);
+    long usualBytes =
+        2 * index.estimateBytes(content, sharesValues) + index.shapeCheckBytes(content);
     return usualBytes <= roomBytes
         && DISTINCT_WORD_BYTES * distinctWords(index.definition(), content)
             <= roomBytes - usualBytes;
@@ -46,14 +48,18 @@ final class DocumentCost {
   /** Linear counting: the share of hash values that no word has estimates their number. */
   private static double distinctWords(IndexDefinition definition, Content content) {
     BitSet seen = new BitSet();
+    Separators separators = Separators.of(definition);
     for (Field field : definition.fields()) {
       if (field.type() instanceof FieldType.Text) {
         try {
           FieldReader reader = FieldReader.of(definition.keyType(), field.identifier());
           if (content instanceof Content.Hash hash) {
-            markWords(Objects.requireNonNullElse(hash.get(reader.identifier()), Bytes.EMPTY), seen);
+            markWords(
+                Objects.requireNonNullElse(hash.get(reader.identifier()), Bytes.EMPTY),
+                separators,
+                seen);
           } else {
-            reader.matches(content, _ -> {}).forEach(match -> markWords(match, seen));
+            reader.matches(content, _ -> {}).forEach(match -> markWords(match, separators, seen));
           }
         } catch (CommandError excluded) {
           // The index refuses the document for the same reason.
@@ -64,16 +70,16 @@ final class DocumentCost {
     return -BITS * Math.log(1 - (double) seen.cardinality() / BITS);
   }
 
-  private static void markWords(Json value, BitSet seen) {
+  private static void markWords(Json value, Separators separators, BitSet seen) {
     if (value.type() == JsonType.STRING) {
-      markWords(Bytes.wrap(value.stringBytes()), seen);
+      markWords(Bytes.wrap(value.stringBytes()), separators, seen);
     } else if (value.type() == JsonType.ARRAY) {
-      value.forEachElement(element -> markWords(element, seen));
+      value.forEachElement(element -> markWords(element, separators, seen));
     }
   }
 
-  private static void markWords(Bytes text, BitSet seen) {
-    for (Tokenizer words = new Tokenizer(text); words.next(); ) {
+  private static void markWords(Bytes text, Separators separators, BitSet seen) {
+    for (Tokenizer words = new Tokenizer(text, separators, false); words.next(); ) {
       byte[] word = words.word().array();
       seen.set(ByteHash.of(word, 0, word.length) & (BITS - 1));
     }

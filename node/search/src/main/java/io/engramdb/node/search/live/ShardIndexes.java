@@ -127,7 +127,8 @@ public final class ShardIndexes implements IndexRebuilds.Source {
   // --- definitions
 
   /** Adds an index or replaces it. One that only gains fields keeps running. */
-  public void define(IndexDefinition definition) {
+  public void define(IndexDefinition declared) {
+    IndexDefinition definition = declared.withoutSynonyms();
     LiveIndex old = indexes.get(definition.name());
     if (!builds || (old != null && old.definition.equals(definition))) {
       return;
@@ -252,7 +253,7 @@ public final class ShardIndexes implements IndexRebuilds.Source {
 
   private @Nullable LiveIndex find(IndexDefinition definition) {
     LiveIndex index = indexes.get(definition.name());
-    return index != null && index.definition.equals(definition) ? index : null;
+    return index != null && index.definition.equals(definition.withoutSynonyms()) ? index : null;
   }
 
   // --- resources and metrics

@@ -24,4 +24,8 @@ public record Field(int number, String identifier, String name, FieldType type, 
   public boolean has(Flag flag) {
     return flags.contains(flag);
   }
+
+  public boolean isPhonetic() {
+    return type instanceof FieldType.Text text && text.phonetic();
+  }
 }

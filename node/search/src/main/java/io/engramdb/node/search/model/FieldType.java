@@ -3,7 +3,12 @@ package io.engramdb.node.search.model;
 /** The type of a field, with its options. */
 public sealed interface FieldType {
 
-  record Text(double weight, boolean noStem) implements FieldType {}
+  /** All matchers of PHONETIC are Double Metaphone, whichever language they name. */
+  record Text(double weight, boolean noStem, boolean phonetic) implements FieldType {
+    public Text(double weight, boolean noStem) {
+      this(weight, noStem, false);
+    }
+  }
 
   /** Values are split at an ASCII character, unless that is {@link #NO_SEPARATOR}. */
   record Tag(int separator, boolean caseSensitive) implements FieldType {
@@ -13,6 +18,13 @@ public sealed interface FieldType {
   record Numeric() implements FieldType {}
 
   record Geo() implements FieldType {}
+
+  /** Points and polygons, of longitudes and latitudes if they are spherical. */
+  record GeoShape(boolean spherical) implements FieldType {
+    public String coordinateSystem() {
+      return spherical ? "SPHERICAL" : "FLAT";
+    }
+  }
 
   /** FLAT ignores the last three components. */
   record Vector(

@@ -44,6 +44,7 @@ public record FieldUse(int count, boolean allText) {
       case Query.Tags tags -> of(tags.field());
       case Query.NumericRange range -> of(range.field());
       case Query.GeoRadius radius -> of(radius.field());
+      case Query.ShapeRelation relation -> of(relation.field());
       case Query.VectorRange range -> of(range.field());
       case Query.Missing missing -> of(missing.field());
     };

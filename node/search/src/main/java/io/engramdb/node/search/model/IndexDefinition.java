@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param prefixes never empty; the empty prefix matches every key
  * @param filter an expression that a document must satisfy
  * @param stopWords in lower case; null for the default list
+ * @param synonyms only the query parser reads them, so they change without a rebuild
  */
 public record IndexDefinition(
     String name,
@@ -25,6 +26,8 @@ public record IndexDefinition(
     @Nullable String scoreField,
     @Nullable List<String> stopWords,
     Set<Option> options,
+    TextOptions text,
+    Synonyms synonyms,
     List<Field> fields) {
 
   /** The type of the keys that are documents. */
@@ -45,6 +48,23 @@ public record IndexDefinition(
 
   /** The definition as it was with so many fields, because FT.ALTER only appends them. */
   public IndexDefinition withFirstFields(int count) {
+    return with(synonyms, fields.subList(0, count));
+  }
+
+  public IndexDefinition withFields(List<Field> all) {
+    return with(synonyms, all);
+  }
+
+  public IndexDefinition withSynonyms(Synonyms all) {
+    return synonyms.equals(all) ? this : with(all, fields);
+  }
+
+  /** All that decides the contents of an index. */
+  public IndexDefinition withoutSynonyms() {
+    return withSynonyms(Synonyms.NONE);
+  }
+
+  private IndexDefinition with(Synonyms newSynonyms, List<Field> newFields) {
     return new IndexDefinition(
         name,
         id,
@@ -57,7 +77,33 @@ public record IndexDefinition(
         scoreField,
         stopWords,
         options,
-        fields.subList(0, count));
+        text,
+        newSynonyms,
+        newFields);
+  }
+
+  /** Names an option that needs extended search, if the definition has one. */
+  public @Nullable String extendedOption() {
+    for (Field field : fields) {
+      if (field.type() instanceof FieldType.GeoShape) {
+        return "GEOSHAPE";
+      }
+      if (field.isPhonetic()) {
+        return "PHONETIC";
+      }
+    }
+    if (!text.equals(TextOptions.DEFAULT)) {
+      return text.hasDefaultPunctuation() ? "MINSTEMSIZE" : "PUNCTUATION";
+    }
+    if (language == Language.CHINESE) {
+      return "LANGUAGE chinese";
+    }
+    return synonyms.isEmpty() ? null : "FT.SYNUPDATE";
+  }
+
+  /** Whether documents can be indexed as Chinese. */
+  public boolean mayHaveChinese() {
+    return language == Language.CHINESE || languageField != null;
   }
 
   /** Whether it differs from an earlier definition only by further fields. */

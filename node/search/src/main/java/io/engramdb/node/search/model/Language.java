@@ -2,13 +2,14 @@ package io.engramdb.node.search.model;
 
 import org.jspecify.annotations.Nullable;
 
-/** The languages that have a stemmer. */
+/** The languages of text. Chinese is split into characters, and the others have a stemmer. */
 public enum Language {
   ENGLISH,
   ARABIC,
   ARMENIAN,
   BASQUE,
   CATALAN,
+  CHINESE,
   DANISH,
   DUTCH,
   FINNISH,

@@ -38,8 +38,23 @@ public sealed interface Query {
     @Nullable List<Field> fields();
   }
 
-  /** A word, which also matches its stem unless it is verbatim. */
-  record Word(@Nullable List<Field> fields, Bytes word, boolean verbatim) implements TextQuery {}
+  /**
+   * A word, which also matches its stem unless it is verbatim.
+   *
+   * @param phonetic whether it matches by its sound in PHONETIC fields
+   * @param synonyms case-folded words that match in its place
+   */
+  record Word(
+      @Nullable List<Field> fields,
+      Bytes word,
+      boolean verbatim,
+      boolean phonetic,
+      List<Bytes> synonyms)
+      implements TextQuery {
+    public Word(@Nullable List<Field> fields, Bytes word, boolean verbatim) {
+      this(fields, word, verbatim, !verbatim, List.of());
+    }
+  }
 
   /** Consecutive words, without stemming. */
   record Phrase(@Nullable List<Field> fields, List<Bytes> words) implements TextQuery {}
@@ -58,6 +73,17 @@ public sealed interface Query {
 
   record GeoRadius(Field field, double longitude, double latitude, double meters)
       implements Query {}
+
+  /** The documents with a shape that has a relation to the given one. */
+  record ShapeRelation(Field field, Relation relation, Shape shape) implements Query {}
+
+  /** What a document's shape is to that of the query. */
+  enum Relation {
+    WITHIN,
+    CONTAINS,
+    INTERSECTS,
+    DISJOINT
+  }
 
   /**
    * The documents within a distance of a vector.

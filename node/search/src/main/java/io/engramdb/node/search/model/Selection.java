@@ -23,7 +23,8 @@ public record Selection(
     int limit,
     Normalization normalization,
     @Nullable KeyPage page,
-    @Nullable Selection united) {
+    @Nullable Selection united,
+    boolean explains) {
 
   public Selection(
       Query filter,
@@ -32,23 +33,32 @@ public record Selection(
       @Nullable Scorer scorer,
       @Nullable SortBy sortBy,
       int limit) {
-    this(filter, knn, language, scorer, sortBy, limit, Normalization.NONE, null, null);
+    this(filter, knn, language, scorer, sortBy, limit, Normalization.NONE, null, null, false);
   }
 
   public Selection withLimit(int hits) {
-    return new Selection(filter, knn, language, scorer, sortBy, hits, normalization, page, united);
+    return new Selection(
+        filter, knn, language, scorer, sortBy, hits, normalization, page, united, explains);
   }
 
   public Selection normalized(Normalization how) {
-    return new Selection(filter, knn, language, scorer, sortBy, limit, how, page, united);
+    return new Selection(filter, knn, language, scorer, sortBy, limit, how, page, united, explains);
   }
 
   public Selection paged(KeyPage keys) {
-    return new Selection(filter, knn, language, scorer, null, limit, normalization, keys, united);
+    return new Selection(
+        filter, knn, language, scorer, null, limit, normalization, keys, united, explains);
   }
 
   public Selection unitedWith(Selection other) {
-    return new Selection(filter, knn, language, scorer, sortBy, limit, normalization, page, other);
+    return new Selection(
+        filter, knn, language, scorer, sortBy, limit, normalization, page, other, explains);
+  }
+
+  /** Gives each hit an {@link Explanation}, if there is a scorer. */
+  public Selection explaining(boolean on) {
+    return new Selection(
+        filter, knn, language, scorer, sortBy, limit, normalization, page, united, on);
   }
 
   /**

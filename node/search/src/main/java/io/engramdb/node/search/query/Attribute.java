@@ -3,7 +3,6 @@ package io.engramdb.node.search.query;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.search.model.Decimals;
-import io.engramdb.node.search.model.SearchErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -81,8 +80,6 @@ record Attribute(String name, Bytes value, QueryScanner scanner, int offset) {
   }
 
   CommandError notApplicable() {
-    return name.equals("phonetic")
-        ? SearchErrors.unsupported("PHONETIC")
-        : scanner.error("Invalid attribute " + name, offset);
+    return scanner.error("Invalid attribute " + name, offset);
   }
 }

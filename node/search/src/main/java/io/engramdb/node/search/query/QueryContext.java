@@ -6,6 +6,7 @@ import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.SearchErrors;
+import io.engramdb.node.search.text.Separators;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -26,7 +27,9 @@ final class QueryContext {
   private int terms;
 
   QueryContext(Bytes text, IndexDefinition definition, QueryOptions options, LongConsumer reserve) {
-    scanner = new QueryScanner(text);
+    scanner =
+        new QueryScanner(
+            text, definition.text().hasDefaultPunctuation() ? null : Separators.of(definition));
     this.definition = definition;
     this.options = options;
     this.reserve = reserve;
@@ -40,6 +43,10 @@ final class QueryContext {
       throw scanner.error(problem, scanner.position());
     }
     reserve.accept(TERM_BYTES);
+  }
+
+  void reserve(long bytes) {
+    reserve.accept(bytes);
   }
 
   private void expand(int bytes) {

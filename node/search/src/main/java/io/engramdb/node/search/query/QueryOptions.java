@@ -135,12 +135,13 @@ public final class QueryOptions {
     };
   }
 
-  private static Language languageNamed(String name) {
+  private Language languageNamed(String name) {
     Language language = Language.named(name);
     if (language == null) {
-      throw name.equalsIgnoreCase("chinese")
-          ? SearchErrors.unsupported("LANGUAGE chinese")
-          : SearchErrors.of("No such language " + name);
+      throw SearchErrors.of("No such language " + name);
+    }
+    if (language == Language.CHINESE) {
+      defaults.requireExtended("LANGUAGE chinese");
     }
     return language;
   }

@@ -160,9 +160,10 @@ public final class QueryParser {
   }
 
   private boolean isAtPlainWord() {
-    int start = peek() == '$' ? scanner.position() + 1 : scanner.position();
-    int next = scanner.at(scanner.wordEnd(start));
-    return scanner.isWordAt(start) && next != '*' && next != '(';
+    boolean isParameter = peek() == '$' && scanner.isParameterAt(scanner.position());
+    int start = scanner.position();
+    int next = scanner.at(isParameter ? scanner.wordEnd(start + 1) : scanner.textEnd(start));
+    return (isParameter || scanner.startsTextAt(start)) && next != '*' && next != '(';
   }
 
   private Query clause() {
@@ -192,7 +193,7 @@ public final class QueryParser {
       scanner.expect(')');
       return group;
     }
-    if (first == '@') {
+    if (first == '@' && !scanner.startsTextAt(scanner.position())) {
       return fieldClause();
     }
     if (first == '*' && !texts.isAtSuffix()) {
@@ -291,6 +292,7 @@ public final class QueryParser {
     for (Attribute attribute : Attribute.readAll(context)) {
       switch (attribute.name()) {
         case "weight" -> weight = attribute.number();
+        case "phonetic" -> query = PhoneticAttribute.apply(query, attribute.bool(), context);
         case "slop", "inorder" -> query = withProximity(query, attribute);
         default -> {
           if (!(query instanceof Query.VectorRange range)) {
@@ -332,7 +334,10 @@ public final class QueryParser {
 
   private boolean isAtClause() {
     int next = peek();
-    return next != END && next != ')' && next != '|' && next != '=';
+    return next != END
+        && next != ')'
+        && next != '|'
+        && (next != '=' || scanner.startsTextAt(scanner.position()));
   }
 
   private int peek() {

@@ -3,7 +3,9 @@ package io.engramdb.node.search.query;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.search.model.SearchErrors;
+import io.engramdb.node.search.text.Separators;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** A position in a query string, and the lexical rules: words, escapes, quotes and separators. */
 final class QueryScanner {
@@ -12,10 +14,18 @@ final class QueryScanner {
   /** Outside brackets and braces, all other punctuation only separates words. */
   private static final String OPERATORS = "\"|(){}[]:;-~*%";
 
+  /** These keep their meaning within a word, whatever the index's punctuation. */
+  private static final String WORD_ENDS = "\"|()*%";
+
   private final byte[] text;
+
+  /** Null unless the index has a PUNCTUATION of its own. */
+  private final @Nullable Separators separators;
+
   private int position;
 
-  QueryScanner(Bytes text) {
+  QueryScanner(Bytes text, @Nullable Separators separators) {
+    this.separators = separators;
     this.text = text.array();
   }
 
@@ -98,19 +108,78 @@ final class QueryScanner {
 
   private boolean isTokenAt(int offset, boolean singleQuotes) {
     int c = at(offset);
-    return switch (c) {
-      case ' ' -> false;
-      case '@', '$' -> isWordAt(offset + 1);
-      case '=' -> at(offset + 1) == '>';
-      // An apostrophe within or after a word opens no phrase.
-      case '\'' -> singleQuotes && !isWordByte(at(offset - 1)) && closingQuote(offset) != END;
-      default -> isWordAt(offset) || OPERATORS.indexOf(c) >= 0;
-    };
+    return startsTextAt(offset)
+        || switch (c) {
+          case ' ' -> false;
+          case '@', '$' -> isWordAt(offset + 1);
+          case '=' -> at(offset + 1) == '>';
+          // An apostrophe within or after a word opens no phrase.
+          case '\'' -> singleQuotes && !isWordByte(at(offset - 1)) && closingQuote(offset) != END;
+          default -> OPERATORS.indexOf(c) >= 0;
+        };
   }
 
   boolean isWordAt(int offset) {
     int c = at(offset);
     return isWordByte(c) || (c == '\\' && offset + 1 < text.length);
+  }
+
+  /** Whether a word of text starts here. Unlike a name, it follows the index's punctuation. */
+  boolean startsTextAt(int offset) {
+    if (separators == null) {
+      return isWordAt(offset);
+    }
+    int c = at(offset);
+    boolean isSyntax =
+        OPERATORS.indexOf(c) >= 0 || c == '\'' || ((c == '@' || c == '$') && isWordAt(offset + 1));
+    return !isSyntax && isTextAt(offset, false);
+  }
+
+  /** Within quotes, only the index's punctuation ends a word. */
+  boolean isTextAt(int offset, boolean quoted) {
+    int c = at(offset);
+    if (separators == null || c == END) {
+      return isWordAt(offset);
+    }
+    int next = at(offset + 1);
+    if (c == '\\') {
+      return next != END
+          && !(separators.contains((byte) c)
+              && isWordByte(next)
+              && !separators.contains((byte) next));
+    }
+    boolean isSyntax = WORD_ENDS.indexOf(c) >= 0 || (c == '=' && next == '>');
+    return !separators.contains((byte) c) && (quoted || !isSyntax);
+  }
+
+  /** The end of an unquoted word of text. */
+  int textEnd(int offset) {
+    return textEnd(offset, text.length, false);
+  }
+
+  private int textEnd(int offset, int limit, boolean quoted) {
+    int at = offset;
+    while (at < limit && isTextAt(at, quoted)) {
+      at += text[at] == '\\' ? 2 : 1;
+    }
+    return at;
+  }
+
+  /** Reads the word of text at the position, without its escapes. */
+  Bytes text() {
+    if (!startsTextAt(position)) {
+      throw syntaxError();
+    }
+    int start = position;
+    position = textEnd(start);
+    return unescaped(start, position);
+  }
+
+  /** Reads a word of a phrase. */
+  Bytes quotedText(int closingQuote) {
+    int start = position;
+    position = textEnd(start, closingQuote, true);
+    return unescaped(start, position);
   }
 
   boolean isParameterAt(int offset) {

@@ -5,15 +5,16 @@ import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.model.SearchErrors;
+import io.engramdb.node.search.model.Shape;
 import io.engramdb.node.search.query.Ranges.Bound;
-import java.util.List;
 
-/** Parses numeric ranges, comparisons and circles. Each method takes the offset of the field. */
+/**
+ * Parses numeric ranges, comparisons, circles and shapes. Each method takes the offset of the
+ * field.
+ */
 final class RangeParser {
   private static final Bound LOWEST = new Bound(Double.NEGATIVE_INFINITY, false);
   private static final Bound HIGHEST = new Bound(Double.POSITIVE_INFINITY, false);
-  private static final List<String> SHAPE_PREDICATES =
-      List.of("WITHIN", "CONTAINS", "INTERSECTS", "DISJOINT");
 
   private final QueryContext context;
   private final QueryScanner scanner;
@@ -25,9 +26,9 @@ final class RangeParser {
 
   /** Reads what follows the opening bracket. */
   Query range(Field field, int offset) {
-    for (String predicate : SHAPE_PREDICATES) {
-      if (scanner.acceptKeyword(predicate)) {
-        throw SearchErrors.unsupported("GEOSHAPE");
+    for (Query.Relation relation : Query.Relation.values()) {
+      if (scanner.acceptKeyword(relation.name())) {
+        return shape(field, relation, offset);
       }
     }
     Bound first = bound();
@@ -42,6 +43,19 @@ final class RangeParser {
     context.require(field, FieldType.Geo.class, offset);
     return Ranges.circle(
         field, first.value(), second.value(), radius, unit, text -> scanner.error(text, offset));
+  }
+
+  private Query shape(Field field, Query.Relation relation, int offset) {
+    FieldType.GeoShape type = context.require(field, FieldType.GeoShape.class, offset);
+    Bytes text = context.parameter();
+    scanner.expect(']');
+    try {
+      Shape shape = Shape.parse(text, type);
+      context.reserve(2L * Double.BYTES * shape.pointCount());
+      return new Query.ShapeRelation(field, relation, shape);
+    } catch (Shape.InvalidException invalid) {
+      throw SearchErrors.of(String.valueOf(invalid.getMessage()));
+    }
   }
 
   /** Reads an operator and a number. */

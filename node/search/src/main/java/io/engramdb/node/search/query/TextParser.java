@@ -20,6 +20,7 @@ final class TextParser {
 
   private final QueryContext context;
   private final QueryScanner scanner;
+  private final TextExpander expander;
 
   /** Under NOSTOPWORDS they stay in the query, where they match no document. */
   private final @Nullable StopWords keptStopWords;
@@ -27,18 +28,19 @@ final class TextParser {
   TextParser(QueryContext context) {
     this.context = context;
     scanner = context.scanner;
+    expander = new TextExpander(context);
     keptStopWords = context.options.keepsStopWords() ? new StopWords(context.definition) : null;
   }
 
   /** Whether the star at the position begins a suffix or infix. */
   boolean isAtSuffix() {
     int next = scanner.position() + 1;
-    return scanner.isWordAt(next) || scanner.isParameterAt(next) || scanner.at(next) == '"';
+    return scanner.startsTextAt(next) || scanner.isParameterAt(next) || scanner.at(next) == '"';
   }
 
   Query text(TextScope scope) {
     Query query = scanner.peek() == '%' ? fuzzy(scope) : wordOrPattern(scope);
-    return scope.isEmpty() || hasKeptStopWord(query) ? new Query.None() : query;
+    return scope.isEmpty() || hasKeptStopWord(query) ? new Query.None() : expander.expand(query);
   }
 
   private boolean hasKeptStopWord(Query query) {
@@ -103,10 +105,11 @@ final class TextParser {
 
   private Query phrase(TextScope scope, int closingQuote) {
     List<Bytes> words = new ArrayList<>();
+    scanner.moveTo(scanner.position() + 1);
     while (scanner.position() < closingQuote) {
-      if (scanner.isWordAt(scanner.position())) {
+      if (scanner.isTextAt(scanner.position(), true)) {
         context.countTerm();
-        words.add(scanner.word());
+        words.add(scanner.quotedText(closingQuote));
       } else {
         scanner.moveTo(scanner.position() + 1);
       }
@@ -121,9 +124,9 @@ final class TextParser {
 
   /** A parameter is one word, whatever it contains. */
   private Bytes word() {
-    return scanner.peek() == '$'
+    return scanner.peek() == '$' && !scanner.startsTextAt(scanner.position())
         ? QueryScanner.unescapeLiteral(context.parameter())
-        : scanner.word();
+        : scanner.text();
   }
 
   private boolean indexesEmptyText(TextScope scope) {

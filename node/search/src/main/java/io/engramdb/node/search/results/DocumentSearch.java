@@ -6,6 +6,7 @@ import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.search.index.HitOrder;
 import io.engramdb.node.search.model.Content;
 import io.engramdb.node.search.model.ContentNeeds;
+import io.engramdb.node.search.model.Explanation;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.Hit;
@@ -24,6 +25,7 @@ import io.engramdb.node.search.results.SearchResult.Row;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +61,8 @@ public final class DocumentSearch implements SearchJob<SearchResult, SearchResul
         normalization == Normalization.BY_HIGHEST && sortBy == null && query.knn() == null;
     selection =
         selection(arguments, definition, query, sortBy)
-            .normalized(normalizesMerged ? Normalization.NONE : normalization);
+            .normalized(normalizesMerged ? Normalization.NONE : normalization)
+            .explaining(arguments.explainsScores);
     projection = new Projection(arguments, definition, distanceNames, sortField, reserve);
     layout =
         new SearchReply(
@@ -230,6 +233,9 @@ public final class DocumentSearch implements SearchJob<SearchResult, SearchResul
     writer.integer(part.rows().size());
     for (Row row : part.rows()) {
       writer.hit(row.hit(), distanceNames);
+      if (selection.explains()) {
+        Explanations.encode(Objects.requireNonNull(row.hit().explanation()), writer);
+      }
       writer.integer(row.fields().size() / 2);
       row.fields().forEach(writer::bytes);
     }
@@ -243,6 +249,9 @@ public final class DocumentSearch implements SearchJob<SearchResult, SearchResul
     List<Row> rows = new ArrayList<>();
     for (int rowsLeft = reader.count(); rowsLeft > 0; rowsLeft--) {
       Hit hit = reader.hit(distanceNames);
+      if (selection.explains()) {
+        hit = hit.withScore(hit.score(), Explanations.decode(reader));
+      }
       List<Bytes> fields = new ArrayList<>();
       for (int pairsLeft = reader.count(); pairsLeft > 0; pairsLeft--) {
         fields.add(reader.bytes());
@@ -302,8 +311,11 @@ public final class DocumentSearch implements SearchJob<SearchResult, SearchResul
   private static Row normalized(Row row, double highest) {
     Hit hit = row.hit();
     double score = Normalization.BY_HIGHEST.apply(hit.score(), highest);
+    Explanation how = hit.explanation();
     return new Row(
-        new Hit(hit.key(), hit.version(), score, hit.sortKey(), hit.distances()), row.fields());
+        hit.withScore(
+            score, how == null ? null : how.normalized(Normalization.BY_HIGHEST, highest)),
+        row.fields());
   }
 
   /** Writes a result of {@link #merge}. */

@@ -9,6 +9,8 @@ import io.engramdb.node.search.model.Language;
 import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.model.SearchErrors;
 import io.engramdb.node.search.model.Selection;
+import io.engramdb.node.search.model.Shape;
+import io.engramdb.node.search.model.TextOptions;
 import io.engramdb.node.search.text.CaseFolding;
 import io.engramdb.node.search.text.Stemming;
 import io.engramdb.node.search.text.StopWords;
@@ -29,6 +31,7 @@ public final class QueryPlan {
   private final List<String> lines = new ArrayList<>();
   private final StopWords stopWords;
   private final Language language;
+  private final TextOptions textOptions;
   private final LongConsumer reserve;
   private long chars;
   private int depth;
@@ -36,6 +39,7 @@ public final class QueryPlan {
   private QueryPlan(IndexDefinition definition, Language language, LongConsumer reserve) {
     stopWords = new StopWords(definition);
     this.language = language;
+    textOptions = definition.text();
     this.reserve = reserve;
   }
 
@@ -113,6 +117,7 @@ public final class QueryPlan {
               tags.tags().stream().map(QueryPlan::pattern).toList());
       case Query.NumericRange range -> line(numericRange(range));
       case Query.GeoRadius circle -> line(circle(circle));
+      case Query.ShapeRelation shape -> line(shape(shape));
       case Query.VectorRange range -> line(vectorRange(range));
       case Query.Missing missing -> line("ISMISSING{" + missing.field().name() + "}");
       case Query.Keys keys -> list("IDS {", keys.keys());
@@ -128,8 +133,10 @@ public final class QueryPlan {
     } else if (word.verbatim()) {
       line(scope + folded);
     } else {
-      String stem = scope + "+" + Stemming.stem(folded, language) + "(expanded)";
-      list(scope + "UNION {", List.of(scope + folded, stem));
+      String stem = scope + "+" + Stemming.queryStem(folded, language, textOptions) + "(expanded)";
+      List<String> forms = new ArrayList<>(List.of(scope + folded, stem));
+      word.synonyms().forEach(synonym -> forms.add(scope + "~" + synonym + "(expanded)"));
+      list(scope + "UNION {", forms);
     }
   }
 
@@ -215,6 +222,12 @@ public final class QueryPlan {
             number(circle.longitude()),
             number(circle.latitude()),
             number(circle.meters()));
+  }
+
+  private static String shape(Query.ShapeRelation query) {
+    Shape shape = query.shape();
+    String described = shape.isPoint() ? "POINT" : "POLYGON of " + shape.pointCount() + " points";
+    return "GEOSHAPE @" + query.field().name() + ":{" + query.relation() + " " + described + "}";
   }
 
   private static String vectorRange(Query.VectorRange range) {

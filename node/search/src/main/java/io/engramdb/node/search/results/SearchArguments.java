@@ -33,6 +33,7 @@ final class SearchArguments {
 
   boolean withContent = true;
   boolean withScores;
+  boolean explainsScores;
   boolean withSortKeys;
   @Nullable Markup markup;
   @Nullable Bytes sortBy;
@@ -50,6 +51,9 @@ final class SearchArguments {
         throw arguments.unknownArgument();
       }
       checkFieldCount("FILTER", filters.size());
+    }
+    if (explainsScores && !withScores) {
+      throw SearchErrors.of("EXPLAINSCORE must be accompanied with WITHSCORES");
     }
     if (countOnly || limit == 0) {
       offset = 0;
@@ -77,6 +81,9 @@ final class SearchArguments {
       withContent = false;
     } else if (arguments.accept("WITHSCORES")) {
       withScores = true;
+    } else if (arguments.accept("EXPLAINSCORE")) {
+      options.defaults().requireExtended("EXPLAINSCORE");
+      explainsScores = true;
     } else if (arguments.accept("WITHSORTKEYS")) {
       withSortKeys = true;
     } else if (arguments.accept("COUNT")) {

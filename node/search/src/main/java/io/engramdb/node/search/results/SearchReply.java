@@ -3,6 +3,8 @@ package io.engramdb.node.search.results;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.Doubles;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.search.model.Explanation;
+import io.engramdb.node.search.model.Hit;
 import io.engramdb.node.search.model.Value;
 import io.engramdb.node.search.results.SearchResult.Row;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,7 @@ record SearchReply(
     for (Row row : result.rows()) {
       reply.bulk(row.hit().key().array());
       if (withScores) {
-        reply.bulk(Doubles.bytes(row.hit().score()));
+        writeScore(row.hit(), false, reply);
       }
       if (withSortKeys) {
         writeSortKey(row, reply);
@@ -45,7 +47,7 @@ record SearchReply(
       reply.bulk(row.hit().key().array());
       if (withScores) {
         reply.simple(SCORE);
-        reply.real(row.hit().score());
+        writeScore(row.hit(), true, reply);
       }
       if (withSortKeys) {
         reply.simple(SORT_KEY);
@@ -58,6 +60,22 @@ record SearchReply(
       ResultMap.endRow(reply);
     }
     ResultMap.end(reply, result.total());
+  }
+
+  /** With an explanation, the score is the first of a pair. */
+  private static void writeScore(Hit hit, boolean asNumber, ReplyWriter reply) {
+    Explanation explanation = hit.explanation();
+    if (explanation != null) {
+      reply.array(2);
+    }
+    if (asNumber) {
+      reply.real(hit.score());
+    } else {
+      reply.bulk(Doubles.bytes(hit.score()));
+    }
+    if (explanation != null) {
+      Explanations.reply(explanation, reply);
+    }
   }
 
   private int itemsPerRow() {

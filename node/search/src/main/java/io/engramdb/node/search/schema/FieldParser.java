@@ -8,6 +8,7 @@ import io.engramdb.node.search.model.SearchErrors;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /** Parses one field of a schema. Its options may come in any order. */
@@ -18,6 +19,7 @@ final class FieldParser {
   private static final Set<Flag> VECTOR_FLAGS = EnumSet.of(Flag.INDEXMISSING);
   private static final List<String> AFTER_IDENTIFIER =
       List.of("AS", "TEXT", "TAG", "NUMERIC", "GEO", "VECTOR", "GEOSHAPE");
+  private static final List<String> MATCHERS = List.of("dm:en", "dm:fr", "dm:pt", "dm:es");
 
   private final SchemaArguments in;
   private final KeyType keyType;
@@ -53,7 +55,7 @@ final class FieldParser {
     if (in.remaining() == 0) {
       throw SearchErrors.of("Field `" + name + "` does not have a type");
     }
-    in.refuse("GEOSHAPE");
+
     if (in.accept("TEXT")) {
       return text();
     } else if (in.accept("TAG")) {
@@ -64,6 +66,8 @@ final class FieldParser {
     } else if (in.accept("GEO")) {
       readFlags(NUMBER_FLAGS);
       return new FieldType.Geo();
+    } else if (in.accept("GEOSHAPE")) {
+      return shape();
     } else if (in.accept("VECTOR")) {
       FieldType vector = VectorParser.parse(in);
       readFlags(VECTOR_FLAGS);
@@ -72,19 +76,41 @@ final class FieldParser {
     throw SearchErrors.of("Invalid field type for field `" + name + "`");
   }
 
+  private FieldType shape() {
+    boolean spherical = true;
+    while (true) {
+      readFlags(NUMBER_FLAGS);
+      if (acceptUnlessField("FLAT")) {
+        spherical = false;
+      } else if (acceptUnlessField("SPHERICAL")) {
+        spherical = true;
+      } else {
+        return new FieldType.GeoShape(spherical);
+      }
+    }
+  }
+
+  private void readMatcher() {
+    if (!MATCHERS.contains(in.text("PHONETIC").toLowerCase(Locale.ROOT))) {
+      throw SearchErrors.of("Matcher Format: PHONETIC takes one of " + String.join(", ", MATCHERS));
+    }
+  }
+
   private FieldType text() {
+    boolean phonetic = false;
     double weight = 1;
     boolean noStem = false;
     while (true) {
       readFlags(STRING_FLAGS);
       if (in.accept("NOSTEM")) {
         noStem = true;
-      } else if (acceptWithValue("WEIGHT")) {
+      } else if (acceptUnlessField("WEIGHT")) {
         weight = in.number("weight");
-      } else if (acceptWithValue("PHONETIC")) {
-        throw SearchErrors.unsupported("PHONETIC");
+      } else if (acceptUnlessField("PHONETIC")) {
+        readMatcher();
+        phonetic = true;
       } else if (!in.accept("NOSUFFIXTRIE")) {
-        return new FieldType.Text(weight, noStem);
+        return new FieldType.Text(weight, noStem, phonetic);
       }
     }
   }
@@ -96,7 +122,7 @@ final class FieldParser {
       readFlags(STRING_FLAGS);
       if (in.accept("CASESENSITIVE")) {
         caseSensitive = true;
-      } else if (acceptWithValue("SEPARATOR")) {
+      } else if (acceptUnlessField("SEPARATOR")) {
         separator = separator();
       } else {
         return new FieldType.Tag(separator, caseSensitive);
@@ -116,8 +142,8 @@ final class FieldParser {
     return separator[0] == 0 ? FieldType.Tag.NO_SEPARATOR : separator[0];
   }
 
-  /** Accepts an option with a value, unless the word is the next field: {@code weight NUMERIC}. */
-  private boolean acceptWithValue(String option) {
+  /** Accepts an option, unless the word is the next field: {@code weight NUMERIC}. */
+  private boolean acceptUnlessField(String option) {
     return AFTER_IDENTIFIER.stream().noneMatch(word -> in.isAhead(1, word)) && in.accept(option);
   }
 

@@ -11,6 +11,8 @@ import io.engramdb.node.search.model.IndexDefinition.KeyType;
 import io.engramdb.node.search.model.IndexDefinition.Option;
 import io.engramdb.node.search.model.Language;
 import io.engramdb.node.search.model.SearchErrors;
+import io.engramdb.node.search.model.Synonyms;
+import io.engramdb.node.search.model.TextOptions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -32,6 +34,7 @@ public final class SchemaParser {
   private KeyType keyType = KeyType.HASH;
   private Language language = Language.ENGLISH;
   private double score = 1;
+  private TextOptions text = TextOptions.DEFAULT;
   private @Nullable String filter;
   private @Nullable String languageField;
   private @Nullable String scoreField;
@@ -112,13 +115,15 @@ public final class SchemaParser {
             scoreField,
             stopWords,
             Collections.unmodifiableSet(options),
+            text,
+            Synonyms.NONE,
             List.of());
     checkPathsAndFilter(empty);
     return withFields(empty, in, false);
   }
 
   private void readOption() {
-    in.refuse("TEMPORARY", "PAYLOAD_FIELD", "MINSTEMSIZE", "PUNCTUATION");
+    in.refuse("TEMPORARY", "PAYLOAD_FIELD");
     Option option = in.acceptAny(EnumSet.allOf(Option.class));
     if (option != null) {
       options.add(option);
@@ -145,6 +150,12 @@ public final class SchemaParser {
       stopWords = readStopWords();
     } else if (in.accept("NOSTOPWORDS")) {
       stopWords = List.of();
+    } else if (in.accept("MINSTEMSIZE")) {
+      text =
+          new TextOptions(
+              (int) in.integer("MINSTEMSIZE", 1, Integer.MAX_VALUE), text.punctuation());
+    } else if (in.accept("PUNCTUATION")) {
+      text = new TextOptions(text.minStemBytes(), readPunctuation());
     } else if (in.accept("INDEXALL")) {
       // It only tunes RediSearch's wildcard queries.
       in.bytes("INDEXALL");
@@ -153,10 +164,18 @@ public final class SchemaParser {
     }
   }
 
-  private Language readLanguage() {
-    if (in.isAhead(0, "CHINESE")) {
-      throw SearchErrors.unsupported("LANGUAGE chinese");
+  private String readPunctuation() {
+    String characters = in.text("PUNCTUATION");
+    if (characters.isEmpty()) {
+      throw SearchErrors.of("PUNCTUATION string cannot be empty");
     }
+    if (characters.chars().anyMatch(character -> character >= 0x80)) {
+      throw SearchErrors.of("PUNCTUATION may contain only ASCII characters");
+    }
+    return characters;
+  }
+
+  private Language readLanguage() {
     Language named = Language.named(in.text("LANGUAGE"));
     if (named == null) {
       throw SearchErrors.of("Invalid language");
@@ -193,19 +212,7 @@ public final class SchemaParser {
       checkPath(index, field.identifier(), field.name());
       fields.add(field);
     }
-    return new IndexDefinition(
-        index.name(),
-        index.id(),
-        index.keyType(),
-        index.prefixes(),
-        index.filter(),
-        index.language(),
-        index.languageField(),
-        index.score(),
-        index.scoreField(),
-        index.stopWords(),
-        index.options(),
-        List.copyOf(fields));
+    return index.withFields(List.copyOf(fields));
   }
 
   static void checkPathsAndFilter(IndexDefinition index) {

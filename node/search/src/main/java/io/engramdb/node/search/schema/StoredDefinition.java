@@ -8,6 +8,8 @@ import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.Language;
+import io.engramdb.node.search.model.Synonyms;
+import io.engramdb.node.search.model.TextOptions;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.ArrayList;
@@ -29,15 +31,20 @@ import org.jspecify.annotations.Nullable;
  * format starts with its number and the index's id. In format 1, the other components of {@link
  * IndexDefinition} follow in their order, with all defaults filled in. A list starts with its
  * length, and an optional value is a list of at most one.
+ *
+ * <p>Format 2 adds the text options, the synonyms and PHONETIC, which format 1 omits. Only a
+ * definition with an {@linkplain IndexDefinition#extendedOption extended option} has it.
  */
 public final class StoredDefinition {
   private static final String FORMAT = "1";
+  private static final String EXTENDED_FORMAT = "2";
 
   private StoredDefinition() {}
 
   public static String encode(IndexDefinition index) {
+    boolean extended = index.extendedOption() != null;
     Writer out = new Writer();
-    out.add(FORMAT, index.id(), index.keyType());
+    out.add(extended ? EXTENDED_FORMAT : FORMAT, index.id(), index.keyType());
     out.list(index.prefixes(), out::bytes);
     out.optional(index.filter(), out::add);
     out.add(index.language());
@@ -46,7 +53,11 @@ public final class StoredDefinition {
     out.optional(index.scoreField(), out::add);
     out.optional(index.stopWords(), words -> out.list(words, out::add));
     out.list(index.options().stream().sorted().toList(), out::add);
-    out.list(index.fields(), out::field);
+    if (extended) {
+      out.add(index.text().minStemBytes(), index.text().punctuation());
+      out.tokens.add(index.synonyms().stored());
+    }
+    out.list(index.fields(), field -> out.field(field, extended));
     return out.tokens.toString();
   }
 
@@ -54,7 +65,9 @@ public final class StoredDefinition {
   public static @Nullable IndexDefinition decode(String name, String stored) {
     Reader in = new Reader(Arrays.asList(stored.split(" ", -1)).iterator());
     try {
-      if (!in.text().equals(FORMAT)) {
+      String format = in.text();
+      in.extended = format.equals(EXTENDED_FORMAT);
+      if (!in.extended && !format.equals(FORMAT)) {
         return null;
       }
       IndexDefinition index = in.definition(name);
@@ -93,13 +106,19 @@ public final class StoredDefinition {
       list(value == null ? List.<T>of() : List.of(value), write);
     }
 
-    void field(Field field) {
+    void field(Field field, boolean extended) {
       add(field.identifier(), field.name());
       switch (field.type()) {
-        case FieldType.Text text -> add("TEXT", text.weight(), text.noStem());
+        case FieldType.Text text -> {
+          add("TEXT", text.weight(), text.noStem());
+          if (extended) {
+            add(text.phonetic());
+          }
+        }
         case FieldType.Tag tag -> add("TAG", tag.separator(), tag.caseSensitive());
         case FieldType.Numeric _ -> add("NUMERIC");
         case FieldType.Geo _ -> add("GEO");
+        case FieldType.GeoShape shape -> add("GEOSHAPE", shape.spherical());
         case FieldType.Vector vector -> {
           add("VECTOR", vector.algorithm(), vector.elementType(), vector.dimensions());
           add(vector.metric(), vector.m(), vector.efConstruction(), vector.efRuntime());
@@ -111,6 +130,7 @@ public final class StoredDefinition {
 
   private static final class Reader {
     final Iterator<String> tokens;
+    boolean extended;
     private int fieldCount;
 
     Reader(Iterator<String> tokens) {
@@ -130,15 +150,18 @@ public final class StoredDefinition {
           optional(this::text),
           optional(() -> list(this::text)),
           constants(IndexDefinition.Option.class),
+          extended ? new TextOptions(integer(), text()) : TextOptions.DEFAULT,
+          extended ? new Synonyms(tokens.next()) : Synonyms.NONE,
           list(() -> new Field(fieldCount++, text(), text(), type(), constants(Field.Flag.class))));
     }
 
     private FieldType type() {
       return switch (text()) {
-        case "TEXT" -> new FieldType.Text(Double.parseDouble(text()), flag());
+        case "TEXT" -> new FieldType.Text(Double.parseDouble(text()), flag(), extended && flag());
         case "TAG" -> new FieldType.Tag(integer(), flag());
         case "NUMERIC" -> new FieldType.Numeric();
         case "GEO" -> new FieldType.Geo();
+        case "GEOSHAPE" -> new FieldType.GeoShape(flag());
         case "VECTOR" ->
             new FieldType.Vector(
                 FieldType.Algorithm.valueOf(text()),

@@ -36,6 +36,10 @@ public final class AnalyzedText {
   static AnalyzedText of(
       IntFunction<List<Bytes>> values, Language language, TextFields fields, StopWords stopWords) {
     Builder builder = new Builder(fields, language);
+    boolean chinese = language == Language.CHINESE;
+    if (chinese) {
+      ChineseDictionary.load();
+    }
     for (int ordinal = 0; ordinal < fields.count(); ordinal++) {
       Field field = fields.field(ordinal);
       for (Bytes value : values.apply(field.number())) {
@@ -43,7 +47,7 @@ public final class AnalyzedText {
         if (value.length() == 0 && field.has(Field.Flag.INDEXEMPTY)) {
           builder.addWord(Bytes.EMPTY, ordinal);
         }
-        Tokenizer tokenizer = new Tokenizer(value);
+        Tokenizer tokenizer = new Tokenizer(value, fields.separators, chinese);
         while (tokenizer.next()) {
           Bytes word = tokenizer.word();
           if (!stopWords.contains(word)) {
@@ -130,11 +134,15 @@ public final class AnalyzedText {
       Entry entry = entry(word, false);
       add(entry, ordinal);
       length += fields.weight(ordinal);
+      Bytes code = fields.isPhonetic(ordinal) ? Phonetics.indexedCode(word) : null;
+      if (code != null) {
+        add(entry(code, true), ordinal);
+      }
       if (!fields.isStemmed(ordinal)) {
         return;
       }
       if (!entry.stemKnown) {
-        Bytes stem = Stemming.indexedStem(word, language);
+        Bytes stem = Stemming.indexedStem(word, language, fields.options);
         entry.stem = stem == null ? null : entry(stem, true);
         entry.stemKnown = true;
       }

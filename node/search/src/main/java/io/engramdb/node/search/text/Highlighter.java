@@ -67,13 +67,17 @@ public final class Highlighter {
   private final StopWords stopWords;
   private final Meter meter;
   private final WantedWords wanted;
+  private final boolean isChinese;
+  private final boolean mayHaveChinese;
 
   public Highlighter(
       IndexDefinition definition, Query query, Language language, QueryBudget budget) {
     fields = new TextFields(definition);
     stopWords = new StopWords(definition);
     meter = new Meter(budget);
-    wanted = new WantedWords(query, fields, stopWords, language, meter);
+    isChinese = definition.language() == Language.CHINESE || language == Language.CHINESE;
+    mayHaveChinese = isChinese || definition.mayHaveChinese();
+    wanted = new WantedWords(query, fields, stopWords, language, mayHaveChinese, meter);
   }
 
   /**
@@ -84,7 +88,10 @@ public final class Highlighter {
     if (!(field.type() instanceof FieldType.Text) || (tags == null && summary == null)) {
       return text;
     }
-    List<Mark> marks = marks(fields.ordinal(field), text);
+    // A document's own language is unknown here. The query also has each word in its split form.
+    boolean chinese =
+        isChinese ? Chinese.splits(text) : mayHaveChinese && Chinese.hasIdeograph(text);
+    List<Mark> marks = marks(fields.ordinal(field), text, chinese);
     if (marks.isEmpty() && summary == null) {
       return text;
     }
@@ -92,31 +99,45 @@ public final class Highlighter {
     if (summary == null) {
       output.write(0, text.length(), marks);
     } else if (marks.isEmpty()) {
-      output.write(0, headEnd(text.array(), summary), marks);
+      output.write(0, headEnd(text.array(), summary, chinese), marks);
     } else {
-      summarize(text.array(), bestFragments(marks, summary.fragments()), summary, output);
+      summarize(text.array(), bestFragments(marks, summary.fragments()), summary, chinese, output);
     }
     meter.release((long) MARK_BYTES * marks.size());
     return output.finish();
   }
 
-  private List<Mark> marks(int ordinal, Bytes text) {
+  private List<Mark> marks(int ordinal, Bytes text, boolean chinese) {
     List<Mark> marks = new ArrayList<>();
-    Tokenizer tokenizer = new Tokenizer(text);
+
+    Tokenizer tokenizer = new Tokenizer(text, fields.separators, chinese);
     int position = 0;
     while (ordinal >= 0 && tokenizer.next()) {
       Bytes word = tokenizer.word();
       meter.step(word.length());
       if (!stopWords.contains(word)) {
-        int number = wanted.find(word, ordinal);
+        WantedWords.Found sequence =
+            mayHaveChinese ? wanted.findSequence(word, tokenizer, ordinal) : null;
+        int number = sequence == null ? wanted.find(word, ordinal) : sequence.number();
         if (number != WantedWords.NONE) {
-          meter.reserve(MARK_BYTES);
-          marks.add(new Mark(tokenizer.start(), tokenizer.end(), position, number));
+          int end = sequence == null ? tokenizer.end() : sequence.end();
+          add(new Mark(tokenizer.start(), end, position, number), marks);
         }
         position++;
       }
     }
     return marks;
+  }
+
+  /** Chinese phrases may overlap, and then become one mark. */
+  private void add(Mark mark, List<Mark> marks) {
+    if (marks.isEmpty() || marks.getLast().end() <= mark.start()) {
+      meter.reserve(MARK_BYTES);
+      marks.add(mark);
+    } else if (marks.getLast().end() < mark.end()) {
+      Mark last = marks.removeLast();
+      marks.add(new Mark(last.start(), mark.end(), last.position(), last.wanted()));
+    }
   }
 
   /** The fragments with the most query words, in the order of the text. */
@@ -138,8 +159,8 @@ public final class Highlighter {
         .toList();
   }
 
-  private static void summarize(
-      byte[] text, List<Fragment> fragments, Summary summary, Output output) {
+  private void summarize(
+      byte[] text, List<Fragment> fragments, Summary summary, boolean chinese, Output output) {
     for (int i = 0; i < fragments.size(); i++) {
       Fragment fragment = fragments.get(i);
       int start = fragment.start();
@@ -149,45 +170,62 @@ public final class Highlighter {
         long reach = spareWords / 2 * BYTES_PER_WORD;
         int floor = i == 0 ? 0 : fragments.get(i - 1).end();
         int ceiling = i + 1 == fragments.size() ? text.length - 1 : fragments.get(i + 1).start();
-        start = nextWordStart(text, (int) Math.max(floor, start - reach), start);
-        end = previousWordEnd(text, (int) Math.min(ceiling, end + reach), end);
+        int from = (int) Math.max(floor, start - reach);
+        int to = (int) Math.min(ceiling, end + reach);
+        start = chinese ? chineseCut(text, from, start) : nextWordStart(text, from, start);
+        end = chinese ? chineseCut(text, Math.max(to, end), end) : previousWordEnd(text, to, end);
       }
       output.write(start, end, fragment.marks());
       output.append(summary.separator());
     }
   }
 
+  /** Moves an offset towards a limit until it cuts neither a character nor an ASCII word. */
+  private int chineseCut(byte[] text, int offset, int limit) {
+    int at = offset;
+    while (at != limit
+        && at > 0
+        && ((text[at] & 0xc0) == 0x80 || (isLatin(text[at - 1]) && isLatin(text[at])))) {
+      at += at < limit ? 1 : -1;
+    }
+    return at;
+  }
+
+  private boolean isLatin(byte b) {
+    return b >= 0 && !fields.separators.contains(b);
+  }
+
   /** The start of the first word after the one at an offset, but at most the limit. */
-  private static int nextWordStart(byte[] text, int offset, int limit) {
-    while (offset < limit && !Tokenizer.isSeparator(text[offset])) {
+  private int nextWordStart(byte[] text, int offset, int limit) {
+    while (offset < limit && !fields.separators.contains(text[offset])) {
       offset++;
     }
-    while (offset < limit && Tokenizer.isSeparator(text[offset])) {
+    while (offset < limit && fields.separators.contains(text[offset])) {
       offset++;
     }
     return offset;
   }
 
   /** The end of the last word before the one at an offset, or of the separator at the limit. */
-  private static int previousWordEnd(byte[] text, int offset, int limit) {
-    while (offset > limit && !Tokenizer.isSeparator(text[offset])) {
+  private int previousWordEnd(byte[] text, int offset, int limit) {
+    while (offset > limit && !fields.separators.contains(text[offset])) {
       offset--;
     }
-    while (offset > limit && Tokenizer.isSeparator(text[offset])) {
+    while (offset > limit && fields.separators.contains(text[offset])) {
       offset--;
     }
     return offset + 1;
   }
 
   /** A text without matches is summarized by its beginning. */
-  private static int headEnd(byte[] text, Summary summary) {
+  private int headEnd(byte[] text, Summary summary, boolean chinese) {
     double words = Math.max(0, (double) summary.contextWords() * summary.fragments()) + 1;
     int limit = (int) (words * BYTES_PER_WORD);
     if (limit >= text.length) {
       return text.length;
     }
-    int end = limit;
-    while (end > 0 && !Tokenizer.isSeparator(text[end - 1])) {
+    int end = chinese ? chineseCut(text, limit, 0) : limit;
+    while (end > 0 && !chinese && !fields.separators.contains(text[end - 1])) {
       end--;
     }
     while (end > 0 && isSpace(text[end - 1])) {

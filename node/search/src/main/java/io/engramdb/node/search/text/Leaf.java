@@ -8,12 +8,17 @@ import org.jspecify.annotations.Nullable;
  * A text query, resolved against the dictionary.
  *
  * @param terms empty if nothing can match
+ * @param firstSynonym the terms from this position on are synonyms
  */
-record Leaf(Kind kind, List<Leaf.ScopedTerm> terms) {
+record Leaf(Kind kind, List<Leaf.ScopedTerm> terms, int firstSynonym) {
+
+  Leaf(Kind kind, List<Leaf.ScopedTerm> terms) {
+    this(kind, terms, terms.size());
+  }
 
   /** How the terms combine. */
   enum Kind {
-    /** Any of a word and its stem. Their scores add up. */
+    /** Any of a word, its stem, its phonetic code and its synonyms. Their scores add up. */
     FORMS,
     /** Any of the words that match a pattern. The best one scores. */
     EXPANSION,

@@ -43,7 +43,7 @@ final class LeafResolver {
       BitSet fields = index.fields.select(query.fields());
       leaf =
           switch (query) {
-            case Query.Word word -> new Leaf(Leaf.Kind.FORMS, forms(word, fields));
+            case Query.Word word -> withSynonyms(word, fields);
             case Query.Phrase phrase -> new Leaf(Leaf.Kind.PHRASE, phrase(phrase, fields));
             case Query.Words words -> new Leaf(Leaf.Kind.EXPANSION, matching(words, fields));
             case Query.Fuzzy fuzzy -> new Leaf(Leaf.Kind.EXPANSION, similar(fuzzy, fields));
@@ -53,6 +53,19 @@ final class LeafResolver {
     return leaf;
   }
 
+  private Leaf withSynonyms(Query.Word query, @Nullable BitSet fields) {
+    List<ScopedTerm> terms = forms(query, fields);
+    int forms = terms.size();
+    for (Bytes synonym : query.synonyms()) {
+      Term term = index.words.get(synonym.array());
+      // A synonym may be the word's stem, which counts once.
+      if (term != null && !terms.subList(0, forms).contains(new ScopedTerm(term, fields))) {
+        add(terms, term, fields);
+      }
+    }
+    return new Leaf(Leaf.Kind.FORMS, terms, forms);
+  }
+
   private List<ScopedTerm> forms(Query.Word query, @Nullable BitSet fields) {
     List<ScopedTerm> terms = new ArrayList<>(3);
     Bytes word = CaseFolding.fold(query.word());
@@ -60,9 +73,13 @@ final class LeafResolver {
       return terms;
     }
     add(terms, index.words.get(word.array()), fields);
+    Bytes code = index.fields.phoneticCode(query, fields);
+    if (code != null) {
+      add(terms, index.stems.get(code.array()), fields);
+    }
     BitSet stemmed = index.fields.stemmedAmong(fields);
     if (!query.verbatim() && (stemmed == null || !stemmed.isEmpty())) {
-      Bytes stem = Stemming.stem(word, language);
+      Bytes stem = Stemming.queryStem(word, language, index.fields.options);
       // Stems are indexed only in stemmed fields.
       add(terms, index.stems.get(stem.array()), fields);
       if (!stem.equals(word)) {

@@ -1,11 +1,14 @@
 package io.engramdb.node.search.text;
 
 import io.engramdb.node.search.model.Scorer;
+import java.util.Arrays;
 
 /** The formulas of the scorers for a single term, with the statistics of one index. */
 final class Scoring {
   private static final double K1 = 1.2;
   private static final double B = 0.75;
+
+  private static final double SYNONYM_WEIGHT = 0.5;
 
   /** RediSearch's older BM25 has single-precision constants, and clients compare its results. */
   private static final double OLD_K1 = 1.2f;
@@ -13,7 +16,7 @@ final class Scoring {
   final Scorer scorer;
   private final TextIndex index;
   private final long documentCount;
-  private final double meanLength;
+  final double meanLength;
   private final double saturationPerLength;
 
   Scoring(Scorer scorer, TextIndex index, long documentCount) {
@@ -24,7 +27,25 @@ final class Scoring {
     saturationPerLength = meanLength > 0 ? K1 * B / meanLength : 0;
   }
 
-  double idf(Term term) {
+  /** A synonym gets half the least value, so that a rare one does not outrank the word itself. */
+  double[] idfs(Leaf leaf) {
+    double[] idfs = new double[leaf.terms().size()];
+    double least = Double.POSITIVE_INFINITY;
+    for (int i = 0; i < idfs.length; i++) {
+      idfs[i] = idf(leaf.terms().get(i).term());
+      least = Math.min(least, idfs[i]);
+    }
+    Arrays.fill(idfs, leaf.firstSynonym(), idfs.length, SYNONYM_WEIGHT * least);
+    return idfs;
+  }
+
+  /** Whether a leaf scores as its best term, instead of the sum of all. */
+  boolean takesBest(Leaf leaf) {
+    return leaf.kind() == Leaf.Kind.EXPANSION
+        || (leaf.kind() == Leaf.Kind.FORMS && scorer == Scorer.DISMAX);
+  }
+
+  private double idf(Term term) {
     double n = term.documentCount();
     return switch (scorer) {
       case BM25STD -> Math.log(1 + (documentCount - n + 0.5) / (n + 0.5));

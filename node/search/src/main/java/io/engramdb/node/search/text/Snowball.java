@@ -52,6 +52,7 @@ final class Snowball {
       case ARMENIAN -> new ArmenianStemmer();
       case BASQUE -> new BasqueStemmer();
       case CATALAN -> new CatalanStemmer();
+      case CHINESE -> throw new IllegalArgumentException("Chinese has no stemmer");
       case DANISH -> new DanishStemmer();
       case DUTCH -> new DutchStemmer();
       case FINNISH -> new FinnishStemmer();

@@ -2,12 +2,11 @@ package io.engramdb.node.search.text;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.search.model.Language;
+import io.engramdb.node.search.model.TextOptions;
 import org.jspecify.annotations.Nullable;
 
 /** Snowball stems, with a cache of about 2 MB that all indexes share. Thread-safe. */
 public final class Stemming {
-  /** Shorter words of a document are indexed only as they are. */
-  private static final int SHORTEST_INDEXED_BYTES = 4;
 
   /** Anything longer is no word of a language, and some stemmers need quadratic time. */
   private static final int LONGEST_BYTES = 256;
@@ -37,16 +36,26 @@ public final class Stemming {
   }
 
   /** Returns the stem under which a word of a document is indexed as well, if there is one. */
-  static @Nullable Bytes indexedStem(Bytes foldedWord, Language language) {
-    if (foldedWord.length() < SHORTEST_INDEXED_BYTES) {
+  static @Nullable Bytes indexedStem(Bytes foldedWord, Language language, TextOptions options) {
+    if (foldedWord.length() < options.minStemBytes()) {
       return null;
     }
     Bytes stem = stem(foldedWord, language);
     return stem.equals(foldedWord) ? null : stem;
   }
 
+  /** Up to the default MINSTEMSIZE, a query stems every word, so that "fry" finds "fries". */
+  public static Bytes queryStem(Bytes foldedWord, Language language, TextOptions options) {
+    boolean tooShort =
+        options.minStemBytes() > TextOptions.DEFAULT.minStemBytes()
+            && foldedWord.length() < options.minStemBytes();
+    return tooShort ? foldedWord : stem(foldedWord, language);
+  }
+
   private static Bytes compute(Bytes word, Language language) {
-    if (word.length() > LONGEST_BYTES || !Utf8.isValid(word.array())) {
+    if (language == Language.CHINESE
+        || word.length() > LONGEST_BYTES
+        || !Utf8.isValid(word.array())) {
       return word;
     }
     String text = word.toString();

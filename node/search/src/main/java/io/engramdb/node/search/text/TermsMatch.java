@@ -2,7 +2,6 @@ package io.engramdb.node.search.text;
 
 import io.engramdb.node.search.model.Match;
 import io.engramdb.node.search.model.Meter;
-import io.engramdb.node.search.model.Scorer;
 import io.engramdb.node.search.text.Leaf.ScopedTerm;
 import java.util.List;
 import org.roaringbitmap.RoaringBitmap;
@@ -32,9 +31,7 @@ final class TermsMatch implements Match {
     this.leaf = leaf;
     this.scoring = scoring;
     this.meter = meter;
-    takesBest =
-        leaf.kind() == Leaf.Kind.EXPANSION
-            || (leaf.kind() == Leaf.Kind.FORMS && scoring.scorer == Scorer.DISMAX);
+    takesBest = scoring.takesBest(leaf);
   }
 
   @Override
@@ -82,12 +79,12 @@ final class TermsMatch implements Match {
     meter.reserve((long) CURSOR_BYTES * terms.size());
     heapSize = terms.size();
     cursors = new PostingCursor[heapSize];
-    idfs = new double[heapSize];
+    idfs = scoring.idfs(leaf);
     heap = new long[heapSize];
     for (int i = 0; i < heapSize; i++) {
       meter.step(1);
       cursors[i] = terms.get(i).cursor();
-      idfs[i] = scoring.idf(terms.get(i).term());
+
       heap[i] = (-1L << 32) | i;
     }
   }

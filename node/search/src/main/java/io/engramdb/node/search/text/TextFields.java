@@ -1,8 +1,11 @@
 package io.engramdb.node.search.text;
 
+import io.engramdb.node.base.Bytes;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.Query;
+import io.engramdb.node.search.model.TextOptions;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -16,7 +19,10 @@ final class TextFields {
   /** Keeps the weighted length of any document finite as a float. */
   private static final double LARGEST_WEIGHT = 1e24;
 
+  final TextOptions options;
+  final Separators separators;
   private final List<Field> fields;
+  private final BitSet phonetic = new BitSet();
   private final double[] weights;
   private final BitSet stemmed = new BitSet();
 
@@ -24,6 +30,8 @@ final class TextFields {
   private final int[] ordinals;
 
   TextFields(IndexDefinition definition) {
+    options = definition.text();
+    separators = Separators.of(definition);
     fields =
         definition.fields().stream()
             .filter(f -> f.type() instanceof FieldType.Text && !f.has(Field.Flag.NOINDEX))
@@ -36,6 +44,7 @@ final class TextFields {
       FieldType.Text type = (FieldType.Text) field.type();
       weights[ordinal] = Math.clamp(type.weight(), 0, LARGEST_WEIGHT);
       stemmed.set(ordinal, !type.noStem());
+      phonetic.set(ordinal, type.phonetic());
       ordinals[field.number()] = ordinal;
     }
   }
@@ -59,6 +68,18 @@ final class TextFields {
 
   boolean isStemmed(int ordinal) {
     return stemmed.get(ordinal);
+  }
+
+  boolean isPhonetic(int ordinal) {
+    return phonetic.get(ordinal);
+  }
+
+  /** Returns the code by which a word is sought, unless no selected field is PHONETIC. */
+  @Nullable Bytes phoneticCode(Query.Word query, @Nullable BitSet selected) {
+    boolean applies =
+        query.phonetic()
+            && (selected == null ? !phonetic.isEmpty() : phonetic.intersects(selected));
+    return applies ? Phonetics.code(query.word()) : null;
   }
 
   /** The ordinals of a query's fields. */

@@ -37,6 +37,7 @@ public final class TextIndex implements Saveable {
   final DocumentTexts documents;
   private final SlotTable<Term> termsById = new SlotTable<>();
   private final long fixedBytes;
+  private final boolean chinese;
   private long termBytes;
   private long termCount;
   private long recordCount;
@@ -45,6 +46,7 @@ public final class TextIndex implements Saveable {
     fields = new TextFields(definition);
     stopWords = new StopWords(definition);
     documents = new DocumentTexts(fields);
+    chinese = definition.language() == Language.CHINESE;
     fixedBytes = EMPTY_BYTES + 24L * definition.fields().size() + stopWords.heapBytes();
   }
 
@@ -214,6 +216,9 @@ public final class TextIndex implements Saveable {
 
   @Override
   public void load(ImageReader in) throws IOException {
+    if (chinese) {
+      ChineseDictionary.load();
+    }
     for (int token = in.readInt(); token != END; token = in.readInt()) {
       Term term = new Term(in.readBytes(), token);
       term.load(in);

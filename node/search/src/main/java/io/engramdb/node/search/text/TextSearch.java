@@ -7,6 +7,7 @@ import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.Scorer;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.IntIterator;
@@ -14,6 +15,7 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** The text parts of one query on one index, for one thread. It never changes the index. */
 public final class TextSearch {
+  private final TextIndex index;
   private final DocumentTexts documents;
   private final Meter meter;
   private final LeafResolver resolver;
@@ -32,6 +34,7 @@ public final class TextSearch {
       Language language,
       long documentCount,
       QueryBudget budget) {
+    this.index = index;
     documents = index.documents;
     meter = new Meter(budget);
     resolver = new LeafResolver(index, language, meter);
@@ -103,6 +106,12 @@ public final class TextSearch {
       case TFIDF -> penalized(root, documents::maxFrequency);
       case TFIDF_DOCNORM -> penalized(root, documents::length);
     };
+  }
+
+  /** Returns the explanations of the query's text and final score. It must have a scorer. */
+  public ScoreLines scoreLines(Query root) {
+    return new ScoreLines(
+        index, Objects.requireNonNull(scoring), resolver, proximityOf(topLevelParts(root)), meter);
   }
 
   private FinalScore penalized(Query root, IntToDoubleFunction norms) {

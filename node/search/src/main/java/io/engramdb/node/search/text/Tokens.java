@@ -2,7 +2,8 @@ package io.engramdb.node.search.text;
 
 /**
  * The encoding of a document's text as ints: each value starts with a marker that names its field,
- * and each word is followed by its stem, if that is indexed. Stop words are left out.
+ * and each word is followed by its phonetic code and its stem, if those are indexed. A code counts
+ * as a stem. Stop words are left out.
  */
 final class Tokens {
   /** The distance between the values of a document, which keeps phrases within one value. */

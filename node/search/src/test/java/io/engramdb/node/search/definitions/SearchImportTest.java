@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.CodedOutputStream;
 import io.engramdb.node.engine.CatalogRow;
 import io.engramdb.node.feature.AuxReader;
+import io.engramdb.node.search.model.Synonyms;
 import io.engramdb.node.search.schema.SchemaParser;
 import io.engramdb.node.search.schema.StoredDefinition;
 import io.engramdb.snapshot.rdb.ModuleData;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SearchImportTest {
@@ -107,10 +109,14 @@ class SearchImportTest {
   }
 
   private void assertDefined(String arguments) {
+    assertDefined(arguments, "");
+  }
+
+  private void assertDefined(String arguments, String synonyms) {
     assertEquals(1, defined.size(), warnings::toString);
     CatalogRow row = defined.getFirst().rows().getFirst();
     assertEquals(
-        SchemaParser.parse(arguments),
+        SchemaParser.parse(arguments).withSynonyms(new Synonyms(synonyms)),
         StoredDefinition.decode(row.name(), row.value().replaceFirst(" \\d+", " 1")));
   }
 
@@ -121,9 +127,40 @@ class SearchImportTest {
         "docs ON JSON PREFIX 1 doc: FILTER @g!='x' SCORE_FIELD $.s SCORE 0.5 LANGUAGE german"
             + " STOPWORDS 1 der SCHEMA $.g AS g TAG CASESENSITIVE SORTABLE $.v AS v VECTOR HNSW 12"
             + " TYPE FLOAT16 DIM 3 DISTANCE_METRIC COSINE M 8 EF_CONSTRUCTION 99 EF_RUNTIME 20"
-            + " INDEXMISSING $.f AS f VECTOR FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC IP");
+            + " INDEXMISSING $.f AS f VECTOR FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC IP",
+        ";id,car");
     assertEquals("all", defined.getFirst().rows().getLast().name());
-    assertEquals(List.of("skipped the synonyms of the index docs: not supported"), warnings);
+    assertEquals(List.of(), warnings);
+    assertEquals(
+        "FT.SYNUPDATE docs id SKIPINITIALSCAN car",
+        String.join(
+            " ",
+            Stream.of(defined.getFirst().commands().get(1))
+                .map(word -> new String(word, ISO_8859_1))
+                .toList()));
+  }
+
+  @Test
+  void readsShapesAndPhoneticFields() throws IOException {
+    read(REDISEARCH, 25, items(1, index("i", 32, 0, -1, 0)));
+    assertDefined("i SCHEMA a GEOSHAPE FLAT");
+    defined.clear();
+    read(REDISEARCH, 25, items(1, index("i", 32, 0, -1, 1)));
+    assertDefined("i SCHEMA a GEOSHAPE SPHERICAL");
+    defined.clear();
+    read(REDISEARCH, 25, items(1, index("i", 1, 8, -1, 0, 1.0)));
+    assertDefined("i SCHEMA a TEXT PHONETIC dm:en");
+  }
+
+  @Test
+  void readsTheTextOptionsOfValkeySearch() throws IOException {
+    String schema = message(1, "i", 6, message(2, "t", 3, message(4, "")));
+    read(VALKEY, 1, items(0, 1, message(1, 1, 3, schema + message(9, ".,", 12, 6))));
+    assertDefined("i NOSTOPWORDS PUNCTUATION ., MINSTEMSIZE 6 SCHEMA t TEXT");
+    defined.clear();
+    String defaults = message(9, ",.<>{}[]\"':;!@#$%^&*()-+=~/\\|?", 12, 4);
+    read(VALKEY, 1, items(0, 1, message(1, 1, 3, schema + defaults)));
+    assertDefined("i NOSTOPWORDS SCHEMA t TEXT");
   }
 
   @Test
@@ -133,14 +170,14 @@ class SearchImportTest {
         25,
         items(
             4,
-            index("shapes", 32, 0, -1, 0),
+            index("tags", 8, 0, -1, 0, "ab"),
             index("numbers", 2, 0, -1),
             index("vamana", 16, 0, -1, 8, 2, 3, 0, 0),
             JSON_INDEX));
     assertDefined("numbers SCHEMA a NUMERIC");
     assertEquals(
         List.of(
-            "skipped the index shapes: GEOSHAPE is not supported",
+            "skipped the index tags: Tag separator must be a single character. Got `ab`",
             "skipped the index vamana: only FLAT and HNSW are supported, and not SVS-VAMANA",
             "skipped the index docs: it follows an unreadable one"),
         warnings);

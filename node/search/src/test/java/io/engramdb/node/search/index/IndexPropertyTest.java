@@ -9,7 +9,9 @@ import io.engramdb.node.search.model.Hit;
 import io.engramdb.node.search.model.Hits;
 import io.engramdb.node.search.model.IndexDefinition.KeyType;
 import io.engramdb.node.search.model.QueryBudget;
+import io.engramdb.node.search.model.Scorer;
 import io.engramdb.node.search.model.Selection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -46,6 +48,7 @@ class IndexPropertyTest {
     private final TestIndex tested;
     private final BruteForce model = new BruteForce();
     private long failures;
+    private int explained;
 
     Run(KeyType keyType, long seed, int keyCount) {
       this.keyCount = keyCount;
@@ -105,6 +108,24 @@ class IndexPropertyTest {
       List<Hit> sorted =
           tested.select(all, mask).hits().stream().sorted(HitOrder.of(selection)).toList();
       assertEquals(sorted.stream().limit(search.limit()).toList(), hits.hits(), search::toString);
+      checkExplanations(search, mask);
+    }
+
+    /** An explanation computes its score by itself, and must arrive at that of the hit. */
+    private void checkExplanations(SampleSearch search, SlotSet mask) {
+      Scorer scorer = List.of(Scorer.values()).get(explained++ % Scorer.values().length);
+      List<Object> words = new ArrayList<>(search.queryArguments());
+      words.addAll(List.of("SCORER", scorer.name().replace('_', '.')));
+      for (Hit hit :
+          tested
+              .select(tested.selection(words, search.sortBy(), 3).explaining(true), mask)
+              .hits()) {
+        assertEquals(
+            hit.score(),
+            Objects.requireNonNull(hit.explanation()).score(),
+            1e-9 * hit.score(),
+            words::toString);
+      }
     }
 
     private void checkCounts(SlotSet mask) {

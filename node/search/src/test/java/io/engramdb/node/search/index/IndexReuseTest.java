@@ -121,7 +121,7 @@ class IndexReuseTest {
     return built;
   }
 
-  private static TestIndex reload(TestIndex former) throws IOException {
+  static TestIndex reload(TestIndex former) throws IOException {
     var file = new ByteArrayOutputStream();
     var out = new ImageWriter(file, () -> {});
     former.index.saveImage(out);

@@ -168,7 +168,7 @@ class QueryParserTest {
         @t|g:a                Expected a TEXT field at offset 3 near g
         *=>[KNN 1 @n $q]      Expected a VECTOR field at offset 10 near n
         @p:[1 91 1 m]         Invalid GeoFilter lat/lon at offset 0 near p
-        @p:[WITHIN $q]        ERR GEOSHAPE is not supported
+        @p:[WITHIN $q]        Expected a GEOSHAPE field at offset 0 near p
         @n:[$word 1]          Invalid numeric value (Hello) for parameter at offset 4 near word
         a=>{$foo:1}           Invalid attribute foo at offset 4 near foo
         a=>{$weight:-1}       Invalid value (-1) for `weight` at offset 4 near weight
@@ -282,6 +282,7 @@ class QueryParserTest {
           field.name() + "<" + show(longitude) + " " + show(latitude) + " " + show(meters) + ">";
       case Query.VectorRange range ->
           "v<" + show(range.radius()) + " " + range.epsilon() + " " + range.distanceName() + ">";
+      case Query.ShapeRelation shape -> shape.field().name() + "<" + shape.relation() + ">";
       case Query.Missing missing -> "missing:" + missing.field().name();
       case Query.Keys keys -> "keys" + keys.keys();
     };

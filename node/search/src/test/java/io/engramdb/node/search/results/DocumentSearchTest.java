@@ -123,7 +123,7 @@ class DocumentSearchTest {
           PARAMS 2 q x; Duplicate parameter `q`
           FILTER t 1 2; Bad arguments for FILTER: `t` is not an indexed NUMERIC field
           DIALECT 5; DIALECT requires a non negative integer >=1 and <= 4
-          EXPLAINSCORE; ERR EXPLAINSCORE is not supported
+          EXPLAINSCORE; EXPLAINSCORE must be accompanied with WITHSCORES
           """)
   void badArgumentsAreNamed(String options, String expected) {
     CommandError error = assertThrows(CommandError.class, () -> parse(one, "*", options));

@@ -83,13 +83,13 @@ class SchemaParserTest {
           i PREFIX 9 a SCHEMA a TAG | Bad arguments for PREFIX: Expected an argument
           i SCORE 2 SCHEMA a TAG | Invalid score
           i LANGUAGE klingon SCHEMA a TAG | Invalid language
-          i LANGUAGE chinese SCHEMA a TAG | ERR LANGUAGE chinese is not supported
+          i MINSTEMSIZE 0 SCHEMA a TEXT | Bad arguments for MINSTEMSIZE
           i TEMPORARY 5 SCHEMA a TAG | ERR TEMPORARY is not supported
           i SCHEMA a | Field `a` does not have a type
           i SCHEMA a BLOB | Invalid field type for field `a`
           i SCHEMA x TAG x TAG | Duplicate field in schema - x
-          i SCHEMA a GEOSHAPE | ERR GEOSHAPE is not supported
-          i SCHEMA a TEXT PHONETIC dm:en | ERR PHONETIC is not supported
+          i PUNCTUATION é SCHEMA a TEXT | PUNCTUATION may contain only ASCII
+          i SCHEMA a TEXT PHONETIC dm:de | Matcher Format
           i SCHEMA a TEXT WEIGHT NaN | Bad arguments for weight: Could not convert
           i SCHEMA a TAG SEPARATOR ab | Tag separator must be a single character. Got `ab`
           i ON JSON SCHEMA $.[ AS a TAG | Invalid JSONPath

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.Synonyms;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -23,7 +24,12 @@ class StoredDefinitionTest {
           + " EF_CONSTRUCTION 100 INDEXMISSING";
 
   private static String fixture() throws IOException {
-    try (InputStream in = SchemaParser.class.getResourceAsStream("/search/definition-1.txt")) {
+    return fixture(1);
+  }
+
+  private static String fixture(int format) throws IOException {
+    try (InputStream in =
+        SchemaParser.class.getResourceAsStream("/search/definition-" + format + ".txt")) {
       return new String(in.readAllBytes(), US_ASCII).strip();
     }
   }
@@ -49,8 +55,26 @@ class StoredDefinitionTest {
   }
 
   @Test
+  void theSecondFormatStaysAsItIs() throws IOException {
+    IndexDefinition index =
+        SchemaParser.parse(
+                "i LANGUAGE chinese MINSTEMSIZE 6 PUNCTUATION ,. SCHEMA t TEXT PHONETIC dm:fr u"
+                    + " TEXT s GEOSHAPE f GEOSHAPE FLAT")
+            .withSynonyms(
+                Synonyms.NONE.with(Bytes.utf8("g 1"), List.of(Bytes.utf8("a,b"), Bytes.utf8("é"))));
+    String stored = fixture(2);
+    assertEquals(stored, StoredDefinition.encode(index));
+    assertEquals(index, StoredDefinition.decode("i", stored));
+    for (int length = 0; length < stored.length(); length++) {
+      assertNull(StoredDefinition.decode("i", stored.substring(0, length)));
+    }
+    assertNull(StoredDefinition.decode("i", "3" + stored.substring(1)));
+  }
+
+  @Test
   void defaultsSurvive() {
-    for (String arguments : List.of("i SCHEMA a TAG", "i STOPWORDS 0 SCHEMA a TEXT")) {
+    for (String arguments :
+        List.of("i SCHEMA a TAG", "i STOPWORDS 0 SCHEMA a TEXT", "i SCHEMA a GEOSHAPE")) {
       IndexDefinition index = SchemaParser.parse(arguments);
       assertEquals(index, StoredDefinition.decode("i", StoredDefinition.encode(index)));
     }
@@ -64,7 +88,7 @@ class StoredDefinitionTest {
     }
     assertNull(StoredDefinition.decode("i", "2" + stored.substring(1)));
     assertNull(StoredDefinition.decode("i", stored + " more"));
-    assertNull(StoredDefinition.decode("i", stored.replace("GEO", "GEOSHAPE")));
+    assertNull(StoredDefinition.decode("i", stored.replace("GEO", "LATER")));
     assertNull(StoredDefinition.decode("i", stored.replace("%40n%3E1", "later%28%29")));
   }
 }
