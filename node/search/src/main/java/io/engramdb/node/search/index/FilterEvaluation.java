@@ -34,7 +34,7 @@ final class FilterEvaluation {
   private final @Nullable Scorer scorer;
   private final Meter meter;
   private final List<Map.Entry<String, Distances>> distances = new ArrayList<>();
-  private final IdentityHashMap<Query.ShapeRelation, ShapeTest> shapeTests =
+  private final IdentityHashMap<Query.ShapeRelation, ShapeFilter> shapeFilters =
       new IdentityHashMap<>(0);
 
   FilterEvaluation(
@@ -59,7 +59,7 @@ final class FilterEvaluation {
   private void prepareShapes(Query query) {
     switch (query) {
       case Query.ShapeRelation relation ->
-          shapeTests.computeIfAbsent(relation, _ -> ShapeTest.of(relation, meter));
+          shapeFilters.computeIfAbsent(relation, _ -> ShapeFilter.of(relation, meter));
       case Query.And and -> and.children().forEach(this::prepareShapes);
       case Query.Or or -> or.children().forEach(this::prepareShapes);
       case Query.Not not -> prepareShapes(not.child());
@@ -69,8 +69,8 @@ final class FilterEvaluation {
     }
   }
 
-  private ShapeTest testOf(Query.ShapeRelation relation) {
-    return Objects.requireNonNull(shapeTests.get(relation));
+  private ShapeFilter testOf(Query.ShapeRelation relation) {
+    return Objects.requireNonNull(shapeFilters.get(relation));
   }
 
   /** The distances that vector ranges have yielded, by name. */

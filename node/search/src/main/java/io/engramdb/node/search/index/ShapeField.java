@@ -117,7 +117,7 @@ final class ShapeField implements FieldIndex {
 
   /** The result may include documents that are no candidates. */
   RoaringBitmap related(
-      ShapeTest test, @Nullable RoaringBitmap candidates, int idLimit, Meter meter) {
+      ShapeFilter test, @Nullable RoaringBitmap candidates, int idLimit, Meter meter) {
     IdCollector collector = new IdCollector(idLimit, meter);
     test.searchedBoxes().forEach(box -> BoxCodes.collectNear(box, boxes.order(), collector, meter));
     RoaringBitmap near = collector.build();
@@ -137,7 +137,7 @@ final class ShapeField implements FieldIndex {
         : accepted;
   }
 
-  private boolean acceptsAny(ShapeTest test, int document, Meter meter) {
+  private boolean acceptsAny(ShapeFilter test, int document, Meter meter) {
     ByteBuffer in = ByteBuffer.wrap(shapes.require(document));
     while (in.hasRemaining()) {
       meter.step();

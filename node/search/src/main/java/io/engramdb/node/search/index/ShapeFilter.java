@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The shape of one query, ready to be compared with those of documents. One thread only. */
-final class ShapeTest {
+final class ShapeFilter {
   final Query.Relation relation;
 
   private final Shape shape;
@@ -23,7 +23,7 @@ final class ShapeTest {
   private final Box[] boxes;
   private final Geometries.@Nullable Prepared[] prepared;
 
-  private ShapeTest(Query.ShapeRelation query, Meter meter) {
+  private ShapeFilter(Query.ShapeRelation query, Meter meter) {
     this.meter = meter;
     relation = query.relation();
     boolean spherical = ((FieldType.GeoShape) query.field().type()).spherical();
@@ -45,9 +45,9 @@ final class ShapeTest {
    *
    * @throws CommandError if it is invalid, or the budget is exhausted
    */
-  static ShapeTest of(Query.ShapeRelation query, Meter meter) {
+  static ShapeFilter of(Query.ShapeRelation query, Meter meter) {
     try {
-      return new ShapeTest(query, meter);
+      return new ShapeFilter(query, meter);
     } catch (Shape.InvalidException invalid) {
       throw SearchErrors.of(String.valueOf(invalid.getMessage()));
     }
