@@ -311,6 +311,9 @@ final class SnapshotRun {
     if (value instanceof StringValue string) {
       keyspaces.keepString(string.array());
     }
+    if (value instanceof ModuleValue module && module.copiesInConstantTime()) {
+      return KeyImage.of(key, module.copy(), needsImages::get);
+    }
     KeyImage image = KeyImage.of(key, value, needsImages::get);
     if (value instanceof ModuleValue module && image instanceof ModuleImage shared) {
       long valueBytes = module.sizeBytes();

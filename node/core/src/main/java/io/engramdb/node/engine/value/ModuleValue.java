@@ -34,6 +34,13 @@ public abstract non-sealed class ModuleValue extends Value {
     return null;
   }
 
+  /**
+   * Whether {@link #copy} shares all content. A snapshot then takes a copy, and edits save none.
+   */
+  public boolean copiesInConstantTime() {
+    return false;
+  }
+
   @Override
   public final ValueType type() {
     return ValueType.MODULE;
