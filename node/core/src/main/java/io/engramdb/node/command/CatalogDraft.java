@@ -20,6 +20,7 @@ public final class CatalogDraft {
 
   private final CatalogTable table;
   private Map<Key, String> changes = new LinkedHashMap<>();
+  private CatalogPort.Reply reply = ReplyWriter::ok;
 
   public CatalogDraft(CatalogTable table) {
     this.table = table;
@@ -53,9 +54,20 @@ public final class CatalogDraft {
     changes.put(new Key(kind.name(), name), value);
   }
 
+  /** Replaces the running edit's reply, which is OK otherwise. */
+  public void replyWith(CatalogPort.Reply success) {
+    reply = success;
+  }
+
+  /** Returns the reply of the last edit. */
+  public CatalogPort.Reply reply() {
+    return reply;
+  }
+
   /** Runs an edit. One that throws a {@link CommandError} leaves no change. */
   public CatalogDraft apply(Consumer<CatalogDraft> edit) {
     Map<Key, String> before = new LinkedHashMap<>(changes);
+    reply = ReplyWriter::ok;
     try {
       edit.accept(this);
       return this;

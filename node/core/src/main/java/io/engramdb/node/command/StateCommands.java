@@ -84,10 +84,11 @@ public final class StateCommands {
       context.changeCatalog(change, reply);
       return;
     }
-    List<CatalogRow> rows = new CatalogDraft(table).apply(change.edit()).rows();
+    CatalogDraft draft = new CatalogDraft(table).apply(change.edit());
+    List<CatalogRow> rows = draft.rows();
     grow(context, growthBytes(table, rows));
     logRows(context, rows);
-    reply.ok();
+    draft.reply().writeTo(reply);
   }
 
   /**

@@ -129,8 +129,7 @@ final class CatalogEdit {
 
   private Result editEntries(CatalogChange.EditEntries change) {
     try {
-      entries.apply(change.edit());
-      return new Result(ReplyWriter::ok, true, Set.of());
+      return new Result(entries.apply(change.edit()).reply(), true, Set.of());
     } catch (CommandError refused) {
       return new Result(reply -> reply.error(refused), false, Set.of());
     }
