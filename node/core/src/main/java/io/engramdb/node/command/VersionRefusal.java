@@ -9,6 +9,19 @@ import org.jspecify.annotations.NullMarked;
 public final class VersionRefusal {
   private VersionRefusal() {}
 
+  /** Throws the error unless the required version is in force. */
+  public static void require(String subject, FeatureVersion required, FeatureVersion current) {
+    if (!current.isAtLeast(required)) {
+      throw of(subject, required, current);
+    }
+  }
+
+  /** The error for a write that a region of an earlier release could not apply. */
+  public static CommandError inRegions(String subject, FeatureVersion required) {
+    return CommandError.err(
+        subject + " needs feature version " + required.number() + " in all regions");
+  }
+
   public static CommandError of(String subject, FeatureVersion required, FeatureVersion current) {
     return CommandError.err(
         String.format(

@@ -26,6 +26,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.OperationRecorder;
 import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.Replaces;
 import io.engramdb.node.command.ReplyWriter;
@@ -240,9 +241,13 @@ final class DumpCommands implements CommandFamily {
 
   /** Imports, slot moves and replication from a source also bring such values by RESTORE. */
   private static void requireVersion(ExecutionContext cx, ModuleType type) {
-    FeatureVersion current = cx.keyspaces().features().current();
-    if (!current.isAtLeast(type.requiredVersion())) {
-      throw VersionRefusal.of("the type " + type.name(), type.requiredVersion(), current);
+    String subject = "the type " + type.name();
+    VersionRefusal.require(subject, type.requiredVersion(), cx.keyspaces().features().current());
+    OperationRecorder operations = cx.operations();
+    if (operations != null
+        && type.requiredVersion().supportsExtendedOperations()
+        && !operations.supportsExtendedOperations()) {
+      throw VersionRefusal.inRegions(subject, type.requiredVersion());
     }
   }
 

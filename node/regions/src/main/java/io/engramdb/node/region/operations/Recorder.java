@@ -6,6 +6,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.VersionRefusal;
 import io.engramdb.node.commands.SortedSetSweep;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspace;
@@ -104,6 +105,11 @@ public final class Recorder implements WriteRecorder {
 
   @Override
   public @Nullable CommandError refuse(CommandSpec spec) {
+    if (spec.requiredVersion().supportsExtendedOperations()
+        && spec.isWrite()
+        && !supportsExtendedOperations()) {
+      return VersionRefusal.inRegions("'" + spec.fullName() + "'", spec.requiredVersion());
+    }
     if (!spec.has(CommandFlag.CHANGES_ALL_KEYS)) {
       return null;
     }
