@@ -24,6 +24,7 @@ import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.Secrets;
+import io.engramdb.node.command.VersionRefusal;
 import io.engramdb.node.config.ClusterParameters;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.ConfigFile;
@@ -174,6 +175,10 @@ public final class ConfigCommands implements CommandFamily {
       if (ManagerLocks.DIRECTIVES.contains(parameter.name())) {
         requireOwnLogin(context, args, i);
       }
+      VersionRefusal.require(
+          "'" + parameter.name() + "'",
+          ClusterParameters.requiredVersion(parameter, value(args, i)),
+          context.keyspaces().features().current());
       assignments.add(new Assignment(parameter, value(args, i)));
     }
     try {

@@ -3,6 +3,7 @@ package io.engramdb.node.commands;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.config.ConfigSources;
 import io.engramdb.node.config.ConfigTable;
 import java.nio.file.Files;
@@ -36,6 +37,15 @@ class ConfigCommandsTest {
         harness.run("CONFIG", "SET", "maxmemory", "7", "hz", "abc"));
     assertEquals(1L << 30, harness.configuration.number("maxmemory"));
     assertEquals(5, harness.configuration.number("timeout"));
+  }
+
+  @Test
+  void theLimitsOfSearchWaitForTheirFeatureVersion() {
+    assertEquals("+OK", harness.run("CONFIG", "SET", "search-min-prefix", "2"));
+    String refusal = harness.run("CONFIG", "SET", "search-min-prefix", "1");
+    assertTrue(refusal.startsWith("-ERR 'search-min-prefix' needs feature version 3"), refusal);
+    harness.keyspaces.features().set(FeatureVersion.LATEST);
+    assertEquals("+OK", harness.run("CONFIG", "SET", "search-min-prefix", "1"));
   }
 
   @Test

@@ -8,9 +8,11 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.search.aggregate.SliceJob;
 import io.engramdb.node.search.fanout.v1.CursorWindow;
+import io.engramdb.node.search.fanout.v1.Limits;
 import io.engramdb.node.search.fanout.v1.PartRequest;
 import io.engramdb.node.search.fanout.v1.PartRequest.Kind;
 import io.engramdb.node.search.model.Flavor;
+import io.engramdb.node.search.model.QueryLimits;
 import io.engramdb.node.search.model.Scorer;
 import io.engramdb.node.search.model.SearchErrors;
 import io.engramdb.node.search.query.QueryDefaults;
@@ -36,11 +38,13 @@ record Request(
     String user = client.account == null ? null : client.account.name();
     Flavor flavor = Flavor.of(client);
     int dialect = flavor.defaultDialect(node.parameters().defaultDialect());
+    // The shards of an earlier release would ignore other limits.
+    QueryLimits limits = node.isExtended() ? node.parameters().limits() : QueryLimits.STANDARD;
     return new Request(
         kind,
         args.detached(),
         user,
-        new QueryDefaults(dialect, Scorer.BM25STD, flavor, node.isExtended()),
+        new QueryDefaults(dialect, Scorer.BM25STD, flavor, node.isExtended(), limits),
         null);
   }
 
@@ -50,13 +54,24 @@ record Request(
     String user = message.hasUser() ? message.getUser() : null;
     var defaults =
         new QueryDefaults(
-            message.getDialect(), Scorer.BM25STD, Flavor.REDISEARCH, message.getExtended());
+            message.getDialect(),
+            Scorer.BM25STD,
+            Flavor.REDISEARCH,
+            message.getExtended(),
+            limitsOf(message));
     return new Request(
         message.getKind(),
         Args.of(words),
         user,
         defaults,
         message.hasWindow() ? windowOf(message.getWindow()) : null);
+  }
+
+  private static QueryLimits limitsOf(PartRequest message) {
+    Limits given = message.getLimits();
+    return message.hasLimits()
+        ? new QueryLimits(given.getMinPrefix(), given.getMaxExpansions(), given.getMaxResults())
+        : QueryLimits.STANDARD;
   }
 
   private static SliceJob.Window windowOf(CursorWindow message) {
@@ -84,6 +99,14 @@ record Request(
     for (int i = 0; i < args.count(); i++) {
       message.addWords(
           UnsafeByteOperations.unsafeWrap(args.array(), args.offset(i), args.length(i)));
+    }
+    QueryLimits limits = defaults.limits();
+    if (!limits.equals(QueryLimits.STANDARD)) {
+      message.setLimits(
+          Limits.newBuilder()
+              .setMinPrefix(limits.minPrefix())
+              .setMaxExpansions(limits.maxExpansions())
+              .setMaxResults(limits.maxResults()));
     }
     if (window != null) {
       message.setWindow(toMessage(window));
@@ -126,7 +149,7 @@ record Request(
   private CommandError missingInRediSearch() {
     return switch (kind) {
       case INFO -> SearchErrors.of("Unknown index name");
-      case TAG_VALUES, DELETE_DOCUMENTS -> SearchErrors.of("Unknown Index name");
+      case TAG_VALUES, SPELLCHECK, DELETE_DOCUMENTS -> SearchErrors.of("Unknown Index name");
       case READ_CURSOR -> SearchErrors.of("Cursor not found");
       case DELETE_CURSOR -> SearchErrors.of("Cursor does not exist");
       default -> new CommandError("No", "such index " + args.textToZero(1));

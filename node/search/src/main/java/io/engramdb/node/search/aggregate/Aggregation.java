@@ -100,7 +100,8 @@ public final class Aggregation implements SearchJob<Aggregation.Part, AggregateR
     defaults.requireExtended("FT.HYBRID");
     var options =
         new QueryOptions(
-            definition, new QueryDefaults(2, defaults.scorer(), defaults.flavor(), true));
+            definition,
+            new QueryDefaults(2, defaults.scorer(), defaults.flavor(), true, defaults.limits()));
     return new HybridParser(definition, new ArgumentReader(args, first, reserve), options).parse();
   }
 

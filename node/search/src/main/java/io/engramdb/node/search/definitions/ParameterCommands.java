@@ -5,6 +5,7 @@ import static io.engramdb.node.command.CommandFlag.CHANGES_CATALOG;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.search.definitions.DefinitionCommands.ANYWHERE;
 import static io.engramdb.node.search.definitions.DefinitionCommands.SINCE;
+import static java.util.Objects.requireNonNull;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.FeatureVersion;
@@ -17,6 +18,7 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.GlobPattern;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Restriction;
+import io.engramdb.node.command.VersionRefusal;
 import io.engramdb.node.config.ClusterParameters;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
@@ -29,13 +31,16 @@ import java.util.TreeMap;
 public final class ParameterCommands implements CommandFamily {
   private static final Map<String, String> DIRECTIVES =
       Map.of(
-          "TIMEOUT", SearchParameters.TIMEOUT, "DEFAULT_DIALECT", SearchParameters.DEFAULT_DIALECT);
+          "TIMEOUT", SearchParameters.TIMEOUT,
+          "DEFAULT_DIALECT", SearchParameters.DEFAULT_DIALECT,
+          "MINPREFIX", SearchParameters.MIN_PREFIX,
+          "MAXEXPANSIONS", SearchParameters.MAX_EXPANSIONS,
+          "MAXPREFIXEXPANSIONS", SearchParameters.MAX_EXPANSIONS,
+          "MAXSEARCHRESULTS", SearchParameters.MAX_RESULTS);
 
   private static final Map<String, String> FIXED =
       Map.of(
           "DEFAULT_SCORER", "BM25STD",
-          "MAXSEARCHRESULTS", "1000000",
-          "MINPREFIX", "2",
           "MINSTEMLEN", "4",
           "ON_TIMEOUT", "fail");
 
@@ -99,6 +104,11 @@ public final class ParameterCommands implements CommandFamily {
       reply.ok();
       return;
     }
+    VersionRefusal.require(
+        name,
+        ClusterParameters.requiredVersion(
+            requireNonNull(configuration.table().find(directive)), value),
+        context.keyspaces().features().current());
     try {
       ClusterParameters.apply(configuration, directive, value);
     } catch (ConfigException refused) {

@@ -11,6 +11,7 @@ import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.IndexDefinition.KeyType;
 import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Query;
+import io.engramdb.node.search.model.QueryLimits;
 import io.engramdb.node.search.model.Value;
 import io.engramdb.node.search.text.CaseFolding;
 import io.engramdb.node.search.text.WordPattern;
@@ -117,10 +118,12 @@ final class TagField implements FieldIndex, SortKeys {
         if (tag != Dictionary.ABSENT) {
           postings.collect(tag, union);
         }
-      } else if (candidates != null && fewCandidates) {
+      } else if (candidates != null
+          && fewCandidates
+          && given.maxExpansions() == QueryLimits.UNLIMITED) {
         testCandidates(WordPattern.of(folded), candidates, union, meter);
       } else {
-        expand(WordPattern.of(folded), union, meter);
+        expand(WordPattern.of(folded), given.maxExpansions(), union, meter);
       }
     }
     return union.build();
@@ -283,7 +286,8 @@ final class TagField implements FieldIndex, SortKeys {
     return type.caseSensitive() ? tag : CaseFolding.fold(tag);
   }
 
-  private void expand(WordPattern pattern, IdUnion found, Meter meter) {
+  private void expand(WordPattern pattern, int maxExpansions, IdUnion found, Meter meter) {
+    int count = 0;
     byte[] prefix = pattern.literalPrefix().array();
     for (OrderedEntries.Cursor at = tags.seek(prefix); at.hasEntry(); at.advance()) {
       byte[] tag = tags.strings().require(at.id());
@@ -291,6 +295,7 @@ final class TagField implements FieldIndex, SortKeys {
         return;
       }
       if (matches(pattern, tag, meter)) {
+        QueryLimits.checkExpansions(++count, maxExpansions);
         postings.collect(at.id(), found);
       }
     }

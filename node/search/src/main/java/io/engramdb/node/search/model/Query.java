@@ -63,7 +63,12 @@ public sealed interface Query {
   record Words(@Nullable List<Field> fields, Pattern pattern) implements TextQuery {}
 
   /** All words within a Levenshtein distance of 1 to 3. */
-  record Fuzzy(@Nullable List<Field> fields, Bytes word, int distance) implements TextQuery {}
+  record Fuzzy(@Nullable List<Field> fields, Bytes word, int distance, int maxExpansions)
+      implements TextQuery {
+    public Fuzzy(@Nullable List<Field> fields, Bytes word, int distance) {
+      this(fields, word, distance, QueryLimits.UNLIMITED);
+    }
+  }
 
   /** Any of the tags. */
   record Tags(Field field, List<Pattern> tags) implements Query {}
@@ -106,7 +111,11 @@ public sealed interface Query {
    *
    * @param text literal, except that WILDCARD keeps its {@code *}, {@code ?} and backslashes
    */
-  record Pattern(Kind kind, Bytes text) {
+  record Pattern(Kind kind, Bytes text, int maxExpansions) {
+    public Pattern(Kind kind, Bytes text) {
+      this(kind, text, QueryLimits.UNLIMITED);
+    }
+
     /** Which part must equal the text. */
     public enum Kind {
       EXACT,

@@ -5,21 +5,20 @@ import io.engramdb.node.search.model.Query.Pattern;
 
 /** The rules that patterns of words and of tags share. */
 final class Patterns {
-  private static final int MIN_AFFIX_BYTES = 2;
-
   private Patterns() {}
 
-  static Pattern of(boolean leadingStar, Bytes text, boolean trailingStar) {
+  static Pattern of(QueryContext context, boolean leadingStar, Bytes text, boolean trailingStar) {
+    int limit = context.limits().maxExpansions();
     if (leadingStar) {
-      return new Pattern(trailingStar ? Pattern.Kind.INFIX : Pattern.Kind.SUFFIX, text);
+      return new Pattern(trailingStar ? Pattern.Kind.INFIX : Pattern.Kind.SUFFIX, text, limit);
     }
-    return new Pattern(trailingStar ? Pattern.Kind.PREFIX : Pattern.Kind.EXACT, text);
+    return new Pattern(trailingStar ? Pattern.Kind.PREFIX : Pattern.Kind.EXACT, text, limit);
   }
 
   /** Whether it is a prefix, suffix or infix that matches nothing, as in RediSearch. */
-  static boolean isTooShort(Pattern pattern) {
+  static boolean isTooShort(QueryContext context, Pattern pattern) {
     return switch (pattern.kind()) {
-      case PREFIX, SUFFIX, INFIX -> pattern.text().length() < MIN_AFFIX_BYTES;
+      case PREFIX, SUFFIX, INFIX -> pattern.text().length() < context.limits().minPrefix();
       case EXACT, WILDCARD -> false;
     };
   }
@@ -43,6 +42,6 @@ final class Patterns {
         scanner.isParameterAt(start) && scanner.wordEnd(start + 1) == closingQuote;
     Bytes text = isParameter ? context.parameter() : scanner.raw(start, closingQuote);
     scanner.moveTo(closingQuote + 1);
-    return new Pattern(Pattern.Kind.WILDCARD, text);
+    return new Pattern(Pattern.Kind.WILDCARD, text, context.limits().maxExpansions());
   }
 }

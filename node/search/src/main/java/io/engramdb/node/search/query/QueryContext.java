@@ -5,6 +5,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.IndexDefinition;
+import io.engramdb.node.search.model.QueryLimits;
 import io.engramdb.node.search.model.SearchErrors;
 import io.engramdb.node.search.text.Separators;
 import java.util.HashMap;
@@ -34,6 +35,10 @@ final class QueryContext {
     this.options = options;
     this.reserve = reserve;
     expand(text.length());
+  }
+
+  QueryLimits limits() {
+    return options.defaults().limits();
   }
 
   /** Counts a word, tag, operator or field. */

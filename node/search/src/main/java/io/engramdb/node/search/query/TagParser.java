@@ -36,7 +36,7 @@ final class TagParser {
       if (isEmpty && !field.has(Field.Flag.INDEXEMPTY)) {
         throw context.emptyValueNotIndexed(offset);
       }
-      if (!Patterns.isTooShort(tag)) {
+      if (!Patterns.isTooShort(context, tag)) {
         tags.add(tag);
       }
     } while (scanner.accept('|'));
@@ -70,7 +70,7 @@ final class TagParser {
     scanner.moveTo(from);
     Bytes text = isParameter ? context.parameter() : scanner.raw(from + 1, closingQuote);
     scanner.moveTo(end);
-    return Patterns.of(leadingStar, QueryScanner.unescapeLiteral(text), trailingStar);
+    return Patterns.of(context, leadingStar, QueryScanner.unescapeLiteral(text), trailingStar);
   }
 
   private Pattern literal(int start) {
@@ -91,7 +91,7 @@ final class TagParser {
     boolean trailingStar = end - start > 1 && endsInStar;
     Bytes text = withParameters(leadingStar ? start + 1 : start, trailingStar ? end - 1 : end);
     scanner.moveTo(at);
-    return Patterns.of(leadingStar, text, trailingStar);
+    return Patterns.of(context, leadingStar, text, trailingStar);
   }
 
   private Bytes withParameters(int from, int to) {

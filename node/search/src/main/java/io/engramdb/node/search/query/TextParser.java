@@ -65,7 +65,9 @@ final class TextParser {
     for (int i = 0; i < distance; i++) {
       scanner.expect('%');
     }
-    return word.length() == 0 ? new Query.None() : new Query.Fuzzy(scope.fields(), word, distance);
+    return word.length() == 0
+        ? new Query.None()
+        : new Query.Fuzzy(scope.fields(), word, distance, context.limits().maxExpansions());
   }
 
   private Query wordOrPattern(TextScope scope) {
@@ -92,8 +94,8 @@ final class TextParser {
     }
     boolean trailingStar = scanner.at(scanner.position()) == '*' && scanner.accept('*');
     if (leadingStar || trailingStar) {
-      Pattern pattern = Patterns.of(leadingStar, text, trailingStar);
-      return Patterns.isTooShort(pattern)
+      Pattern pattern = Patterns.of(context, leadingStar, text, trailingStar);
+      return Patterns.isTooShort(context, pattern)
           ? new Query.None()
           : new Query.Words(scope.fields(), pattern);
     }

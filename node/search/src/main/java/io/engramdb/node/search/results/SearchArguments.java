@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The arguments of FT.SEARCH from the query on, before their names are resolved. */
 final class SearchArguments {
-  private static final int MAX_RESULTS = 1_000_000;
   private static final int DEFAULT_LIMIT = 10;
 
   /** For RETURN, for filters and for markup, each of which looks its fields up in a list. */
@@ -39,13 +38,14 @@ final class SearchArguments {
   @Nullable Bytes sortBy;
   boolean ascending = true;
   int offset;
-  int limit = DEFAULT_LIMIT;
+  int limit;
 
   private boolean countOnly;
 
   SearchArguments(ArgumentReader arguments, IndexDefinition definition, QueryDefaults defaults) {
     query = arguments.bytes("QUERY");
     options = new QueryOptions(definition, defaults);
+    limit = Math.min(DEFAULT_LIMIT, defaults.limits().maxResults());
     while (arguments.hasNext()) {
       if (!read(arguments, definition) && !options.read(arguments)) {
         throw arguments.unknownArgument();
@@ -109,13 +109,14 @@ final class SearchArguments {
     return markup;
   }
 
-  private static int readBound(ArgumentReader arguments, String name) {
+  private int readBound(ArgumentReader arguments, String name) {
     if (!arguments.hasNext()) {
       throw SearchErrors.of("LIMIT requires two arguments");
     }
     long value = arguments.integer("LIMIT", 0, Long.MAX_VALUE);
-    if (value > MAX_RESULTS) {
-      throw SearchErrors.of(name + " exceeds maximum of " + MAX_RESULTS);
+    int maximum = options.defaults().limits().maxResults();
+    if (value > maximum) {
+      throw SearchErrors.of(name + " exceeds maximum of " + maximum);
     }
     return (int) value;
   }

@@ -4,6 +4,7 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.search.model.Language;
 import io.engramdb.node.search.model.Meter;
 import io.engramdb.node.search.model.Query;
+import io.engramdb.node.search.model.QueryLimits;
 import io.engramdb.node.search.text.Leaf.ScopedTerm;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -116,35 +117,24 @@ final class LeafResolver {
           meter.step(1 + text.length);
           if (text.length > 0 && pattern.matches(text, meter.budget)) {
             add(terms, term, fields);
+            QueryLimits.checkExpansions(terms.size(), query.pattern().maxExpansions());
           }
           return true;
         });
     return terms;
   }
 
-  /** Walks the dictionary, and jumps over the words that start with a hopeless prefix. */
   private List<ScopedTerm> similar(Query.Fuzzy query, @Nullable BitSet fields) {
     List<ScopedTerm> terms = new ArrayList<>();
-    EditDistance distance = QueryWords.editDistance(query);
-    // This key lies after the empty word, which stands for an empty field.
-    List<byte[]> restart = new ArrayList<>(List.of(new byte[1]));
-    while (!restart.isEmpty()) {
-      index.words.visitFrom(
-          restart.removeLast(),
-          term -> {
-            meter.step(1 + term.text.length);
-            int result = distance.test(term.text);
-            if (result == EditDistance.MATCH) {
+    Vocabulary.wordsOf(index)
+        .forEachSimilar(
+            CaseFolding.fold(query.word()),
+            query.distance(),
+            meter,
+            term -> {
               add(terms, term, fields);
-            } else if (result != EditDistance.NO_MATCH && result < term.text.length) {
-              // The prefix ends with a valid character, whose last byte is not 0xff.
-              byte[] successor = Arrays.copyOf(term.text, result);
-              successor[result - 1]++;
-              restart.add(successor);
-            }
-            return restart.isEmpty();
-          });
-    }
+              QueryLimits.checkExpansions(terms.size(), query.maxExpansions());
+            });
     return terms;
   }
 

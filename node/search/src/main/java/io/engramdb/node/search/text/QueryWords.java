@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Normalizes the words of a query, alike for searching and highlighting. */
 final class QueryWords {
-  private static final int SHORTEST_AFFIX_BYTES = 2;
+  private static final int SHORTEST_AFFIX_BYTES = 1;
 
   private QueryWords() {}
 

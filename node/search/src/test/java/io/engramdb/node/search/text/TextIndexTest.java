@@ -152,7 +152,7 @@ class TextIndexTest {
     assertEquals(List.of(0), texts.find(pattern(Kind.WILDCARD, "A\\*b")));
     assertEquals(List.of(0, 1), texts.find(pattern(Kind.WILDCARD, "a?b")));
     assertEquals(List.of(0), texts.find(pattern(Kind.PREFIX, "a*")));
-    assertEquals(List.of(), texts.find(pattern(Kind.PREFIX, "a")));
+    assertEquals(List.of(), texts.find(pattern(Kind.PREFIX, "")));
   }
 
   private boolean near(int slop, boolean inOrder, Query... children) {
