@@ -26,6 +26,7 @@ export const KEY_TYPES: Record<string, KeyType> = {
   },
   [JSON_TYPE]: { label: "JSON", inputs: { Value: "Document" } },
   "MBbloom--": { label: "Bloom filter", columns: ["Property", "Value"] },
+  trietype0: { label: "suggestions", columns: ["Best suggestions"] },
 };
 
 export const typeLabel = (type: string) => KEY_TYPES[type]?.label ?? type;

@@ -13,12 +13,25 @@ final class KeyReader {
   static final String JSON = "ReJSON-RL";
 
   private static final String BLOOM_FILTER = "MBbloom--";
+  private static final String SUGGESTIONS = "trietype0";
   private static final int MAX_PAGE_ELEMENTS = 100;
   private static final int TARGET_PAGE_BYTES = 1 << 20;
   private static final Map<String, String> LENGTH_COMMANDS =
       Map.of(
-          "string", "STRLEN", "list", "LLEN", "hash", "HLEN", "set", "SCARD", "zset", "ZCARD",
-          "stream", "XLEN");
+          "string",
+          "STRLEN",
+          "list",
+          "LLEN",
+          "hash",
+          "HLEN",
+          "set",
+          "SCARD",
+          "zset",
+          "ZCARD",
+          "stream",
+          "XLEN",
+          SUGGESTIONS,
+          "FT.SUGLEN");
 
   /**
    * A page. The length counts bytes of a string and elements of a collection. A JSON document has
@@ -74,6 +87,8 @@ final class KeyReader {
           case "set" -> scan("SSCAN", 1);
           case "stream" -> stream();
           case BLOOM_FILTER -> new Slice(rows(node.call("BF.INFO", key), 2), null);
+          case SUGGESTIONS ->
+              new Slice(rows(node.call("FT.SUGGET", key, "", "MAX", pageSize()), 1), null);
           default -> new Slice(List.of(), null);
         };
     return new Page(

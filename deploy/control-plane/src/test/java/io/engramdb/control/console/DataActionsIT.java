@@ -97,6 +97,10 @@ class DataActionsIT {
         text(call("ReadValue", "Key", base64("long-json"), "Path", "$.n")));
     assertRefused(400, "SYNTAXERR", "ReadValue", "Key", base64("long-json"), "Path", "$[");
     assertEquals("Capacity", text(call("ReadKey", "Key", base64("long-bloom")).at("/Rows/0/0")));
+    run("FT.SUGADD long-names Ann 1", "FT.SUGADD long-names Bob 2");
+    JsonNode names = call("ReadKey", "Key", base64("long-names"));
+    assertEquals(2, names.path("Length").asInt());
+    assertEquals("Bob", text(names.at("/Rows/0/0")));
     JsonNode shown = run("GET long{a}").at("/Results/0/Reply/Value");
     assertEquals(256 << 10, text(shown).length());
     assertEquals(value.length(), shown.path("Length").asInt());

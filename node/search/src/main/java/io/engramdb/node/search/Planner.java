@@ -1,6 +1,7 @@
 package io.engramdb.node.search;
 
 import io.engramdb.node.command.Args;
+import io.engramdb.node.engine.CatalogTable;
 import io.engramdb.node.search.aggregate.Aggregation;
 import io.engramdb.node.search.aggregate.SliceJob;
 import io.engramdb.node.search.fanout.v1.PartRequest.Kind;
@@ -9,6 +10,7 @@ import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.SearchErrors;
 import io.engramdb.node.search.results.DocumentSearch;
 import io.engramdb.node.search.results.QueryPlan;
+import io.engramdb.node.search.spelling.SpellCheck;
 
 /** Parses a request, in the same way on the coordinator and on each shard. */
 final class Planner {
@@ -39,6 +41,7 @@ final class Planner {
       case PROFILE -> profile();
       case INFO -> new InfoOperation(node.indexes(), index, request);
       case TAG_VALUES -> TagValuesOperation.parse(node.indexes(), index, request.args());
+      case SPELLCHECK -> spellCheck();
       case DELETE_DOCUMENTS -> new DeleteOperation(node.indexes(), index);
       case EXPLAIN, EXPLAIN_LINES -> explanation();
       default -> throw SearchErrors.unsupported("this kind of search request");
@@ -99,6 +102,13 @@ final class Planner {
             ? search(keyword + 1)
             : aggregation(parseAggregation(keyword + 1, index));
     return new ProfileOperation<>(query, startNs, System.nanoTime() - startNs);
+  }
+
+  private Operation<?> spellCheck() {
+    CatalogTable catalog = node.host().shard().keyspaces().catalog();
+    SpellCheck job =
+        new SpellCheck(request.args(), index, request.defaults(), catalog, memory::reserve);
+    return new SpellCheckOperation(node.indexes(), index, job);
   }
 
   private Plan explanation() {

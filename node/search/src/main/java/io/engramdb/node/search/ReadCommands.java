@@ -30,6 +30,8 @@ record ReadCommands(SearchNode node) implements CommandFamily {
     add(table, "ft.tagvals", "1.0.0", 3, Kind.TAG_VALUES, allShards);
     add(table, "ft.explain", "1.0.0", -3, Kind.EXPLAIN, Routing.ANY_NODE);
     add(table, "ft.explaincli", "1.0.0", -3, Kind.EXPLAIN_LINES, Routing.ANY_NODE);
+    table.group(CommandGroup.SEARCH, FeatureVersion.CLOCK_STEPS);
+    add(table, "ft.spellcheck", "1.4.0", -3, Kind.SPELLCHECK, allShards);
   }
 
   private void add(

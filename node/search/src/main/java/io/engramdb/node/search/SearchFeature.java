@@ -4,19 +4,25 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.engine.CatalogKind;
+import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.extension.ServerFeature;
 import io.engramdb.node.feature.AuxReader;
 import io.engramdb.node.search.definitions.DefinitionCommands;
 import io.engramdb.node.search.definitions.Definitions;
+import io.engramdb.node.search.definitions.DictionaryCommands;
 import io.engramdb.node.search.definitions.DropCommands;
 import io.engramdb.node.search.definitions.ParameterCommands;
 import io.engramdb.node.search.definitions.RefusedCommands;
 import io.engramdb.node.search.definitions.SearchImport;
 import io.engramdb.node.search.definitions.SynonymCommands;
 import io.engramdb.node.search.fanout.PartServer;
+import io.engramdb.node.search.spelling.StoredDictionary;
+import io.engramdb.node.search.suggest.SuggestionCommands;
+import io.engramdb.node.search.suggest.SuggestionValue;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Registers the {@code FT.*} commands, the index definitions and each shard's indexes. */
 public final class SearchFeature implements ServerFeature {
@@ -29,12 +35,22 @@ public final class SearchFeature implements ServerFeature {
 
   @Override
   public List<CommandFamily> commands(ValueLimits limits) {
-    return List.of(new DefinitionCommands(), new SynonymCommands(), new RefusedCommands());
+    return List.of(
+        new DefinitionCommands(),
+        new SynonymCommands(),
+        new DictionaryCommands(),
+        new SuggestionCommands(),
+        new RefusedCommands());
+  }
+
+  @Override
+  public List<ModuleType> valueTypes() {
+    return List.of(SuggestionValue.TYPE);
   }
 
   @Override
   public List<CatalogKind> catalogKinds() {
-    return Definitions.KINDS;
+    return Stream.concat(Definitions.KINDS.stream(), StoredDictionary.KINDS.stream()).toList();
   }
 
   @Override

@@ -78,7 +78,7 @@ class SearchDefinitionsTest {
         "FT.CONFIG SET timeout 7000; FT.CONFIG GET TIME*; CONFIG GET search-timeout",
         "+OK|*1|*2|+TIMEOUT|$4|7000|*2|$14|search-timeout|$4|7000|");
     checkContains(client, "FT.CONFIG SET DEFAULT_DIALECT 9", "-Invalid value");
-    check(client, "FT.SUGADD k word 1", "-ERR FT.SUGADD is not supported|");
+    check(client, "FT.ADD i k 1", "-ERR FT.ADD is not supported|");
   }
 
   private static void checkFlushes(RespSocket client) throws Exception {

@@ -140,10 +140,6 @@ final class ModuleFilter implements CommandTarget {
    * the target must refuse it.
    */
   private boolean isForeign(String name) throws IOException {
-    if (name.startsWith("FT.SUG")) {
-      // Suggestions are keys of a type that is not imported.
-      return true;
-    }
     if (families.contains(family(name))) {
       return false;
     }

@@ -178,6 +178,10 @@ class ModuleImportTest {
       "FT.ALTER j SCHEMA ADD t TEXT",
       "FT.ALIASADD b j",
       "FT.ALIASDEL none",
+      "FT.DICTADD words cat dog",
+      "_FT.DICTDEL words cat",
+      "FT.SUGADD names Ann 1",
+      "_FT.SUGADD names Anna 9",
       "SELECT 1",
       "FT.DROPINDEX j",
       "SELECT 0",
@@ -209,6 +213,7 @@ class ModuleImportTest {
     check(client, "FT._LIST; FT._ALIASLIST", "*2|+i|+j|*2|*2|$1|a|$1|i|*2|$1|b|$1|j|");
     check(client, "FT.SEARCH b war NOCONTENT", "*2|:1|$3|d:1|");
     check(client, "FT.SYNDUMP i", "*4|$3|cat|*1|$5|group|$6|feline|*1|$5|group|");
+    check(client, "FT.DICTDUMP words; FT.SUGGET names a", "*1|$3|dog|*2|$4|Anna|$3|Ann|");
   }
 
   private static void checkDocuments(LoneNode node, String module) throws IOException {

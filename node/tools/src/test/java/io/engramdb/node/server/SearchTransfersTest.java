@@ -1,6 +1,7 @@
 package io.engramdb.node.server;
 
 import static io.engramdb.node.server.Pipelines.check;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -89,6 +90,12 @@ class SearchTransfersTest {
                   "FT.ALIASUPDATE a j",
                   "FT.CREATE gone SCHEMA t TEXT",
                   "FT.DROPINDEX gone"));
+      assertEquals(
+          ":2|:1|:1|",
+          cluster
+              .nodes()
+              .getLast()
+              .ask("FT.DICTADD d a b", "FT.DICTDEL d a", "FT.SUGADD a word 1"));
       for (TestNode node : cluster.nodes()) {
         snapshots.add(snapshotOf(node));
       }
@@ -99,7 +106,43 @@ class SearchTransfersTest {
       assertEquals(
           "*2|+i|+j|*1|*2|$1|a|$1|j|*2|:1|$3|d:9|",
           node.ask("FT._LIST", "FT._ALIASLIST", "FT.SEARCH a okapi NOCONTENT"));
+      assertEquals("*1|$1|b|*1|$4|word|", node.ask("FT.DICTDUMP d", "FT.SUGGET a w"));
       assertEquals("+OK|*0|", node.ask("FLUSHALL", "FT._LIST"));
+    }
+  }
+
+  @Test
+  void dictionariesSeedEveryShard() throws Exception {
+    // Replaces the count in the last record, which has no dictionary. The checksum 0 means none.
+    String original = new String(rediSearchFile(), ISO_8859_1);
+    String score = "\4\0\0\0\0\0\0\360?";
+    String pets = "\2\1\5\5pets\0\2\2\5\4dog\0" + score + "\5\4cat\0" + score;
+    String changed =
+        original.substring(0, original.length() - 12) + pets + "\0\377" + "\0".repeat(8);
+    Path file = Files.write(root.resolve("redisearch.rdb"), changed.getBytes(ISO_8859_1));
+    try (TestCluster cluster = new TestCluster(root.resolve("two"))) {
+      seed(cluster, List.of(file), "0-8191", "8192-16383");
+      assertEquals(":1|", cluster.nodes().getLast().ask("FT.DICTADD pets cat eel"));
+      for (TestNode node : cluster.nodes()) {
+        assertEquals("*3|$3|cat|$3|dog|$3|eel|", node.ask("FT.DICTDUMP pets"));
+      }
+    }
+  }
+
+  @Test
+  void changeCaptureShowsSuggestionsButNoDictionaries() throws Exception {
+    try (LoneNode node = new LoneNode(root, "--cluster-enabled", "no")) {
+      node.awaitReply("FT.SUGADD s first 1", ":1|"::equals);
+      check(node.client, "SAVE; FT.DICTADD d word; FT.SUGADD s second 1", "+OK|:1|:2|");
+      String cursor = SearchReplies.strings(node.client.ask("CHANGES START SNAPSHOT")).getFirst();
+      StringBuilder events = new StringBuilder();
+      for (int reads = 0; reads < 100 && events.indexOf("second") < 0; reads++) {
+        String reply = node.client.ask("CHANGES READ " + cursor + " BLOCK 100");
+        cursor = SearchReplies.strings(reply).getFirst();
+        events.append(reply);
+      }
+      String all = events.toString();
+      assertTrue(all.contains("first") && all.contains("second") && !all.contains("word"), all);
     }
   }
 

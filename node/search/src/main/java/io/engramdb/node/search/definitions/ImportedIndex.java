@@ -95,6 +95,10 @@ final class ImportedIndex {
     return printable(error.line(), 4 * MAX_SHOWN_BYTES).replaceFirst("^ERR ", "");
   }
 
+  static String printable(byte[] name) {
+    return printable(name, MAX_SHOWN_BYTES);
+  }
+
   private static String printable(byte[] text, int maxBytes) {
     String start = new String(text, 0, Math.min(text.length, maxBytes), UTF_8);
     return start.replaceAll("\\p{Cc}", "?")

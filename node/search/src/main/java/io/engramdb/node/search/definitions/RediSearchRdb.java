@@ -102,12 +102,6 @@ final class RediSearchRdb {
     }
   }
 
-  static void readDictionaries(ModuleItems items, AuxReader.Sink sink) throws IOException {
-    if (items.next() instanceof ModuleData.Int64 count && count.value() > 0) {
-      sink.warn("skipped " + count.value() + " spelling dictionaries: they are not supported");
-    }
-  }
-
   private void readIndex(byte[] name) throws IOException, UnknownLayout {
     ImportedIndex index = new ImportedIndex(name);
     long flags = in.number();

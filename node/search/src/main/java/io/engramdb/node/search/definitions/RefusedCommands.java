@@ -11,8 +11,7 @@ import java.util.Locale;
 /** RediSearch's commands that have rows only to be refused by name. */
 public final class RefusedCommands implements CommandFamily {
   private static final String NAMES =
-      "ft.spellcheck ft.sugadd ft.sugget ft.sugdel ft.suglen ft.synadd"
-          + " ft.dictadd ft.dictdel ft.dictdump ft.add ft.del ft.get ft.mget";
+      "ft.synadd ft.add ft.del ft.get ft.mget";
 
   @Override
   public void register(CommandTable.Builder table) {

@@ -40,7 +40,10 @@ public final class SearchImport {
 
   /** These change no keys, so the import stays correct without them. */
   private static final Set<String> DISPENSABLE =
-      Set.of("SYNADD", "DICTADD", "DICTDEL", "CONFIG", "INTERNAL_UPDATE");
+      Set.of("SYNADD", "CONFIG", "INTERNAL_UPDATE");
+
+  /** These need only lose the underscore that a cluster of RediSearch puts before its commands. */
+  private static final Set<String> UNCHANGED = Set.of("SUGADD", "SUGDEL", "DICTADD", "DICTDEL");
 
   private SearchImport() {}
 
@@ -50,7 +53,7 @@ public final class SearchImport {
         "ft_index0",
         RediSearchRdb::readIndexes,
         "scdtype00",
-        (_, items, sink) -> RediSearchRdb.readDictionaries(items, sink),
+        DictionaryRdb::read,
         "Vk-Search",
         ValkeySearchRdb::read);
   }
@@ -68,6 +71,11 @@ public final class SearchImport {
     if (DISPENSABLE.contains(action)) {
       source.warn("skipped FT." + action + ": it is not supported");
       return Feature.LEAVE_OUT;
+    }
+    if (UNCHANGED.contains(action) && words[0][0] == '_') {
+      byte[][] command = words.clone();
+      command[0] = ascii("FT." + action);
+      return List.<byte[][]>of(command);
     }
     if (tolerant == null || words.length < 2) {
       return List.of();

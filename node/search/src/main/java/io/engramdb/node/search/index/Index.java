@@ -19,6 +19,7 @@ import io.engramdb.node.search.model.Selection;
 import io.engramdb.node.search.model.Value;
 import io.engramdb.node.search.text.AnalyzedText;
 import io.engramdb.node.search.text.TextIndex;
+import io.engramdb.node.search.text.Vocabulary;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -323,6 +324,11 @@ public final class Index {
     try (Meter meter = new Meter(budget)) {
       return fields.tags(field).values(table.visible(visibleSlots, meter), meter);
     }
+  }
+
+  public Vocabulary vocabulary(@Nullable SlotSet visibleSlots, Meter meter) {
+    return new Vocabulary(
+        text, table.visible(visibleSlots, meter), table.countVisible(visibleSlots), meter);
   }
 
   public IndexStatistics statistics(@Nullable SlotSet visibleSlots) {

@@ -8,11 +8,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A query that the index answers without the keyspace. */
-final class IndexQuery<T> extends LiveQuery<T, T> {
+public final class IndexQuery<T> extends LiveQuery<T, T> {
 
   /** Runs under the read lock. Its result must not depend on the index afterwards. */
   @FunctionalInterface
-  interface Reading<T> {
+  public interface Reading<T> {
     T read(Index index, @Nullable SlotSet visible);
   }
 

@@ -221,7 +221,13 @@ public final class ShardIndexes implements IndexRebuilds.Source {
             .read(FieldUse.NONE, DocumentDeleter.listing(Integer.MAX_VALUE, budget)));
   }
 
-  <T> CompletableFuture<Answer<T>> read(
+  public <T> T readInline(
+      IndexDefinition definition, QueryBudget budget, FieldUse use, IndexQuery.Reading<T> reading) {
+    return inline(definition, budget).read(use, reading);
+  }
+
+  /** Reads the index alone, once the fields in use are complete. */
+  public <T> CompletableFuture<Answer<T>> read(
       IndexDefinition definition, QueryBudget budget, FieldUse use, IndexQuery.Reading<T> reading) {
     return submit(definition, index -> new IndexQuery<>(context, index, budget, use, reading));
   }

@@ -194,6 +194,28 @@ class SearchImportTest {
   }
 
   @Test
+  void readsDictionaries() throws IOException {
+    List<Item> pets = items("pets\0", 2, "dog\0", 1.0, "Cat\0", 1.0);
+    read("scdtype00", 1, items(4, pets, "empty\0", 0, "odd\0", 1, "a\0b\0", 1.0, "cut\0", 1));
+    read("scdtype00", 1, items());
+    read("scdtype00", 9, items(1, pets));
+    assertEquals(1, defined.size());
+    assertEquals("Cat\0dog\0", defined.getFirst().rows().getFirst().value());
+    assertEquals(
+        List.of("FT.DICTADD", "pets", "Cat", "dog"),
+        Stream.of(defined.getFirst().commands().getFirst())
+            .map(word -> new String(word, ISO_8859_1))
+            .toList());
+    assertEquals(
+        List.of(
+            "skipped the dictionary odd: A dictionary's word may not exceed 1024 bytes, or contain"
+                + " NUL",
+            "skipped 1 spelling dictionaries: its record has an unknown layout",
+            "skipped 1 spelling dictionaries: RediSearch's encoding 9 is not supported"),
+        warnings);
+  }
+
+  @Test
   void readsValkeySearch() throws IOException {
     read(VALKEY, 1, valkeyRecord());
     assertDefined(
