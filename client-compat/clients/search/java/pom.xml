@@ -44,5 +44,15 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>RedisOmAutoComplete</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.redis.om</groupId>
+          <artifactId>redis-om-spring</artifactId>
+          <version>2.0.7</version>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>

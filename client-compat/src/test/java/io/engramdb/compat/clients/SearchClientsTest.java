@@ -137,11 +137,37 @@ class SearchClientsTest {
     check(java("LangChain4jSearch"), allTargets);
   }
 
+  /** Spring scans the class path for its repository, so this program is compiled to files. */
+  @Test
+  void redisOmSpring() throws IOException {
+    String program = "RedisOmAutoComplete";
+    Path tools = Path.of(System.getProperty("java.home"), "bin");
+    String classes = Files.createDirectories(INSTALLED.resolve(program)).toString();
+    String libraries = classPath(program);
+    run(
+        concat(
+            List.of("" + tools.resolve("javac"), "-proc:none", "-parameters", "-d", classes),
+            List.of("-cp", libraries, "" + source(program), "" + source("Target"))));
+    String path = classes + File.pathSeparator + libraries;
+    check(
+        List.of(
+            "" + tools.resolve("java"),
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            path,
+            "programs." + program),
+        standaloneTargets);
+  }
+
   /** The build does not lint them, because it does not resolve their libraries. */
   @Test
   void theJavaProgramsPassTheLinters() throws IOException {
     String libraries =
-        classPath("LangChain4jSearch") + File.pathSeparator + classPath("SpringAiSearch");
+        String.join(
+            File.pathSeparator,
+            classPath("LangChain4jSearch"),
+            classPath("RedisOmAutoComplete"),
+            classPath("SpringAiSearch"));
     Path linter = Settings.root().resolve(".mvn/lint/check.py");
     run(List.of(linter.toString(), "java", SOURCES.resolve("java").toString(), libraries));
   }
@@ -166,8 +192,12 @@ class SearchClientsTest {
 
   private List<String> java(String program) throws IOException {
     Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-    Path source = SOURCES.resolve("java/programs/" + program + ".java");
-    return List.of("" + java, "-XX:TieredStopAtLevel=1", "-cp", classPath(program), "" + source);
+    return List.of(
+        "" + java, "-XX:TieredStopAtLevel=1", "-cp", classPath(program), "" + source(program));
+  }
+
+  private static Path source(String program) {
+    return SOURCES.resolve("java/programs/" + program + ".java");
   }
 
   private String classPath(String program) throws IOException {
