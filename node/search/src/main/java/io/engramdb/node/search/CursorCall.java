@@ -1,6 +1,5 @@
 package io.engramdb.node.search;
 
-import java.util.concurrent.TimeUnit;
 import io.engramdb.node.base.Failures;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.AsyncReply;
@@ -23,6 +22,7 @@ import io.engramdb.node.security.PrefixCheck;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**

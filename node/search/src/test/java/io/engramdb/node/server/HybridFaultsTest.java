@@ -86,8 +86,7 @@ class HybridFaultsTest {
       return;
     }
     var document = new Document(word(), (1 + random.nextInt(1024)) / 1024.0, vector());
-    client.write(
-        words("HSET", key, "t", document.word, "s", document.score, "v", document.vector));
+    client.write(words("HSET", key, "t", document.word, "s", document.score, "v", document.vector));
     documents.put(key, document);
   }
 

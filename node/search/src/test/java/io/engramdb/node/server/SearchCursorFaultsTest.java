@@ -1,19 +1,19 @@
 package io.engramdb.node.server;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.Semaphore;
-import io.engramdb.node.net.RespSocket;
-import io.engramdb.node.net.Eventually;
 import static io.engramdb.node.server.SearchReplies.cursor;
 import static io.engramdb.node.server.SearchReplies.strings;
 import static io.engramdb.node.server.SearchReplies.words;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.net.Eventually;
+import io.engramdb.node.net.RespSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 class SearchCursorFaultsTest {
   /** More than a cursor computes at once. */
   private static final int DOCUMENTS = 1100;
-
 
   @Test
   void aCursorOutlivesSlotMovesAndFailovers(@TempDir Path root) throws Exception {

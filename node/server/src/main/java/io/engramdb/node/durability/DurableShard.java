@@ -1,6 +1,5 @@
 package io.engramdb.node.durability;
 
-import io.engramdb.node.durability.SuccessorChoice.Readiness;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.SlotSet;
@@ -20,6 +19,7 @@ import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.command.ShardControl.Reload;
 import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.command.SnapshotTraffic;
+import io.engramdb.node.durability.SuccessorChoice.Readiness;
 import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.metrics.NodeMetrics;
@@ -144,7 +144,8 @@ public final class DurableShard {
             this::rebuild,
             why -> fail(new IllegalStateException(why)),
             this::lagsBehind);
-    handOver = new HandOver(shard, log, scheduler, parts.settings().otherDataMembers(), gate.successors);
+    handOver =
+        new HandOver(shard, log, scheduler, parts.settings().otherDataMembers(), gate.successors);
     metrics = parts.metrics();
     snapshots = parts.snapshots();
     loadProgress = new LoadProgress(scheduler::wallMs);

@@ -42,7 +42,12 @@ final class HandOver {
   private long transferTimeoutMs;
   private Consumer<Boolean> onEnd = unused -> {};
 
-  HandOver(Shard shard, TxLog log, ShardScheduler scheduler, Supplier<List<String>> candidates, SuccessorChoice successors) {
+  HandOver(
+      Shard shard,
+      TxLog log,
+      ShardScheduler scheduler,
+      Supplier<List<String>> candidates,
+      SuccessorChoice successors) {
     this.shard = shard;
     this.log = log;
     this.scheduler = scheduler;

@@ -10,8 +10,7 @@ import java.util.Locale;
 
 /** RediSearch's commands that have rows only to be refused by name. */
 public final class RefusedCommands implements CommandFamily {
-  private static final String NAMES =
-      "ft.synadd ft.add ft.del ft.get ft.mget";
+  private static final String NAMES = "ft.synadd ft.add ft.del ft.get ft.mget";
 
   @Override
   public void register(CommandTable.Builder table) {

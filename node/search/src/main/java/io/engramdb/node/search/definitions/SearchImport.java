@@ -39,8 +39,7 @@ public final class SearchImport {
           "FT.SYNUPDATE");
 
   /** These change no keys, so the import stays correct without them. */
-  private static final Set<String> DISPENSABLE =
-      Set.of("SYNADD", "CONFIG", "INTERNAL_UPDATE");
+  private static final Set<String> DISPENSABLE = Set.of("SYNADD", "CONFIG", "INTERNAL_UPDATE");
 
   /** These need only lose the underscore that a cluster of RediSearch puts before its commands. */
   private static final Set<String> UNCHANGED = Set.of("SUGADD", "SUGDEL", "DICTADD", "DICTDEL");

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class QueryOptions {
   private static final int MAX_DIALECT = 4;
   private static final List<String> UNSUPPORTED =
-      List.of("EXPANDER", "PAYLOAD", "WITHPAYLOADS", "EXPLAINSCORE");
+      List.of("PAYLOAD", "WITHPAYLOADS", "EXPLAINSCORE");
 
   /** They ask for what every search does, or permit shortcuts that no search takes. */
   private static final List<String> IGNORED =
@@ -30,6 +30,7 @@ public final class QueryOptions {
   private Language language;
   private long timeoutMs = -1;
   private boolean verbatim;
+  private Expander expander = Expander.DEFAULT;
   private boolean keepsStopWords;
   private int slop = -1;
   private boolean inOrder;
@@ -53,6 +54,9 @@ public final class QueryOptions {
       timeoutMs = arguments.integer("TIMEOUT", 0, Long.MAX_VALUE);
     } else if (arguments.accept("VERBATIM")) {
       verbatim = true;
+    } else if (arguments.accept("EXPANDER")) {
+      defaults.requireExtended("EXPANDER");
+      expander = Expander.named(QueryErrors.excerpt(arguments.bytes("EXPANDER")));
     } else if (arguments.accept("NOSTOPWORDS")) {
       keepsStopWords = true;
     } else if (arguments.accept("SCORER")) {
@@ -133,6 +137,10 @@ public final class QueryOptions {
       case "HAMMING" -> throw SearchErrors.unsupported("SCORER " + upperCase);
       default -> throw SearchErrors.of("No such scorer " + name);
     };
+  }
+
+  Expander expander() {
+    return expander;
   }
 
   private Language languageNamed(String name) {

@@ -117,10 +117,7 @@ final class TextExpander {
     }
     // Only the query is Chinese, so its words lie within the long words of the documents.
     return new Query.Or(
-        List.of(
-            split,
-            new Query.Words(
-                fields, new Query.Pattern(Query.Pattern.Kind.INFIX, Chinese.join(tokens)))));
+        List.of(split, matching(fields, Query.Pattern.Kind.INFIX, Chinese.join(tokens))));
   }
 
   /**
@@ -153,13 +150,17 @@ final class TextExpander {
       String gap = token.toString();
       boolean inner = i > 0 && i + 1 < tokens.size();
       if (!gap.chars().allMatch(c -> c == '*' || c == '?')) {
-        parts.add(new Query.Words(fields, new Query.Pattern(Query.Pattern.Kind.WILDCARD, token)));
+        parts.add(matching(fields, Query.Pattern.Kind.WILDCARD, token));
       } else if (inner) {
         slop = slop < 0 || gap.contains("*") ? -1 : slop + gap.length();
       }
     }
     endRun(fields, run, parts);
     return allOf(parts, slop, true);
+  }
+
+  private Query matching(@Nullable List<Field> fields, Query.Pattern.Kind kind, Bytes text) {
+    return new Query.Words(fields, new Query.Pattern(kind, text, context.limits().maxExpansions()));
   }
 
   private void endRun(@Nullable List<Field> fields, List<Bytes> run, List<Query> parts) {
@@ -171,11 +172,14 @@ final class TextExpander {
 
   private Query withSynonyms(Query.Word word) {
     List<Bytes> synonyms = word.verbatim() ? List.of() : synonymsOf(word.word());
+    Expander expander = context.options.expander();
     if (synonyms.isEmpty()) {
-      return word;
+      return expander.restrict(word);
     }
     boolean splits = asksChinese || index.mayHaveChinese();
-    Query whole = new Query.Word(word.fields(), word.word(), false, word.phonetic(), synonyms);
+    Query whole =
+        expander.restrict(
+            new Query.Word(word.fields(), word.word(), false, word.phonetic(), synonyms));
     return splits
         ? orSynonyms(whole, word.fields(), synonyms.stream().filter(Chinese::splits).toList())
         : whole;
@@ -190,7 +194,9 @@ final class TextExpander {
   }
 
   private List<Bytes> synonymsOf(Bytes word) {
-    return index.synonyms().isEmpty() || isStopWord(word)
+    return index.synonyms().isEmpty()
+            || !context.options.expander().usesSynonyms()
+            || isStopWord(word)
         ? List.of()
         : index.synonyms().find(CaseFolding.fold(word), context::countTerm);
   }

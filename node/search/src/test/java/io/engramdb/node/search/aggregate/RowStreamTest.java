@@ -85,7 +85,8 @@ class RowStreamTest {
     assertEquals(200, computeFirstPage(shards, request).total);
     assertEquals(200, computeFirstPage(shards, request).rows.size());
 
-    String wide = "* APPLY '" + "x".repeat(50_000) + "' AS x APPLY upper(@x) AS y WITHCURSOR COUNT 1";
+    String wide =
+        "* APPLY '" + "x".repeat(50_000) + "' AS x APPLY upper(@x) AS y WITHCURSOR COUNT 1";
     assertTrue(computeFirstPage(shards, wide).rows.size() < 20);
 
     for (int n = 0; n < 1000; n++) {

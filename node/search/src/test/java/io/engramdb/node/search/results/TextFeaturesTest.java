@@ -109,6 +109,17 @@ class TextFeaturesTest {
   }
 
   @Test
+  void anExpanderUsesOnlyItsForm() {
+    create("SCHEMA t TEXT PHONETIC dm:en", "walking", "walked", "hiking", "wolking");
+    synonyms("g", "walking", "hiking");
+    assertFinds("abcd", "walking", "EXPANDER DEFAULT");
+    assertFinds("ab", "walking", "EXPANDER SBSTEM");
+    assertFinds("ac", "walking", "EXPANDER SYNONYM");
+    assertFinds("ad", "walking", "EXPANDER PHONETIC");
+    assertRefused("No such expander x", "walking", "EXPANDER x", QueryDefaults.STANDARD);
+  }
+
+  @Test
   void synonymsMatchEachOtherButAreNotTransitive() {
     create("SCHEMA t TEXT u TEXT", "a boy runs", "a Child runs", "a baby", "a girl", "boy boys");
     synonyms("young", "boy", "child");
