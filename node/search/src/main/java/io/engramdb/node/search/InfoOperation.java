@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** FT.INFO: the definition, and the sum of the shards' statistics. */
-record InfoOperation(ShardIndexes indexes, IndexDefinition index, Request request)
+record InfoOperation(
+    ShardIndexes indexes, IndexDefinition index, Request request, NodeCursors.Counts cursors)
     implements Operation<IndexStatus> {
 
   @Override
@@ -59,6 +60,6 @@ record InfoOperation(ShardIndexes indexes, IndexDefinition index, Request reques
       return (reply, shape) ->
           new ValkeyInfoReply(reply, shape, index, sum).write(request.args(), mostProgress);
     }
-    return (reply, shape) -> new InfoReply(reply, shape).write(index, sum);
+    return (reply, shape) -> new InfoReply(reply, shape).write(index, sum, cursors);
   }
 }

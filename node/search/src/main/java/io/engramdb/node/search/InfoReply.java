@@ -1,6 +1,7 @@
 package io.engramdb.node.search;
 
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.search.aggregate.Cursors;
 import io.engramdb.node.search.index.IndexStatistics;
 import io.engramdb.node.search.live.IndexStatus;
 import io.engramdb.node.search.model.Field;
@@ -30,7 +31,7 @@ final class InfoReply {
     out = new InfoWriter(reply, shape);
   }
 
-  void write(IndexDefinition index, IndexStatus status) {
+  void write(IndexDefinition index, IndexStatus status, NodeCursors.Counts cursors) {
     out.map(
         () -> {
           out.text("index_name", index.name());
@@ -52,12 +53,20 @@ final class InfoReply {
           out.name("gc_stats");
           out.map(() -> {});
           out.name("cursor_stats");
-          out.map(() -> {});
+          out.map(() -> cursors(cursors));
           stopWords(index.stopWords());
           out.number("total_index_memory_sz_mb", status.statistics().totalBytes() / BYTES_PER_MB);
           progress(status);
           out.errors(status);
         });
+  }
+
+  /** A cursor counts as idle also during a read. */
+  private void cursors(NodeCursors.Counts counts) {
+    out.integer("global_idle", counts.all());
+    out.integer("global_total", counts.all());
+    out.integer("index_capacity", Cursors.MAX_CURSORS);
+    out.integer("index_total", counts.ofIndex());
   }
 
   private void definition(IndexDefinition index) {

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class NodeCursors {
   private static final long SWEEP_MS = 1000;
 
+  /** The open cursors of this node: all, and those of one index. */
+  record Counts(long all, long ofIndex) {}
+
   private final ServerFeature.Host host;
   private final Definitions definitions;
   private final Cursors cursors;
@@ -46,6 +49,10 @@ final class NodeCursors {
 
   boolean mayOwn(long cursorId) {
     return mayOwn(host.status().self().nodeId(), cursorId);
+  }
+
+  Counts counts(IndexDefinition index) {
+    return new Counts(cursors.size(), cursors.countOf(index.id()));
   }
 
   int size() {

@@ -39,7 +39,7 @@ final class Planner {
       case AGGREGATE -> aggregationOrStream();
       case HYBRID -> hybrid();
       case PROFILE -> profile();
-      case INFO -> new InfoOperation(node.indexes(), index, request);
+      case INFO -> new InfoOperation(node.indexes(), index, request, node.cursors().counts(index));
       case TAG_VALUES -> TagValuesOperation.parse(node.indexes(), index, request.args());
       case SPELLCHECK -> spellCheck();
       case DELETE_DOCUMENTS -> new DeleteOperation(node.indexes(), index);

@@ -128,11 +128,11 @@ class SearchCommandsTest {
   void infoHasItsFieldsWhereNodeRedis4ReadsThem() throws IOException {
     String byPosition =
         "EVAL \"local info = redis.call('ft.info', 'i')"
-            + " return {info[9].ok, info[39].ok, info[43].ok, info[47].ok, info[48]}\" 0";
+            + " return {info[9].ok, info[39].ok, info[43].ok, info[47].ok, info[48][2]}\" 0";
     check(
         client,
         byPosition,
-        "*5|$8|num_docs|$22|hash_indexing_failures|$15|percent_indexed|$12|cursor_stats|*0|");
+        "*5|$8|num_docs|$22|hash_indexing_failures|$15|percent_indexed|$12|cursor_stats|:0|");
   }
 
   @Test
@@ -333,6 +333,7 @@ class SearchCommandsTest {
     id = cursor(client.ask(open));
     check(client, "FT.CURSOR DEL i " + id + "; FT.CURSOR DEL i x", "+OK|-Bad cursor ID|");
     assertTrue(cursor(client.ask(open)) > 0);
+    checkContains(client, "FT.INFO i", "+index_total|:1|");
     check(client, "FT.DROPINDEX i", "+OK|");
   }
 

@@ -98,6 +98,10 @@ public final class Cursors {
     return (int) (id >>> Integer.SIZE) & ((1 << TAG_BITS) - 1);
   }
 
+  public long countOf(long indexId) {
+    return cursors.values().stream().filter(cursor -> cursor.indexId == indexId).count();
+  }
+
   public int size() {
     return cursors.size();
   }
