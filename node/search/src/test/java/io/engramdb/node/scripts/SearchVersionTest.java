@@ -22,6 +22,7 @@ class SearchVersionTest {
     "FT.CREATE j PUNCTUATION . SCHEMA t TEXT, PUNCTUATION",
     "FT.ALTER i SCHEMA ADD u TEXT PHONETIC dm:en, PHONETIC",
     "FT.SYNUPDATE i g a b, FT.SYNUPDATE",
+    "FT._SYNMERGE i g a g b, FT.SYNUPDATE",
     "FT.SYNDUMP i, FT.SYNDUMP"
   })
   void isRefusedUntilAllNodesAreUpgraded(String command, String subject) {

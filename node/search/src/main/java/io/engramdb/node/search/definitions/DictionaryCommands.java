@@ -34,7 +34,9 @@ public final class DictionaryCommands implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {
-    table.group(CommandGroup.SEARCH, FeatureVersion.CLOCK_STEPS);
+    // A change checks the feature version itself, so that a refusal does not end a replication
+    // link.
+    table.group(CommandGroup.SEARCH, FeatureVersion.EXTENSIONS);
     DefinitionCommands.change(
             table, "ft.dictadd", -3, (cx, args, out) -> change(cx, args, out, true))
         .flags(DENYOOM)
@@ -42,12 +44,14 @@ public final class DictionaryCommands implements CommandFamily {
     DefinitionCommands.change(
             table, "ft.dictdel", -3, (cx, args, out) -> change(cx, args, out, false))
         .add(ANYWHERE, SORTED);
+    table.group(CommandGroup.SEARCH, FeatureVersion.CLOCK_STEPS);
     table.read("ft.dictdump", "1.4.0", 2, List.of(), DictionaryCommands::dump).add(ANYWHERE);
   }
 
   private static void change(ExecutionContext context, Args args, ReplyWriter reply, boolean adds) {
     String command = adds ? "ft.dictadd" : "ft.dictdel";
     try {
+      DefinitionEdit.requireExtended("'" + command + "'", context.keyspaces().features().current());
       DictionaryChange change = DictionaryChange.parse(args, adds);
       Consumer<CatalogDraft> edit =
           draft -> {

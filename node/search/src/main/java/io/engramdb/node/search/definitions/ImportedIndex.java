@@ -149,18 +149,14 @@ final class ImportedIndex {
     Synonyms all = Synonyms.of(synonyms);
     int bytes = all.stored().length();
     skipsSynonyms |= bytes > SynonymCommands.MAX_BYTES || bytes + 3 * sizeBytes > MAX_ENTRY_BYTES;
-    if (skipsSynonyms) {
+    if (skipsSynonyms || all.isEmpty()) {
       return index;
     }
+    List<byte[]> merge = new ArrayList<>(List.of(ascii("FT._SYNMERGE"), name));
     synonyms.forEach(
-        (group, terms) -> {
-          // With the option, a term of that name is not taken for it.
-          List<byte[]> update =
-              new ArrayList<>(
-                  List.of(ascii("FT.SYNUPDATE"), name, group.array(), ascii("SKIPINITIALSCAN")));
-          terms.forEach(term -> update.add(term.array()));
-          commands.add(update.toArray(byte[][]::new));
-        });
+        (group, terms) ->
+            terms.forEach(term -> merge.addAll(List.of(group.array(), term.array()))));
+    commands.add(merge.toArray(byte[][]::new));
     return index.withSynonyms(all);
   }
 

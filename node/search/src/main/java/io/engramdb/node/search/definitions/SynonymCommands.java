@@ -17,8 +17,10 @@ import io.engramdb.node.search.schema.StoredDefinition;
 import io.engramdb.node.search.text.CaseFolding;
 import io.engramdb.node.security.PrefixCheck;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 
 /** FT.SYNUPDATE and FT.SYNDUMP. The synonyms are a part of their index's definition. */
 public final class SynonymCommands implements CommandFamily {
@@ -34,6 +36,7 @@ public final class SynonymCommands implements CommandFamily {
     // The edit checks the feature version, so that a refusal does not end a replication link.
     table.group(CommandGroup.SEARCH, FeatureVersion.EXTENSIONS);
     DefinitionCommands.addition(table, "ft.synupdate", -4, SynonymCommands::update);
+    DefinitionCommands.addition(table, "ft._synmerge", -4, SynonymCommands::merge);
     table
         .read("ft.syndump", DefinitionCommands.SINCE, 2, List.of(), SynonymCommands::dump)
         .add(DefinitionCommands.ANYWHERE);
@@ -41,6 +44,22 @@ public final class SynonymCommands implements CommandFamily {
 
   /** Queries expand synonyms, so existing documents match despite SKIPINITIALSCAN. */
   private static void update(ExecutionContext context, Args args, ReplyWriter reply) {
+    change(context, args, reply, (old, request) -> old.with(request.bytes(2), terms(request)));
+  }
+
+  /**
+   * {@code FT._SYNMERGE index group term [group term ...]}. An import sends all groups at once,
+   * because each change logs the whole definition.
+   */
+  private static void merge(ExecutionContext context, Args args, ReplyWriter reply) {
+    change(context, args, reply, (old, request) -> old.withAll(groups(request)));
+  }
+
+  private static void change(
+      ExecutionContext context,
+      Args args,
+      ReplyWriter reply,
+      BiFunction<Synonyms, Args, Synonyms> change) {
     DefinitionEdit.submit(
         context,
         args,
@@ -51,16 +70,37 @@ public final class SynonymCommands implements CommandFamily {
             throw edit.noSuchIndex(1, DefinitionEdit.NO_INDEX);
           }
           IndexDefinition index = edit.index(name);
-          Synonyms synonyms = index.synonyms().with(edit.request().bytes(2), terms(edit.request()));
+          Synonyms synonyms = change.apply(index.synonyms(), edit.request());
           checkSize(synonyms.stored().length());
           edit.put(index.withSynonyms(synonyms));
         });
   }
 
-  private static List<Bytes> terms(Args request) {
-    if (request.length(2) > MAX_ID_BYTES) {
+  private static Map<Bytes, List<Bytes>> groups(Args request) {
+    if (request.count() % 2 != 0) {
+      throw SearchErrors.of("Each synonym group id needs a term");
+    }
+    Map<Bytes, List<Bytes>> groups = new LinkedHashMap<>();
+    long bytes = 0;
+    for (int i = 2; i < request.count(); i += 2) {
+      checkId(request, i);
+      bytes += request.length(i + 1) + 1L;
+      checkSize(bytes);
+      groups
+          .computeIfAbsent(request.bytes(i), _ -> new ArrayList<>())
+          .add(CaseFolding.fold(request.bytes(i + 1)));
+    }
+    return groups;
+  }
+
+  private static void checkId(Args request, int word) {
+    if (request.length(word) > MAX_ID_BYTES) {
       throw SearchErrors.of("Synonym group id is longer than " + MAX_ID_BYTES + " bytes");
     }
+  }
+
+  private static List<Bytes> terms(Args request) {
+    checkId(request, 2);
     List<Bytes> terms = new ArrayList<>();
     long bytes = request.length(2);
     for (int i = request.is(3, "SKIPINITIALSCAN") ? 4 : 3; i < request.count(); i++) {

@@ -77,6 +77,17 @@ public final class Synonyms {
             stored.substring(0, end) + (start < 0 ? head : "") + added + stored.substring(end));
   }
 
+  /** Adds several groups of case-folded terms, in time that is linear in the result. */
+  public Synonyms withAll(Map<Bytes, ? extends Collection<Bytes>> added) {
+    Map<Bytes, Set<Bytes>> groups = new LinkedHashMap<>();
+    for (int start = 0; start < stored.length(); start = groupEnd(start)) {
+      groups.put(decode(start + 1), new LinkedHashSet<>(termsOf(start)));
+    }
+    added.forEach(
+        (group, terms) -> groups.computeIfAbsent(group, _ -> new LinkedHashSet<>()).addAll(terms));
+    return of(groups);
+  }
+
   /**
    * Returns the other terms of all groups that have a case-folded word.
    *

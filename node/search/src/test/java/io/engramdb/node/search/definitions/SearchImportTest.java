@@ -132,7 +132,7 @@ class SearchImportTest {
     assertEquals("all", defined.getFirst().rows().getLast().name());
     assertEquals(List.of(), warnings);
     assertEquals(
-        "FT.SYNUPDATE docs id SKIPINITIALSCAN car",
+        "FT._SYNMERGE docs id car",
         String.join(
             " ",
             Stream.of(defined.getFirst().commands().get(1))
