@@ -71,6 +71,23 @@ class SpellingTest {
     }
   }
 
+  @Test
+  void onlyTheWordsOfTheQueryAreChecked() throws Exception {
+    try (LoneNode node = loneNode()) {
+      pipeline(node.client, "FT.CREATE i LANGUAGE_FIELD l SCHEMA t TEXT g GEOSHAPE FLAT text TEXT");
+      for (String command :
+          List.of("HSET a t 北京 l chinese", "HSET b t l’amour", "FT._SYNMERGE i g 北京 g 首都")) {
+        SearchReplies.ask(node.client, SearchReplies.words((Object[]) command.split(" ")));
+      }
+      assertEquals(
+          "*0|",
+          SearchReplies.ask(node.client, SearchReplies.words("FT.SPELLCHECK", "i", "北京 l’amour")));
+      assertEquals(
+          "*2|:1|$1|a|",
+          SearchReplies.ask(node.client, SearchReplies.words("FT.SEARCH", "i", "首都", "NOCONTENT")));
+    }
+  }
+
   private static void checkDictionaries(RespSocket client) throws IOException {
     expect(client, "FT.DICTADD d zebra Halo zebra gone; FT.DICTADD d zebra", ":3 :0");
     expect(client, "FT.DICTDEL d gone halo; FT.DICTDEL none a", ":1 :0");

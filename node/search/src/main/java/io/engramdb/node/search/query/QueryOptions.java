@@ -30,6 +30,7 @@ public final class QueryOptions {
   private Language language;
   private long timeoutMs = -1;
   private boolean verbatim;
+  private boolean expandsText = true;
   private Expander expander = Expander.DEFAULT;
   private boolean keepsStopWords;
   private int slop = -1;
@@ -137,6 +138,15 @@ public final class QueryOptions {
       case "HAMMING" -> throw SearchErrors.unsupported("SCORER " + upperCase);
       default -> throw SearchErrors.of("No such scorer " + name);
     };
+  }
+
+  /** Makes the parsed query keep the client's words, without synonyms or division. */
+  public void keepWordsAsWritten() {
+    expandsText = false;
+  }
+
+  boolean expandsText() {
+    return expandsText;
   }
 
   Expander expander() {

@@ -33,11 +33,15 @@ final class TextExpander {
   }
 
   Query expand(Query query) {
-    if (!(query instanceof Query.TextQuery text)) {
+    if (!(query instanceof Query.TextQuery text) || !context.options.expandsText()) {
       return query;
     }
-    if (!(asksChinese || index.mayHaveChinese()) || !isSplit(text)) {
+    if (!isSplit(text)) {
       return text instanceof Query.Word word ? withSynonyms(word) : text;
+    }
+    if (text instanceof Query.Word word && tokens(word.word()).isEmpty()) {
+      // Punctuation only separates. The evaluation drops an empty union, like a stop word.
+      return new Query.Or(List.of());
     }
     Query split = split(text);
     boolean allChinese = index.language() == Language.CHINESE && index.languageField() == null;
@@ -52,10 +56,17 @@ final class TextExpander {
     return anyOf(forms);
   }
 
-  private static boolean isSplit(Query.TextQuery query) {
+  private boolean isSplit(Query.TextQuery query) {
     return query instanceof Query.Phrase phrase
-        ? phrase.words().stream().anyMatch(Chinese::splits)
-        : Chinese.splits(textOf(query));
+        ? phrase.words().stream().anyMatch(this::splits)
+        : splits(textOf(query));
+  }
+
+  /** In other languages, a symbol such as that of a currency stays a part of its word. */
+  private boolean splits(Bytes word) {
+    return asksChinese
+        ? Chinese.splits(word)
+        : index.mayHaveChinese() && Chinese.hasIdeograph(word);
   }
 
   private static Bytes textOf(Query.TextQuery query) {
@@ -176,13 +187,10 @@ final class TextExpander {
     if (synonyms.isEmpty()) {
       return expander.restrict(word);
     }
-    boolean splits = asksChinese || index.mayHaveChinese();
     Query whole =
         expander.restrict(
             new Query.Word(word.fields(), word.word(), false, word.phonetic(), synonyms));
-    return splits
-        ? orSynonyms(whole, word.fields(), synonyms.stream().filter(Chinese::splits).toList())
-        : whole;
+    return orSynonyms(whole, word.fields(), synonyms.stream().filter(this::splits).toList());
   }
 
   private Query orSynonyms(Query query, @Nullable List<Field> fields, List<Bytes> synonyms) {

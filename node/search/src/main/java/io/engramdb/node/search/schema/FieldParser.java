@@ -77,17 +77,10 @@ final class FieldParser {
   }
 
   private FieldType shape() {
-    boolean spherical = true;
-    while (true) {
-      readFlags(NUMBER_FLAGS);
-      if (acceptUnlessField("FLAT")) {
-        spherical = false;
-      } else if (acceptUnlessField("SPHERICAL")) {
-        spherical = true;
-      } else {
-        return new FieldType.GeoShape(spherical);
-      }
-    }
+    readFlags(NUMBER_FLAGS);
+    boolean flat = !in.accept("SPHERICAL") && in.accept("FLAT");
+    readFlags(NUMBER_FLAGS);
+    return new FieldType.GeoShape(!flat);
   }
 
   private void readMatcher() {

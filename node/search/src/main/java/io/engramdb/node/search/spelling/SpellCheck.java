@@ -17,6 +17,7 @@ import io.engramdb.node.search.query.QueryDefaults;
 import io.engramdb.node.search.query.QueryOptions;
 import io.engramdb.node.search.query.QueryParser;
 import io.engramdb.node.search.text.CaseFolding;
+import io.engramdb.node.search.text.Chinese;
 import io.engramdb.node.search.text.StopWords;
 import io.engramdb.node.search.text.Vocabulary;
 import java.util.ArrayList;
@@ -54,6 +55,10 @@ public final class SpellCheck {
   private final List<Integer> sequence = new ArrayList<>();
   private final QueryOptions options;
   private final FieldUse fieldUse;
+
+  /** The index has only single characters of such text, and no words to compare it with. */
+  private final boolean skipsChinese;
+
   private int distance = 1;
 
   /**
@@ -70,6 +75,8 @@ public final class SpellCheck {
     ArgumentReader arguments = new ArgumentReader(args, QUERY, reserve);
     Bytes text = arguments.bytes("QUERY");
     options = new QueryOptions(index, defaults);
+    options.keepWordsAsWritten();
+    skipsChinese = index.mayHaveChinese();
     while (arguments.hasNext()) {
       if (!isAtOption(arguments)) {
         throw arguments.unknownArgument();
@@ -128,7 +135,9 @@ public final class SpellCheck {
     for (Bytes word : words) {
       reserve.accept((long) WORD_BYTES + word.length());
       Bytes folded = CaseFolding.fold(word);
-      if (folded.length() > 0 && !stopWords.contains(folded)) {
+      if (folded.length() > 0
+          && !stopWords.contains(folded)
+          && !(skipsChinese && Chinese.hasIdeograph(folded))) {
         Term term = new Term(folded, ((Query.TextQuery) query).fields());
         sequence.add(terms.computeIfAbsent(term, _ -> terms.size()));
       }

@@ -167,6 +167,9 @@ class TextFeaturesTest {
     create("LANGUAGE chinese SCHEMA t TEXT", CHINESE, "根据数学", "同步的数据", "hello，world");
     assertFinds("ac", "数据");
     assertFinds("ac", "数据同步");
+    assertFinds("ac", "数据 · 同步 ，");
+    assertFinds("ac", "\"数据\"，\"同步\"", "SLOP 20 WITHSCORES EXPLAINSCORE HIGHLIGHT");
+    assertFinds("", "，");
     assertFinds("a", "\"主从同步\"");
     assertFinds("a", "\"主从 同步\"");
     assertFinds("", "\"数据同步\"");
@@ -203,6 +206,9 @@ class TextFeaturesTest {
     put("t", "去東京都", "l", "Chinese");
     assertFinds("ad", "東京都");
     assertFinds("a", "tower");
+    put("t", "20€");
+    put("t", "20 apples");
+    assertFinds("e", "20€");
     assertEquals("[:1 b [t <b>l’eau</b>]]", reply("l’eau", "HIGHLIGHT"));
   }
 
