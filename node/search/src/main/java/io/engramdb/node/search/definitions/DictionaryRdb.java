@@ -40,11 +40,11 @@ final class DictionaryRdb {
 
   private static void readDictionary(AuxItems in, AuxReader.Sink sink)
       throws IOException, UnknownLayout {
-    byte[] name = text(in);
+    byte[] name = RediSearchRdb.withoutNul(in.string());
     List<byte[]> words = new ArrayList<>();
     long bytes = 0;
     for (long left = in.number(); left > 0; left--) {
-      byte[] word = text(in);
+      byte[] word = RediSearchRdb.withoutNul(in.string());
       var _ = in.real();
       bytes += word.length + 1L;
       if (word.length > 0 && bytes <= DictionaryChange.MAX_BYTES) {
@@ -80,10 +80,5 @@ final class DictionaryRdb {
     List<byte[]> command = new ArrayList<>(List.of(ImportedIndex.ascii("FT.DICTADD"), name));
     command.addAll(words);
     return command.toArray(byte[][]::new);
-  }
-
-  private static byte[] text(AuxItems in) throws IOException, UnknownLayout {
-    byte[] terminated = in.string();
-    return Arrays.copyOf(terminated, Math.max(0, terminated.length - 1));
   }
 }

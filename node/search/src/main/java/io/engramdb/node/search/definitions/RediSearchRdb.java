@@ -229,7 +229,7 @@ final class RediSearchRdb {
     return withoutNul(in.string());
   }
 
-  private static byte[] withoutNul(byte[] text) {
+  static byte[] withoutNul(byte[] text) {
     boolean terminated = text.length > 0 && text[text.length - 1] == 0;
     return terminated ? Arrays.copyOf(text, text.length - 1) : text;
   }

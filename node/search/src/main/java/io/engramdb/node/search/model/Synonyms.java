@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class Synonyms {
   public static final Synonyms NONE = new Synonyms("");
 
+  /** What a synonym scores, relative to the word itself. */
+  public static final double WEIGHT = 0.5;
+
   private static final char GROUP = ';';
   private static final char TERM = ',';
 

@@ -6,6 +6,7 @@ import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.Language;
 import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.model.SearchErrors;
+import io.engramdb.node.search.model.Synonyms;
 import io.engramdb.node.search.text.CaseFolding;
 import io.engramdb.node.search.text.Chinese;
 import io.engramdb.node.search.text.Separators;
@@ -19,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * characters}.
  */
 final class TextExpander {
-  private static final double SYNONYM_WEIGHT = 0.5;
 
   private final QueryContext context;
   private final IndexDefinition index;
@@ -196,7 +196,7 @@ final class TextExpander {
   private Query orSynonyms(Query query, @Nullable List<Field> fields, List<Bytes> synonyms) {
     List<Query> forms = new ArrayList<>(List.of(query));
     for (Bytes synonym : synonyms) {
-      forms.add(new Query.Weighted(sequence(fields, tokens(synonym)), SYNONYM_WEIGHT));
+      forms.add(new Query.Weighted(sequence(fields, tokens(synonym)), Synonyms.WEIGHT));
     }
     return anyOf(forms);
   }

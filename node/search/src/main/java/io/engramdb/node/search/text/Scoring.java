@@ -1,14 +1,13 @@
 package io.engramdb.node.search.text;
 
 import io.engramdb.node.search.model.Scorer;
+import io.engramdb.node.search.model.Synonyms;
 import java.util.Arrays;
 
 /** The formulas of the scorers for a single term, with the statistics of one index. */
 final class Scoring {
   private static final double K1 = 1.2;
   private static final double B = 0.75;
-
-  private static final double SYNONYM_WEIGHT = 0.5;
 
   /** RediSearch's older BM25 has single-precision constants, and clients compare its results. */
   private static final double OLD_K1 = 1.2f;
@@ -35,7 +34,7 @@ final class Scoring {
       idfs[i] = idf(leaf.terms().get(i).term());
       least = Math.min(least, idfs[i]);
     }
-    Arrays.fill(idfs, leaf.firstSynonym(), idfs.length, SYNONYM_WEIGHT * least);
+    Arrays.fill(idfs, leaf.firstSynonym(), idfs.length, Synonyms.WEIGHT * least);
     return idfs;
   }
 
