@@ -63,6 +63,11 @@ public interface Feature {
     return List.of();
   }
 
+  /** What divides the large values of a type into commands, by the type's name. */
+  default Map<String, ValueDivider> dividers() {
+    return Map.of();
+  }
+
   /** The readers of what modules store in RDB files outside of keys, by their types' names. */
   default Map<String, AuxReader> auxReaders() {
     return Map.of();

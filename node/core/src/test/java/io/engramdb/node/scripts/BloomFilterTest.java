@@ -276,6 +276,13 @@ class BloomFilterTest {
   }
 
   @Test
+  void damagedChainsAreRefusedOrUsable() throws IOException {
+    new PayloadFuzz()
+        .from("BF.RESERVE k 0.01 2", "BF.MADD k a b c d e")
+        .check("BF.MEXISTS k a z", "BF.ADD k y", "BF.INFO k");
+  }
+
+  @Test
   void forgedChunksAreRefusedOrUsable() {
     shard.limits().bloomBytes = 1 << 16;
     run("BF.RESERVE", "from", "0.01", "10");

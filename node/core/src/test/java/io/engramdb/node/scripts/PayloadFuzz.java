@@ -1,0 +1,181 @@
+package io.engramdb.node.scripts;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.snapshot.rdb.DumpPayload;
+import io.engramdb.snapshot.rdb.KeyVisitor;
+import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.ModuleData.Blob;
+import io.engramdb.snapshot.rdb.ModuleData.Float32;
+import io.engramdb.snapshot.rdb.ModuleData.Float64;
+import io.engramdb.snapshot.rdb.ModuleData.Int64;
+import io.engramdb.snapshot.rdb.ModuleData.Item;
+import io.engramdb.snapshot.rdb.RdbKey;
+import io.engramdb.snapshot.rdb.RdbLimits;
+import io.engramdb.snapshot.rdb.RdbVersion;
+import io.engramdb.snapshot.rdb.ReadMemory;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+
+/**
+ * Restores damaged payloads of a module type. Each must be refused without a change, or give a
+ * value that commands can use, that loads again from its own dump, and that replays.
+ *
+ * <p>{@code -Dfuzz.rounds} sets the number of payloads.
+ */
+final class PayloadFuzz {
+  private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 1500);
+  private static final int ROUNDS_PER_SHARD = 500;
+  private static final long[] NUMBERS = {
+    0, 1, 2, 7, 8, 64, 255, 65_536, 1L << 31, 1L << 32, Long.MAX_VALUE, Long.MIN_VALUE, -1
+  };
+  private static final double[] REALS = {
+    0, 1, -1, 0.5, Double.MIN_VALUE, 1e300, Double.NaN, Double.POSITIVE_INFINITY
+  };
+
+  private final Random random = new Random(Long.getLong("seed", 1));
+  private final List<ModuleData> originals = new ArrayList<>();
+  private TestShard shard = newShard();
+
+  private static TestShard newShard() {
+    TestShard shard = new TestShard(2, 1_000_000, 1);
+    shard.keyspaces().features().set(FeatureVersion.LATEST);
+    return shard;
+  }
+
+  /** The items of a DUMP payload. */
+  static ModuleData itemsOf(String payload) throws IOException {
+    List<ModuleData> found = new ArrayList<>();
+    DumpPayload.decode(
+        ByteBuffer.wrap(payload.getBytes(ISO_8859_1)),
+        RdbVersion.NEWEST_READ,
+        RdbLimits.DEFAULT,
+        ReadMemory.UNLIMITED,
+        _ -> true,
+        new RdbKey(),
+        new KeyVisitor() {
+          @Override
+          protected void begin(RdbKey key, Kind kind, long count) {
+            throw new AssertionError("no module value, but a " + kind);
+          }
+
+          @Override
+          public void endKey() {}
+
+          @Override
+          public void module(RdbKey key, ModuleData data) {
+            found.add(data);
+          }
+        });
+    return found.getFirst();
+  }
+
+  /** Adds the value that these requests build at the key {@code k} to those that are damaged. */
+  PayloadFuzz from(String... requests) throws IOException {
+    run("DEL k");
+    for (String request : requests) {
+      Reply reply = run(request);
+      assertTrue(reply.type() != '-', () -> request + ": " + reply);
+    }
+    originals.add(itemsOf(run("DUMP k").text()));
+    shard.commit();
+    return this;
+  }
+
+  /** Runs these requests, which name the key {@code k}, on every value that is accepted. */
+  void check(String... requests) throws IOException {
+    int accepted = 0;
+    for (int round = 1; round <= ROUNDS; round++) {
+      ModuleData damaged = damage(originals.get(random.nextInt(originals.size())));
+      byte[] payload = DumpPayload.encode(11, false, to -> to.module(new RdbKey(), damaged));
+      if (restore("k", new String(payload, ISO_8859_1)).type() == '-') {
+        assertEquals(List.of(), shard.commit(), "round " + round);
+      } else {
+        accepted++;
+        use(requests);
+      }
+      if (round % ROUNDS_PER_SHARD == 0 || round == ROUNDS) {
+        assertEquals(KeyspaceText.of(shard.keyspaces()), KeyspaceText.of(shard.replayed()));
+        shard = newShard();
+      }
+    }
+    assertTrue(accepted > 0 && accepted < ROUNDS, "accepted " + accepted);
+  }
+
+  private void use(String... requests) {
+    for (String request : requests) {
+      run(request);
+    }
+    Reply dump = run("DUMP k");
+    if (run("EXISTS k").text().equals("1")) {
+      assertEquals("+OK", restore("copy", dump.text()).toString());
+      assertEquals(dump, run("DUMP copy"));
+    }
+    shard.commit();
+  }
+
+  private Reply restore(String key, String payload) {
+    return run(List.of("RESTORE", key, "0", payload, "REPLACE"));
+  }
+
+  private Reply run(String request) {
+    return run(List.of(request.split(" ", -1)));
+  }
+
+  private Reply run(List<String> words) {
+    Reply reply = shard.execute(TestShard.args(words));
+    assertFalse(reply.text().contains("internal error"), () -> words.getFirst() + ": " + reply);
+    return reply;
+  }
+
+  private ModuleData damage(ModuleData original) {
+    List<Item> items = new ArrayList<>(original.items());
+    do {
+      int at = random.nextInt(items.size());
+      if (random.nextInt(12) == 0) {
+        items.remove(at);
+      } else {
+        items.set(at, damage(items.get(at)));
+      }
+    } while (random.nextInt(3) == 0 && !items.isEmpty());
+    return new ModuleData(original.module(), original.encodingVersion(), items);
+  }
+
+  private Item damage(Item item) {
+    return switch (item) {
+      case Float32 _ -> new Float32((float) REALS[random.nextInt(REALS.length)]);
+      case Float64 _ -> new Float64(REALS[random.nextInt(REALS.length)]);
+      case Blob blob -> new Blob(damage(blob.bytes()));
+      case Int64 number ->
+          new Int64(random.nextBoolean() ? number() : number.value() + random.nextInt(-2, 3));
+    };
+  }
+
+  private byte[] damage(byte[] original) {
+    if (original.length < Long.BYTES || random.nextInt(5) == 0) {
+      return Arrays.copyOf(original, random.nextInt(original.length + 9));
+    }
+    byte[] bytes = original.clone();
+    if (random.nextBoolean()) {
+      bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
+    } else {
+      ByteBuffer.wrap(bytes)
+          .order(ByteOrder.LITTLE_ENDIAN)
+          .putLong(random.nextInt(bytes.length - 7), number());
+    }
+    return bytes;
+  }
+
+  private long number() {
+    return NUMBERS[random.nextInt(NUMBERS.length)];
+  }
+}
