@@ -177,7 +177,7 @@ public final class ConfigCommands implements CommandFamily {
       }
       VersionRefusal.require(
           "'" + parameter.name() + "'",
-          ClusterParameters.requiredVersion(parameter, value(args, i)),
+          parameter.requiredVersion(value(args, i)),
           context.keyspaces().features().current());
       assignments.add(new Assignment(parameter, value(args, i)));
     }

@@ -1,6 +1,5 @@
 package io.engramdb.node.config;
 
-import io.engramdb.node.base.FeatureVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -71,17 +70,7 @@ public final class ClusterParameters {
           "zset-max-listpack-entries",
           "zset-max-listpack-value");
 
-  private static final Set<String> SEARCH_LIMITS =
-      Set.of("search-max-prefix-expansions", "search-max-search-results", "search-min-prefix");
-
   private ClusterParameters() {}
-
-  /** Returns the version that an assignment needs. Earlier releases behave as with the default. */
-  public static FeatureVersion requiredVersion(Parameter parameter, String value) {
-    return SEARCH_LIMITS.contains(parameter.name()) && !value.equals(parameter.initial())
-        ? FeatureVersion.CLOCK_STEPS
-        : FeatureVersion.INITIAL;
-  }
 
   public static boolean contains(String name) {
     return NAMES.contains(name);

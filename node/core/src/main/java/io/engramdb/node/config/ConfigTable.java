@@ -1,5 +1,6 @@
 package io.engramdb.node.config;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.config.Parameter.Use;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -112,6 +113,7 @@ public final class ConfigTable {
     private Use use = Use.LIVE;
     private String reason = "";
     private boolean hidden;
+    private FeatureVersion since = FeatureVersion.INITIAL;
     private Parameter.@Nullable Access access;
 
     Row(String name, ParameterType type, String initial) {
@@ -172,6 +174,12 @@ public final class ConfigTable {
       return this;
     }
 
+    /** Another value than the default needs this feature version. */
+    public Row since(FeatureVersion version) {
+      since = version;
+      return this;
+    }
+
     private Parameter.Access access() {
       if (access != null) {
         return access;
@@ -182,7 +190,7 @@ public final class ConfigTable {
     private Parameter toParameter() {
       try {
         String canonical = type.canonical(initial);
-        return new Parameter(name, alias, type, canonical, use, reason, hidden, access());
+        return new Parameter(name, alias, type, canonical, use, reason, hidden, access(), since);
       } catch (ConfigException wrong) {
         throw new IllegalArgumentException(name + ": " + wrong.getMessage(), wrong);
       }

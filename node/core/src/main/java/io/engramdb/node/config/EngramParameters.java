@@ -1,5 +1,6 @@
 package io.engramdb.node.config;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 
 /** The directives that redis.conf does not know. */
@@ -28,9 +29,15 @@ final class EngramParameters {
     t.row("changes-retention", new DurationType(35), "0").tunable();
     t.integer("search-timeout", 10_000, 0, 86_400_000).tunable();
     t.integer("search-default-dialect", 1, 1, 4).tunable();
-    t.integer("search-min-prefix", 2, 1, Integer.MAX_VALUE).tunable();
-    t.integer("search-max-prefix-expansions", 0, 0, Long.MAX_VALUE).tunable();
-    t.integer("search-max-search-results", 1_000_000, -1, Long.MAX_VALUE).tunable();
+    t.integer("search-min-prefix", 2, 1, Integer.MAX_VALUE)
+        .since(FeatureVersion.CLOCK_STEPS)
+        .tunable();
+    t.integer("search-max-prefix-expansions", 0, 0, Long.MAX_VALUE)
+        .since(FeatureVersion.CLOCK_STEPS)
+        .tunable();
+    t.integer("search-max-search-results", 1_000_000, -1, Long.MAX_VALUE)
+        .since(FeatureVersion.CLOCK_STEPS)
+        .tunable();
     t.oneOf("search-resp3-replies", "auto", "auto", "maps", "arrays").tunable();
   }
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.config;
 
+import io.engramdb.node.base.FeatureVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param initial canonical default
  * @param reason for {@link Use#FIXED}: why another value is refused; otherwise empty
  * @param hidden shown only to who asks for it by its name
+ * @param since the feature version that another value than the default needs
  */
 public record Parameter(
     String name,
@@ -19,7 +21,8 @@ public record Parameter(
     Use use,
     String reason,
     boolean hidden,
-    Access access) {
+    Access access,
+    FeatureVersion since) {
 
   /** Who may set the parameter in a managed cluster. */
   public enum Access {
@@ -49,6 +52,11 @@ public record Parameter(
     AT_LEAST,
     /** Accepted and kept; it tunes a mechanism that this server does not have or need. */
     WITHOUT_EFFECT
+  }
+
+  /** Returns the version that an assignment needs. Earlier releases behave as with the default. */
+  public FeatureVersion requiredVersion(String value) {
+    return value.equals(initial) ? FeatureVersion.INITIAL : since;
   }
 
   /**

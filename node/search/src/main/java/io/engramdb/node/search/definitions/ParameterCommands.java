@@ -106,8 +106,7 @@ public final class ParameterCommands implements CommandFamily {
     }
     VersionRefusal.require(
         name,
-        ClusterParameters.requiredVersion(
-            requireNonNull(configuration.table().find(directive)), value),
+        requireNonNull(configuration.table().find(directive)).requiredVersion(value),
         context.keyspaces().features().current());
     try {
       ClusterParameters.apply(configuration, directive, value);
