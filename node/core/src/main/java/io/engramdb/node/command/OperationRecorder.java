@@ -1,5 +1,6 @@
 package io.engramdb.node.command;
 
+import io.engramdb.node.base.FeatureVersion;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -25,6 +26,11 @@ public interface OperationRecorder {
 
   /** Whether all regions run the operations that release 0.3 does not know. */
   boolean supportsExtendedOperations();
+
+  /** Whether all regions can apply a write that needs this feature version. */
+  default boolean supports(FeatureVersion required) {
+    return !required.supportsExtendedOperations() || supportsExtendedOperations();
+  }
 
   /**
    * The running command leaves about this much of its only key's value. Call it before {@link

@@ -244,9 +244,7 @@ final class DumpCommands implements CommandFamily {
     String subject = "the type " + type.name();
     VersionRefusal.require(subject, type.requiredVersion(), cx.keyspaces().features().current());
     OperationRecorder operations = cx.operations();
-    if (operations != null
-        && type.requiredVersion().supportsExtendedOperations()
-        && !operations.supportsExtendedOperations()) {
+    if (operations != null && !operations.supports(type.requiredVersion())) {
       throw VersionRefusal.inRegions(subject, type.requiredVersion());
     }
   }

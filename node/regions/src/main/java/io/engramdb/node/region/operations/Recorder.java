@@ -105,9 +105,7 @@ public final class Recorder implements WriteRecorder {
 
   @Override
   public @Nullable CommandError refuse(CommandSpec spec) {
-    if (spec.requiredVersion().supportsExtendedOperations()
-        && spec.isWrite()
-        && !supportsExtendedOperations()) {
+    if (spec.isWrite() && !supports(spec.requiredVersion())) {
       return VersionRefusal.inRegions("'" + spec.fullName() + "'", spec.requiredVersion());
     }
     if (!spec.has(CommandFlag.CHANGES_ALL_KEYS)) {

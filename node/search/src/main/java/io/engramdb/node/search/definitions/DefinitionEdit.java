@@ -79,17 +79,24 @@ final class DefinitionEdit {
     try {
       StateCommands.changeEntries(context, new CatalogChange.EditEntries(command, change), reply);
     } catch (CommandError refused) {
-      if (!context.fromSource()) {
-        throw refused;
-      }
-      // The source's keys are still replicated correctly, so this must not end the link.
-      LOG.warn(
-          "Skipping the source's {} {}: {}",
-          command,
-          LogText.of(request.bytes(1)),
-          ImportedIndex.reason(refused));
+      skipIfFromSource(context, request, refused);
       reply.ok();
     }
+  }
+
+  /**
+   * Logs the refusal of a replication source's command, and throws any other. The source's keys are
+   * still replicated correctly, so the refusal must not end the link.
+   */
+  static void skipIfFromSource(ExecutionContext context, Args request, CommandError refused) {
+    if (!context.fromSource()) {
+      throw refused;
+    }
+    LOG.warn(
+        "Skipping the source's {} {}: {}",
+        request.text(0).toLowerCase(Locale.ROOT),
+        LogText.of(request.bytes(1)),
+        ImportedIndex.reason(refused));
   }
 
   static void requireExtended(String subject, FeatureVersion current) {

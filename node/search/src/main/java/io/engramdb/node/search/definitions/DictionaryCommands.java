@@ -4,7 +4,6 @@ import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.search.definitions.DefinitionCommands.ANYWHERE;
 
 import io.engramdb.node.base.FeatureVersion;
-import io.engramdb.node.base.LogText;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CatalogChange;
 import io.engramdb.node.command.CatalogDraft;
@@ -22,13 +21,9 @@ import io.engramdb.node.search.spelling.StoredDictionary;
 import io.engramdb.node.search.spelling.WordList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The commands for the dictionaries of FT.SPELLCHECK, which all databases share. */
 public final class DictionaryCommands implements CommandFamily {
-  private static final Logger LOG = LoggerFactory.getLogger(DictionaryCommands.class);
-
   /** A word is folded and sorted, and its page is copied several times. */
   private static final MemoryCost SORTED = new MemoryCost(false, 6, 112);
 
@@ -60,15 +55,7 @@ public final class DictionaryCommands implements CommandFamily {
           };
       StateCommands.changeEntries(context, new CatalogChange.EditEntries(command, edit), reply);
     } catch (CommandError refused) {
-      if (!context.fromSource()) {
-        throw refused;
-      }
-      // The source's keys are still replicated correctly, so this must not end the link.
-      LOG.warn(
-          "Skipping the source's {} {}: {}",
-          command,
-          LogText.of(args.bytes(1)),
-          ImportedIndex.reason(refused));
+      DefinitionEdit.skipIfFromSource(context, args, refused);
       reply.integer(0);
     }
   }

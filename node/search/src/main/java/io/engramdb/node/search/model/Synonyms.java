@@ -62,7 +62,7 @@ public final class Synonyms {
     return stored.isEmpty();
   }
 
-  /** Adds case-folded terms to a group, which may be new. */
+  /** Adds case-folded terms to a group, which may be new. It parses only that group. */
   public Synonyms with(Bytes group, List<Bytes> terms) {
     String head = GROUP + encode(group);
     int start = stored.indexOf(head + TERM);
