@@ -65,7 +65,7 @@
     <prometheus.version>1.7.0</prometheus.version>
     <!-- Nullness annotations only; no code at run time. -->
     <jspecify.version>1.0.1</jspecify.version>
-    <!-- LuaJIT 2.1 for scripts, MIT. Only luajava's native binaries are used; see node/SCRIPTING.md. -->
+    <!-- LuaJIT 2.1 for scripts, MIT. Only luajava's native binaries are used; see docs/internals/scripting.md. -->
     <luajava.version>4.0.2</luajava.version>
     <junit.version>6.1.3</junit.version>
     <jedis.version>8.0.2</jedis.version>
@@ -275,7 +275,7 @@
         </plugin>
         <plugin>
           <!-- Tests that start the packaged server as processes. Full-size runs set their
-               properties with -Dengram.test.NAME=VALUE; see integration-tests/DESIGN.md. -->
+               properties with -Dengram.test.NAME=VALUE; see docs/internals/fault-tests.md. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.plugin.version}</version>

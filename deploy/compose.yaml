@@ -1,4 +1,4 @@
-# Three zones and the sample service on one machine; see deploy/DESIGN.md.
+# Three zones and the sample service on one machine; see docs/internals/deployment.md.
 name: engram
 
 x-container: &container

@@ -1,1 +1,1 @@
-"""The benchmark suite; the command is ../run, the words are in integration-tests/DESIGN.md."""
+"""The benchmark suite; the command is ../run, the words are in docs/internals/fault-tests.md."""

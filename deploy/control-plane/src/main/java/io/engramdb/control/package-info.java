@@ -1,4 +1,4 @@
-/** Assembles the control plane. See the module's DESIGN.md. */
+/** Assembles the control plane. See docs/internals/control-plane.md. */
 @NullMarked
 package io.engramdb.control;
 

@@ -1,4 +1,4 @@
-/** The entry point of the Kubernetes operator. See {@code DESIGN.md}. */
+/** The entry point of the Kubernetes operator. See {@code docs/internals/operator.md}. */
 @NullMarked
 package io.engramdb.operator;
 

@@ -21,7 +21,7 @@ class TestSelectionTest {
   @CsvSource({
     "node/search/src/main/java/Deleted.java, node/search:*",
     "node/core/pom.xml txlog/src/test/resources/a.txt, node/core:* txlog:*",
-    "node/SEARCH.md, node/tools:TidyTest",
+    "docs/internals/search.md, node/tools:TidyTest",
     "deploy/helm/engram/values.yaml, deploy/operator:*",
     "deploy/console/src/main.tsx, ''"
   })

@@ -2,7 +2,7 @@
  * Change capture: the {@code CHANGES} commands. Start with {@link
  * io.engramdb.node.changes.ChangeCursor}. {@code ChangeRead} advances it on the node that the
  * client asked, and {@code ShardService} reads one shard for it. The design is in {@code
- * node/CHANGES.md}.
+ * docs/internals/change-capture.md}.
  */
 @NullMarked
 package io.engramdb.node.changes;

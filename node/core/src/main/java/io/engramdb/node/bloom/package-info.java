@@ -1,6 +1,6 @@
 /**
  * Bloom filters: the {@code BF.*} commands and the value types of RedisBloom and valkey-bloom. See
- * {@code node/BLOOM.md}.
+ * {@code docs/internals/bloom-filters.md}.
  */
 @NullMarked
 package io.engramdb.node.bloom;

@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Learns from a handler what other regions must do, where neither the request nor the resulting
- * value says it: a pop, for example, must name its element. See {@code node/REGIONS.md}.
+ * value says it: a pop, for example, must name its element. See {@code docs/internals/regions.md}.
  */
 @NullMarked
 public interface OperationRecorder {

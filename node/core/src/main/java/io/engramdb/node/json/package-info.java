@@ -1,6 +1,6 @@
 /**
- * JSON documents, JSONPath and the {@code JSON.*} commands; node/JSON.md has the design. Other
- * packages use {@link io.engramdb.node.json.JsonDocument} and {@link
+ * JSON documents, JSONPath and the {@code JSON.*} commands; docs/internals/json.md has the design.
+ * Other packages use {@link io.engramdb.node.json.JsonDocument} and {@link
  * io.engramdb.node.json.JsonPath}.
  */
 @NullMarked

@@ -3,7 +3,7 @@
  * changes in its log, and the other primaries copy them into theirs.
  *
  * <p>Start with {@link io.engramdb.node.catalog.CatalogService}. Everything runs on the shard
- * thread. {@code node/CATALOG.md} describes the protocol.
+ * thread. {@code docs/internals/catalog.md} describes the protocol.
  */
 @NullMarked
 package io.engramdb.node.catalog;

@@ -3,7 +3,7 @@
  *
  * <p>Start with {@link io.engramdb.node.proxy.EndpointService} for the side that clients connect
  * to, and {@link io.engramdb.node.proxy.RelayHost} for the side of the primary. Both run on the
- * shard thread. {@code node/ENDPOINT.md} describes the protocol.
+ * shard thread. {@code docs/internals/endpoint.md} describes the protocol.
  */
 @NullMarked
 package io.engramdb.node.proxy;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Who may import whom, read from the compiled classes. Before you change {@code layers.txt}, change
- * {@code node/DESIGN.md}: an edge that is not wanted there is not wanted here.
+ * {@code docs/internals/node.md}: an edge that is not wanted there is not wanted here.
  *
  * <p>Limit: constants that the compiler inlines leave no trace.
  */

@@ -1,7 +1,7 @@
 /**
  * Reads the operations that journals have spilled from the region's log again, when a region
  * returns. Start with {@link io.engramdb.node.region.history.HistoryPasses}. The design is in
- * {@code node/REGIONS.md}.
+ * {@code docs/internals/regions.md}.
  */
 @NullMarked
 package io.engramdb.node.region.history;

@@ -1,4 +1,4 @@
-/** Turns a region's writes into operations. See {@code node/REGIONS.md}. */
+/** Turns a region's writes into operations. See {@code docs/internals/regions.md}. */
 @NullMarked
 package io.engramdb.node.region.operations;
 
