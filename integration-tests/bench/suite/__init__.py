@@ -1,1 +1,1 @@
-"""The benchmark suite; the command is ../run, the words are in docs/internals/fault-tests.md."""
+"""The benchmark suite; the command is ../run, the words are in docs/reference/benchmarks.md."""

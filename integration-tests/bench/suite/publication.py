@@ -26,7 +26,7 @@ A ratio is the median of paired rounds, and brackets hold its 95 % confidence in
 has {rounds} rounds of {seconds:g} s on each of {starts} fresh starts. The floor is the least that \
 processes which only append and sync can do. A line marked cold did not finish its warm-up. `c` is \
 the number of connections and `P` the pipeline depth. CPU time is that of all of a server's \
-processes, Engram's first. See the [method](../../docs/internals/fault-tests.md#benchmarks)."""
+processes, Engram's first. See the [method](../../docs/reference/benchmarks.md#method)."""
 
 
 def publish(results: Path) -> None:
