@@ -86,8 +86,10 @@ class PackageContentsIT {
   @Test
   void linksOfTheManualWork() throws IOException {
     List<Path> pages = new ArrayList<>(List.of(root.resolve("README.md")));
-    try (DirectoryStream<Path> manual = Files.newDirectoryStream(root.resolve("docs"), "*.md")) {
-      manual.forEach(pages::add);
+    for (String folder : List.of("docs", "docs/reference")) {
+      try (DirectoryStream<Path> manual = Files.newDirectoryStream(root.resolve(folder), "*.md")) {
+        manual.forEach(pages::add);
+      }
     }
     for (Path page : pages) {
       for (Path target : ManualFiles.linksOf(page)) {

@@ -3,8 +3,11 @@ package io.engramdb.node.tidy;
 import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.config.Parameter;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -12,7 +15,6 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * What a program can check of the documents: that links lead somewhere, that lists are complete.
@@ -22,6 +24,11 @@ final class DocumentCheck {
   private static final Pattern LINK = Pattern.compile("]\\(([^)#\\s]*)(?:#([^)\\s]*))?\\)");
   private static final Pattern HEADING = Pattern.compile("#{1,6} (.*)");
   private static final Pattern NO_PART_OF_ANCHOR = Pattern.compile("[^\\p{L}\\p{N}_ -]");
+  private static final Pattern PAGE_NAME = Pattern.compile("\\bdocs/[\\w/-]+\\.md(#[\\w-]+)?");
+  private static final Pattern SENTENCE_END = Pattern.compile("(?<=[.!?])\\s|\n\n|\\|");
+  private static final Path MANUAL = SourceTree.root().resolve("docs");
+  private static final Path REFERENCE = MANUAL.resolve("reference");
+  private static final Path INTERNALS = MANUAL.resolve("internals");
   private static final Set<String> PASSED_OVER = Set.of("target", "node_modules", ".git");
 
   private DocumentCheck() {}
@@ -47,6 +54,75 @@ final class DocumentCheck {
     return dead;
   }
 
+  /**
+   * Pages that the files name by their path from the root, and whose file or heading is missing.
+   */
+  static Set<String> deadMentions(List<Path> files) throws IOException {
+    Set<String> dead = new TreeSet<>();
+    for (Path file : files) {
+      Matcher mention = PAGE_NAME.matcher(Files.readString(file));
+      while (mention.find()) {
+        String[] pageAndAnchor = mention.group().split("#");
+        Path page = SourceTree.root().resolve(pageAndAnchor[0]);
+        if (!Files.exists(page)
+            || (pageAndAnchor.length == 2 && !anchors(page).contains(pageAndAnchor[1]))) {
+          dead.add(SourceTree.root().relativize(file) + ": " + mention.group());
+        }
+      }
+    }
+    return dead;
+  }
+
+  /** Design pages and reference pages that their index lacks. */
+  static Set<String> unlistedPages() throws IOException {
+    Set<String> unlisted = new TreeSet<>();
+    for (Path page : documents()) {
+      Path folder = isDesignPage(page) ? INTERNALS : page.startsWith(REFERENCE) ? REFERENCE : null;
+      if (folder == null) {
+        continue;
+      }
+      Path index = folder.resolve("README.md");
+      if (!page.equals(index) && !targets(index, withoutCode(index)).contains(page)) {
+        unlisted.add(SourceTree.root().relativize(page).toString());
+      }
+    }
+    return unlisted;
+  }
+
+  /** Sentences for users that link to a design page, without saying that it is for contributors. */
+  static Set<String> linksFromUsersToDesignPages() throws IOException {
+    Set<String> sentences = new TreeSet<>();
+    for (Path page : documents()) {
+      boolean isForUsers =
+          page.equals(SourceTree.root().resolve("README.md"))
+              || (page.startsWith(MANUAL) && !isDesignPage(page));
+      if (!isForUsers) {
+        continue;
+      }
+      for (String sentence : SENTENCE_END.split(withoutCode(page))) {
+        if (targets(page, sentence).stream().anyMatch(DocumentCheck::isDesignPage)
+            && !sentence.toLowerCase(Locale.ROOT).contains("contributors")) {
+          sentences.add(SourceTree.root().relativize(page) + ": " + sentence.strip());
+        }
+      }
+    }
+    return sentences;
+  }
+
+  private static boolean isDesignPage(Path page) {
+    return page.startsWith(INTERNALS)
+        || page.endsWith("DESIGN.md")
+        || SourceTree.root().resolve("node").equals(page.getParent());
+  }
+
+  private static List<Path> targets(Path page, String text) {
+    return LINK.matcher(text)
+        .results()
+        .filter(link -> link.group(1).endsWith(".md") && !link.group(1).contains(":"))
+        .map(link -> page.resolveSibling(link.group(1)).normalize())
+        .toList();
+  }
+
   /** Directives that the page about configuration lacks, or has among those of another use. */
   static Set<String> directivesOutOfPlace() throws IOException {
     String page = Files.readString(SourceTree.root().resolve("docs/configuration.md"));
@@ -68,15 +144,22 @@ final class DocumentCheck {
   }
 
   private static List<Path> documents() throws IOException {
-    try (Stream<Path> files = Files.walk(SourceTree.root())) {
-      return files
-          .filter(file -> file.toString().endsWith(".md"))
-          .filter(
-              file ->
-                  Stream.iterate(file, Path::getParent)
-                      .takeWhile(each -> !each.equals(SourceTree.root()))
-                      .noneMatch(each -> PASSED_OVER.contains(each.getFileName().toString())))
-          .toList();
+    List<Path> found = new ArrayList<>();
+    addDocuments(SourceTree.root(), found);
+    return found;
+  }
+
+  private static void addDocuments(Path folder, List<Path> found) throws IOException {
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
+      for (Path entry : entries) {
+        String name = entry.getFileName().toString();
+        if (name.endsWith(".md")) {
+          found.add(entry);
+        } else if (!PASSED_OVER.contains(name)
+            && Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+          addDocuments(entry, found);
+        }
+      }
     }
   }
 

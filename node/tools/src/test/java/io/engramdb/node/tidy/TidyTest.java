@@ -72,6 +72,27 @@ class TidyTest {
   }
 
   @Test
+  void pagesThatSourcesNameExist() throws IOException {
+    assertEquals(Set.of(), DocumentCheck.deadMentions(SourceTree.javaFiles()));
+  }
+
+  @Test
+  void releasedLinksStillResolve() throws IOException {
+    Path links = SourceTree.root().resolve("node/tools/src/test/resources/released-links.txt");
+    assertEquals(Set.of(), DocumentCheck.deadMentions(List.of(links)));
+  }
+
+  @Test
+  void everyDesignPageAndReferencePageIsInItsIndex() throws IOException {
+    assertEquals(Set.of(), DocumentCheck.unlistedPages());
+  }
+
+  @Test
+  void usersAreNotSentToDesignPages() throws IOException {
+    assertEquals(Set.of(), DocumentCheck.linksFromUsersToDesignPages());
+  }
+
+  @Test
   void thePageAboutConfigurationHasEveryDirective() throws IOException {
     assertEquals(Set.of(), DocumentCheck.directivesOutOfPlace());
   }
