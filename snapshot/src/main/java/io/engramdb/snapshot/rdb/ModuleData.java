@@ -9,11 +9,21 @@ import java.util.List;
  * @param encodingVersion 0 to 1023
  */
 public record ModuleData(String module, int encodingVersion, List<Item> items) {
-  /** The heap of an item besides the content of a string. */
+  /** The heap of an item besides the content of a string. {@link RdbDigest} depends on it. */
   static final int ITEM_BYTES = 32;
 
   /** One number or string. */
-  public sealed interface Item {}
+  public sealed interface Item {
+    /** The length of a string, and 0 for a number. */
+    default int blobBytes() {
+      return this instanceof Blob blob ? blob.bytes().length : 0;
+    }
+
+    /** Estimates the heap that the item takes in a list. */
+    default long heapBytes() {
+      return (long) ITEM_BYTES + blobBytes();
+    }
+  }
 
   /** Sixty-four bits. Redis stores signed and unsigned integers alike. */
   public record Int64(long value) implements Item {}
@@ -32,7 +42,7 @@ public record ModuleData(String module, int encodingVersion, List<Item> items) {
   public long blobBytes() {
     long bytes = 0;
     for (Item item : items) {
-      bytes += item instanceof Blob blob ? blob.bytes().length : 0;
+      bytes += item.blobBytes();
     }
     return bytes;
   }

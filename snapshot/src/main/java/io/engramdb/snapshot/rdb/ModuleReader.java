@@ -2,8 +2,10 @@ package io.engramdb.snapshot.rdb;
 
 import io.engramdb.snapshot.rdb.ModuleData.Item;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -56,8 +58,7 @@ final class ModuleReader {
     long id = input.readLength();
     String module = name(id);
     if (accepted.test(module)) {
-      long maxBytes = Math.min(limits.stringSizeBytes(), limits.valueSizeBytes());
-      visitor.module(key, new ModuleData(module, encodingVersion(id), readItems(maxBytes)));
+      deliver(key, module, encodingVersion(id), new StoredItems(), visitor, limits);
       return;
     }
     refuseIfAsked(start, "a value of", id);
@@ -87,7 +88,7 @@ final class ModuleReader {
     }
     input.readLength();
     if (wanted) {
-      AuxItems items = new AuxItems();
+      StoredItems items = new StoredItems();
       visitor.moduleAux(name(id), encodingVersion(id), items);
       if (!items.ended) {
         skipItems();
@@ -98,7 +99,7 @@ final class ModuleReader {
     }
   }
 
-  private final class AuxItems implements ModuleItems {
+  private final class StoredItems implements ModuleItems {
     boolean ended;
 
     @Override
@@ -160,27 +161,67 @@ final class ModuleReader {
     }
   }
 
-  /** All items are in memory at once, so together they have the limit of one string. */
-  private List<Item> readItems(long maxBytes) throws IOException {
-    List<Item> items = new ArrayList<>();
-    long totalBytes = 0;
+  /** Reads all items of a value, and passes them on whole or one by one, as the visitor asks. */
+  void deliver(
+      RdbKey key,
+      String module,
+      int encodingVersion,
+      ModuleItems items,
+      RdbVisitor visitor,
+      RdbLimits limits)
+      throws IOException {
+    long wholeBytes = visitor.wholeModuleBytes(module);
+    List<Item> held = new ArrayList<>();
+    long heldBytes = 0;
     int longest = 0;
-    for (int opcode = readOpcode(); opcode != END; opcode = readOpcode()) {
-      Item item = readItem(opcode);
-      int length = item instanceof ModuleData.Blob blob ? blob.bytes().length : 0;
-      totalBytes += (long) ModuleData.ITEM_BYTES + length;
-      if (totalBytes > maxBytes) {
-        throw input.fault(
-            RdbFault.LIMIT,
-            input.offset(),
-            "a value is longer than the limit of " + maxBytes + " bytes");
+    for (Item item = items.next(); item != null; item = items.next()) {
+      held.add(item);
+      heldBytes += item.heapBytes();
+      if (heldBytes > wholeBytes) {
+        ModuleItems all = new LargeItems(new ArrayDeque<>(held), items, limits.valueSizeBytes());
+        held.clear();
+        visitor.largeModule(key, module, encodingVersion, all);
+        all.drainTo(ModuleSink.DISCARD);
+        return;
       }
+      // Items that are in memory at once have the limit of one string together.
+      checkSize(heldBytes, Math.min(limits.stringSizeBytes(), limits.valueSizeBytes()));
       // The string buffer already accounts for the longest one.
-      input.memory().retain((long) ModuleData.ITEM_BYTES + Math.min(length, longest));
-      longest = Math.max(longest, length);
-      items.add(item);
+      input.memory().retain((long) ModuleData.ITEM_BYTES + Math.min(item.blobBytes(), longest));
+      longest = Math.max(longest, item.blobBytes());
     }
-    return items;
+    visitor.module(key, new ModuleData(module, encodingVersion, held));
+  }
+
+  private void checkSize(long bytes, long maxBytes) throws RdbException {
+    if (bytes > maxBytes) {
+      throw input.fault(
+          RdbFault.LIMIT,
+          input.offset(),
+          "a value is longer than the limit of " + maxBytes + " bytes");
+    }
+  }
+
+  /** The items that were held, and then the unread ones. */
+  private final class LargeItems implements ModuleItems {
+    private final Queue<Item> held;
+    private final ModuleItems unread;
+    private final long maxBytes;
+    private long totalBytes;
+
+    LargeItems(Queue<Item> held, ModuleItems unread, long maxBytes) {
+      this.held = held;
+      this.unread = unread;
+      this.maxBytes = maxBytes;
+    }
+
+    @Override
+    public @Nullable Item next() throws IOException {
+      Item item = held.isEmpty() ? unread.next() : held.remove();
+      totalBytes += item == null ? 0 : item.heapBytes();
+      checkSize(totalBytes, maxBytes);
+      return item;
+    }
   }
 
   private Item readItem(int opcode) throws IOException {

@@ -5,6 +5,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 
 /**
  * A number for what databases hold: the sum, modulo 2^128, of a hash of each key's database, name,
@@ -34,6 +35,16 @@ public final class RdbDigest implements RdbVisitor {
   private static final int STREAM = 6;
   private static final int FUNCTION = 7;
   private static final int MODULE = 8;
+
+  /**
+   * The number of a module value's items precedes them in the hash, but a file reveals it only at
+   * their end. A value above this size is hashed without it. Manifests depend on this constant.
+   */
+  private static final long COUNTED_MODULE_BYTES = 1 << 20;
+
+  /** The types of release 0.3, whose manifests have that number for values of any size. */
+  private static final Set<String> ALWAYS_COUNTED_MODULES =
+      Set.of("ReJSON-RL", "MBbloom--", "bloomfltr");
 
   /** In place of a consumer's name; a real one of these bytes is as unlikely as a collision. */
   private static final byte[] NOBODY = "\0pending at nobody\0".getBytes(StandardCharsets.US_ASCII);
@@ -198,23 +209,52 @@ public final class RdbDigest implements RdbVisitor {
 
   @Override
   public void module(RdbKey key, ModuleData data) {
+    boolean isCounted = data.heapBytes() <= wholeModuleBytes(data.module());
+    long count = isCounted ? data.items().size() : UNKNOWN_COUNT;
+    beginModule(key, data.module(), data.encodingVersion(), count);
+    data.items().forEach(this::chainItem);
+    count();
+  }
+
+  @Override
+  public long wholeModuleBytes(String module) {
+    return ALWAYS_COUNTED_MODULES.contains(module) ? Long.MAX_VALUE : COUNTED_MODULE_BYTES;
+  }
+
+  @Override
+  public ModuleSink beginLargeModule(RdbKey key, String module, int encodingVersion) {
+    beginModule(key, module, encodingVersion, UNKNOWN_COUNT);
+    return new ModuleSink() {
+      @Override
+      public void add(ModuleData.Item item) {
+        chainItem(item);
+      }
+
+      @Override
+      public void end() {
+        count();
+      }
+    };
+  }
+
+  private void beginModule(RdbKey key, String module, int encodingVersion, long count) {
     begin(key, MODULE, false);
-    chain(data.module().getBytes(StandardCharsets.US_ASCII));
-    chain(data.encodingVersion(), data.items().size());
-    for (ModuleData.Item item : data.items()) {
-      switch (item) {
-        case ModuleData.Int64(long value) -> chain(ModuleReader.UNSIGNED, value);
-        case ModuleData.Float32(float value) ->
-            chain(ModuleReader.FLOAT, Float.floatToIntBits(value));
-        case ModuleData.Float64(double value) ->
-            chain(ModuleReader.DOUBLE, Double.doubleToLongBits(value));
-        case ModuleData.Blob(byte[] bytes) -> {
-          chain(ModuleReader.STRING, 0);
-          chain(bytes);
-        }
+    chain(module.getBytes(StandardCharsets.US_ASCII));
+    chain(encodingVersion, count);
+  }
+
+  private void chainItem(ModuleData.Item item) {
+    switch (item) {
+      case ModuleData.Int64(long value) -> chain(ModuleReader.UNSIGNED, value);
+      case ModuleData.Float32(float value) ->
+          chain(ModuleReader.FLOAT, Float.floatToIntBits(value));
+      case ModuleData.Float64(double value) ->
+          chain(ModuleReader.DOUBLE, Double.doubleToLongBits(value));
+      case ModuleData.Blob(byte[] bytes) -> {
+        chain(ModuleReader.STRING, 0);
+        chain(bytes);
       }
     }
-    count();
   }
 
   @Override

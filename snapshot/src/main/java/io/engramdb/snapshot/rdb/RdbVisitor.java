@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
  * The border between RDB files and everything else: what a file holds, as a row of events. A reader
  * calls it, a writer is one, and so is whatever loads, shows or checks.
  *
- * <p>Order: {@link #header}, then anything, then {@link #end}. A key is {@link #string} or {@link
- * #module} alone, or one of the {@code begin} methods, its elements, and {@link #endKey}. Functions
- * come before the keys, unless the file was made of several.
+ * <p>Order: {@link #header}, then anything, then {@link #end}. A key is {@link #string} or a module
+ * value alone, or one of the other {@code begin} methods, its elements, and {@link #endKey}.
+ * Functions come before the keys, unless the file was made of several.
  *
  * <p><b>Nothing is true before {@code end}</b>: only then have count, order and checksum of the
  * whole been seen. A visitor that keeps what it gets must be able to drop all of it when the reader
@@ -81,6 +81,30 @@ public interface RdbVisitor {
   default void module(RdbKey key, ModuleData data) throws IOException {
     throw new RdbRefusal(
         RdbFault.MODULE, "a value of module \"" + data.module() + "\" can't be read");
+  }
+
+  /**
+   * Up to which {@link ModuleData#heapBytes} a value of this module comes whole, to {@link
+   * #module}. A larger one comes item by item: to {@link #largeModule} from a reader, and to {@link
+   * #beginLargeModule} from a source that cannot wait to be asked. Any thread may call this.
+   */
+  default long wholeModuleBytes(String module) {
+    return Long.MAX_VALUE;
+  }
+
+  /** A large module value. The caller skips the items that this call leaves unread. */
+  default void largeModule(RdbKey key, String module, int encodingVersion, ModuleItems items)
+      throws IOException {
+    items.drainTo(beginLargeModule(key, module, encodingVersion));
+  }
+
+  /**
+   * A large module value begins; the key stays valid until the sink has ended. By default the items
+   * are collected for {@link #module}.
+   */
+  default ModuleSink beginLargeModule(RdbKey key, String module, int encodingVersion)
+      throws IOException {
+    return new ModuleFeed(this, key, module, encodingVersion, Long.MAX_VALUE);
   }
 
   /**

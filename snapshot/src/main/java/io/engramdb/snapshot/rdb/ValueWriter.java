@@ -110,9 +110,20 @@ abstract class ValueWriter implements RdbVisitor {
 
   @Override
   public final void module(RdbKey key, ModuleData data) throws IOException {
+    largeModule(key, data.module(), data.encodingVersion(), ModuleItems.of(data.items()));
+  }
+
+  @Override
+  public final long wholeModuleBytes(String module) {
+    return 0;
+  }
+
+  @Override
+  public final ModuleSink beginLargeModule(RdbKey key, String module, int encodingVersion)
+      throws IOException {
     Invariant.check(form == Form.NONE, "a value begins within another one");
     writePrefix(key, RdbValueType.MODULE);
-    ModuleWriter.write(data, output);
+    return ModuleWriter.begin(module, encodingVersion, output);
   }
 
   private void begin(RdbKey key, Form begun, long expected) {

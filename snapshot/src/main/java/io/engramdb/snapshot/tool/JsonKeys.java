@@ -1,6 +1,8 @@
 package io.engramdb.snapshot.tool;
 
 import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.ModuleItems;
+import io.engramdb.snapshot.rdb.ModuleSink;
 import io.engramdb.snapshot.rdb.RdbFault;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbRefusal;
@@ -130,24 +132,53 @@ class JsonKeys extends JsonStreams implements RdbVisitor {
   @Override
   public void module(RdbKey key, ModuleData data) throws IOException {
     byte[] described = known.describe(data);
-    begin(key, data.module());
-    if (described != null) {
-      out.put(described);
-      out.raw("}\n");
+    if (described == null) {
+      ModuleItems.of(data.items()).drainTo(beginItems(key, data.module(), data.encodingVersion()));
       return;
     }
-    out.raw("{\"encoding\":").number(data.encodingVersion()).raw(",\"items\":[");
+    begin(key, data.module());
+    out.put(described);
+    out.raw("}\n");
+  }
+
+  @Override
+  public long wholeModuleBytes(String module) {
+    return known.wholeValueBytes(module);
+  }
+
+  @Override
+  public void largeModule(RdbKey key, String module, int encodingVersion, ModuleItems items)
+      throws IOException {
+    items.drainTo(
+        beginItems(key, module, encodingVersion),
+        shown -> known.checkLarge(module, encodingVersion, shown));
+  }
+
+  private ModuleSink beginItems(RdbKey key, String module, int encodingVersion) throws IOException {
+    begin(key, module);
+    out.raw("{\"encoding\":").number(encodingVersion).raw(",\"items\":[");
     first = true;
-    for (ModuleData.Item item : data.items()) {
-      comma();
-      switch (item) {
-        case ModuleData.Int64(long value) -> out.raw("[\"integer\",\"").unsigned(value).raw("\"]");
-        case ModuleData.Float32(float value) -> out.raw("[\"float\",\"" + value + "\"]");
-        case ModuleData.Float64(double value) -> out.raw("[\"double\",\"" + value + "\"]");
-        case ModuleData.Blob(byte[] bytes) -> out.raw("[\"string\",").bytes(bytes).raw("]");
+    return new ModuleSink() {
+      @Override
+      public void add(ModuleData.Item item) throws IOException {
+        comma();
+        show(item);
       }
+
+      @Override
+      public void end() throws IOException {
+        out.raw("]}}\n");
+      }
+    };
+  }
+
+  private void show(ModuleData.Item item) throws IOException {
+    switch (item) {
+      case ModuleData.Int64(long value) -> out.raw("[\"integer\",\"").unsigned(value).raw("\"]");
+      case ModuleData.Float32(float value) -> out.raw("[\"float\",\"" + value + "\"]");
+      case ModuleData.Float64(double value) -> out.raw("[\"double\",\"" + value + "\"]");
+      case ModuleData.Blob(byte[] bytes) -> out.raw("[\"string\",").bytes(bytes).raw("]");
     }
-    out.raw("]}}\n");
   }
 
   @Override

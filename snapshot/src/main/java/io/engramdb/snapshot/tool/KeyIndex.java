@@ -2,6 +2,7 @@ package io.engramdb.snapshot.tool;
 
 import io.engramdb.snapshot.rdb.KeyVisitor;
 import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.ModuleItems;
 import io.engramdb.snapshot.rdb.RdbFault;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbRefusal;
@@ -54,6 +55,18 @@ final class KeyIndex extends KeyVisitor {
   public void module(RdbKey key, ModuleData data) throws IOException {
     known.check(data);
     super.module(key, data);
+  }
+
+  @Override
+  public long wholeModuleBytes(String module) {
+    return known.wholeValueBytes(module);
+  }
+
+  @Override
+  public void largeModule(RdbKey key, String module, int encodingVersion, ModuleItems items)
+      throws IOException {
+    known.checkLarge(module, encodingVersion, items);
+    begin(key, Kind.MODULE, 1);
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.engramdb.snapshot.tool;
 
 import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.ModuleItems;
 import io.engramdb.snapshot.rdb.RdbRefusal;
+import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -25,4 +27,12 @@ public interface KnownModules {
   default byte @Nullable [] describe(ModuleData data) throws RdbRefusal {
     return null;
   }
+
+  /** Above this size a value goes to {@link #checkLarge}, and is shown as raw items. */
+  default long wholeValueBytes(String name) {
+    return Long.MAX_VALUE;
+  }
+
+  /** As {@link #check}, for a value that is not held in memory. */
+  default void checkLarge(String name, int encodingVersion, ModuleItems items) throws IOException {}
 }

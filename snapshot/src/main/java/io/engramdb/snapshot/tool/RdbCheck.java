@@ -4,6 +4,7 @@ import io.engramdb.snapshot.objects.sealed.FileCipher;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.rdb.KeyVisitor;
 import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.ModuleItems;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbException;
 import io.engramdb.snapshot.rdb.RdbKey;
@@ -200,6 +201,19 @@ public final class RdbCheck extends KeyVisitor {
   @Override
   public void module(RdbKey key, ModuleData data) throws RdbRefusal {
     known.check(data);
+    begin(key, Kind.MODULE, 1);
+    endKey();
+  }
+
+  @Override
+  public long wholeModuleBytes(String module) {
+    return known.wholeValueBytes(module);
+  }
+
+  @Override
+  public void largeModule(RdbKey key, String module, int encodingVersion, ModuleItems items)
+      throws IOException {
+    known.checkLarge(module, encodingVersion, items);
     begin(key, Kind.MODULE, 1);
     endKey();
   }

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -116,6 +117,40 @@ class ModuleDataTest {
   @Test
   void theDigestIsStable() {
     assertEquals("903db9f4381a15502f0043f8700b7b80", digest(EVERY_ITEM));
+  }
+
+  private static ModuleData large(String module) {
+    return new ModuleData(module, 1, Collections.nCopies(40, blob("x".repeat(30_000))));
+  }
+
+  /** Release 0.3 has computed the first three. */
+  @Test
+  void theDigestOfLargeValuesIsStable() {
+    assertEquals("d012829982a3438aacae3e9afd184781", digest(large("ReJSON-RL")));
+    assertEquals("7eea98733dd9394f6d72b7bee5ca3aa9", digest(large("MBbloom--")));
+    assertEquals("5b265c97ee740b30b2fcfd0c7dd10a90", digest(large("bloomfltr")));
+    assertEquals("9e7abbde8323123b69fd86a82c062f8b", digest(large(NAME)));
+  }
+
+  @Test
+  void theDigestIsTheSameForWholeAndStreamedValues() throws IOException {
+    int boundary = (1 << 20) - 2 * ModuleData.ITEM_BYTES;
+    for (int length = boundary - 1; length <= boundary + 1; length++) {
+      ModuleData data = of(new Int64(1), blob("x".repeat(length)));
+      RdbDigest fed = new RdbDigest();
+      ModuleItems.of(data.items()).drainTo(new ModuleFeed(fed, KEY, NAME, 0));
+      assertEquals(digest(data), fed.value());
+      assertEquals(digest(data), read(file(data), RdbLimits.DEFAULT).value());
+    }
+  }
+
+  @Test
+  void aStreamedValueHasOnlyTheLimitOfAValue() throws IOException {
+    byte[] file = file(large(NAME));
+    RdbLimits limits = RdbLimits.DEFAULT.withStringSizeBytes(1_100_000);
+    assertEquals(digest(large(NAME)), read(file, limits).value());
+    RdbLimits lower = limits.withValueSizeBytes(1_100_000);
+    assertEquals(RdbFault.LIMIT, assertThrows(RdbException.class, () -> read(file, lower)).fault());
   }
 
   @Test
