@@ -178,6 +178,9 @@ final class KeyArchive {
               if (value == null) {
                 throw new ApiException(404, "KeyNotFound", "The key did not exist at that time.");
               }
+              require(
+                  !value.needsDividing(),
+                  "The value is too large for the console. Use engram get --restore.");
               long nowMs = System.currentTimeMillis();
               // With an expiry time that has passed, the node would discard the value at once.
               long expireAtMs = value.expireAtMs() > nowMs ? value.expireAtMs() : 0;

@@ -6,6 +6,7 @@ import io.engramdb.node.command.Doubles;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.rdb.ModuleDecoder;
 import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.ModuleSink;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.rdb.StreamId;
@@ -18,6 +19,7 @@ import java.util.List;
 /** Collects the beginning of a past value, in the rows that {@link KeyReader} has for its type. */
 final class PastRows implements RdbVisitor {
   private static final int MAX_ROWS = 100;
+  private static final ModuleDecoder MODULES = new ModuleDecoder(Features.installed().valueTypes());
 
   private final List<List<Excerpt>> rows = new ArrayList<>();
   private String type = "none";
@@ -53,8 +55,19 @@ final class PastRows implements RdbVisitor {
 
   @Override
   public void module(RdbKey key, ModuleData data) throws IOException {
-    byte[] description = new ModuleDecoder(Features.installed().valueTypes()).describe(data);
+    byte[] description = MODULES.describe(data);
     single(data.module(), description == null ? new byte[0] : description);
+  }
+
+  @Override
+  public long wholeModuleBytes(String module) {
+    return MODULES.wholeValueBytes(module);
+  }
+
+  @Override
+  public ModuleSink beginLargeModule(RdbKey key, String module, int encodingVersion) {
+    single(module, text("(too large to be shown)"));
+    return ModuleSink.DISCARD;
   }
 
   @Override

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Converts an RDB file to commands of bounded size that create its keys in an empty database.
- * Streams and module values need RESTORE; all other types use their own commands.
+ * Streams and undivided module values need RESTORE; all other types use their own commands.
  */
 final class SnapshotCommands implements CommandTarget {
   private static final byte[] DEL = "DEL".getBytes(StandardCharsets.US_ASCII);

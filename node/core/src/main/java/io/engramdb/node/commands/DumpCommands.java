@@ -117,6 +117,7 @@ final class DumpCommands implements CommandFamily {
     if (entry == null) {
       reply.nil();
     } else {
+      PayloadLimit.check(cx, entry);
       reply.bulk(ValueDump.encode(entry.value(), cx.memory()));
     }
   }

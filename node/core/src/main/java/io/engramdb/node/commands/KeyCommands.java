@@ -324,7 +324,7 @@ final class KeyCommands implements CommandFamily {
     if (source == null) {
       throw CommandError.NO_SUCH_KEY;
     }
-    RegionReports.storing(cx, source.sizeBytes());
+    RegionReports.storing(cx, source);
     return source;
   }
 
@@ -382,7 +382,7 @@ final class KeyCommands implements CommandFamily {
     }
     Value value = source.value();
     cx.memory().grow(source.sizeBytes());
-    RegionReports.storing(cx, source.sizeBytes());
+    RegionReports.storing(cx, source);
     if (target != null) {
       to.remove(target);
     }
@@ -407,7 +407,7 @@ final class KeyCommands implements CommandFamily {
       reply.integer(0);
       return;
     }
-    RegionReports.storing(cx, source.sizeBytes());
+    RegionReports.storing(cx, source);
     relocate(cx.db(), source, to, args, 1);
     reply.integer(1);
   }

@@ -230,6 +230,7 @@ public final class MigrateCommands implements CommandFamily {
     long bytes = bytesOnTheWay;
     for (Bytes key : keys) {
       Entry entry = Objects.requireNonNull(cx.db().find(key.array()));
+      PayloadLimit.check(cx, entry);
       cx.memory().reserve(entry.openingBytes());
       if (bytes + entry.value().sizeBytes() > cx.memory().budget().heapBytes() / HEAP_SHARE) {
         // What it takes in memory, so as not to make what there may be no room for.

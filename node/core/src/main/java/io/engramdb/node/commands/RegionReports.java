@@ -55,6 +55,16 @@ final class RegionReports {
     }
   }
 
+  /** The same for an existing value. A divisible one may be far larger as a payload. */
+  static void storing(ExecutionContext cx, Entry source) {
+    long bytes = source.sizeBytes();
+    if (cx.operations() != null && PayloadLimit.appliesTo(cx, source)) {
+      bytes = Math.max(bytes, ValueDump.measure(source.value()));
+      PayloadLimit.check(cx, bytes);
+    }
+    storing(cx, bytes);
+  }
+
   /** False outside a region, and while one of its peers runs release 0.3. */
   static boolean isExtended(ExecutionContext cx) {
     OperationRecorder operations = cx.operations();

@@ -457,7 +457,7 @@ public final class Keyspace {
   Entry register(Entry entry) {
     entry.setMark(owner.mark);
     entry.setAccess(owner.access().created(owner.nowMs()));
-    owner.largest().note(entry, keys.charge(entry));
+    owner.largest().note(entry, keys.charge(entry), owner.modules().types());
     perSlot.addKey(entry, 1);
     indexFields(entry);
     owner.changeCount++;
@@ -619,7 +619,7 @@ public final class Keyspace {
     for (int i = 0; i < edited.size(); i++) {
       Entry changed = edited.get(i);
       changed.settle(mayBeInUse);
-      owner.largest().note(changed, keys.charge(changed));
+      owner.largest().note(changed, keys.charge(changed), owner.modules().types());
       indexFields(changed);
     }
     edited.clear();

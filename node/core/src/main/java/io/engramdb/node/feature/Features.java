@@ -2,12 +2,15 @@ package io.engramdb.node.feature;
 
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.snapshot.rdb.ModuleItems;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -27,7 +30,17 @@ public final class Features {
 
   private Features(List<Feature> all) {
     this.all = all;
-    valueTypes = new ModuleTypes(all.stream().flatMap(each -> each.valueTypes().stream()).toList());
+    List<ModuleType> types = new ArrayList<>();
+    Map<String, ModuleTypes.Divider> dividers = new HashMap<>();
+    for (Feature feature : all) {
+      types.addAll(feature.valueTypes());
+      feature.dividers().forEach((name, divider) -> dividers.put(name, adapt(divider)));
+    }
+    valueTypes = new ModuleTypes(types, dividers);
+  }
+
+  private static ModuleTypes.Divider adapt(ValueDivider divider) {
+    return (key, in, version, commands) -> divider.divide(key, in, version, commands::accept);
   }
 
   /** The features on the class path. */

@@ -1,7 +1,9 @@
 package io.engramdb.node.rdb;
 
+import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.snapshot.rdb.KeyVisitor;
 import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.ModuleSink;
 import io.engramdb.snapshot.rdb.RdbKey;
 
 /**
@@ -22,11 +24,23 @@ public final class DataSize extends KeyVisitor {
   /** What a value leaves in memory when it moves to flash, unless it is smaller. */
   private static final int COLD_VALUE_BYTES = 16;
 
+  /** The saved form of a divisible value may be so much larger: a series compresses its samples. */
+  private static final int MAX_EXPANSION = 16;
+
+  private final ModuleTypes types;
   private long bytes;
   private long residentBytes;
 
   /** How much more of the current value counts as resident. */
   private long residentRoom;
+
+  public DataSize() {
+    this(ModuleTypes.NONE);
+  }
+
+  public DataSize(ModuleTypes types) {
+    this.types = types;
+  }
 
   /** Bytes of memory that the keys so far take at least. */
   public long bytes() {
@@ -62,7 +76,23 @@ public final class DataSize extends KeyVisitor {
   @Override
   public void module(RdbKey key, ModuleData data) {
     begin(key, Kind.MODULE, 1);
-    add((int) Math.min(data.blobBytes(), Integer.MAX_VALUE));
+    addBlobs(data.module(), data.blobBytes());
+  }
+
+  private void addBlobs(String module, long blobBytes) {
+    long least = types.isDivisible(module) ? blobBytes / MAX_EXPANSION : blobBytes;
+    add((int) Math.min(least, Integer.MAX_VALUE));
+  }
+
+  @Override
+  public long wholeModuleBytes(String module) {
+    return 0;
+  }
+
+  @Override
+  public ModuleSink beginLargeModule(RdbKey key, String module, int encodingVersion) {
+    begin(key, Kind.MODULE, 1);
+    return item -> addBlobs(module, item.blobBytes());
   }
 
   @Override

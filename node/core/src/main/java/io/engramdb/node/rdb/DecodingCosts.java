@@ -2,7 +2,10 @@ package io.engramdb.node.rdb;
 
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.snapshot.rdb.KeyVisitor;
+import io.engramdb.snapshot.rdb.ModuleSink;
+import io.engramdb.snapshot.rdb.RdbFault;
 import io.engramdb.snapshot.rdb.RdbKey;
+import io.engramdb.snapshot.rdb.RdbRefusal;
 import io.engramdb.snapshot.rdb.ReadMemory;
 import io.engramdb.snapshot.rdb.StreamId;
 import io.engramdb.snapshot.rdb.StreamProducers;
@@ -24,14 +27,17 @@ final class DecodingCosts extends KeyVisitor implements ReadMemory {
 
   private final LongConsumer reserve;
   private final LongSupplier loadedBytes;
+  private final long maxStringBytes;
   private final Map<Buffer, long[]> bufferBytes = new EnumMap<>(Buffer.class);
   private long valueBytes;
 
   /**
    * @param reserve receives each increase of the need, and may throw
    * @param loadedBytes the present size of the value that is being loaded
+   * @param maxStringBytes what the strings of a large module value may take together
    */
-  DecodingCosts(LongConsumer reserve, LongSupplier loadedBytes) {
+  DecodingCosts(LongConsumer reserve, LongSupplier loadedBytes, long maxStringBytes) {
+    this.maxStringBytes = maxStringBytes;
     this.reserve = reserve;
     this.loadedBytes = loadedBytes;
   }
@@ -61,6 +67,24 @@ final class DecodingCosts extends KeyVisitor implements ReadMemory {
 
   @Override
   protected void begin(RdbKey key, Kind kind, long count) {}
+
+  @Override
+  public long wholeModuleBytes(String module) {
+    return 0;
+  }
+
+  /** The loader may keep the strings, and requests everything else itself. */
+  @Override
+  public ModuleSink beginLargeModule(RdbKey key, String module, int encodingVersion) {
+    return item -> {
+      valueBytes += item.blobBytes();
+      if (valueBytes > maxStringBytes) {
+        throw new RdbRefusal(
+            RdbFault.LIMIT, "a value is longer than the limit of " + maxStringBytes + " bytes");
+      }
+      reserve.accept(item.blobBytes());
+    };
+  }
 
   @Override
   public void element(byte[] element) {

@@ -29,7 +29,7 @@ public final class FunctionDump {
       throws ValueDump.WrongFooter, ValueDump.WrongValue {
     long mark = memory.reservedBytes();
     try {
-      DecodingCosts costs = new DecodingCosts(memory::reserve, () -> 0);
+      DecodingCosts costs = new DecodingCosts(memory::reserve, () -> 0, 0);
       List<byte[]> sources =
           DumpPayload.decodeFunctions(payload, RdbVersion.NEWEST_READ, RdbLimits.DEFAULT, costs);
       memory.releaseTo(mark);

@@ -3,9 +3,13 @@ package io.engramdb.node.rdb;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.ModuleItems;
 import io.engramdb.snapshot.rdb.RdbFault;
+import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbRefusal;
+import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.tool.KnownModules;
+import java.io.IOException;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 /** Loads the module values of a file outside of a shard, one at a time. Thread-safe. */
 @NullMarked
 public final class ModuleDecoder implements KnownModules {
+  /** A divisible value is loaded only if its items take at most this fraction of the memory. */
+  private static final int WHOLE_VALUE_DIVISOR = 12;
+
+  /** Below the limit of one string, which also applies to a whole value. */
+  private static final long MAX_WHOLE_VALUE_BYTES = 256 << 20;
+
   private final ModuleTypes types;
   private final Set<String> auxTypes;
   private final long maxBytes;
@@ -58,9 +68,22 @@ public final class ModuleDecoder implements KnownModules {
     return load(data).describe();
   }
 
-  /** Returns the value in its type's current encoding. */
-  ModuleData convert(ModuleData data) throws RdbRefusal {
-    return ModuleRdb.save(load(data));
+  @Override
+  public long wholeValueBytes(String name) {
+    return types.isDivisible(name)
+        ? Math.min(maxBytes / WHOLE_VALUE_DIVISOR, MAX_WHOLE_VALUE_BYTES)
+        : Long.MAX_VALUE;
+  }
+
+  /** The type's divider validates the items, because it needs no memory for the whole value. */
+  @Override
+  public void checkLarge(String name, int encodingVersion, ModuleItems items) throws IOException {
+    new ModuleDivision(types, _ -> {}).divide(new byte[0], name, encodingVersion, items);
+  }
+
+  /** Passes the value on in its type's current encoding. */
+  void convert(RdbKey key, ModuleData data, RdbVisitor to) throws IOException {
+    ModuleRdb.write(key, load(data), to);
   }
 
   private ModuleValue load(ModuleData data) throws RdbRefusal {

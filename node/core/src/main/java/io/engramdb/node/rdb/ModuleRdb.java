@@ -7,26 +7,50 @@ import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.ModuleData.Item;
+import io.engramdb.snapshot.rdb.ModuleFeed;
+import io.engramdb.snapshot.rdb.ModuleItems;
+import io.engramdb.snapshot.rdb.ModuleSink;
 import io.engramdb.snapshot.rdb.RdbFault;
+import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbRefusal;
+import io.engramdb.snapshot.rdb.RdbVisitor;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.ListIterator;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
-/** Converts between module values and their RDB items. Stateless. */
+/**
+ * Converts between module values and their RDB items. Stateless.
+ *
+ * <p>A failure of the items' source or receiver passes through the type's code as an {@link
+ * UncheckedIOException}, so that it is not mistaken for a malformed value.
+ */
 final class ModuleRdb {
   private ModuleRdb() {}
 
   /** Returns items that share no memory with the value. */
   static ModuleData save(ModuleValue value) {
-    Output out = new Output(new ArrayList<>());
-    value.save(out);
+    List<Item> items = new ArrayList<>();
+    value.save(new Output(items::add));
     ModuleType type = value.moduleType();
-    return new ModuleData(type.name(), type.encodingVersion(), out.items());
+    return new ModuleData(type.name(), type.encodingVersion(), items);
+  }
+
+  /** Passes the value to a visitor, and holds only as many items as that asks for. */
+  static void write(RdbKey key, ModuleValue value, RdbVisitor to) throws IOException {
+    ModuleType type = value.moduleType();
+    ModuleSink sink = new ModuleFeed(to, key, type.name(), type.encodingVersion());
+    try {
+      value.save(new Output(sink));
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
+    sink.end();
   }
 
   /**
@@ -36,56 +60,88 @@ final class ModuleRdb {
    */
   static ModuleValue load(ModuleData data, ModuleTypes types, LongConsumer reserve)
       throws RdbRefusal {
-    ModuleType type = types.find(data.module());
-    if (type == null) {
-      throw new RdbRefusal(RdbFault.MODULE, cannotRead(data));
-    }
-    ListIterator<Item> items = data.items().listIterator();
+    Input in = new Input(ModuleItems.of(data.items()), reserve);
+    return load(data.module(), data.encodingVersion(), in, types);
+  }
+
+  /** The same for items that are read as the loader asks for them. */
+  static ModuleValue load(
+      String module, int version, ModuleItems items, ModuleTypes types, LongConsumer reserve)
+      throws IOException {
     try {
-      ModuleValue value = type.loader().load(new Input(items, reserve), data.encodingVersion());
-      if (items.hasNext()) {
-        throw new IOException("it has too many items");
-      }
+      return load(module, version, new Input(items, reserve), types);
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
+  }
+
+  private static ModuleValue load(String module, int version, Input in, ModuleTypes types)
+      throws RdbRefusal {
+    ModuleType type = types.find(module);
+    if (type == null) {
+      throw new RdbRefusal(RdbFault.MODULE, cannotRead(module, version));
+    }
+    try {
+      ModuleValue value = type.loader().load(in, version);
+      in.requireEnd();
       return value;
     } catch (IOException e) {
-      RdbRefusal refusal =
-          new RdbRefusal(RdbFault.MODULE_VALUE, cannotRead(data) + ": " + e.getMessage());
-      refusal.initCause(e);
-      throw refusal;
+      throw malformed(module, version, e);
     }
   }
 
-  private static String cannotRead(ModuleData data) {
-    return String.format(
-        Locale.ROOT,
-        "a value of module \"%s\" (its encoding %d) can't be read",
-        data.module(),
-        data.encodingVersion());
+  static RdbRefusal malformed(String module, int version, IOException cause) {
+    String reason = cannotRead(module, version) + ": " + cause.getMessage();
+    RdbRefusal refusal = new RdbRefusal(RdbFault.MODULE_VALUE, reason);
+    refusal.initCause(cause);
+    return refusal;
   }
 
-  private record Output(List<Item> items) implements ModuleOutput {
+  private static String cannotRead(String module, int version) {
+    return String.format(
+        Locale.ROOT, "a value of module \"%s\" (its encoding %d) can't be read", module, version);
+  }
+
+  private record Output(ModuleSink sink) implements ModuleOutput {
     @Override
     public void writeLong(long value) {
-      items.add(new ModuleData.Int64(value));
+      add(new ModuleData.Int64(value));
     }
 
     @Override
     public void writeFloat(float value) {
-      items.add(new ModuleData.Float32(value));
+      add(new ModuleData.Float32(value));
     }
 
     @Override
     public void writeDouble(double value) {
-      items.add(new ModuleData.Float64(value));
+      add(new ModuleData.Float64(value));
     }
 
     @Override
     public void writeString(byte[] array, int offset, int length) {
-      items.add(new ModuleData.Blob(Arrays.copyOfRange(array, offset, offset + length)));
+      add(new ModuleData.Blob(Arrays.copyOfRange(array, offset, offset + length)));
+    }
+
+    private void add(Item item) {
+      try {
+        sink.add(item);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
     }
   }
 
-  private record Input(ListIterator<Item> items, LongConsumer memory) implements ModuleInput {
+  static final class Input implements ModuleInput {
+    private final ModuleItems items;
+    private final LongConsumer memory;
+    private @Nullable Item peeked;
+
+    Input(ModuleItems items, LongConsumer memory) {
+      this.items = items;
+      this.memory = memory;
+    }
+
     @Override
     public long readLong() throws IOException {
       return next(ModuleData.Int64.class, "an integer").value();
@@ -108,11 +164,7 @@ final class ModuleRdb {
 
     @Override
     public boolean hasString() {
-      if (!items.hasNext()) {
-        return false;
-      }
-      items.next();
-      return items.previous() instanceof ModuleData.Blob;
+      return peek() instanceof ModuleData.Blob;
     }
 
     @Override
@@ -120,8 +172,24 @@ final class ModuleRdb {
       memory.accept(bytes);
     }
 
+    void requireEnd() throws IOException {
+      if (peek() != null) {
+        throw new IOException("it has too many items");
+      }
+    }
+
+    private @Nullable Item peek() {
+      try {
+        peeked = peeked == null ? items.next() : peeked;
+        return peeked;
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
     private <T extends Item> T next(Class<T> kind, String description) throws IOException {
-      Item item = items.hasNext() ? items.next() : null;
+      Item item = peek();
+      peeked = null;
       if (item != null && kind.isInstance(item)) {
         return kind.cast(item);
       }

@@ -2,6 +2,8 @@ package io.engramdb.node.rdb;
 
 import io.engramdb.snapshot.rdb.KeyBatch;
 import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.ModuleItems;
+import io.engramdb.snapshot.rdb.ModuleSink;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.rdb.StreamId;
@@ -11,6 +13,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -32,6 +35,12 @@ public final class RdbPipe implements RdbVisitor {
     void deliver(RdbVisitor to) throws IOException;
   }
 
+  /** An item of a large module value, or null for its end. Only {@link QueuedItems} reads it. */
+  private record ItemEvent(ModuleData.@Nullable Item item) implements Event {
+    @Override
+    public void deliver(RdbVisitor to) {}
+  }
+
   private record Batch(List<Event> events, int permits) {}
 
   private static final Batch END = new Batch(List.of(), 0);
@@ -49,26 +58,28 @@ public final class RdbPipe implements RdbVisitor {
   /** Set before {@link #END} is queued. */
   private @Nullable Throwable failure;
 
-  private RdbPipe() {}
+  private final RdbVisitor visitor;
+
+  /** The batch that is being delivered, and the index of its next event. */
+  private Batch current = new Batch(new ArrayList<>(), 0);
+
+  private int position;
+
+  private RdbPipe(RdbVisitor visitor) {
+    this.visitor = visitor;
+  }
 
   /** Returns when both sides are done, and throws what either of them has thrown. */
   public static void run(Source source, RdbVisitor visitor) throws IOException {
-    RdbPipe pipe = new RdbPipe();
+    RdbPipe pipe = new RdbPipe(visitor);
     Thread reader = Thread.ofPlatform().name("rdb-reader").daemon().start(() -> pipe.read(source));
     try {
-      pipe.deliver(visitor);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while a snapshot was loaded", e);
+      for (Event event = pipe.nextEvent(); event != null; event = pipe.nextEvent()) {
+        event.deliver(visitor);
+      }
     } finally {
       // Ends a source that is ahead of a failed visitor.
       reader.interrupt();
-    }
-    switch (pipe.failure) {
-      case null -> {}
-      case IOException e -> throw e;
-      case Error e -> throw e;
-      case Throwable e -> throw (RuntimeException) e;
     }
   }
 
@@ -82,13 +93,42 @@ public final class RdbPipe implements RdbVisitor {
     queue.add(END);
   }
 
-  private void deliver(RdbVisitor visitor) throws IOException, InterruptedException {
-    for (Batch batch = queue.take(); !batch.events().isEmpty(); batch = queue.take()) {
-      for (Event event : batch.events()) {
-        event.deliver(visitor);
+  /** Returns null after the last event, or throws what the source has thrown there. */
+  private @Nullable Event nextEvent() throws IOException {
+    if (position == current.events().size()) {
+      current.events().clear();
+      room.release(current.permits());
+      position = 0;
+      try {
+        current = queue.take();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new IllegalStateException("interrupted while a snapshot was loaded", e);
       }
-      batch.events().clear();
-      room.release(batch.permits());
+    }
+    if (!current.events().isEmpty()) {
+      return current.events().get(position++);
+    }
+    return switch (failure) {
+      case null -> null;
+      case IOException e -> throw e;
+      case Error e -> throw e;
+      case Throwable e -> throw (RuntimeException) e;
+    };
+  }
+
+  /** Lets the visitor read a large module value from the events that follow its beginning. */
+  private final class QueuedItems implements ModuleItems {
+    private boolean ended;
+
+    @Override
+    public ModuleData.@Nullable Item next() throws IOException {
+      if (ended) {
+        return null;
+      }
+      ModuleData.Item item = ((ItemEvent) Objects.requireNonNull(nextEvent())).item();
+      ended = item == null;
+      return item;
     }
   }
 
@@ -156,6 +196,29 @@ public final class RdbPipe implements RdbVisitor {
   public void module(RdbKey key, ModuleData data) throws IOException {
     RdbKey own = copy(key);
     add(own.name().length + data.heapBytes(), to -> to.module(own, data));
+  }
+
+  @Override
+  public long wholeModuleBytes(String module) {
+    return visitor.wholeModuleBytes(module);
+  }
+
+  @Override
+  public ModuleSink beginLargeModule(RdbKey key, String module, int encodingVersion)
+      throws IOException {
+    RdbKey own = copy(key);
+    add(own.name().length, to -> to.largeModule(own, module, encodingVersion, new QueuedItems()));
+    return new ModuleSink() {
+      @Override
+      public void add(ModuleData.Item item) throws IOException {
+        RdbPipe.this.add(item.blobBytes(), new ItemEvent(item));
+      }
+
+      @Override
+      public void end() throws IOException {
+        RdbPipe.this.add(0, new ItemEvent(null));
+      }
+    };
   }
 
   @Override

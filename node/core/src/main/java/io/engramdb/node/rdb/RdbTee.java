@@ -2,6 +2,8 @@ package io.engramdb.node.rdb;
 
 import io.engramdb.snapshot.rdb.KeyBatch;
 import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.ModuleItems;
+import io.engramdb.snapshot.rdb.ModuleSink;
 import io.engramdb.snapshot.rdb.NodeLoader;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbVisitor;
@@ -26,7 +28,7 @@ public final class RdbTee implements RdbVisitor {
     this.remarks = remarks;
   }
 
-  /** Also passes the sizes of databases to the first visitor, which must receive all their keys. */
+  /** Also passes the sizes of databases to the visitors, which must receive all their keys. */
   public RdbTee withSizeHints() {
     passesSizeHints = true;
     return this;
@@ -47,6 +49,7 @@ public final class RdbTee implements RdbVisitor {
   public void databaseSize(long database, long keys, long expiring) throws IOException {
     if (passesSizeHints) {
       first.databaseSize(database, keys, expiring);
+      second.databaseSize(database, keys, expiring);
     }
   }
 
@@ -82,6 +85,40 @@ public final class RdbTee implements RdbVisitor {
   public void module(RdbKey key, ModuleData data) throws IOException {
     first.module(key, data);
     second.module(key, data);
+  }
+
+  @Override
+  public long wholeModuleBytes(String module) {
+    return Math.max(first.wholeModuleBytes(module), second.wholeModuleBytes(module));
+  }
+
+  /** Only one visitor can read the items, so a loader must be the second. */
+  @Override
+  public void largeModule(RdbKey key, String module, int encodingVersion, ModuleItems items)
+      throws IOException {
+    items.drainTo(
+        first.beginLargeModule(key, module, encodingVersion),
+        passed -> second.largeModule(key, module, encodingVersion, passed));
+  }
+
+  @Override
+  public ModuleSink beginLargeModule(RdbKey key, String module, int encodingVersion)
+      throws IOException {
+    ModuleSink one = first.beginLargeModule(key, module, encodingVersion);
+    ModuleSink other = second.beginLargeModule(key, module, encodingVersion);
+    return new ModuleSink() {
+      @Override
+      public void add(ModuleData.Item item) throws IOException {
+        one.add(item);
+        other.add(item);
+      }
+
+      @Override
+      public void end() throws IOException {
+        one.end();
+        other.end();
+      }
+    };
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.engine.LibraryHead;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.ModuleFeed;
 import io.engramdb.snapshot.rdb.ModuleItems;
 import io.engramdb.snapshot.rdb.RdbFault;
 import io.engramdb.snapshot.rdb.RdbKey;
@@ -115,7 +116,11 @@ public final class SeedFilter implements RdbVisitor {
 
   /** Validates module values from now on, and passes them on in their type's current encoding. */
   public void convertModules(ModuleTypes types) {
-    decoder = new ModuleDecoder(types);
+    convertModules(new ModuleDecoder(types));
+  }
+
+  void convertModules(ModuleDecoder newDecoder) {
+    decoder = newDecoder;
   }
 
   /** Keys that were left out because only a module understands them, by its name. */
@@ -192,7 +197,35 @@ public final class SeedFilter implements RdbVisitor {
   @Override
   public void module(RdbKey key, ModuleData data) throws IOException {
     if (begins(key)) {
-      to.module(key, decoder == null ? data : decoder.convert(data));
+      if (decoder == null) {
+        to.module(key, data);
+      } else {
+        decoder.convert(key, data, to);
+      }
+    }
+    ends();
+  }
+
+  @Override
+  public long wholeModuleBytes(String module) {
+    return decoder != null
+        ? decoder.wholeValueBytes(module)
+        : shards.getFirst().wholeModuleBytes(module);
+  }
+
+  /** A value that is too large to be converted is validated, and keeps its encoding. */
+  @Override
+  public void largeModule(RdbKey key, String module, int encodingVersion, ModuleItems items)
+      throws IOException {
+    if (begins(key)) {
+      ModuleDecoder validator = decoder;
+      if (validator == null) {
+        to.largeModule(key, module, encodingVersion, items);
+      } else {
+        items.drainTo(
+            new ModuleFeed(to, key, module, encodingVersion),
+            passed -> validator.checkLarge(module, encodingVersion, passed));
+      }
     }
     ends();
   }

@@ -72,6 +72,27 @@ public final class ValueDump {
         memory, EncodingCosts.of(value), out -> write(value, version(value), out));
   }
 
+  /** The length of the value's payload, which is not kept. */
+  public static long measure(Value value) {
+    ByteCounter counter = new ByteCounter();
+    write(value, version(value), counter);
+    return counter.bytes;
+  }
+
+  private static final class ByteCounter extends OutputStream {
+    long bytes;
+
+    @Override
+    public void write(int oneByte) {
+      bytes++;
+    }
+
+    @Override
+    public void write(byte[] array, int offset, int length) {
+      bytes += length;
+    }
+  }
+
   /** As {@link #encode}, but without what only Redis 8.6 and newer know of a stream. */
   public static byte[] encodeForOldServers(Value value) {
     int version = version(value);
@@ -124,7 +145,7 @@ public final class ValueDump {
     long allowedBytes = Math.min(limits.stringBytes, maxStringBytes);
     int stringBytes = (int) Math.min(allowedBytes, RdbLimits.DEFAULT.stringSizeBytes());
     One one = new One(limits, types, reserve);
-    DecodingCosts costs = new DecodingCosts(reserve, one::loadedBytes);
+    DecodingCosts costs = new DecodingCosts(reserve, one::loadedBytes, maxStringBytes);
     try {
       DumpPayload.decode(
           payload,

@@ -17,6 +17,7 @@ import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.ModuleItems;
 import io.engramdb.snapshot.rdb.RdbFault;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbRefusal;
@@ -42,6 +43,9 @@ public abstract class ValueLoader implements RdbVisitor {
   private static final int EXPECTED_FIELDS = 32;
 
   private static final long EXPECTED_FIELD_BYTES = 16;
+
+  /** Streaming a small value would save nothing. */
+  private static final long WHOLE_MODULE_BYTES = 64 << 10;
 
   private final ValueLimits limits;
   private final ModuleTypes moduleTypes;
@@ -110,6 +114,19 @@ public abstract class ValueLoader implements RdbVisitor {
   @Override
   public final void module(RdbKey key, ModuleData data) throws IOException {
     begin(key, ModuleRdb.load(data, moduleTypes, reserve));
+    endKey();
+  }
+
+  /** A reader's limit for whole values keeps those of other types small enough to move. */
+  @Override
+  public final long wholeModuleBytes(String module) {
+    return moduleTypes.isDivisible(module) ? WHOLE_MODULE_BYTES : Long.MAX_VALUE;
+  }
+
+  @Override
+  public final void largeModule(RdbKey key, String module, int encodingVersion, ModuleItems items)
+      throws IOException {
+    begin(key, ModuleRdb.load(module, encodingVersion, items, moduleTypes, reserve));
     endKey();
   }
 

@@ -50,7 +50,7 @@ public final class ValueToRdb {
         case HashValue hash -> sayHash(key, hash, to);
         case SortedSetValue set -> saySortedSet(key, set, to);
         case StreamValue stream -> sayStream(key, stream, to);
-        case ModuleValue module -> to.module(key, ModuleRdb.save(module));
+        case ModuleValue module -> ModuleRdb.write(key, module, to);
       }
     } catch (UncheckedIOException e) {
       throw e.getCause();

@@ -77,7 +77,7 @@ public record LoadedSnapshot(SnapshotHead head, Keyspaces keyspaces, ClockHistor
       remarks.states().ignore(KeyedState.allOf(into));
       KeyedLoad keyed = new KeyedLoad(keyedStates, remarks.states());
       loader.expectKeys(manifest.keys());
-      transport.run(to -> file.read(new RdbTee(to, digest, remarks::aux).withSizeHints()), loader);
+      transport.run(to -> file.read(new RdbTee(digest, to, remarks::aux).withSizeHints()), loader);
       loader.end();
       into.endCommand();
       SnapshotDirectory.compare(manifest, digest);

@@ -5,7 +5,7 @@ import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.rdb.RdbToKeyspace;
 import io.engramdb.node.rdb.SeedFilter;
-import io.engramdb.snapshot.rdb.KeyVisitor;
+import io.engramdb.snapshot.rdb.ModuleSkippingVisitor;
 import io.engramdb.snapshot.rdb.RdbKey;
 import java.io.IOException;
 import java.util.List;
@@ -52,7 +52,7 @@ public final class PartialSnapshot {
     SnapshotHead.Reader head = new SnapshotHead.Reader();
     try {
       file.read(
-          new KeyVisitor() {
+          new ModuleSkippingVisitor() {
             @Override
             public void aux(byte[] name, byte[] value) throws IOException {
               head.aux(name, value);

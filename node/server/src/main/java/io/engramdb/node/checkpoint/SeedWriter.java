@@ -2,6 +2,7 @@ package io.engramdb.node.checkpoint;
 
 import io.engramdb.node.base.DataCapacity;
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.rdb.DataSize;
 import io.engramdb.node.rdb.RdbTee;
 import io.engramdb.node.rdb.SavedStates;
@@ -38,11 +39,12 @@ final class SeedWriter {
   private final SnapshotUpload upload;
   private final RdbWriter writer;
   private final RdbDigest digest = new RdbDigest();
-  private final DataSize size = new DataSize();
+  private final DataSize size;
 
-  SeedWriter(ShardSeed.Target target, KeyRing keys) throws IOException {
+  SeedWriter(ShardSeed.Target target, KeyRing keys, ModuleTypes types) throws IOException {
     this.target = target;
     this.keys = keys;
+    size = new DataSize(types);
     Genesis genesis = new Genesis(target.incarnation(), Genesis.DEFAULT_LEASE_DURATION_MS);
     head = new SnapshotHead(genesis, 0, ShardSeed.INDEX, 0, 0, 0);
     first = SnapshotDirectory.open(target.directories().getFirst(), () -> keys);

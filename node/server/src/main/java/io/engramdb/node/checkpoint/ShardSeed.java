@@ -135,7 +135,7 @@ public final class ShardSeed {
     try {
       List<RdbVisitor> visitors = new ArrayList<>();
       for (Target target : targets) {
-        writers.add(new SeedWriter(target, terms.keys()));
+        writers.add(new SeedWriter(target, terms.keys(), terms.features().valueTypes()));
         visitors.add(writers.getLast().begin());
       }
       SeedFilter filter = new SeedFilter(visitors, databases, nowMs);

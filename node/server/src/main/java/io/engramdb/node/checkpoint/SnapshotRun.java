@@ -311,8 +311,10 @@ final class SnapshotRun {
     if (value instanceof StringValue string) {
       keyspaces.keepString(string.array());
     }
-    if (value instanceof ModuleValue module && module.copiesInConstantTime()) {
-      return KeyImage.of(key, module.copy(), needsImages::get);
+    if (value instanceof ModuleValue module
+        && (module.copiesInConstantTime() || keyspaces.modules().types().isDivisible(module))) {
+      Value copy = module.copy();
+      return to -> ValueToRdb.say(key, copy, to);
     }
     KeyImage image = KeyImage.of(key, value, needsImages::get);
     if (value instanceof ModuleValue module && image instanceof ModuleImage shared) {

@@ -8,8 +8,8 @@ import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.rdb.RdbTee;
 import io.engramdb.node.shard.EffectReader;
 import io.engramdb.node.shard.Workers;
-import io.engramdb.snapshot.rdb.KeyVisitor;
 import io.engramdb.snapshot.rdb.ModulePolicy;
+import io.engramdb.snapshot.rdb.ModuleSkippingVisitor;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbReader;
@@ -483,7 +483,7 @@ public final class ReplicaFeed {
   }
 
   /** Looks for a field of a hash that expires. */
-  private static final class ExpiringFields extends KeyVisitor {
+  private static final class ExpiringFields extends ModuleSkippingVisitor {
     private boolean found;
 
     @Override
@@ -496,7 +496,7 @@ public final class ReplicaFeed {
   }
 
   /** Takes function libraries and no keys. */
-  private static final class Functions extends KeyVisitor {
+  private static final class Functions extends ModuleSkippingVisitor {
     private final Library to;
 
     Functions(Library to) {

@@ -2,6 +2,7 @@ package io.engramdb.node.replication;
 
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.ReplicationSource;
+import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.shard.CommitWaiter;
 import io.engramdb.node.shard.EffectReader.Effect;
 import io.engramdb.node.shard.Shard;
@@ -87,9 +88,9 @@ final class BatchRunner implements CommitWaiter, BatchLoader.Job {
     return appliedLogIndex;
   }
 
-  /** Whether the shard can hold values of that module type; any thread may ask. */
-  boolean hasModuleType(String name) {
-    return shard.keyspaces().modules().types().contains(name);
+  /** The module types that the shard can hold; any thread may ask. */
+  ModuleTypes moduleTypes() {
+    return shard.keyspaces().modules().types();
   }
 
   /** Whether the shard still follows that server, from here, and has not been rebuilt. */

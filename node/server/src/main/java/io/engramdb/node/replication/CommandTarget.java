@@ -17,6 +17,14 @@ public interface CommandTarget {
   void sendOfKey(byte[] key, boolean mayLeaveOut, int database, long offset, byte[]... words)
       throws IOException;
 
+  /**
+   * A later command of a divided value. A target that may evict the key meanwhile must then fail,
+   * because the command would create a value without its beginning.
+   */
+  default void sendPart(byte[] key, int database, long offset, byte[]... words) throws IOException {
+    sendOfKey(key, false, database, offset, words);
+  }
+
   /** A command that concerns all keys, or none. */
   void sendEverywhere(int database, long offset, byte[]... words) throws IOException;
 

@@ -68,7 +68,7 @@ final class KeyCommands implements RdbVisitor {
   }
 
   /** Whatever was there before goes. */
-  private void begin(RdbKey key) throws IOException {
+  void begin(RdbKey key) throws IOException {
     name = key.name();
     expireAtMs = key.expireAtMs();
     piece.clear();

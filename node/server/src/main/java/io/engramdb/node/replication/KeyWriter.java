@@ -1,6 +1,8 @@
 package io.engramdb.node.replication;
 
+import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.feature.Features;
+import io.engramdb.node.rdb.ModuleDivision;
 import io.engramdb.snapshot.rdb.DumpPayload;
 import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.ModuleItems;
@@ -23,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the keys of a snapshot as a client would: strings by SET, small collections by RESTORE,
- * large values by commands of their type ({@link KeyCommands}). A value is held until it is known
- * to be small. One thread; its figures may be read by others.
+ * large values by commands of their type ({@link KeyCommands}, {@link ModuleDivision}). A value is
+ * held until it is known to be small. One thread; its figures may be read by others.
  */
 public final class KeyWriter implements RdbVisitor {
   /** Bytes of a value that is sent at once. */
@@ -66,6 +68,7 @@ public final class KeyWriter implements RdbVisitor {
   private final long offset;
   private final KeyCommands pieces;
   private @Nullable DefinitionWriter definitions;
+  private ModuleTypes moduleTypes = Features.installed().valueTypes();
   private RdbVisitor largeStreams;
   private int streamVersion = RdbVersion.REDIS_7_0;
 
@@ -111,7 +114,7 @@ public final class KeyWriter implements RdbVisitor {
    * @param follows every command since follows, so a key that has expired meanwhile may be made to
    *     live on
    * @param offset of the source at the snapshot
-   * @param stop ends it before the next key
+   * @param stop ends it before the next key, or the next part of a divided value
    */
   public KeyWriter(
       CommandTarget target,
@@ -147,6 +150,11 @@ public final class KeyWriter implements RdbVisitor {
   /** Sends lists, sets, sorted sets and hashes as their own commands, however small they are. */
   public void avoidPayloads() {
     avoidsPayloads = true;
+  }
+
+  /** Uses the dividers of these types instead of the installed ones. */
+  public void divideWith(ModuleTypes types) {
+    moduleTypes = types;
   }
 
   /** The target's database for the current key. */
@@ -241,11 +249,15 @@ public final class KeyWriter implements RdbVisitor {
     functions++;
   }
 
-  /** Whether the key is sent at all. */
-  private boolean begin(RdbKey next) throws IOException {
+  private void checkStop() throws ImportException {
     if (stop.get()) {
       throw new ImportException("it was told to end");
     }
+  }
+
+  /** Whether the key is sent at all. */
+  private boolean begin(RdbKey next) throws IOException {
+    checkStop();
     held.clear();
     heldBytes = 0;
     inPieces = avoidsPayloads;
@@ -301,6 +313,10 @@ public final class KeyWriter implements RdbVisitor {
     postponed.clear();
   }
 
+  private int divisor() {
+    return avoidsPayloads ? SMALL_PAYLOAD_DIVISOR : 1;
+  }
+
   private void event(int bytes, Event event) throws IOException {
     if (skips) {
       return;
@@ -311,8 +327,7 @@ public final class KeyWriter implements RdbVisitor {
     }
     held.add(event);
     heldBytes += bytes;
-    int divisor = avoidsPayloads ? SMALL_PAYLOAD_DIVISOR : 1;
-    if (heldBytes > HELD_BYTES / divisor || held.size() > HELD_EVENTS / divisor) {
+    if (heldBytes > HELD_BYTES / divisor() || held.size() > HELD_EVENTS / divisor()) {
       inPieces = true;
       for (Event each : held) {
         each.say(large);
@@ -338,13 +353,41 @@ public final class KeyWriter implements RdbVisitor {
     keys++;
   }
 
-  /** No command builds a module value in pieces, so it is one RESTORE whatever its size. */
+  /** A value of a type without a divider is one RESTORE whatever its size. */
+  @Override
+  public long wholeModuleBytes(String module) {
+    return moduleTypes.isDivisible(module) ? HELD_BYTES / divisor() : Long.MAX_VALUE;
+  }
+
   @Override
   public void module(RdbKey next, ModuleData data) throws IOException {
     if (begin(next)) {
       restore(to -> to.module(next, data));
       keys++;
     }
+  }
+
+  @Override
+  public void largeModule(RdbKey next, String module, int encodingVersion, ModuleItems items)
+      throws IOException {
+    if (!begin(next)) {
+      return;
+    }
+    boolean[] isBegun = {false};
+    ModuleDivision.Commands parts =
+        words -> {
+          checkStop();
+          if (isBegun[0]) {
+            target.sendPart(key.name(), database, offset, words);
+          } else {
+            target.sendOfKey(key.name(), false, database, offset, words);
+          }
+          isBegun[0] = true;
+        };
+    pieces.begin(key);
+    new ModuleDivision(moduleTypes, parts).divide(key.name(), module, encodingVersion, items);
+    pieces.endKey();
+    keys++;
   }
 
   private void set(byte[] value) throws IOException {

@@ -210,7 +210,8 @@ final class SourceReader implements Runnable {
       RdbReader reader = RdbReader.of(connected.snapshot(), RdbLimits.DEFAULT, ModulePolicy.FAIL);
       loading = reader;
       keys.importDefinitions(reader, this::warn);
-      reader.acceptModules(runner::hasModuleType).read(keys);
+      keys.divideWith(runner.moduleTypes());
+      reader.acceptModules(runner.moduleTypes()::contains).read(keys);
       connected.endFullSync(reader.unconsumed());
       LOG.info("{} keys of {} are loaded", keys.keys(), source);
       return keys.streamDatabase();

@@ -272,6 +272,7 @@ final class SlotImport implements Runnable {
     try (CommandSpool entries = new CommandSpool(mover.node().spoolDirectory());
         CommandSpool claims = new CommandSpool(mover.node().spoolDirectory())) {
       KeyWriter keys = new KeyWriter(target, databases, clock, false, source.offset(), stop);
+      keys.divideWith(mover.moduleTypes());
       keys.copyStreamsExactly(new LargeStreamWriter(entries, claims, target::enqueue));
       SeedFilter filter = new SeedFilter(List.of(keys), 1, 0);
       filter.route(key -> moves(key.name()) ? 0 : -1);

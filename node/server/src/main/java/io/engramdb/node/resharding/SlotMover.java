@@ -12,6 +12,7 @@ import io.engramdb.node.command.SlotMoves;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.ShardSlots.Move;
+import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.replication.BatchLoader;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.shard.EffectReader.Effect;
@@ -349,6 +350,11 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
   /** The states that move with the keys. Any thread. */
   List<KeyedState> keyedStates() {
     return KeyedState.allOf(shard.keyspaces());
+  }
+
+  /** Any thread. */
+  ModuleTypes moduleTypes() {
+    return shard.keyspaces().modules().types();
   }
 
   /** Any thread. */

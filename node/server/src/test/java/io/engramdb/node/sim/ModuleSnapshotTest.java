@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.Allocated;
 import io.engramdb.node.base.MemoryBudget.Use;
+import io.engramdb.node.example.ScrollFeature;
 import io.engramdb.node.example.TallyFeature;
 import io.engramdb.txlog.sim.SimOptions;
 import java.util.List;
@@ -12,6 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -68,6 +71,34 @@ class ModuleSnapshotTest {
 
     assertTrue(world.runUntil(() -> !primary.durable().snapshotStatus().running(), 10_000));
     assertEquals(0, heldBytes());
+    assertEquals(1, snapshots.judge(primary));
+    world.judgeEnd();
+    assertEquals(List.of(), world.violations());
+  }
+
+  @Test
+  void anEditDoesNotCopyADivisibleValue() {
+    int pages = 256;
+    world.install(new ScrollFeature());
+    world.startAll();
+    world.promote(primary);
+    TestClient client = new TestClient(world, primary);
+    for (int i = 0; i < pages; i++) {
+      assertEquals("" + (i + 1), client.call("SCROLL.APPEND", "k", ScrollFeature.page(i)));
+    }
+    assertEquals(0, primary.shard().keyspaces().largest().bufferedBytes());
+
+    snapshots.stallWriters(2_000);
+    primary.scheduler().execute(() -> assertNull(primary.durable().startSnapshot()));
+    world.runFor(200);
+    long before = heldBytes();
+    long allocated = Allocated.by(() -> client.call("SCROLL.SET", "k", "7", "edited"));
+    assertTrue(primary.durable().snapshotStatus().running());
+    assertEquals("edited", client.call("SCROLL.GET", "k", "7"));
+    assertTrue(allocated < pages * ScrollFeature.PAGE_BYTES / 4, allocated + " bytes");
+    assertTrue(heldBytes() - before < 2 * ScrollFeature.PAGE_BYTES, heldBytes() + " bytes");
+
+    assertTrue(world.runUntil(() -> !primary.durable().snapshotStatus().running(), 10_000));
     assertEquals(1, snapshots.judge(primary));
     world.judgeEnd();
     assertEquals(List.of(), world.violations());

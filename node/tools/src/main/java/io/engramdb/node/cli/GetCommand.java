@@ -5,8 +5,10 @@ import io.engramdb.node.history.PastValue;
 import io.engramdb.snapshot.rdb.RdbKey;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -39,7 +41,7 @@ final class GetCommand implements Callable<Integer> {
 
   @Option(
       names = "--restore",
-      description = "print a RESTORE command that replaces the key; pipe it to redis-cli -c")
+      description = "print the commands that replace the key; pipe them to redis-cli -c")
   boolean restore;
 
   @Override
@@ -88,6 +90,14 @@ final class GetCommand implements Callable<Integer> {
       out.text("SELECT " + options.database);
     }
     boolean expires = value.expireAtMs() >= nowMs;
+    if (value.needsDividing()) {
+      out.text("DEL " + BinaryText.quoted(key));
+      value.divide(key, words -> out.text(quoted(words)));
+      if (expires) {
+        out.text("PEXPIREAT " + BinaryText.quoted(key) + " " + value.expireAtMs());
+      }
+      return;
+    }
     out.text(
         "RESTORE %s %s %s REPLACE%s"
             .formatted(
@@ -95,5 +105,9 @@ final class GetCommand implements Callable<Integer> {
                 expires ? value.expireAtMs() : 0,
                 BinaryText.quoted(value.dump(nowMs)),
                 expires ? " ABSTTL" : ""));
+  }
+
+  private static String quoted(byte[][] words) {
+    return Arrays.stream(words).map(BinaryText::quoted).collect(Collectors.joining(" "));
   }
 }

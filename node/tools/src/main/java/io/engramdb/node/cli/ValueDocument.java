@@ -6,8 +6,11 @@ import io.engramdb.node.feature.Features;
 import io.engramdb.node.rdb.ModuleDecoder;
 import io.engramdb.snapshot.rdb.DumpPayload;
 import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.ModuleSink;
+import io.engramdb.snapshot.rdb.RdbFault;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbLimits;
+import io.engramdb.snapshot.rdb.RdbRefusal;
 import io.engramdb.snapshot.rdb.RdbVersion;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.rdb.ReadMemory;
@@ -133,6 +136,21 @@ final class ValueDocument implements RdbVisitor {
         described != null
             ? new LineOutput.RawJson(new String(described, UTF_8))
             : DumpPayload.encode(RdbVersion.REDIS_7_0, true, to -> to.module(key, data));
+  }
+
+  @Override
+  public long wholeModuleBytes(String module) {
+    return MODULES.wholeValueBytes(module);
+  }
+
+  @Override
+  public ModuleSink beginLargeModule(RdbKey key, String module, int encodingVersion)
+      throws RdbRefusal {
+    throw new RdbRefusal(
+        RdbFault.LIMIT,
+        "a value of type "
+            + module
+            + " is too large to be shown; engram get --restore prints the commands that build it");
   }
 
   @Override

@@ -9,6 +9,8 @@ import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.feature.Features;
+import io.engramdb.node.rdb.ModuleDivision;
 import io.engramdb.node.rdb.ValueDump;
 import io.engramdb.node.rdb.ValueToRdb;
 import io.engramdb.snapshot.rdb.DumpPayload;
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /** The value that a key had at a time. */
 public final class PastValue {
   private static final int HEAP_SHARE_PERCENT = 75;
+
+  /** The payload of such a value suits a server with a small heap. */
+  private static final long MAX_UNDIVIDED_BYTES = 8 << 20;
 
   private final Value value;
   private final long expireAtMs;
@@ -120,6 +125,17 @@ public final class PastValue {
     return hasExpiringFields()
         ? DumpPayload.encode(RdbVersion.REDIS_7_4, true, to -> visit(nowMs, to))
         : ValueDump.encode(value);
+  }
+
+  /** Whether the value is too large for {@link #dump}, and is restored by {@link #divide}. */
+  public boolean needsDividing() {
+    return Features.installed().valueTypes().isDivisible(value)
+        && value.sizeBytes() > MAX_UNDIVIDED_BYTES;
+  }
+
+  /** Passes on the commands that build the value at an absent key. */
+  public void divide(byte[] key, ModuleDivision.Commands commands) throws IOException {
+    new ModuleDivision(Features.installed().valueTypes(), commands).divide(key, value);
   }
 
   /** Whether the key or one of its fields has expired between its time and now. */

@@ -172,6 +172,11 @@ public final class ImportTarget implements CommandTarget, AutoCloseable {
     }
   }
 
+  @Override
+  public void sendPart(byte[] key, int database, long offset, byte[]... words) throws IOException {
+    shardOf(key).sendPart(key, database, offset, words);
+  }
+
   /** A command for every shard. */
   @Override
   public void sendEverywhere(int database, long offset, byte[]... words) throws IOException {

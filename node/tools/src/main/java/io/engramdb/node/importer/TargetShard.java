@@ -61,9 +61,19 @@ final class TargetShard implements AutoCloseable {
    * @param mayLeaveOut counts as left out if the reply is an empty array
    * @param timesAt where in the replies of a transaction those of changes of times to live are;
    *     null outside of one
+   * @param partOf for the transaction of {@link #sendPart}, the key that must exist; otherwise null
    */
   private record Pending(
-      byte[][] words, int bytes, long offset, boolean mayLeaveOut, @Nullable BitSet timesAt) {}
+      byte[][] words,
+      int bytes,
+      long offset,
+      boolean mayLeaveOut,
+      @Nullable BitSet timesAt,
+      byte @Nullable [] partOf) {
+    Pending(byte[][] words, int bytes, long offset, boolean mayLeaveOut, @Nullable BitSet timesAt) {
+      this(words, bytes, offset, mayLeaveOut, timesAt, null);
+    }
+  }
 
   TargetShard(ServerAddress address) throws IOException {
     this.address = address;
@@ -113,6 +123,14 @@ final class TargetShard implements AutoCloseable {
       send(new Pending(each.words(), size(each.words()), offset, false, null));
     }
     send(new Pending(EXEC, size(EXEC), offset, false, timesAt));
+  }
+
+  /** Sends a command that continues a key, and fails the import if the key was gone by then. */
+  void sendPart(byte[] key, int ofDatabase, long offset, byte[]... words) throws IOException {
+    send(ofDatabase, offset, MULTI);
+    send(ofDatabase, offset, SourceLink.ascii("EXISTS"), key);
+    send(ofDatabase, offset, words);
+    send(new Pending(EXEC, size(EXEC), offset, false, null, key));
   }
 
   /** Whether it answers 0 for a key that is not there. */
@@ -268,6 +286,14 @@ final class TargetShard implements AutoCloseable {
       missedTimes.incrementAndGet();
     }
     if (reply instanceof List<?> list) {
+      if (command.partOf != null && Long.valueOf(0).equals(list.getFirst())) {
+        throw new ImportException(
+            "the target "
+                + address
+                + " has evicted or deleted the key "
+                + StreamPlayer.Command.show(new byte[][] {command.partOf})
+                + " during its copy, and may now hold a part of it; it needs more memory");
+      }
       BitSet timesAt = command.timesAt;
       for (int i = 0; i < list.size(); i++) {
         Object each = list.get(i);

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.base.DataCapacity;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.checkpoint.ShardSeed;
-import io.engramdb.node.cli.EngramMain;
 import io.engramdb.node.example.TallyFeature;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.net.RespSocket;
@@ -20,13 +19,11 @@ import io.engramdb.snapshot.restore.RestorePlan;
 import io.engramdb.snapshot.restore.RestorePlanner;
 import io.engramdb.snapshot.restore.RestoreTarget;
 import io.engramdb.snapshot.store.SnapshotStore;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
@@ -197,26 +194,10 @@ class ExampleTransfersTest {
 
   /** Runs the command line in a process whose class path lists the example as a service. */
   private String runInstalled(String... arguments) throws Exception {
-    String services = "META-INF/services/io.engramdb.node.feature.Feature";
-    Path installed = root.resolve("installed");
-    try (InputStream list = TallyFeature.class.getResourceAsStream("/example/" + services)) {
-      Files.createDirectories(installed.resolve(services).getParent());
-      Files.write(installed.resolve(services), list.readAllBytes());
-    }
-    String classPath =
-        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m", "-cp"));
-    command.addAll(List.of(installed + File.pathSeparator + classPath, EngramMain.class.getName()));
-    command.addAll(List.of(arguments));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    try {
-      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertEquals(0, process.waitFor(), output);
-      return output;
-    } finally {
-      process.destroyForcibly();
+    String services = "/example/" + InstalledTools.SERVICES;
+    try (InputStream list = TallyFeature.class.getResourceAsStream(services)) {
+      String features = new String(list.readAllBytes(), StandardCharsets.UTF_8);
+      return new InstalledTools(root, features, "128m").run(true, arguments);
     }
   }
 }

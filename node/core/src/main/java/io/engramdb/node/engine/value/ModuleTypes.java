@@ -1,6 +1,10 @@
 package io.engramdb.node.engine.value;
 
+import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The registered module types. Immutable. */
@@ -14,10 +18,24 @@ public final class ModuleTypes {
 
   private final List<ModuleType> types;
   private final List<String> names;
+  private final Map<String, Divider> dividers;
+
+  /** A feature's {@code ValueDivider}, for the packages below the features. */
+  @FunctionalInterface
+  public interface Divider {
+    void divide(byte[] key, ModuleInput in, int encodingVersion, Consumer<byte[][]> commands)
+        throws IOException;
+  }
 
   /** Throws {@link IllegalArgumentException} if two types have the same name. */
   public ModuleTypes(List<ModuleType> types) {
+    this(types, Map.of());
+  }
+
+  /** The same with dividers, by their types' names. */
+  public ModuleTypes(List<ModuleType> types, Map<String, Divider> dividers) {
     this.types = List.copyOf(types);
+    this.dividers = Map.copyOf(dividers);
     names = types.stream().map(ModuleType::name).toList();
     if (names.stream().distinct().count() < names.size()) {
       throw new IllegalArgumentException("a module type is registered twice: " + names);
@@ -34,6 +52,20 @@ public final class ModuleTypes {
   public @Nullable ModuleType find(String name) {
     int index = names.indexOf(name);
     return index < 0 ? null : types.get(index);
+  }
+
+  /** Whether the type has a divider, so that its values may exceed the value limit. */
+  public boolean isDivisible(String name) {
+    return dividers.containsKey(name);
+  }
+
+  public boolean isDivisible(@Nullable Value value) {
+    return value instanceof ModuleValue module && isDivisible(module.moduleType().name());
+  }
+
+  /** The divider of a divisible type. */
+  public Divider dividerOf(String name) {
+    return Objects.requireNonNull(dividers.get(name), name);
   }
 
   /** Extends {@link ValueCodec#tagOf} to a registered type. Valid only in this process. */

@@ -8,8 +8,14 @@ import org.jspecify.annotations.Nullable;
  * flash tier and all digests use what {@link #save} writes.
  *
  * <p>Call {@code Keyspace.edit} before every change, and change nothing in a read: a snapshot may
- * call {@link #save} on another thread until the next edit. The value moves between shards as one
- * RESTORE, so its commands must keep it below {@code MemoryBudget.valueLimitBytes}.
+ * call {@link #save} on another thread until the next edit.
+ *
+ * <p>A value moves between shards as one RESTORE, so its commands must keep it below {@code
+ * MemoryBudget.valueLimitBytes}, unless its type is <em>divisible</em>: its feature has a {@code
+ * ValueDivider} for it. Such a value may fill the shard, and is never held twice. It must save
+ * itself in small items, and its {@link #copy} must share its content, because every snapshot takes
+ * one. An edit then copies only the part that it changes, and reports that to {@code
+ * CommandMemory.replace}.
  */
 public abstract non-sealed class ModuleValue extends Value {
 
@@ -35,7 +41,8 @@ public abstract non-sealed class ModuleValue extends Value {
   }
 
   /**
-   * Whether {@link #copy} shares all content. A snapshot then takes a copy, and edits save none.
+   * Whether {@link #copy} shares all content. A snapshot then takes a copy, as it does of a
+   * divisible value. Otherwise the first edit during a snapshot saves all items.
    */
   public boolean copiesInConstantTime() {
     return false;

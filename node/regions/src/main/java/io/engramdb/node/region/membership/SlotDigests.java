@@ -5,6 +5,7 @@ import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.snapshot.rdb.KeyVisitor;
 import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.ModulePolicy;
+import io.engramdb.snapshot.rdb.ModuleSink;
 import io.engramdb.snapshot.rdb.RdbDigest;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbLimits;
@@ -69,6 +70,16 @@ final class SlotDigests extends KeyVisitor {
   @Override
   public void module(RdbKey key, ModuleData data) {
     digestOf(key).module(key, data);
+  }
+
+  @Override
+  public long wholeModuleBytes(String module) {
+    return ignored.wholeModuleBytes(module);
+  }
+
+  @Override
+  public ModuleSink beginLargeModule(RdbKey key, String module, int encodingVersion) {
+    return digestOf(key).beginLargeModule(key, module, encodingVersion);
   }
 
   @Override
