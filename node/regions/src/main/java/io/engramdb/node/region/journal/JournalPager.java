@@ -161,8 +161,9 @@ final class JournalPager {
   }
 
   /** The next operation on the key reads the journal again, however full memory is then. */
-  private static boolean fitsBack(Journal journal, MemoryBudget budget) {
-    return journal.chargedBytes <= budget.capacityBytes() - budget.dataLimitBytes();
+  private boolean fitsBack(Journal journal, MemoryBudget budget) {
+    return journal.chargedBytes <= budget.capacityBytes() - budget.dataLimitBytes()
+        && !journals.isTooLargeToSave(journal);
   }
 
   private boolean isIdle(Journal journal) {

@@ -1,11 +1,13 @@
 package io.engramdb.node.region.journal;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.OverflowStore;
 import io.engramdb.node.engine.dict.ByteHash;
 import io.engramdb.node.engine.dict.Dictionary;
+import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.region.Stamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +63,20 @@ final class JournalTable {
   JournalTable(Keyspaces keyspaces, LongSupplier logTime) {
     this.keyspaces = keyspaces;
     this.logTime = logTime;
+  }
+
+  /**
+   * Whether the base is a divisible value that the heap has no room to encode as one payload. Local
+   * writes cannot create such a base, but an expiry can.
+   */
+  boolean isTooLargeToSave(Journal journal) {
+    Value value = journal.base == null ? null : journal.base.value();
+    if (value == null || !keyspaces.modules().types().isDivisible(value)) {
+      return false;
+    }
+    OverflowStore store = keyspaces.overflow();
+    MemoryBudget budget = store == null ? MemoryBudget.ofHeap() : store.budget();
+    return value.sizeBytes() > budget.valueLimitBytes();
   }
 
   /** The journals in memory and on disk. */

@@ -2,6 +2,9 @@ package io.engramdb.node.region.journal;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.KeyedState;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,12 +53,21 @@ final class JournalWalk implements KeyedState.Walk {
       return;
     }
     int partBytes = table.partBytes;
-    if (journal.chargedBytes > JournalTable.LARGE_BYTES) {
+    if (table.isTooLargeToSave(journal)) {
+      sink.addLater(JournalWalk::refuse, 0);
+    } else if (journal.chargedBytes > JournalTable.LARGE_BYTES) {
       Journal copy = journal.copy();
       sink.addLater(rows -> JournalParts.write(copy, partBytes, rows), journal.chargedBytes);
     } else {
       JournalParts.write(journal, partBytes, sink::add);
     }
+  }
+
+  /** Fails this snapshot instead of the process. A later one finds the journal closed. */
+  private static void refuse(Consumer<byte[]> rows) {
+    throw new UncheckedIOException(
+        new IOException(
+            "a journal holds a value that is too large to be saved until it is stable"));
   }
 
   @Override

@@ -61,6 +61,7 @@ public final class Recorder implements WriteRecorder {
   private final OperationSink sink;
   private final Requests requests = new Requests();
   private final GroupProgress groups;
+  private final OversizedKeys oversized;
 
   private final List<Change> changes = new ArrayList<>();
   private final ChangedKeys changedKeys = new ChangedKeys();
@@ -92,6 +93,7 @@ public final class Recorder implements WriteRecorder {
     this.region = region;
     this.sink = sink;
     groups = new GroupProgress(keyspaces, sink);
+    oversized = new OversizedKeys(keyspaces, memory.budget());
   }
 
   @Override
@@ -127,6 +129,7 @@ public final class Recorder implements WriteRecorder {
     if (refusal != null) {
       throw refusal;
     }
+    oversized.check(spec, args, selected);
     inCommand = true;
     database = selected;
     changeCountAtStart = keyspaces.changeCount();

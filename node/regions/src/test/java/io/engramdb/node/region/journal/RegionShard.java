@@ -41,7 +41,7 @@ import java.util.regex.Pattern;
 
 /** A real shard of a region: a primary, a replica, and a log that commits when it is told to. */
 final class RegionShard {
-  static final CommandTable TABLE = table();
+  static final CommandTable TABLE = table(Features.installed());
 
   private static final Pattern LENGTHS = Pattern.compile("[$*][0-9]+\r\n");
 
@@ -70,6 +70,8 @@ final class RegionShard {
   private final boolean flash;
   private final FeatureVersion version;
   private final int databases;
+  private final Features features;
+  private final CommandTable table;
   final MemoryColdStore store = new MemoryColdStore(Runnable::run);
   private final ArrayDeque<byte[]> inFlight = new ArrayDeque<>();
   private final EffectReader reader = new EffectReader();
@@ -103,25 +105,41 @@ final class RegionShard {
     this(nowMs, flash, databases, FeatureVersion.LATEST);
   }
 
+  /** With a feature that is not installed. */
+  RegionShard(long nowMs, Features features) {
+    this(nowMs, false, 1, FeatureVersion.LATEST, features, table(features));
+  }
+
   private RegionShard(long nowMs, boolean flash, int databases, FeatureVersion version) {
+    this(nowMs, flash, databases, version, Features.installed(), TABLE);
+  }
+
+  private RegionShard(
+      long nowMs,
+      boolean flash,
+      int databases,
+      FeatureVersion version,
+      Features features,
+      CommandTable table) {
+    this.features = features;
+    this.table = table;
     this.version = version;
     this.flash = flash;
     this.databases = databases;
     replica = newKeyspaces();
-    replay = new ReplayExecutor(TABLE, replica);
+    replay = new ReplayExecutor(table, replica);
     failOver(nowMs);
   }
 
-  private static CommandTable table() {
+  private static CommandTable table(Features features) {
     CommandTable.Builder builder = new CommandTable.Builder();
-    AllCommands.dataFamilies(new ValueLimits()).forEach(builder::include);
+    AllCommands.dataFamilies(new ValueLimits(), features).forEach(builder::include);
     return builder.include(new TransactionCommands()).include(AllCommands.shardInLog()).build();
   }
 
   private Keyspaces newKeyspaces() {
     Keyspaces keyspaces =
-        Features.installed()
-            .attach(new Keyspaces(databases, databases == 1 ? SlotHash::slotOf : null));
+        features.attach(new Keyspaces(databases, databases == 1 ? SlotHash::slotOf : null));
     keyspaces.features().set(version);
     keyspaces.enableOverflow(new MemoryOverflowStore(new MemoryBudget(heapBytes)));
     stateOf(keyspaces).pager.fixedAllowanceBytes = journalAllowanceBytes;
@@ -253,7 +271,7 @@ final class RegionShard {
                 new NodeMetrics(),
                 1000,
                 new MemoryBudget(heapBytes)));
-    primary.start(CommandSet.of(TABLE));
+    primary.start(CommandSet.of(table));
     journal = RegionJournal.of(primary);
     setUp.accept(journal);
     primary.restore(copyOfReplica(), replay.runningChecksum(), replay.logTime(), records.size());
@@ -315,7 +333,7 @@ final class RegionShard {
     } else if (snapshot.walk.step(2)) {
       replica = snapshot.keys;
       stateOf(replica).loadRows(snapshot.rows);
-      replay = new ReplayExecutor(TABLE, replica);
+      replay = new ReplayExecutor(table, replica);
       replay.restore(snapshot.checksum, snapshot.timeMs, snapshot.records);
       records.subList(snapshot.records, records.size()).stream()
           .filter(record -> record.bytes.length() > 0)
