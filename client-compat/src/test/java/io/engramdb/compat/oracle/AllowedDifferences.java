@@ -179,6 +179,13 @@ final class AllowedDifferences {
                       && ours.isError()
                       && ours.text().contains("Unbalanced 'xread'")),
           new Rule(
+              "as in Valkey, the end of the range is optional",
+              command -> is(command, "BITCOUNT") && command.size() == 3,
+              (redis, ours) ->
+                  redis.isError()
+                      && redis.text().contains("syntax error")
+                      && (ours.type() == ':' || ours.text().contains("not an integer"))),
+          new Rule(
               "the newest entry can be asked for since Redis 7.4",
               command -> is(command, "XREAD") && has(command, "+"),
               (redis, ours) ->

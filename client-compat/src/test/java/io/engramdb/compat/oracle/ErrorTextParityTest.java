@@ -93,7 +93,7 @@ class ErrorTextParityTest {
       SETBIT str 4294967296 1
       SETBIT hash 0 1
       GETBIT str -1
-      BITCOUNT str 0
+      BITCOUNT str 0 1 BIT BIT
       BITCOUNT str 0 1 BOGUS
       BITCOUNT hash
       BITPOS str 2

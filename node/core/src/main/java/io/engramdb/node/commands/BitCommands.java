@@ -192,7 +192,7 @@ final class BitCommands implements CommandFamily {
     throw CommandError.SYNTAX;
   }
 
-  /** {@code BITCOUNT key [start end [BYTE|BIT]]} / integer / no effects / O(bytes). */
+  /** {@code BITCOUNT key [start [end [BYTE|BIT]]]} / integer / no effects / O(bytes). */
   private static void bitCount(ExecutionContext cx, Args args, ReplyWriter reply) {
     StringValue string = read(cx, args);
     if (string == null) {
@@ -201,11 +201,11 @@ final class BitCommands implements CommandFamily {
       return;
     }
     int words = args.count();
-    if (words == 3 || words > 5) {
+    if (words > 5) {
       throw CommandError.SYNTAX;
     }
     long start = words > 2 ? args.longAt(2) : 0;
-    long end = words > 2 ? args.longAt(3) : -1;
+    long end = words > 3 ? args.longAt(3) : -1;
     if (start < 0 && end < 0 && start > end) {
       reply.integer(0);
       return;

@@ -31,7 +31,9 @@ import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.commands.GeoQuery.Form;
 import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.value.GeoArea;
 import io.engramdb.node.engine.value.GeoHash;
+import io.engramdb.node.engine.value.GeoPolygon;
 import io.engramdb.node.engine.value.ScoreSum;
 import io.engramdb.node.engine.value.SortedSetValue;
 import io.engramdb.node.engine.value.ValueLimits;
@@ -228,10 +230,10 @@ final class GeoCommands implements CommandFamily {
 
   /**
    * {@code GEOSEARCH key FROMMEMBER member|FROMLONLAT lon lat BYRADIUS r unit|BYBOX w h unit
-   * [ASC|DESC] [COUNT n [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH]}, {@code GEOSEARCHSTORE}, {@code
-   * GEORADIUS}, {@code GEORADIUSBYMEMBER} and their {@code _RO} forms / array, of arrays if more
-   * than members are wanted; stored: its size / effects: DEL and ZADD of what is stored / O(log n +
-   * places in and around the shape).
+   * [ASC|DESC] [COUNT n [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH]}, or with {@code BYPOLYGON n lon
+   * lat ...} and no centre; {@code GEOSEARCHSTORE}, {@code GEORADIUS}, {@code GEORADIUSBYMEMBER}
+   * and their {@code _RO} forms / array, of arrays if more than members are wanted; stored: its
+   * size / effects: DEL and ZADD of what is stored / O(log n + places in and around the shape).
    */
   private void search(ExecutionContext cx, Args args, ReplyWriter reply, Form form) {
     int sourceWord = form == Form.SEARCH_STORE ? 2 : 1;
@@ -256,31 +258,51 @@ final class GeoCommands implements CommandFamily {
   private static List<Found> find(ExecutionContext cx, SortedSetValue set, GeoQuery query) {
     List<Found> found = new ArrayList<>();
     long limit = query.any ? query.count : Long.MAX_VALUE;
-    query
-        .shape()
-        .forEachRange(
-            (least, end) -> {
-              int from = set.countBelow((score, array, offset, length) -> score < least);
-              set.visitRange(
-                  from,
-                  set.size() - from,
-                  (array, offset, length, score) -> {
-                    if (score >= end) {
-                      return false;
-                    }
-                    double longitude = GeoHash.longitude(score);
-                    double latitude = GeoHash.latitude(score);
-                    double metres = query.shape().distanceM(longitude, latitude);
-                    if (!Double.isNaN(metres)) {
-                      Allocations.element(cx.memory(), length + 2L * Double.BYTES);
-                      byte[] member = Arrays.copyOfRange(array, offset, offset + length);
-                      found.add(new Found(member, score, longitude, latitude, metres));
-                    }
-                    return found.size() < limit;
-                  });
-              return found.size() < limit;
-            });
+    GeoArea area = query.shape();
+    if (area instanceof GeoPolygon polygon) {
+      checkEffort(polygon, set);
+    }
+    area.forEachRange(
+        (least, end) -> {
+          int from = countBelow(set, least);
+          set.visitRange(
+              from,
+              set.size() - from,
+              (array, offset, length, score) -> {
+                if (score >= end) {
+                  return false;
+                }
+                double longitude = GeoHash.longitude(score);
+                double latitude = GeoHash.latitude(score);
+                double metres = area.distanceM(longitude, latitude);
+                if (!Double.isNaN(metres)) {
+                  Allocations.element(cx.memory(), length + 2L * Double.BYTES);
+                  byte[] member = Arrays.copyOfRange(array, offset, offset + length);
+                  found.add(new Found(member, score, longitude, latitude, metres));
+                }
+                return found.size() < limit;
+              });
+          return found.size() < limit;
+        });
     return found;
+  }
+
+  /** Each place near a polygon is tested against all its edges, while the shard waits. */
+  private static void checkEffort(GeoPolygon polygon, SortedSetValue set) {
+    long[] nearby = {0};
+    polygon.forEachRange(
+        (least, end) -> {
+          nearby[0] += countBelow(set, end) - countBelow(set, least);
+          return true;
+        });
+    if (nearby[0] * polygon.vertexCount() > Integer.MAX_VALUE) {
+      throw CommandError.err(
+          "BYPOLYGON has too many vertices for the " + nearby[0] + " places in and around it");
+    }
+  }
+
+  private static int countBelow(SortedSetValue set, double bound) {
+    return set.countBelow((score, array, offset, length) -> score < bound);
   }
 
   private static void reply(List<Found> found, GeoQuery query, ReplyWriter reply) {

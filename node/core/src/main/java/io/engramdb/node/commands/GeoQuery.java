@@ -2,7 +2,9 @@ package io.engramdb.node.commands;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.engine.value.GeoArea;
 import io.engramdb.node.engine.value.GeoHash;
+import io.engramdb.node.engine.value.GeoPolygon;
 import io.engramdb.node.engine.value.GeoShape;
 import io.engramdb.node.engine.value.SortedSetValue;
 import java.util.Locale;
@@ -24,6 +26,10 @@ final class GeoQuery {
   private static final CommandError NO_COUNT = CommandError.err("COUNT must be > 0");
   private static final CommandError ANY_OF_ALL =
       CommandError.err("the ANY argument requires COUNT argument");
+  private static final CommandError NO_VERTEX_COUNT =
+      CommandError.err("invalid number of vertices");
+  private static final CommandError FEW_VERTICES =
+      CommandError.err("GEOSEARCH BYPOLYGON must have at least 3 vertices");
 
   /** Which command. */
   enum Form {
@@ -59,6 +65,7 @@ final class GeoQuery {
   private boolean fromPlace;
   private boolean byRadius;
   private boolean byBox;
+  private @Nullable GeoPolygon polygon;
 
   /** Metres of the unit of the request. */
   double unit = 1;
@@ -132,6 +139,12 @@ final class GeoQuery {
   }
 
   private int shapeOption(int at, int left) {
+    if (args.is(at, "BYPOLYGON") && left >= 1 && !(fromMember || fromPlace || byRadius || byBox)) {
+      return polygon(at + 1, left - 1);
+    }
+    if (polygon != null) {
+      throw CommandError.SYNTAX;
+    }
     if (args.is(at, "FROMMEMBER") && left >= 1 && !fromPlace) {
       if (set != null) {
         fromMember(at + 1);
@@ -164,17 +177,35 @@ final class GeoQuery {
     throw CommandError.SYNTAX;
   }
 
+  /** Reads the count of vertices and their coordinates; returns how many words those are. */
+  private int polygon(int countWord, int left) {
+    long vertices = args.longAt(countWord, NO_VERTEX_COUNT);
+    if (vertices < 3 || vertices > left / 2) {
+      throw FEW_VERTICES;
+    }
+    double[] longitudes = new double[(int) vertices];
+    double[] latitudes = new double[(int) vertices];
+    for (int i = 0; i < longitudes.length; i++) {
+      double[] vertex = place(args, countWord + 1 + 2 * i);
+      longitudes[i] = vertex[0];
+      latitudes[i] = vertex[1];
+    }
+    polygon = new GeoPolygon(longitudes, latitudes);
+    return 1 + 2 * longitudes.length;
+  }
+
   private void checkTogether() {
     if (storeWord > 0 && (withDistance || withHash || withPlace)) {
       String what = form == Form.SEARCH_STORE ? "GEOSEARCHSTORE" : "STORE option in GEORADIUS";
       throw CommandError.err(
           what + " is not compatible with WITHDIST, WITHHASH and WITHCOORD options");
     }
-    if (form.isSearch() && !fromMember && !fromPlace) {
+    boolean needsCentre = form.isSearch() && polygon == null;
+    if (needsCentre && !fromMember && !fromPlace) {
       throw CommandError.err(
           "exactly one of FROMMEMBER or FROMLONLAT can be specified for " + args.textToZero(0));
     }
-    if (form.isSearch() && !byRadius && !byBox) {
+    if (needsCentre && !byRadius && !byBox) {
       throw CommandError.err(
           "exactly one of BYRADIUS and BYBOX can be specified for " + args.textToZero(0));
     }
@@ -216,7 +247,10 @@ final class GeoQuery {
     latitude = GeoHash.latitude(score);
   }
 
-  GeoShape shape() {
+  GeoArea shape() {
+    if (polygon != null) {
+      return polygon;
+    }
     return byBox
         ? GeoShape.box(longitude, latitude, widthM, heightM)
         : GeoShape.circle(longitude, latitude, radiusM);

@@ -17,12 +17,15 @@ final class ScanOptions {
   enum Kind {
     KEYS,
     FIELDS,
-    MEMBERS
+    MEMBERS,
+    SCORED_MEMBERS
   }
 
   private static final CommandError INVALID_CURSOR = CommandError.err("invalid cursor");
   private static final CommandError ONLY_FIELDS_HAVE_VALUES =
       CommandError.err("NOVALUES option can only be used in HSCAN");
+  private static final CommandError ONLY_MEMBERS_HAVE_SCORES =
+      CommandError.err("NOSCORES option can only be used in ZSCAN");
   private static final int DEFAULT_COUNT = 10;
 
   /** Buckets visited at most for each element asked for; empty ones cost time too. */
@@ -35,7 +38,7 @@ final class ScanOptions {
   /** Name of the only type wanted, or null. */
   @Nullable String type;
 
-  /** Whether a scan shows only the names of fields. */
+  /** Whether a scan shows only the names of fields, or members without their scores. */
   boolean withoutValues;
 
   private ScanOptions(long cursor) {
@@ -68,9 +71,10 @@ final class ScanOptions {
   ScanOptions options(Args args, int from, Kind kind) {
     int at = from;
     while (at < args.count()) {
-      if (args.is(at, "NOVALUES")) {
-        if (kind != Kind.FIELDS) {
-          throw ONLY_FIELDS_HAVE_VALUES;
+      boolean noScores = args.is(at, "NOSCORES");
+      if (noScores || args.is(at, "NOVALUES")) {
+        if (kind != (noScores ? Kind.SCORED_MEMBERS : Kind.FIELDS)) {
+          throw noScores ? ONLY_MEMBERS_HAVE_SCORES : ONLY_FIELDS_HAVE_VALUES;
         }
         withoutValues = true;
         at++;

@@ -261,8 +261,8 @@ final class SortedSetCommands implements CommandFamily {
   }
 
   /**
-   * {@code ZSCAN key cursor [MATCH pattern] [COUNT n]} / next cursor and an array of members and
-   * scores / no effects / O(n), a packed set whole.
+   * {@code ZSCAN key cursor [MATCH pattern] [COUNT n] [NOSCORES]} / next cursor and an array of
+   * members and scores / no effects / O(n), a packed set whole.
    */
   private static void zScan(ExecutionContext cx, Args args, ReplyWriter reply) {
     ScanOptions scan = ScanOptions.at(args, 2);
@@ -273,7 +273,7 @@ final class SortedSetCommands implements CommandFamily {
       reply.array(0);
       return;
     }
-    scan.options(args, 3, ScanOptions.Kind.MEMBERS);
+    scan.options(args, 3, ScanOptions.Kind.SCORED_MEMBERS);
     List<byte[]> found = new ArrayList<>();
     // Upstream prints a score as it is kept: as text while packed, with 17 digits from then on.
     boolean packed = set.encoding().equals("listpack");
@@ -282,11 +282,14 @@ final class SortedSetCommands implements CommandFamily {
           if (scan.matches(array, offset, length)) {
             Allocations.element(cx.memory(), length);
             found.add(Arrays.copyOfRange(array, offset, offset + length));
-            found.add(packed ? Doubles.bytes(score) : ScoreText.generalBytes(score));
+            if (!scan.withoutValues) {
+              found.add(packed ? Doubles.bytes(score) : ScoreText.generalBytes(score));
+            }
           }
           return true;
         };
-    long cursor = scan.nextPage(at -> set.scan(at, visitor), () -> found.size() / 2);
+    int perMember = scan.withoutValues ? 1 : 2;
+    long cursor = scan.nextPage(at -> set.scan(at, visitor), () -> found.size() / perMember);
     reply.bulk(cursor);
     reply.array(found.size());
     found.forEach(reply::bulk);

@@ -6,7 +6,7 @@ package io.engramdb.node.engine.value;
  * <p>Which cells, and in what order, is upstream's way: it shows in the order of unsorted results.
  * Immutable.
  */
-public final class GeoShape {
+public final class GeoShape implements GeoArea {
 
   /** Half the length of the equator on the Mercator map, metres. */
   private static final double MERCATOR_MAX_M = 20037726.37;
@@ -42,7 +42,7 @@ public final class GeoShape {
     return new GeoShape(longitude, latitude, false, widthM, heightM);
   }
 
-  /** Metres from the middle to a place; NaN if the place is outside. */
+  @Override
   public double distanceM(double otherLongitude, double otherLatitude) {
     if (!circle) {
       if (GeoHash.latitudeDistanceM(otherLatitude, latitude) > heightM / 2
@@ -68,7 +68,7 @@ public final class GeoShape {
     boolean range(double least, double end);
   }
 
-  /** Shows the ranges of scores that can hold places of this shape. */
+  @Override
   public void forEachRange(ScoreRanges ranges) {
     double latitudeDelta = GeoHash.latitudeDegrees(heightM / 2);
     double south = latitude - latitudeDelta;
