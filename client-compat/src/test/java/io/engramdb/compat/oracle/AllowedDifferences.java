@@ -179,6 +179,14 @@ final class AllowedDifferences {
                       && ours.isError()
                       && ours.text().contains("Unbalanced 'xread'")),
           new Rule(
+              "as in Valkey, ID takes several ids",
+              command -> is(command, "CLIENT") && has(command, "KILL") && has(command, "ID"),
+              (redis, ours) ->
+                  redis.isError()
+                      && redis.text().contains("syntax error")
+                      && ours.type() == ':'
+                      && ours.text().equals("0")),
+          new Rule(
               "as in Valkey, the end of the range is optional",
               command -> is(command, "BITCOUNT") && command.size() == 3,
               (redis, ours) ->

@@ -66,14 +66,16 @@ public final class ClientCommands implements CommandFamily {
           "    Close the connection from that address.",
           "KILL <option> <value> [<option> <value> [...]]",
           "    Close every connection for which all options hold:",
-          "    * ADDR <ip:port>, LADDR <ip:port>: its address, or ours",
-          "    * ID <client-id>: its number",
-          "    * MAXAGE <seconds>: connected for at least so long",
+          "    * ADDR <ip:port>, IP <ip>, LADDR <ip:port>: its address, or ours",
+          "    * ID <client-id> [...]: its number",
           "    * TYPE (NORMAL|MASTER|REPLICA|PUBSUB): its kind",
           "    * USER <username>: who it has logged in as",
+          "    * NAME, LIB-NAME, LIB-VER, DB, FLAGS, CAPA <value>: that field of CLIENT LIST",
+          "    * NOT-<one of the above> <value>: the opposite",
+          "    * MAXAGE <seconds>, IDLE <seconds>: connected, or idle, for at least so long",
           "    * SKIPME (YES|NO): never this one (default: yes)",
-          "LIST [TYPE (NORMAL|MASTER|REPLICA|PUBSUB)] [ID <client-id> [...]]",
-          "    All connections, or some of them, one per line.",
+          "LIST [<option> <value> [...]]",
+          "    All connections, or those that the options of KILL select, one per line.",
           "NO-EVICT (ON|OFF)",
           "    Keep this connection when connections are closed for want of memory.",
           "NO-TOUCH (ON|OFF)",
@@ -224,31 +226,11 @@ public final class ClientCommands implements CommandFamily {
     out.verbatim("txt", latin1(lines));
   }
 
-  /** {@code CLIENT LIST [TYPE type] [ID id ...]}; reply: text; no effects; O(connections). */
+  /** {@code CLIENT LIST [option value ...]}; reply: text; no effects; O(connections). */
   private void list(ExecutionContext context, Args args, ReplyWriter out) {
     StringBuilder lines = new StringBuilder();
-    if (args.count() == 4 && args.is(2, "TYPE")) {
-      ConnectedClient.Kind kind = ClientFilter.kind(args.textToZero(3));
-      for (ConnectedClient client : clients.get().clients()) {
-        if (client.kind() == kind) {
-          line(lines, client, context, args);
-        }
-      }
-    } else if (args.count() > 3 && args.is(2, "ID")) {
-      CommandError invalid = CommandError.err("Invalid client ID");
-      for (int word = 3; word < args.count(); word++) {
-        ConnectedClient client = clients.get().find(args.longAt(word, invalid));
-        if (client != null) {
-          line(lines, client, context, args);
-        }
-      }
-    } else if (args.count() == 2) {
-      for (ConnectedClient client : clients.get().clients()) {
-        line(lines, client, context, args);
-      }
-    } else {
-      throw CommandError.SYNTAX;
-    }
+    ClientFilter.ofList(context, args, users)
+        .forEach(clients.get(), client -> line(lines, client, context, args));
     out.verbatim("txt", latin1(lines));
   }
 
@@ -273,19 +255,17 @@ public final class ClientCommands implements CommandFamily {
   private void kill(ExecutionContext context, Args args, ReplyWriter out) {
     if (args.count() == 3) {
       String address = args.text(2);
-      if (kill(context, client -> client.state().address.equals(address), false) == 0) {
+      if (kill(context, client -> client.state().address.equals(address)) == 0) {
         throw CommandError.err("No such client");
       }
       out.ok();
       return;
     }
-    ClientFilter filter = ClientFilter.parse(args, 2, users, context.nowMs());
-    out.integer(kill(context, filter::accepts, filter.skipsAsker()));
+    out.integer(kill(context, ClientFilter.ofKill(context, args, users)::accepts));
   }
 
   /** Closes the clients; the one who asks gets its reply first. */
-  private int kill(
-      ExecutionContext context, Predicate<ConnectedClient> filter, boolean skipsAsker) {
+  private int kill(ExecutionContext context, Predicate<ConnectedClient> filter) {
     ClientState asker = context.client();
     int killed =
         clients
@@ -293,7 +273,7 @@ public final class ClientCommands implements CommandFamily {
             .kill(
                 client -> client.state() != asker && filter.test(client) && mayEnd(asker, client));
     ConnectedClient self = clients.get().find(asker.id);
-    if (!skipsAsker && self != null && filter.test(self)) {
+    if (self != null && filter.test(self)) {
       asker.closeAfterReply = true;
       killed++;
     }

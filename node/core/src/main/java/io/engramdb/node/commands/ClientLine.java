@@ -69,7 +69,7 @@ final class ClientLine {
     out.append(name).append('=').append(value).append(' ');
   }
 
-  private static String flags(ConnectedClient client) {
+  static String flags(ConnectedClient client) {
     ClientState state = client.state();
     StringBuilder flags = new StringBuilder();
     if (client.kind() == ConnectedClient.Kind.REPLICA) {
