@@ -60,6 +60,7 @@ final class CommandWalk {
       latency latest; latency reset; module list; pfdebug encoding k; pfselftest
       hotkeys start metrics 1 cpu; hotkeys get; hotkeys stop; hotkeys reset
       keystats bigkeys; keystats bigslots; keystats hotslots
+      commandlog get 1 slow; commandlog len slow; commandlog reset slow
       slowlog get; slowlog len; slowlog reset; flushall; flushdb; function flush; script flush
       """;
 

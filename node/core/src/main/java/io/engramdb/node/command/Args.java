@@ -191,6 +191,23 @@ public final class Args {
     return total;
   }
 
+  /** The size of the request as a RESP array of bulk strings. */
+  public long encodedBytes() {
+    long total = headerBytes(count);
+    for (int i = 0; i < count; i++) {
+      total += (long) length(i) + headerBytes(length(i)) + "\r\n".length();
+    }
+    return total;
+  }
+
+  private static int headerBytes(int number) {
+    int bytes = "$0\r\n".length();
+    for (int rest = number; rest >= 10; rest /= 10) {
+      bytes++;
+    }
+    return bytes;
+  }
+
   /** Whether the word equals this upper-case ASCII text, without regard to case. */
   public boolean is(int word, String upperCase) {
     int length = length(word);

@@ -108,6 +108,7 @@ public final class AllCommands {
         new ReplicationCommands(services),
         new ConfigCommands(services),
         new DiagnosticsCommands(services),
+        new CommandLogCommands(services),
         new DebugCommands(services),
         new LatencyCommands(services),
         new ClusterCommands(services),

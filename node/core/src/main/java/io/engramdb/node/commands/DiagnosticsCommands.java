@@ -28,15 +28,11 @@ import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.engine.Entry;
-import io.engramdb.node.metrics.SlowLog;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** SLOWLOG, MEMORY, LOLWUT. Upstream behaviour: Redis 7.2 {@code slowlog.c}, {@code object.c}. */
 public final class DiagnosticsCommands implements CommandFamily {
-
-  private static final CommandError BAD_COUNT =
-      CommandError.err("count should be greater than or equal to -1");
 
   private static final long DEFAULT_SLOWLOG_COUNT = 10;
 
@@ -122,23 +118,8 @@ public final class DiagnosticsCommands implements CommandFamily {
     if (args.count() > 3) {
       throw HelpReply.unknownOrArity(args);
     }
-    long count = args.count() == 3 ? args.longAt(2, BAD_COUNT) : DEFAULT_SLOWLOG_COUNT;
-    if (count < -1) {
-      throw BAD_COUNT;
-    }
-    int limit = count == -1 ? Integer.MAX_VALUE : (int) Math.min(count, Integer.MAX_VALUE);
-    List<SlowLog.SlowCommand> entries = services.metrics().slowLog().newest(limit);
-    reply.array(entries.size());
-    for (SlowLog.SlowCommand entry : entries) {
-      reply.array(6);
-      reply.integer(entry.id());
-      reply.integer(entry.atSeconds());
-      reply.integer(entry.elapsedUsec());
-      reply.array(entry.words().size());
-      entry.words().forEach(word -> reply.bulk(word.array()));
-      reply.bulk(entry.clientAddress());
-      reply.bulk(entry.clientName().array());
-    }
+    long count = args.count() == 3 ? CommandLogCommands.count(args) : DEFAULT_SLOWLOG_COUNT;
+    CommandLogCommands.writeNewest(services.metrics().slowLog(), count, reply);
   }
 
   /** {@code SLOWLOG LEN}; reply: integer. */

@@ -50,10 +50,6 @@ final class NewerParameters {
     t.words("cluster-config-save-behavior", "sync").withoutEffect().hidden();
     t.integer("cluster-manual-failover-timeout", 5000, -1, LONG).withoutEffect().hidden();
     t.integer("cluster-slot-migration-log-max-len", 1000, -1, LONG).withoutEffect().hidden();
-    t.integer("commandlog-large-reply-max-len", 128, -1, LONG).withoutEffect().hidden();
-    t.integer("commandlog-large-request-max-len", 128, -1, LONG).withoutEffect().hidden();
-    t.words("commandlog-reply-larger-than", "1048576").withoutEffect().hidden();
-    t.words("commandlog-request-larger-than", "1048576").withoutEffect().hidden();
     t.bool("dual-channel-replication-enabled", false).withoutEffect().hidden();
     t.integer("events-per-io-thread", 2, -1, LONG).withoutEffect().hidden();
     t.bool("extended-redis-compatibility", false).withoutEffect().hidden();

@@ -271,6 +271,10 @@ final class RedisParameters {
     t.integer("slowlog-max-len", 128, 0, 1_000_000)
         .alias("commandlog-slow-execution-max-len")
         .tunable();
+    t.integer("commandlog-request-larger-than", 1048576, -1, LONG).tunable();
+    t.integer("commandlog-reply-larger-than", 1048576, -1, LONG).tunable();
+    t.integer("commandlog-large-request-max-len", 128, 0, 1_000_000).tunable();
+    t.integer("commandlog-large-reply-max-len", 128, 0, 1_000_000).tunable();
     t.integer("latency-monitor-threshold", 0, 0, LONG).tunable();
     t.bool("latency-tracking", true).tunable();
     t.row("cluster-slot-stats-enabled", SpecialTypes.slotStatistics(), "no").tunable();

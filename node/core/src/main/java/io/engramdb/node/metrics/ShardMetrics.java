@@ -9,10 +9,19 @@ public record ShardMetrics(
     ErrorStats errors,
     NodeMetrics node,
     SlowLog slowLog,
+    SlowLog largeRequests,
+    SlowLog largeReplies,
     List<MetricSource> sources) {
 
   public ShardMetrics() {
-    this(new CommandStats(), new ErrorStats(), new NodeMetrics(), new SlowLog(), new ArrayList<>());
+    this(
+        new CommandStats(),
+        new ErrorStats(),
+        new NodeMetrics(),
+        new SlowLog(),
+        new SlowLog(),
+        new SlowLog(),
+        new ArrayList<>());
   }
 
   /** CONFIG RESETSTAT. */

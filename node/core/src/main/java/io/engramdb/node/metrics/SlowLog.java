@@ -13,8 +13,9 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The slowest recent commands, newest first. Long requests are cut, passwords are left out. Shard
- * thread only, but for the two settings.
+ * The recent commands whose cost reached a threshold, newest first. The cost is microseconds in the
+ * slow log, and bytes in the logs of large requests and replies. Long requests are cut, passwords
+ * are left out. Shard thread only, but for the two settings.
  */
 public final class SlowLog {
 
@@ -26,42 +27,53 @@ public final class SlowLog {
 
   private static final Bytes REDACTED = Bytes.utf8("(redacted)");
 
-  /** One command that took too long. */
+  /** One command that cost too much. */
   public record SlowCommand(
       long id,
       long atSeconds,
-      long elapsedUsec,
+      long cost,
       List<Bytes> words,
       String clientAddress,
       Bytes clientName) {}
 
   private final Deque<SlowCommand> entries = new ArrayDeque<>();
-  private volatile long thresholdUsec = 10_000;
+  private volatile long threshold = 10_000;
   private volatile int maxEntries = 128;
   private long nextId;
 
-  /** The directive {@code slowlog-log-slower-than}: negative for never, 0 for every command. */
-  public void setThresholdUsec(long usec) {
-    thresholdUsec = usec;
+  /** The least cost of an entry: negative for never, 0 for every command. */
+  public void setThreshold(long cost) {
+    threshold = cost;
   }
 
-  /** The directive {@code slowlog-max-len}. */
+  /** The directive {@code slowlog-max-len}, or its equivalent. */
   public void setMaxEntries(int entryCount) {
     maxEntries = entryCount;
   }
 
+  /** Whether a command of this cost is kept. */
+  public boolean keeps(long cost) {
+    long least = threshold;
+    return least >= 0 && cost >= least;
+  }
+
   /** Keeps the command if it took too long. */
   public void offer(CommandSpec spec, Args args, ClientState client, long elapsedNs, long nowMs) {
-    long threshold = thresholdUsec;
-    long elapsedUsec = elapsedNs / 1000;
-    if (threshold < 0 || elapsedUsec < threshold || spec.has(CommandFlag.SKIP_SLOWLOG)) {
+    if (keeps(elapsedNs / 1000)) {
+      add(spec, args, client, elapsedNs / 1000, nowMs);
+    }
+  }
+
+  /** Keeps the command, unless it is one that no log shows. */
+  public void add(CommandSpec spec, Args args, ClientState client, long cost, long nowMs) {
+    if (spec.has(CommandFlag.SKIP_SLOWLOG)) {
       return;
     }
     entries.addFirst(
         new SlowCommand(
             nextId++,
             nowMs / 1000,
-            elapsedUsec,
+            cost,
             wordsOf(spec, args),
             client.address,
             Excerpt.of(client.name)));

@@ -508,10 +508,15 @@ public final class CommandExecutor implements TransactionPort {
 
   private void runMetered(CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {
     CommandMeter active = meter;
-    int mark = active == null ? 0 : reply.mark();
+    int mark = reply.mark();
     long elapsedNanos = run(spec, args, client, reply);
-    if (active != null && !repeats() && !outcome.isUnfinished()) {
-      active.record(spec, args, elapsedNanos, reply.mark() - mark);
+    if (repeats() || outcome.isUnfinished()) {
+      return;
+    }
+    int replyBytes = reply.mark() - mark;
+    listener.replied(spec, args, client, replyBytes);
+    if (active != null) {
+      active.record(spec, args, elapsedNanos, replyBytes);
       // The next command of a pipeline must not be charged for the meter.
       clockNanos = System.nanoTime();
     }

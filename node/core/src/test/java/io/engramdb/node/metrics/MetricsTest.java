@@ -100,7 +100,7 @@ class MetricsTest {
   @Test
   void theSlowLogKeepsTheNewestAndCutsLongRequests() {
     SlowLog log = new SlowLog();
-    log.setThresholdUsec(5);
+    log.setThreshold(5);
     log.setMaxEntries(2);
     String[] words = new String[40];
     java.util.Arrays.fill(words, "w");
@@ -114,7 +114,7 @@ class MetricsTest {
     SlowLog.SlowCommand newest = log.newest(1).getFirst();
     assertEquals(2, newest.id());
     assertEquals(3, newest.atSeconds());
-    assertEquals(8, newest.elapsedUsec());
+    assertEquals(8, newest.cost());
     assertEquals(32, newest.words().size());
     assertEquals(Bytes.utf8("... (9 more arguments)"), newest.words().get(31));
     assertEquals(Bytes.utf8("x".repeat(128) + "... (72 more bytes)"), newest.words().get(1));
@@ -126,7 +126,7 @@ class MetricsTest {
   @Test
   void theSlowLogHoldsNoPasswords() {
     SlowLog log = new SlowLog();
-    log.setThresholdUsec(0);
+    log.setThreshold(0);
     Secrets options = Secrets.ofOptions(2, Map.of("REQUIREPASS", 1, "AUTH", 2));
     CommandSpec spec = builder.other("x", "1.0.0", -1, (c, a, r) -> {}).add(ON_ANCHOR, options);
     log.offer(spec, Args.of("config", "SET", "maxmemory", "1", "RequirePass", "pw"), client, 1, 1);

@@ -8,11 +8,6 @@ import io.engramdb.node.command.KeySpec;
 
 /** What one command has cost, and for which keys. One instance is filled again for each command. */
 final class CommandCost {
-  /** A type byte and a line end, around the number in a RESP header. */
-  private static final int HEADER_BYTES = 3;
-
-  private static final int LINE_END_BYTES = 2;
-
   long cpuNanos;
   long requestBytes;
   long replyBytes;
@@ -37,10 +32,7 @@ final class CommandCost {
     }
     cpuNanos = elapsedNanos;
     replyBytes = writtenBytes;
-    requestBytes = headerBytes(args.count());
-    for (int i = 0; i < args.count(); i++) {
-      requestBytes += (long) args.length(i) + headerBytes(args.length(i)) + LINE_END_BYTES;
-    }
+    requestBytes = args.encodedBytes();
     return true;
   }
 
@@ -52,14 +44,6 @@ final class CommandCost {
   /** False for the channel of a sharded Pub/Sub command. */
   static boolean namesKeys(KeySpec keys) {
     return !keys.flags().contains(KeyFlag.NOT_KEY);
-  }
-
-  private static int headerBytes(int number) {
-    int digits = 1;
-    for (int rest = number; rest >= 10; rest /= 10) {
-      digits++;
-    }
-    return HEADER_BYTES + digits;
   }
 
   int keyCount() {

@@ -89,9 +89,13 @@ final class ConfigBindings {
 
   private void bindMetrics(ShardMetrics metrics) {
     // The thresholds are not queued, so they apply to the next command of the same pipeline.
-    scope.followNumber("slowlog-log-slower-than", metrics.slowLog()::setThresholdUsec);
+    scope.followNumber("slowlog-log-slower-than", metrics.slowLog()::setThreshold);
+    scope.followNumber("commandlog-request-larger-than", metrics.largeRequests()::setThreshold);
+    scope.followNumber("commandlog-reply-larger-than", metrics.largeReplies()::setThreshold);
     scope.followNumber("latency-monitor-threshold", metrics.node().events::setThresholdMs);
     number("slowlog-max-len", n -> metrics.slowLog().setMaxEntries((int) n));
+    number("commandlog-large-request-max-len", n -> metrics.largeRequests().setMaxEntries((int) n));
+    number("commandlog-large-reply-max-len", n -> metrics.largeReplies().setMaxEntries((int) n));
     flag("latency-tracking", metrics.commands()::setLatencyTracking);
   }
 

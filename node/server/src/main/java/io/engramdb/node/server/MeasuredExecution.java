@@ -49,6 +49,17 @@ final class MeasuredExecution implements ExecutionListener {
   }
 
   @Override
+  public void replied(CommandSpec spec, Args args, ClientState client, int replyBytes) {
+    long requestBytes = args.encodedBytes();
+    if (metrics.largeRequests().keeps(requestBytes)) {
+      metrics.largeRequests().add(spec, args, client, requestBytes, nowMs.getAsLong());
+    }
+    if (metrics.largeReplies().keeps(replyBytes)) {
+      metrics.largeReplies().add(spec, args, client, replyBytes, nowMs.getAsLong());
+    }
+  }
+
+  @Override
   public void timedOut(CommandSpec spec) {
     metrics.commands().executed(spec, 0, true);
   }
