@@ -53,7 +53,7 @@ final class CommandWalk {
       replconf listening-port 1; client kill user engram_admin; client kill type normal
       client list; client no-evict on; client pause 1; client unblock 1; client unpause
       cluster count-failure-reports x; cluster replicas x; cluster slaves x
-      cluster migration status all; config get *; config resetstat
+      cluster migration status all; cluster flushslot 1; config get *; config resetstat
       config set notify-keyspace-events Egx; config set maxmemory-policy volatile-ttl
       ft.config set default_dialect 2; engram admin; engram archive; engram config; engram members
       latency doctor; latency graph command; latency histogram; latency history command

@@ -2,6 +2,7 @@ package io.engramdb.node.cluster;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
+import java.nio.charset.StandardCharsets;
 
 /**
  * The slot of a key: CRC16 of the key, or of its hash tag, modulo 16384.
@@ -15,6 +16,9 @@ public final class SlotHash {
   public static final int SLOT_COUNT = SlotSet.COUNT;
 
   private static final int POLYNOMIAL = 0x1021;
+
+  private static final String TAG_CHARACTERS =
+      "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
   /** At {@code 256 * n + b}, the checksum of the byte b followed by n zero bytes. */
   private static final char[] TABLE = table();
@@ -52,6 +56,31 @@ public final class SlotHash {
       }
     }
     return crc16(buffer, offset, end) & (SLOT_COUNT - 1);
+  }
+
+  /**
+   * Whether all keys that match have the slot of the pattern: no wildcard precedes its hash tag.
+   */
+  public static boolean fixesSlot(Args args, int pattern) {
+    String text = args.text(pattern);
+    int open = text.indexOf('{');
+    int close = open < 0 ? -1 : text.indexOf('}', open);
+    int end = close > open + 1 ? close : text.length();
+    return text.chars().limit(end).noneMatch(letter -> "*?[\\".indexOf(letter) >= 0);
+  }
+
+  /** The first hash tag of three letters or digits that has this slot. Every slot has one. */
+  public static String tagOf(int slot) {
+    byte[] tag = new byte[3];
+    int base = TAG_CHARACTERS.length();
+    for (int number = 0; ; number++) {
+      tag[0] = (byte) TAG_CHARACTERS.charAt(number / base / base);
+      tag[1] = (byte) TAG_CHARACTERS.charAt(number / base % base);
+      tag[2] = (byte) TAG_CHARACTERS.charAt(number % base);
+      if (slotOf(tag, 0, tag.length) == slot) {
+        return new String(tag, StandardCharsets.US_ASCII);
+      }
+    }
   }
 
   private static int indexOf(byte[] buffer, int start, int end, char wanted) {

@@ -112,6 +112,7 @@ public final class AllCommands {
         new DebugCommands(services),
         new LatencyCommands(services),
         new ClusterCommands(services),
+        new SlotKeyCommands(),
         new IntrospectionCommands(services));
   }
 }

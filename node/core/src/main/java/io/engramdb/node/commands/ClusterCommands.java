@@ -58,6 +58,8 @@ public final class ClusterCommands implements CommandFamily {
           "    Reports that a node has failed; always 0, because nodes do not gossip.",
           "COUNTKEYSINSLOT <slot>",
           "    How many keys of a slot this node holds.",
+          "FLUSHSLOT <slot> [ASYNC|SYNC]",
+          "    Deletes the keys of a slot that this node holds.",
           "GETKEYSINSLOT <slot> <count>",
           "    Some keys of a slot that this node holds.",
           "INFO",

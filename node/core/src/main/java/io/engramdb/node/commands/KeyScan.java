@@ -34,6 +34,15 @@ final class KeyScan implements Consumer<Entry> {
     long cursor = options.nextPage(at -> keys.scan(at, this), () -> seen);
     reply.array(2);
     reply.bulk(cursor);
+    writeKeys(reply);
+  }
+
+  /** The keys that count towards the size of the page, whether they match or not. */
+  int seen() {
+    return seen;
+  }
+
+  void writeKeys(ReplyWriter reply) {
     reply.array(found.size());
     for (ByteRange key : found) {
       reply.bulk(key.array(), key.offset(), key.length());

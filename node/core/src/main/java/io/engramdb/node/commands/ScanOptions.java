@@ -16,6 +16,7 @@ final class ScanOptions {
   /** What a command scans: some options are for one alone. */
   enum Kind {
     KEYS,
+    KEYS_BY_SLOT,
     FIELDS,
     MEMBERS,
     SCORED_MEMBERS
@@ -41,7 +42,13 @@ final class ScanOptions {
   /** Whether a scan shows only the names of fields, or members without their scores. */
   boolean withoutValues;
 
-  private ScanOptions(long cursor) {
+  /** The word of the pattern; 0 if there is none. */
+  int patternWord;
+
+  /** The only slot wanted, or -1. */
+  int slot = -1;
+
+  ScanOptions(long cursor) {
     this.cursor = cursor;
   }
 
@@ -87,7 +94,10 @@ final class ScanOptions {
         count = args.longInRange(at + 1, 1, Long.MAX_VALUE, CommandError.SYNTAX);
       } else if (args.is(at, "MATCH")) {
         pattern = GlobPattern.of(args.copy(at + 1));
-      } else if (args.is(at, "TYPE") && kind == Kind.KEYS) {
+        patternWord = at + 1;
+      } else if (args.is(at, "SLOT") && kind == Kind.KEYS_BY_SLOT) {
+        slot = SlotCommands.slot(args, at + 1);
+      } else if (args.is(at, "TYPE") && (kind == Kind.KEYS || kind == Kind.KEYS_BY_SLOT)) {
         type =
             Excerpt.of(args.array(), args.offset(at + 1), args.length(at + 1))
                 .toLowerCase(Locale.ROOT);
@@ -101,8 +111,13 @@ final class ScanOptions {
 
   /** Visits buckets until {@code found} reaches COUNT; returns the cursor for the reply. */
   long nextPage(LongUnaryOperator visitBucket, IntSupplier found) {
+    return nextPage(visitBucket, found, 0);
+  }
+
+  /** The same, but an unfilled page ends after no fewer visits than these. */
+  long nextPage(LongUnaryOperator visitBucket, IntSupplier found, long minVisits) {
     return ScanCursor.THIS_PROCESS.advance(
-        cursor, maxVisits(), visitBucket, () -> found.getAsInt() >= count);
+        cursor, Math.max(minVisits, maxVisits()), visitBucket, () -> found.getAsInt() >= count);
   }
 
   /** How many buckets one call may visit. */

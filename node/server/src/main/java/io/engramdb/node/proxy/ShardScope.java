@@ -32,18 +32,7 @@ record ShardScope(RelayHost.Parts parts) implements EndpointScope {
     }
     int pattern = spec.routing().patternIndex().applyAsInt(args);
     return pattern == 0
-        || !fixesSlot(args, pattern)
+        || !SlotHash.fixesSlot(args, pattern)
         || !slots().contains(SlotHash.slotOf(args, pattern));
-  }
-
-  /**
-   * Whether all keys that match have the slot of the pattern: no wildcard precedes its hash tag.
-   */
-  private static boolean fixesSlot(Args args, int pattern) {
-    String text = args.text(pattern);
-    int open = text.indexOf('{');
-    int close = open < 0 ? -1 : text.indexOf('}', open);
-    int end = close > open + 1 ? close : text.length();
-    return text.chars().limit(end).noneMatch(letter -> "*?[\\".indexOf(letter) >= 0);
   }
 }

@@ -110,6 +110,7 @@ final class CommandMemoryCheck implements AutoCloseable {
     private MeteredShard emptyShard() {
       boolean onKeys =
           command.usesData()
+              && command.group() != CommandGroup.CLUSTER
               && command.group() != CommandGroup.SCRIPTING
               && command.group() != CommandGroup.SERVER;
       if (!onKeys) {

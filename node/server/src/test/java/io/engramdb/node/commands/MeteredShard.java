@@ -7,6 +7,7 @@ import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.MemoryBudget.Use;
+import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterView;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Args;
@@ -18,6 +19,7 @@ import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.engine.EvictionPolicy;
 import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.metrics.ShardMetrics;
@@ -74,6 +76,9 @@ final class MeteredShard {
     budget = new MemoryBudget(heapBytes);
     keyspaces = cluster ? new Keyspaces(1, SlotHash::slotOf) : new Keyspaces(16, null);
     Features.installed().attach(keyspaces).features().set(FeatureVersion.LATEST);
+    if (cluster) {
+      keyspaces.slots().load(ShardSlots.words(SlotSet.ALL, null, null, false));
+    }
     ShardMetrics metrics = new ShardMetrics();
     EffectLog log =
         (epoch, _, kind, _, _, _) -> {
