@@ -42,6 +42,7 @@ final class CommandWalk {
       cluster delslots 1; cluster delslotsrange 1 2; cluster failover; cluster flushslots
       cluster forget %SHARD%; cluster meet 127.0.0.1 %PORT%; cluster replicate %SHARD%
       cluster reset hard; cluster saveconfig; cluster set-config-epoch 1; cluster setslot 1 stable
+      cluster migrateslots slotsrange 1 1 node %SHARD%; cluster cancelslotmigrations
       regions set x; regions leave group 1; regions status; regions export 1 0 0
       regions digest 1 0 0; regions conflicts 1
       """;
@@ -53,6 +54,7 @@ final class CommandWalk {
       replconf listening-port 1; client kill user engram_admin; client kill type normal
       client list; client no-evict on; client pause 1; client unblock 1; client unpause
       cluster count-failure-reports x; cluster replicas x; cluster slaves x
+      cluster getslotmigrations
       cluster migration status all; cluster flushslot 1; config get *; config resetstat
       config set notify-keyspace-events Egx; config set maxmemory-policy volatile-ttl
       ft.config set default_dialect 2; engram admin; engram archive; engram config; engram members

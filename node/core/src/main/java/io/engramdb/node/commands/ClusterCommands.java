@@ -54,6 +54,8 @@ public final class ClusterCommands implements CommandFamily {
 
   private static final List<String> HELP =
       List.of(
+          "CANCELSLOTMIGRATIONS",
+          "    Cancels the migrations that MIGRATESLOTS has started on this node.",
           "COUNT-FAILURE-REPORTS <node-id>",
           "    Reports that a node has failed; always 0, because nodes do not gossip.",
           "COUNTKEYSINSLOT <slot>",
@@ -62,12 +64,16 @@ public final class ClusterCommands implements CommandFamily {
           "    Deletes the keys of a slot that this node holds.",
           "GETKEYSINSLOT <slot> <count>",
           "    Some keys of a slot that this node holds.",
+          "GETSLOTMIGRATIONS",
+          "    The running and recent migrations from and to this node.",
           "INFO",
           "    The state of the cluster.",
           "KEYSLOT <key>",
           "    The slot of a key.",
           "LINKS",
           "    Links of the cluster bus; always empty, because there is none.",
+          "MIGRATESLOTS SLOTSRANGE <first> <last> [...] NODE <node-id> [SLOTSRANGE ...]",
+          "    Moves slots of this shard to the shards of other primaries.",
           "MYID",
           "    The id of this node.",
           "MYSHARDID",

@@ -113,15 +113,20 @@ public final class SlotCommands {
     }
     SlotSet all = SlotSet.NONE;
     for (int i = FIRST; i < args.count(); i += 2) {
-      int first = slot(args, i);
-      int last = slot(args, i + 1);
-      if (first > last) {
-        throw CommandError.err(
-            "start slot number " + first + " is greater than end slot number " + last);
-      }
-      all = all.plus(SlotSet.of(first, last));
+      all = all.plus(range(args, i));
     }
     return all;
+  }
+
+  /** Parses two arguments as the first and the last slot of a range. */
+  public static SlotSet range(Args args, int word) {
+    int first = slot(args, word);
+    int last = slot(args, word + 1);
+    if (first > last) {
+      throw CommandError.err(
+          "start slot number " + first + " is greater than end slot number " + last);
+    }
+    return SlotSet.of(first, last);
   }
 
   private static void decide(
@@ -156,7 +161,8 @@ public final class SlotCommands {
     }
   }
 
-  private static String primaryOf(ClusterView view, String shard) {
+  /** The node id of a shard's primary, or the shard's id if none is known. */
+  public static String primaryOf(ClusterView view, String shard) {
     for (ShardDescriptor each : view.shards()) {
       if (each.id().equals(shard) && each.primary() != null) {
         return each.primary().id();

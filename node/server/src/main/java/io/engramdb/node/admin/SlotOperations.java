@@ -4,14 +4,12 @@ import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.admin.v1.SlotSizes;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterView;
-import io.engramdb.node.cluster.SlotImportCheck;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.command.SlotMoves;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.ShardSlots.Move;
 import io.engramdb.node.resharding.SlotMover;
 import io.engramdb.node.shard.Shard;
-import io.engramdb.node.shard.ShardState;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -98,27 +96,17 @@ public record SlotOperations(
       return Optional.empty();
     }
 
-    if (shard.state() != ShardState.LEADING
-        || slots.owned() == null
-        || shard.limits().slotImportsPaused
-        || shard.limits().logDiskLow) {
+    if (!mover.mayImport()) {
       throw new AdminException(Reason.BUSY, "the primary does not accept writes now");
     }
     Reason retry = view.isComplete() ? Reason.BUSY : Reason.UNAVAILABLE;
-    Move move =
-        SlotImportCheck.newMove(
+    return Optional.of(
+        mover.startImport(
             missing,
             view,
-            slots,
             status.appliedIndex(),
-            shard.limits().catalog,
             (message, temporary) ->
-                new AdminException(temporary ? retry : Reason.FAILED_PRECONDITION, message));
-    shard.beginTurn();
-    shard.replicated().decideSlots(ShardSlots.words(owned, null, move, false));
-    mover.begin(move);
-    shard.runEnded();
-    return Optional.of(move);
+                new AdminException(temporary ? retry : Reason.FAILED_PRECONDITION, message)));
   }
 
   private boolean isComplete(Move move) {

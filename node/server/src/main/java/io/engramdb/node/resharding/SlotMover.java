@@ -4,7 +4,9 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterNode;
+import io.engramdb.node.cluster.ClusterView;
 import io.engramdb.node.cluster.ShardDescriptor;
+import io.engramdb.node.cluster.SlotImportCheck;
 import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.KeyedState;
@@ -132,6 +134,27 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
   @Override
   public void begin(Move move) {
     start(move, SlotImport.Work.BRING);
+  }
+
+  /** Whether the shard can log the start of an import now. */
+  public boolean mayImport() {
+    return shard.state() == ShardState.LEADING
+        && shard.keyspaces().slots().owned() != null
+        && !shard.limits().slotImportsPaused
+        && !shard.limits().logDiskLow;
+  }
+
+  /** Checks, logs and begins an import outside a command, if {@link #mayImport} holds. */
+  public Move startImport(
+      SlotSet wanted, ClusterView view, long appliedIndex, SlotImportCheck.Refusal refusal) {
+    Move move =
+        SlotImportCheck.newMove(
+            wanted, view, shard.keyspaces().slots(), appliedIndex, shard.limits().catalog, refusal);
+    shard.beginTurn();
+    shard.replicated().decideSlots(ShardSlots.words(view.ownShard().slots(), null, move, false));
+    begin(move);
+    shard.runEnded();
+    return move;
   }
 
   private void start(Move move, SlotImport.Work work) {

@@ -32,7 +32,7 @@ record CommandAssembly(ShardServices services, CommandSet commands) {
       ClientAssembly clients,
       RestoreSockets restoreSockets,
       ShardPicture status,
-      CommandFamily statusCommand,
+      List<CommandFamily> assembledCommands,
       ShardControl control)
       throws ConfigException {
     Configuration configuration = context.configuration();
@@ -51,7 +51,7 @@ record CommandAssembly(ShardServices services, CommandSet commands) {
             cluster ? status::view : null);
 
     SentinelViews sentinel = new SentinelViews(configuration, shard, status, peers.endpoints());
-    List<CommandFamily> added = new ArrayList<>(List.of(statusCommand));
+    List<CommandFamily> added = new ArrayList<>(assembledCommands);
     added.addAll(
         FeatureAssembly.install(context, storage, peers, clients, status, services.process()));
     CommandTable original =

@@ -2,7 +2,6 @@ package io.engramdb.node.server;
 
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.ProcessStatus;
-import io.engramdb.node.extension.Peers;
 import io.engramdb.node.extension.ServerFeature;
 import io.engramdb.node.extension.Storage;
 import io.engramdb.node.feature.Feature;
@@ -33,17 +32,7 @@ final class FeatureAssembly {
             status,
             context.metrics(),
             process,
-            new Peers(
-                new Peers.Parts(
-                    storage.shard(),
-                    context.scheduler(),
-                    status.shardId(),
-                    status,
-                    status::view,
-                    context.clusterEnabled(),
-                    peers.news(),
-                    peers.memberMessages(),
-                    peers.clusterMessages())),
+            peers.asPeers(context, storage, status),
             new Storage(
                 context.settings().log().directory().resolveSibling("."),
                 storage.diskWatch(),

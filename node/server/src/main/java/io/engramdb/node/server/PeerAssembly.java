@@ -11,6 +11,7 @@ import io.engramdb.node.durability.ReadBarriers;
 import io.engramdb.node.durability.RebuildFailover;
 import io.engramdb.node.durability.ReplicaProgress;
 import io.engramdb.node.durability.RollbackFailover;
+import io.engramdb.node.extension.Peers;
 import io.engramdb.node.membership.SeatTakeover;
 import io.engramdb.node.peer.ClusterNews;
 import io.engramdb.node.peer.EndpointExchange;
@@ -160,6 +161,21 @@ record PeerAssembly(
     long silenceMs = 2L * context.settings().log().electionTimeoutMaxMs();
     return new SeatTakeover(log.membership(), silenceMs, ClusterTrust.isLaneTrusted(configuration))
         ::poll;
+  }
+
+  /** The other nodes, for code that asks them questions. */
+  Peers asPeers(ShardContext context, StorageAssembly storage, ShardPicture status) {
+    return new Peers(
+        new Peers.Parts(
+            storage.shard(),
+            context.scheduler(),
+            status.shardId(),
+            status,
+            status::view,
+            context.clusterEnabled(),
+            news,
+            memberMessages,
+            clusterMessages));
   }
 
   private static MessageRouter clusterRouter(ShardContext context, StorageAssembly storage)

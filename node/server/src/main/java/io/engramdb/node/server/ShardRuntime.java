@@ -13,6 +13,7 @@ import io.engramdb.node.net.RespServer;
 import io.engramdb.node.net.SessionFactory;
 import io.engramdb.node.shard.ShardScheduler;
 import java.io.IOException;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,7 +92,7 @@ final class ShardRuntime {
             clients,
             replication.restoreSockets(),
             status,
-            reader,
+            List.of(reader, slots.commands()),
             control);
     admin =
         AdminAssembly.create(context, storage, peers, reader, clients, slots, status, control, tls);

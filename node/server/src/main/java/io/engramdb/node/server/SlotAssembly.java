@@ -1,6 +1,8 @@
 package io.engramdb.node.server;
 
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.extension.Peers;
+import io.engramdb.node.migration.MigrationCommands;
 import io.engramdb.node.peer.ClusterNews;
 import io.engramdb.node.resharding.InitialSlots;
 import io.engramdb.node.resharding.SlotMover;
@@ -10,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Slot ownership, slot moves and the exchange of topology with other shards. */
-record SlotAssembly(SlotMover mover) {
+record SlotAssembly(SlotMover mover, MigrationCommands commands) {
 
   static SlotAssembly create(
       ShardContext context,
@@ -59,6 +61,8 @@ record SlotAssembly(SlotMover mover) {
       tasks.add(mover::look);
       tasks.add(() -> news.look(status.report(), status.isPrimary() && mover.isSettled()));
     }
-    return new SlotAssembly(mover);
+    Peers targets = peers.asPeers(context, storage, status);
+    return new SlotAssembly(
+        mover, new MigrationCommands(shard, context.scheduler(), status, targets, mover));
   }
 }
