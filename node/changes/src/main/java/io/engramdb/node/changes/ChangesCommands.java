@@ -13,6 +13,7 @@ import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.DatabaseUse;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Routing;
@@ -54,11 +55,11 @@ record ChangesCommands(ChangesNode node) implements CommandFamily {
     table
         .read("start", "1.0.0", -3, List.of(), this::start)
         .flags(CommandFlag.NOSCRIPT, CommandFlag.NO_MULTI)
-        .add(Traits.KEYLESS, anyNode);
+        .add(Traits.KEYLESS, anyNode, DatabaseUse.ALL);
     table
         .read("read", "1.0.0", -3, List.of(), this::read)
         .flags(CommandFlag.BLOCKING, CommandFlag.NOSCRIPT, CommandFlag.NO_MULTI)
-        .add(Traits.KEYLESS, anyNode);
+        .add(Traits.KEYLESS, anyNode, DatabaseUse.ALL);
     table
         .other("help", "1.0.0", 2, ChangesCommands::help)
         .flags(CommandFlag.LOADING, CommandFlag.STALE)

@@ -87,6 +87,11 @@ public enum FeatureVersion {
     return isAtLeast(CLOCK_STEPS);
   }
 
+  /** Whether a user's rules may limit its databases. */
+  public boolean supportsDatabaseRules() {
+    return isAtLeast(CLOCK_STEPS);
+  }
+
   /** Whether every member honours the option COPY of a change cursor. */
   public boolean supportsCopyCursors() {
     return isAtLeast(CLOCK_STEPS);

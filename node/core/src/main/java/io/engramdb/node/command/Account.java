@@ -11,8 +11,13 @@ public interface Account {
   /** May run every command on every key and channel: nothing else has to be looked at. */
   boolean unlimited();
 
-  /** Whether the user may run this request even if it read every key (SORT's BY and GET). */
+  /** Whether the user may run this request even if it read every key of every database. */
   boolean readsEveryKey(Args args);
+
+  /** The same for the keys of one database (SORT's BY and GET). */
+  default boolean readsEveryKeyOf(int database, Args args) {
+    return readsEveryKey(args);
+  }
 
   /** Whether {@code async-users} lists this user. */
   default boolean isAsyncByDefault() {

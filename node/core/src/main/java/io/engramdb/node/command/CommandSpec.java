@@ -337,6 +337,10 @@ public final class CommandSpec {
     return traits.events();
   }
 
+  public DatabaseUse databaseUse() {
+    return traits.databaseUse();
+  }
+
   public Restriction restriction() {
     return restriction;
   }

@@ -5,8 +5,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A value that a row of the command table passes to {@link CommandTable.Builder.Row#add}. Every row
  * must state a {@link MemoryCost}, a {@link Routing}, {@link ColdReads} and {@link KeyEvents},
- * usually through a {@link Traits} preset. {@link KeyUse}, {@link Secrets}, {@link Restriction},
- * {@link RegionRule} and {@link Replaces} concern few commands.
+ * usually through a {@link Traits} preset. {@link KeyUse}, {@link DatabaseUse}, {@link Secrets},
+ * {@link Restriction}, {@link RegionRule} and {@link Replaces} concern few commands.
  */
 @NullMarked
 public sealed interface CommandTrait
@@ -16,6 +16,7 @@ public sealed interface CommandTrait
         ColdReads,
         KeyEvents,
         KeyUse,
+        DatabaseUse,
         Secrets,
         Restriction,
         RegionRule,

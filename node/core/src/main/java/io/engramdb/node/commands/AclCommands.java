@@ -496,7 +496,8 @@ public final class AclCommands implements CommandFamily {
       return;
     }
     requireToPrint(context, user);
-    reply.map(6);
+    boolean withDatabases = user.limitsDatabases();
+    reply.map(withDatabases ? 7 : 6);
     reply.bulk("flags");
     List<String> flags = user.flags();
     reply.set(flags.size());
@@ -508,22 +509,26 @@ public final class AclCommands implements CommandFamily {
       reply.bulk(password.hex());
     }
     List<List<String>> selectors = user.selectorTexts();
-    selector(reply, selectors.get(0));
+    selector(reply, selectors.get(0), withDatabases);
     reply.bulk("selectors");
     reply.array(selectors.size() - 1);
     for (List<String> texts : selectors.subList(1, selectors.size())) {
-      reply.map(3);
-      selector(reply, texts);
+      reply.map(withDatabases ? 4 : 3);
+      selector(reply, texts, withDatabases);
     }
   }
 
-  private static void selector(ReplyWriter reply, List<String> texts) {
+  private static void selector(ReplyWriter reply, List<String> texts, boolean withDatabases) {
     reply.bulk("commands");
     bulk(reply, texts.get(0));
     reply.bulk("keys");
     bulk(reply, texts.get(1));
     reply.bulk("channels");
     bulk(reply, texts.get(2));
+    if (withDatabases) {
+      reply.bulk("databases");
+      bulk(reply, texts.get(3));
+    }
   }
 
   private static void bulk(ReplyWriter reply, String text) {
@@ -548,7 +553,7 @@ public final class AclCommands implements CommandFamily {
     if (!spec.acceptsWords(line.count())) {
       throw CommandError.arity(spec.fullName());
     }
-    String why = check.explain(user, spec, line);
+    String why = check.explain(user, spec, line, context.client().database);
     if (why == null) {
       reply.ok();
     } else {

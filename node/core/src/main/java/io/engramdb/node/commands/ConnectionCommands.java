@@ -22,6 +22,7 @@ import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.CompatibleVersion;
+import io.engramdb.node.command.DatabaseUse;
 import io.engramdb.node.command.Durability;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.MemoryCost;
@@ -119,7 +120,7 @@ public final class ConnectionCommands implements CommandFamily {
     table
         .other("select", "1.0.0", 2, this::select)
         .flags(LOADING, STALE, FAST)
-        .add(KEYLESS, Routing.of(Policy.SETTING));
+        .add(KEYLESS, Routing.of(Policy.SETTING), DatabaseUse.SELECTS);
     table
         .other("reset", "6.2.0", 1, this::reset)
         .flags(NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY, RUNS_IN_MULTI, WHILE_SUBSCRIBED)

@@ -40,6 +40,7 @@ import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.DatabaseUse;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.GlobPattern;
 import io.engramdb.node.command.KeyEvents;
@@ -140,12 +141,12 @@ final class KeyCommands implements CommandFamily {
         .write("flushall", "1.0.0", -1, List.of(), EFFECTS, KeyCommands::flushAll)
         .categories(KEYSPACE, DANGEROUS)
         .flags(CHANGES_ALL_KEYS)
-        .add(KEYLESS, Routing.allSlots(FIRST), MemoryCost.COPIED, KeyEvents.NONE);
+        .add(KEYLESS, Routing.allSlots(FIRST), MemoryCost.COPIED, KeyEvents.NONE, DatabaseUse.ALL);
     table
         .write("swapdb", "4.0.0", 3, List.of(), VERBATIM, KeyCommands::swapDb)
         .flags(FAST, CHANGES_ALL_KEYS)
         .categories(KEYSPACE, DANGEROUS)
-        .add(ON_ANCHOR, MemoryCost.COPIED, KeyEvents.NONE);
+        .add(ON_ANCHOR, MemoryCost.COPIED, KeyEvents.NONE, DatabaseUse.ARGUMENTS);
   }
 
   private static void registerReads(CommandTable.Builder table) {
@@ -199,12 +200,12 @@ final class KeyCommands implements CommandFamily {
     table
         .write("copy", "6.2.0", -3, copied, VERBATIM, KeyCommands::copy)
         .flags(DENYOOM)
-        .add(STORES, events(GENERIC, "copy_to"));
+        .add(STORES, events(GENERIC, "copy_to"), DatabaseUse.SELECTED_AND_OPTION);
     List<KeySpec> moved = List.of(KeySpec.key(1).with(RW, ACCESS, UPDATE));
     table
         .write("move", "1.0.0", 3, moved, VERBATIM, KeyCommands::move)
         .flags(FAST)
-        .add(CHANGES, KeyEvents.withoutName(Shape.MOVE));
+        .add(CHANGES, KeyEvents.withoutName(Shape.MOVE), DatabaseUse.SELECTED_AND_LAST);
   }
 
   private static void registerObject(CommandTable.Builder table) {

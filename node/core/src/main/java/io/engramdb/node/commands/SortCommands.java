@@ -136,7 +136,7 @@ final class SortCommands implements CommandFamily {
     /** Patterns lead to keys that nobody can name beforehand. */
     private static boolean readsEveryKey(ExecutionContext cx, Args args) {
       Account account = cx.client().account;
-      return account == null || account.readsEveryKey(args);
+      return account == null || account.readsEveryKeyOf(cx.db().index(), args);
     }
 
     private void sortBy(ExecutionContext cx, Args args, SortPattern pattern) {

@@ -7,6 +7,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.DatabaseUse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ public final class AclCheck implements AdmissionCheck {
 
   private static final String KEY_DENIED = "No permissions to access a key";
   private static final String CHANNEL_DENIED = "No permissions to access a channel";
+  private static final String DATABASE_DENIED = "No permissions to access database";
   private static final CommandError NO_KEY = noPermission(KEY_DENIED);
   private static final CommandError NO_CHANNEL = noPermission(CHANNEL_DENIED);
   private static final String CHANGED =
@@ -41,6 +43,7 @@ public final class AclCheck implements AdmissionCheck {
         client.transaction.open ? AclLog.Context.MULTI : AclLog.Context.TOP_LEVEL;
     return switch (judge(account, spec, args, client, context)) {
       case ALLOWED -> null;
+      case DATABASE -> noPermission(DATABASE_DENIED);
       case KEY -> NO_KEY;
       case CHANNEL -> NO_CHANNEL;
       default -> noPermission(commandDenied(account.name(), spec));
@@ -55,6 +58,7 @@ public final class AclCheck implements AdmissionCheck {
     }
     return switch (judge(account, spec, args, client, AclLog.Context.MULTI)) {
       case ALLOWED -> null;
+      case DATABASE -> noPermission(CHANGED + "no permission to access the database");
       case KEY -> noPermission(CHANGED + "no permission to touch the specified keys");
       case CHANNEL ->
           noPermission(CHANGED + "no permission to access one of the channels used as arguments");
@@ -70,6 +74,7 @@ public final class AclCheck implements AdmissionCheck {
     }
     return switch (judge(account, spec, args, client, AclLog.Context.SCRIPT)) {
       case ALLOWED -> null;
+      case DATABASE -> CommandError.err(IN_SCRIPT + DATABASE_DENIED);
       case KEY -> CommandError.err(IN_SCRIPT + KEY_DENIED);
       case CHANNEL -> CommandError.err(IN_SCRIPT + CHANNEL_DENIED);
       default -> CommandError.err(IN_SCRIPT + commandDenied(account.name(), spec));
@@ -82,14 +87,21 @@ public final class AclCheck implements AdmissionCheck {
     Account account = client.account;
     return account == null
         || account.unlimited()
-        || judge.judge(((UserAccount) account).user(), spec, args) == Verdict.ALLOWED;
+        || judge.judge(((UserAccount) account).user(), spec, args, client.database)
+            == Verdict.ALLOWED;
+  }
+
+  /** As below, for a command that uses no database. */
+  public @Nullable String explain(User user, CommandSpec spec, Args args) {
+    return explain(user, spec, args, RightsJudge.ANY_DATABASE);
   }
 
   /** Why that user may not run the command, in the words of ACL DRYRUN; null if it may. */
-  public @Nullable String explain(User user, CommandSpec spec, Args args) {
+  public @Nullable String explain(User user, CommandSpec spec, Args args, int database) {
     String who = "User " + user.name() + " has no permissions to ";
-    return switch (judge.judge(user, spec, args)) {
+    return switch (judge.judge(user, spec, args, database)) {
       case ALLOWED -> ManagementCheck.explain(users, user.name(), spec, args);
+      case DATABASE -> who + "access database " + denied(spec, args);
       case KEY -> who + "access the '" + args.text(judge.deniedPlace()) + "' key";
       case CHANNEL -> who + "access the '" + args.text(judge.deniedPlace()) + "' channel";
       default -> commandDenied(user.name(), spec);
@@ -102,16 +114,30 @@ public final class AclCheck implements AdmissionCheck {
 
   private Verdict judge(
       Account account, CommandSpec spec, Args args, ClientState client, AclLog.Context context) {
-    Verdict verdict = judge.judge(((UserAccount) account).user(), spec, args);
+    User user = ((UserAccount) account).user();
+    Verdict verdict = judge.judge(user, spec, args, client.database);
+    if (verdict != Verdict.ALLOWED && user.limitsDatabases() && hasQueuedSelect(client)) {
+      // EXEC checks the command again, in the database that it will use.
+      verdict = judge.judge(user, spec, args, RightsJudge.ANY_DATABASE);
+    }
     if (verdict != Verdict.ALLOWED) {
-      int place = judge.deniedPlace();
-      String what =
-          verdict == Verdict.COMMAND
-              ? spec.fullName()
-              : Excerpt.of(args.array(), args.offset(place), args.length(place));
-      users.log().add(verdict, context, what, account.name(), client);
+      users.log().add(verdict, context, denied(spec, args), account.name(), client);
     }
     return verdict;
+  }
+
+  private static boolean hasQueuedSelect(ClientState client) {
+    return client.transaction.open
+        && client.transaction.queue().stream()
+            .anyMatch(queued -> queued.spec().databaseUse() == DatabaseUse.SELECTS);
+  }
+
+  /** The argument that the last verdict blames, or else the command. */
+  private String denied(CommandSpec spec, Args args) {
+    int place = judge.deniedPlace();
+    return place == 0
+        ? spec.fullName()
+        : Excerpt.of(args.array(), args.offset(place), args.length(place));
   }
 
   private static CommandError noPermission(String message) {

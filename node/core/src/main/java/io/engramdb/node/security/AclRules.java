@@ -29,7 +29,7 @@ public final class AclRules {
           + " characters";
 
   private static final Pattern GRANT =
-      Pattern.compile("(?is)|on|nopass|all(keys|channels|commands)|[+~%&>#(].*");
+      Pattern.compile("(?is)|on|nopass|all(keys|channels|commands|dbs)|[+~%&>#(].*");
 
   private final CommandTable table;
   private final AclSettings settings;

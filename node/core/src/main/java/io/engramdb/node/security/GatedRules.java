@@ -4,6 +4,7 @@ import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.VersionRefusal;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -11,13 +12,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Keeps rules that name a new command or category out of the log until the feature version allows
- * them. A member of an older build could not parse such a user.
+ * Keeps rules that name a new command, a new category or databases out of the log until the feature
+ * version allows them. A member of an older build could not parse such a user.
  */
 @NullMarked
 public final class GatedRules {
   /** Captures the command or category of a rule, which may begin or end a selector. */
   private static final Pattern COMMAND_RULE = Pattern.compile("(?:^|\\s)\\(?[+-]([^\\s)]+)");
+
+  private static final Pattern DATABASE_RULE = Pattern.compile("(?i)(?:^|\\s)\\(?(?:db=|resetdbs)");
 
   private GatedRules() {}
 
@@ -27,6 +30,9 @@ public final class GatedRules {
    * @throws CommandError if they name something that needs a later version
    */
   public static void check(CommandTable table, FeatureVersion current, List<String> rules) {
+    if (!current.supportsDatabaseRules() && rules.stream().anyMatch(DATABASE_RULE.asPredicate())) {
+      throw VersionRefusal.of("a rule about databases", FeatureVersion.CLOCK_STEPS, current);
+    }
     for (CommandSpec spec : table.gated()) {
       CommandError refusal = spec.refuseUnder(current);
       if (refusal != null && rules.stream().anyMatch(text -> names(text, spec, table, current))) {

@@ -74,7 +74,8 @@ public final class PrefixCheck {
     }
     RightsJudge judge = new RightsJudge();
     for (Selector selector : user.selectors()) {
-      if (judge.judge(selector, spec, args) == Verdict.ALLOWED) {
+      // Indexes cover database 0 alone.
+      if (selector.allowsDatabase(0) && judge.judge(selector, spec, args, 0) == Verdict.ALLOWED) {
         denied = firstUncovered(selector, prefixes, access);
         if (denied == null) {
           break;

@@ -29,7 +29,8 @@ public final class ReadableKeys {
     List<byte[]> patterns = new ArrayList<>();
     boolean allowed = false;
     for (Selector selector : account.user().selectors()) {
-      if (spec == null || judge.judge(selector, spec, request) != Verdict.ALLOWED) {
+      if (spec == null
+          || judge.judge(selector, spec, request, client.database) != Verdict.ALLOWED) {
         continue;
       }
       allowed = true;

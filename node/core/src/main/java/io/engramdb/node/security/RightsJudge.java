@@ -3,6 +3,7 @@ package io.engramdb.node.security;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.DatabaseUse;
 import io.engramdb.node.command.GlobPattern;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
@@ -15,6 +16,9 @@ import java.util.Set;
  * nothing. One thread.
  */
 final class RightsJudge {
+
+  /** In place of the selected database, where none is known or it does not matter. */
+  static final int ANY_DATABASE = -1;
 
   // The request at hand, for the visitor below, which is made once and not for each request.
   private Selector selector = Selector.NONE;
@@ -30,12 +34,12 @@ final class RightsJudge {
   }
 
   /** Whether one of the user's selectors allows the request; if none, what comes closest. */
-  Verdict judge(User user, CommandSpec spec, Args request) {
+  Verdict judge(User user, CommandSpec spec, Args request, int database) {
     Verdict closest = Verdict.COMMAND;
     int place = 0;
     List<Selector> selectors = user.selectors();
     for (int i = 0; i < selectors.size(); i++) {
-      Verdict verdict = judge(selectors.get(i), spec, request);
+      Verdict verdict = judge(selectors.get(i), spec, request, database);
       if (verdict == Verdict.ALLOWED) {
         return verdict;
       }
@@ -49,7 +53,7 @@ final class RightsJudge {
     return closest;
   }
 
-  Verdict judge(Selector by, CommandSpec spec, Args request) {
+  Verdict judge(Selector by, CommandSpec spec, Args request, int database) {
     selector = by;
     args = request;
     deniedPlace = 0;
@@ -57,6 +61,9 @@ final class RightsJudge {
         && !spec.has(CommandFlag.NO_AUTH)
         && !allowsFirstWord(by, spec, request)) {
       return Verdict.COMMAND;
+    }
+    if (by.databases() != null && !mayUseDatabases(spec, database)) {
+      return Verdict.DATABASE;
     }
     if (!by.everyKey() && !mayTouchKeys(spec)) {
       return Verdict.KEY;
@@ -80,6 +87,29 @@ final class RightsJudge {
       }
     }
     return false;
+  }
+
+  // --- databases
+
+  private boolean mayUseDatabases(CommandSpec spec, int selected) {
+    DatabaseUse use = spec.databaseUse();
+    if (use == DatabaseUse.ALL) {
+      return false;
+    }
+    for (int place = 1; use != DatabaseUse.SELECTED && place < args.count(); place++) {
+      // The handler refuses what is no index.
+      long index = use.isNamedAt(args, place) ? args.longOr(place, -1) : -1;
+      if (index >= 0 && index <= Integer.MAX_VALUE && !selector.allowsDatabase((int) index)) {
+        deniedPlace = place;
+        return false;
+      }
+    }
+    boolean usesSelected =
+        use != DatabaseUse.ARGUMENTS
+            && (spec.usesData()
+                || spec.has(CommandFlag.LISTS_KEYS)
+                || (!spec.keys().isEmpty() && !spec.has(CommandFlag.PUBSUB)));
+    return !usesSelected || selected == ANY_DATABASE || selector.allowsDatabase(selected);
   }
 
   // --- keys

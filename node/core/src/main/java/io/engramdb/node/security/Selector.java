@@ -3,6 +3,7 @@ package io.engramdb.node.security;
 import io.engramdb.node.command.GlobPattern;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param commands a bit for each command number; null if every command is allowed
  * @param commandRules rules behind the first one, in the order in which they were given
  * @param firstWords for commands that are not allowed but with one of these first words
+ * @param databases null if every database is allowed
  */
 record Selector(
     boolean everyKey,
@@ -29,12 +31,13 @@ record Selector(
     Map<Integer, List<String>> firstWords,
     List<KeyRule> keys,
     List<String> channels,
-    List<GlobPattern> channelGlobs) {
+    List<GlobPattern> channelGlobs,
+    @Nullable Set<Integer> databases) {
 
   /** Everything. */
   static final Selector ALL =
       new Selector(
-          true, true, true, true, null, List.of(), Map.of(), List.of(), List.of(), List.of());
+          true, true, true, true, null, List.of(), Map.of(), List.of(), List.of(), List.of(), null);
 
   /** Nothing. */
   static final Selector NONE =
@@ -48,10 +51,15 @@ record Selector(
           Map.of(),
           List.of(),
           List.of(),
-          List.of());
+          List.of(),
+          null);
 
   boolean unlimited() {
-    return everyKey && everyChannel && everyCommand;
+    return everyKey && everyChannel && everyCommand && databases == null;
+  }
+
+  boolean allowsDatabase(int index) {
+    return databases == null || databases.contains(index);
   }
 
   /** Whether the command of that number is allowed whatever its words are. */
@@ -83,6 +91,19 @@ record Selector(
         : channels.stream().map(channel -> '&' + channel).collect(Collectors.joining(" "));
   }
 
+  /** As Valkey's ACL GETUSER shows it. */
+  String databaseText() {
+    if (databases == null) {
+      return "alldbs";
+    }
+    return databases.isEmpty()
+        ? ""
+        : databases.stream()
+            .sorted()
+            .map(String::valueOf)
+            .collect(Collectors.joining(",", "db=", ""));
+  }
+
   /** All rules, as ACL LIST shows them. */
   String text() {
     StringBuilder text = new StringBuilder();
@@ -96,6 +117,10 @@ record Selector(
     String channelText = channelText();
     if (!channelText.isEmpty()) {
       text.append(channelText).append(' ');
+    }
+    // Redis and earlier releases cannot parse alldbs, which is the default.
+    if (databases != null) {
+      text.append(databases.isEmpty() ? "resetdbs" : databaseText()).append(' ');
     }
     return text.append(commandText()).toString();
   }

@@ -6,9 +6,12 @@ import io.engramdb.node.command.CommandTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A selector that rules are applied to, one by one, with the meaning and the errors that they have
@@ -25,6 +28,7 @@ final class SelectorDraft {
   private final Map<Integer, List<String>> firstWords = new HashMap<>();
   private final List<KeyRule> keys = new ArrayList<>();
   private final List<String> channels = new ArrayList<>();
+  private @Nullable Set<Integer> databases;
 
   /** A selector that allows nothing. */
   SelectorDraft(CommandTable table, boolean everyChannel) {
@@ -45,6 +49,7 @@ final class SelectorDraft {
     present.firstWords().forEach((number, words) -> firstWords.put(number, new ArrayList<>(words)));
     keys.addAll(present.keys());
     channels.addAll(present.channels());
+    databases = present.databases();
   }
 
   Selector build() {
@@ -64,7 +69,8 @@ final class SelectorDraft {
         Map.copyOf(words),
         List.copyOf(keys),
         List.copyOf(channels),
-        channels.stream().map(KeyRule::glob).toList());
+        channels.stream().map(KeyRule::glob).toList(),
+        databases);
   }
 
   /** Applies one rule. */
@@ -76,6 +82,8 @@ final class SelectorDraft {
       case "resetchannels" -> resetChannels(false);
       case "allcommands", "+@all" -> resetCommands(true);
       case "nocommands", "-@all" -> resetCommands(false);
+      case "alldbs" -> databases = null;
+      case "resetdbs" -> databases = Set.of();
       default -> applyOther(rule);
     }
   }
@@ -95,8 +103,30 @@ final class SelectorDraft {
           noteRule(rule.charAt(0), spec.fullName());
         }
       }
+      case 'd', 'D' -> databases = databases(rule);
       default -> throw AclRules.syntax(rule);
     }
+  }
+
+  /** Valkey's {@code db=1,2}, which replaces the earlier list. */
+  private static Set<Integer> databases(String rule) throws RuleException {
+    String prefix = "db=";
+    if (!rule.regionMatches(true, 0, prefix, 0, prefix.length())) {
+      throw AclRules.syntax(rule);
+    }
+    Set<Integer> indexes = new HashSet<>();
+    for (String number : rule.substring(prefix.length()).split(",", -1)) {
+      try {
+        long index = Long.parseLong(number);
+        if (index < 0 || index > Integer.MAX_VALUE) {
+          throw new RuleException(rule, "The provided database ID is out of range");
+        }
+        indexes.add((int) index);
+      } catch (NumberFormatException e) {
+        throw AclRules.syntax(rule);
+      }
+    }
+    return Set.copyOf(indexes);
   }
 
   // --- keys and channels

@@ -84,6 +84,11 @@ public record User(
     return false;
   }
 
+  /** Whether a selector has the rule {@code db=} or {@code resetdbs}. */
+  public boolean limitsDatabases() {
+    return selectors.stream().anyMatch(selector -> selector.databases() != null);
+  }
+
   /** Whether a client of this user may listen to or publish in a channel, or to a pattern. */
   public boolean mayUseChannel(byte[] channel, boolean isPattern) {
     for (Selector selector : selectors) {
@@ -121,10 +126,13 @@ public record User(
     return flags;
   }
 
-  /** Commands, keys and channels of each selector, as ACL GETUSER shows them. */
+  /** Commands, keys, channels and databases of each selector, as ACL GETUSER shows them. */
   public List<List<String>> selectorTexts() {
     return selectors.stream()
-        .map(each -> List.of(each.commandText(), each.keyText(), each.channelText()))
+        .map(
+            each ->
+                List.of(
+                    each.commandText(), each.keyText(), each.channelText(), each.databaseText()))
         .toList();
   }
 

@@ -4,6 +4,7 @@ import io.engramdb.node.command.Account;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.Management;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A user as its connections see it: always the newest rules. Shard thread only. */
@@ -69,6 +70,15 @@ public final class UserAccount implements Account {
 
   @Override
   public boolean readsEveryKey(Args args) {
+    return readsEveryKey(args, selector -> selector.databases() == null);
+  }
+
+  @Override
+  public boolean readsEveryKeyOf(int database, Args args) {
+    return readsEveryKey(args, selector -> selector.allowsDatabase(database));
+  }
+
+  private boolean readsEveryKey(Args args, Predicate<Selector> coversDatabases) {
     if (unlimited) {
       return true;
     }
@@ -77,7 +87,8 @@ public final class UserAccount implements Account {
     for (Selector selector : user.selectors()) {
       if (spec != null
           && selector.readsEveryKey()
-          && judge.judge(selector, spec, args) == Verdict.ALLOWED) {
+          && coversDatabases.test(selector)
+          && judge.judge(selector, spec, args, RightsJudge.ANY_DATABASE) == Verdict.ALLOWED) {
         return true;
       }
     }

@@ -4,6 +4,7 @@ package io.engramdb.node.security;
 public enum Verdict {
   ALLOWED("ok"),
   COMMAND("command"),
+  DATABASE("database"),
   KEY("key"),
   AUTH("auth"),
   CHANNEL("channel");

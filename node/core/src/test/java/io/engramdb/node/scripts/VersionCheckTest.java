@@ -115,6 +115,18 @@ class VersionCheckTest {
   }
 
   @Test
+  void rulesThatLimitDatabasesWaitForVersion3() {
+    CommandTable table = new CommandTable.Builder().build();
+    for (String rule : List.of("db=1", "RESETDBS", "(db=1,2 +get)", "(+get resetdbs)")) {
+      List<String> rules = List.of("on", rule);
+      assertThrows(
+          CommandError.class, () -> GatedRules.check(table, FeatureVersion.EXTENSIONS, rules));
+      GatedRules.check(table, FeatureVersion.CLOCK_STEPS, rules);
+    }
+    GatedRules.check(table, FeatureVersion.EXTENSIONS, List.of("alldbs", "~db=1", ">db=1"));
+  }
+
+  @Test
   void aclRulesThatNameTheCommandAreRefused() {
     List<String> rules = List.of("+new.incr", "-NEW.INCR", "+new.incr|k", "(~* +new.incr)");
     for (String rule : rules) {

@@ -153,7 +153,9 @@ public final class EndpointService implements SessionFactory {
   /** Checks with this node's copy of the users. The primaries decide in any case. */
   boolean permits(ClientState client, CommandSpec spec, Args args) {
     User user = parts.users().find(Objects.requireNonNullElse(client.user, User.DEFAULT_NAME));
-    return user == null || user.unlimited() || acl.explain(user, spec, args) == null;
+    return user == null
+        || user.unlimited()
+        || acl.explain(user, spec, args, client.database) == null;
   }
 
   Routes routes() {

@@ -89,6 +89,7 @@ record ClientAssembly(
   private static void countRefusal(NodeMetrics counts, Verdict reason) {
     switch (reason) {
       case COMMAND -> counts.deniedCommands++;
+      case DATABASE -> counts.deniedDatabases++;
       case KEY -> counts.deniedKeys++;
       case CHANNEL -> counts.deniedChannels++;
       case AUTH -> counts.deniedLogins++;

@@ -15,6 +15,7 @@ import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.DatabaseUse;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Routing;
@@ -68,12 +69,12 @@ final class LinkCommands implements CommandFamily {
     table
         .read("link", "1.0.0", 3, List.of(), this::link)
         .flags(CommandFlag.NOSCRIPT, CommandFlag.NO_MULTI, CommandFlag.SKIP_MONITOR)
-        .add(Traits.KEYLESS, anyNode);
+        .add(Traits.KEYLESS, anyNode, DatabaseUse.ALL);
     table
         .read("pull", "1.0.0", 4, List.of(), this::pull)
         .flags(CommandFlag.BLOCKING, CommandFlag.NOSCRIPT, CommandFlag.NO_MULTI)
         .flags(CommandFlag.SKIP_MONITOR, CommandFlag.SKIP_SLOWLOG)
-        .add(Traits.KEYLESS, anyNode);
+        .add(Traits.KEYLESS, anyNode, DatabaseUse.ALL);
     table.topLevel();
   }
 
