@@ -23,10 +23,12 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class PeerCertificate {
   private static final int DNS_NAME = 2;
+  private static final int URI = 6;
   private static final int IP_ADDRESS = 7;
   private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
 
   private final List<String> dnsNames = new ArrayList<>();
+  private final List<String> uris = new ArrayList<>();
   private final List<InetAddress> addresses = new ArrayList<>();
   private final Map<String, String> subject = new HashMap<>();
   private final boolean allowsServerUse;
@@ -37,6 +39,8 @@ public final class PeerCertificate {
       for (List<?> name : alternatives == null ? List.<List<?>>of() : alternatives) {
         if (name.get(0).equals(DNS_NAME)) {
           dnsNames.add(name.get(1).toString());
+        } else if (name.get(0).equals(URI)) {
+          uris.add(name.get(1).toString());
         } else if (name.get(0).equals(IP_ADDRESS)) {
           addresses.add(InetAddress.ofLiteral(name.get(1).toString()));
         }
@@ -52,7 +56,7 @@ public final class PeerCertificate {
   }
 
   /** Returns the certificate of a channel's peer, or null without TLS. */
-  static @Nullable PeerCertificate of(Channel channel) throws SSLException {
+  public static @Nullable PeerCertificate of(Channel channel) throws SSLException {
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     return tls == null
         ? null
@@ -82,6 +86,11 @@ public final class PeerCertificate {
 
   public String commonName() {
     return subject.getOrDefault("CN", "");
+  }
+
+  /** Returns the URIs among the subject's alternative names. */
+  public List<String> uris() {
+    return List.copyOf(uris);
   }
 
   public String organization() {

@@ -420,6 +420,7 @@ final class ServerReport {
     line("acl_access_denied_cmd", metrics.deniedCommands);
     line("acl_access_denied_key", metrics.deniedKeys);
     line("acl_access_denied_channel", metrics.deniedChannels);
+    line("acl_access_denied_tls_cert", metrics.deniedCertificates);
     line("acl_access_denied_db", metrics.deniedDatabases);
     line("unexpected_error_replies", 0);
     line("total_error_replies", services.metrics().errors().total());

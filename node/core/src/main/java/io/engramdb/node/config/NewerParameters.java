@@ -101,8 +101,6 @@ final class NewerParameters {
         .fixed("getfenv, setfenv and newproxy would let a script leave its sandbox")
         .hidden();
     t.integer("rdma-port", 0, 0, 65535).fixed("RDMA is not supported");
-    t.text("tls-auth-clients-user", "off")
-        .fixed("a certificate selects no user; clients send AUTH");
     t.text("unixsocketgroup", "").fixed("the socket has the group of the process");
   }
 }

@@ -158,12 +158,13 @@ public interface ParameterType {
     return new ParameterType() {
       @Override
       public String canonical(String value) throws ConfigException {
-        String lower = value.toLowerCase(Locale.ROOT);
-        if (!permitted.contains(lower)) {
-          throw new ConfigException(
-              "argument(s) must be one of the following: " + String.join(", ", permitted));
+        for (String word : permitted) {
+          if (word.equalsIgnoreCase(value)) {
+            return word;
+          }
         }
-        return lower;
+        throw new ConfigException(
+            "argument(s) must be one of the following: " + String.join(", ", permitted));
       }
 
       @Override

@@ -59,6 +59,7 @@ final class RedisParameters {
     t.text("tls-ca-cert-file", "");
     t.text("tls-ca-cert-dir", "").fixed("name the certificates in one file: tls-ca-cert-file");
     t.oneOf("tls-auth-clients", "yes", "yes", "no", "optional");
+    t.oneOf("tls-auth-clients-user", "off", "CN", "URI", "off");
     t.words("tls-protocols", "");
     t.text("tls-ciphers", "").fixed("name the cipher suites of all versions in tls-ciphersuites");
     t.text("tls-ciphersuites", "");

@@ -42,6 +42,7 @@ public final class NodeMetrics {
   public long deniedKeys;
   public long deniedChannels;
   public long deniedLogins;
+  public long deniedCertificates;
   public long deniedDatabases;
 
   // --- messages
@@ -198,6 +199,7 @@ public final class NodeMetrics {
     deniedKeys = 0;
     deniedChannels = 0;
     deniedLogins = 0;
+    deniedCertificates = 0;
     deniedDatabases = 0;
     turns = 0;
     turnsTotalNs = 0;

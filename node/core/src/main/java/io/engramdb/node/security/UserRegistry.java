@@ -242,6 +242,29 @@ public final class UserRegistry {
     client.loginExpiresMs = Long.MAX_VALUE;
   }
 
+  /**
+   * Logs a client in as the first enabled user that its verified certificate names. Otherwise the
+   * client stays the default user, and the ACL log records that.
+   */
+  public boolean logInAsOneOf(List<String> certifiedNames, ClientState client) {
+    List<String> names =
+        certifiedNames.stream()
+            .filter(name -> !name.isEmpty())
+            .map(UserRegistry::bytesAsText)
+            .toList();
+    for (String name : names) {
+      User user = users.get(name);
+      if (user != null && user.enabled() && !internal.containsKey(name)) {
+        become(client, user);
+        return true;
+      }
+    }
+    if (!names.isEmpty()) {
+      log.add(Verdict.CERTIFICATE, AclLog.Context.TOP_LEVEL, "", names.getFirst(), client);
+    }
+    return false;
+  }
+
   /** The user of that name, if it is enabled and the password is one of its own; else null. */
   public @Nullable User authenticate(
       String name, byte[] buffer, int passwordOffset, int passwordLength) {

@@ -7,7 +7,8 @@ public enum Verdict {
   DATABASE("database"),
   KEY("key"),
   AUTH("auth"),
-  CHANNEL("channel");
+  CHANNEL("channel"),
+  CERTIFICATE("tls-cert");
 
   private final String wireName;
 

@@ -10,6 +10,9 @@ import org.jspecify.annotations.NullMarked;
 public interface RequestHandler {
   ClientState state();
 
+  /** A certificate has changed the user in {@link #state}, before the first request. */
+  default void loggedIn() {}
+
   /** Announces requests that will be submitted next. */
   void preview(Args[] batch, int count);
 

@@ -126,6 +126,11 @@ final class ConnectionHandler implements ClientSocket.Listener, ReassignableConn
       session =
           sessions.open(this, SocketAddresses.remote(channel), SocketAddresses.local(channel));
     }
+    if (stage == Stage.SERVING
+        && session != null
+        && server.logsIn(session.state(), socket.channel())) {
+      session.loggedIn();
+    }
   }
 
   @Override

@@ -23,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -81,6 +82,7 @@ public final class RespServer {
   private final ClientSockets sockets = new ClientSockets();
   private final IoThreads ioThreads;
   private final ManagerReserve reserve = new ManagerReserve();
+  private BiPredicate<ClientState, Channel> certificateLogin = (_, _) -> false;
   private volatile ConnectionLimits limits;
   private volatile Predicate<InetAddress> allowed = _ -> true;
 
@@ -263,6 +265,16 @@ public final class RespServer {
   /** Admits these logins beyond {@code maxclients}; call before the first client connects. */
   public void reserveFor(ManagerReserve.Logins logins) {
     reserve.admit(logins);
+  }
+
+  /** Sets what logs a client in by its certificate; call before the first client connects. */
+  public void logInBy(BiPredicate<ClientState, Channel> login) {
+    certificateLogin = login;
+  }
+
+  /** Returns whether the certificate of a new connection has logged its client in. */
+  boolean logsIn(ClientState client, Channel channel) {
+    return certificateLogin.test(client, channel);
   }
 
   /** Decides about a request of a connection that came when the server was full. */

@@ -129,6 +129,17 @@ final class Backends {
     forward(source, Control.SETTINGS.with(settings), mirror.state.monitoring);
   }
 
+  /** Passes on a login that no primary has seen. With optional TLS, sessions may exist already. */
+  void shareLogin() {
+    byte[] settings = ClientSettings.encode(mirror.state);
+    mirror.update(settings);
+    for (Backend backend : all) {
+      if (backend.attached) {
+        backend.link.send(Control.SETTINGS.with(settings));
+      }
+    }
+  }
+
   void subscriptionChanged(Backend source, byte[] payload) {
     SubscriptionChange change = SubscriptionChange.decode(payload);
     mirror.update(change);

@@ -79,6 +79,11 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   }
 
   @Override
+  public void loggedIn() {
+    dispatcher.backends.shareLogin();
+  }
+
+  @Override
   public void preview(Args[] batch, int count) {
     List<Backend> backends = dispatcher.backends.all;
     for (int i = 0; i < backends.size() && accepts(); i++) {

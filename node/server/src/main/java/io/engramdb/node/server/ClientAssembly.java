@@ -83,6 +83,7 @@ record ClientAssembly(
                 context.budget()),
             ClientPorts.limits(context.configuration(), context.budget()));
     server.reserveFor(new ReservedLogins(users));
+    server.logInBy(new CertificateLogin(context.configuration(), users));
     return server;
   }
 
@@ -93,6 +94,7 @@ record ClientAssembly(
       case KEY -> counts.deniedKeys++;
       case CHANNEL -> counts.deniedChannels++;
       case AUTH -> counts.deniedLogins++;
+      case CERTIFICATE -> counts.deniedCertificates++;
       case ALLOWED -> {
         // Nothing was refused.
       }
