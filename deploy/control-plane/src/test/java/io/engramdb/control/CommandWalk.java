@@ -33,6 +33,7 @@ final class CommandWalk {
       acl setuser default on nopass ~* +@all; acl setuser app nopass; acl setuser new on nopass
       config set maxmemory-policy allkeys-random; config set hz 11 slowlog-max-len 1
       config set lua-time-limit 1; config set lazyfree-lazy-expire no; config rewrite
+      bgsave cancel
       ft.config set timeout 1; debug sleep 100; shutdown nosave; replicaof 127.0.0.1 %PORT%
       slaveof 127.0.0.1 %PORT%; module load x; module loadex x; module unload search
       engram add %NODE%; engram remove %NODE%; engram replace %NODE% new; engram forget %SHARD%

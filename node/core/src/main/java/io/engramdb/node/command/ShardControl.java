@@ -59,8 +59,9 @@ public interface ShardControl {
    * @param save make a snapshot first, also in the store if there is one
    * @param now do not wait for others: skip the hand-over
    * @param force stop even if something can't be ended in order
+   * @param needsSuccessor go on instead if the hand-over fails
    */
-  record ShutdownMode(boolean save, boolean now, boolean force) {}
+  record ShutdownMode(boolean save, boolean now, boolean force, boolean needsSuccessor) {}
 
   /** Begins to stop this process and returns. A primary hands over first. */
   void startShutdown(ShutdownMode mode);
@@ -84,6 +85,18 @@ public interface ShardControl {
   /** As {@link #startSnapshot}, but one that runs is followed by another. */
   default @Nullable String startNextSnapshot() {
     return startSnapshot();
+  }
+
+  /** What {@link #cancelSnapshot} has found. */
+  enum Cancelled {
+    NOTHING,
+    RUNNING,
+    SCHEDULED
+  }
+
+  /** Ends the snapshot that runs, or else the one that is scheduled. It counts as failed. */
+  default Cancelled cancelSnapshot() {
+    return Cancelled.NOTHING;
   }
 
   /**

@@ -55,6 +55,8 @@ public final class ServerCommands implements CommandFamily {
   private static final CommandError NO_SHUTDOWN = CommandError.err("No shutdown in progress.");
   private static final CommandError SHUTDOWN_FAILED =
       CommandError.err("Errors trying to SHUTDOWN. Check logs.");
+  private static final CommandError UNSAFE_SHUTDOWN =
+      CommandError.err("Errors trying to SHUTDOWN. It is not safe: no replica would take over.");
 
   /** Modules are libraries for the process of redis-server. */
   private static final CommandError NO_MODULES =
@@ -337,10 +339,11 @@ public final class ServerCommands implements CommandFamily {
   // --- SHUTDOWN
 
   /**
-   * {@code SHUTDOWN [NOSAVE | SAVE] [NOW] [FORCE] [ABORT]}
+   * {@code SHUTDOWN [NOSAVE | SAVE] [NOW] [FORCE] [SAFE] [FAILOVER] [ABORT]}
    *
    * <p>Reply: none if the process stops, an error if it does not; ABORT: OK. SAVE makes a snapshot
-   * first, and if that fails the process goes on, unless FORCE. Nothing is lost without one.
+   * first, and if that fails the process goes on, unless FORCE. Nothing is lost without one. SAFE
+   * goes on unless a replica takes over. FAILOVER is the default, so it only overrides NOW.
    */
   private void shutdown(ExecutionContext context, Args args, ReplyWriter reply) {
     boolean save = false;
@@ -348,6 +351,8 @@ public final class ServerCommands implements CommandFamily {
     boolean now = false;
     boolean force = false;
     boolean abort = false;
+    boolean safe = false;
+    boolean failover = false;
     for (int i = 1; i < args.count(); i++) {
       if (args.is(i, "NOSAVE")) {
         noSave = true;
@@ -359,6 +364,10 @@ public final class ServerCommands implements CommandFamily {
         force = true;
       } else if (args.is(i, "ABORT")) {
         abort = true;
+      } else if (args.is(i, "SAFE")) {
+        safe = true;
+      } else if (args.is(i, "FAILOVER")) {
+        failover = true;
       } else {
         throw CommandError.SYNTAX;
       }
@@ -373,12 +382,37 @@ public final class ServerCommands implements CommandFamily {
       reply.ok();
       return;
     }
-    services.control().startShutdown(new ShardControl.ShutdownMode(save, now, force));
+    now &= !failover;
+    boolean needsSuccessor = safe && !force && isNeededPrimary(context);
+    if (needsSuccessor && (now || !hasSuccessor())) {
+      throw UNSAFE_SHUTDOWN;
+    }
+    services
+        .control()
+        .startShutdown(new ShardControl.ShutdownMode(save, now, force, needsSuccessor));
     if (context.mayDefer()) {
       context.defer(new ShutdownReply(services.control()));
     } else {
       reply.error(SHUTDOWN_FAILED);
     }
+  }
+
+  /** As in Valkey, SAFE lets a primary without slots stop, and a single standalone server. */
+  private boolean isNeededPrimary(ExecutionContext context) {
+    ShardStatus status = services.status();
+    return status.isPrimary()
+        && (services.cluster() == null
+            ? !status.peers().isEmpty()
+            : !context.keyspaces().ownedSlots().isEmpty());
+  }
+
+  /** Whether a replica answers, and the other voters that answer are a quorum. */
+  private boolean hasSuccessor() {
+    ShardStatus status = services.status();
+    List<PeerPosition> voters =
+        status.peers().stream().filter(peer -> peer.member().votes()).toList();
+    long online = voters.stream().filter(PeerPosition::online).count();
+    return !dataReplicas(status).isEmpty() && 2 * online > voters.size() + 1;
   }
 
   /** Answers only if the shutdown was taken back; otherwise the connection simply ends. */

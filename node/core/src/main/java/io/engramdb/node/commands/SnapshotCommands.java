@@ -40,6 +40,10 @@ final class SnapshotCommands implements CommandFamily {
   private static final long MS_PER_SECOND = 1000;
   private static final CommandError FAILED = CommandError.err("the snapshot failed, see the log");
 
+  /** The snapshot that runs may be a backup. */
+  private static final Restriction NO_CANCEL =
+      (management, args) -> cancels(args) ? management.refuseCommand() : null;
+
   private final ShardStatus status;
   private final ShardControl control;
 
@@ -54,7 +58,7 @@ final class SnapshotCommands implements CommandFamily {
     table
         .other("bgsave", "1.0.0", -1, this::backgroundSave)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
-        .add(KEYLESS, Routing.allShards(FIRST), Restriction.NONE);
+        .add(KEYLESS, Routing.allShards(FIRST), NO_CANCEL);
     table
         .other("bgrewriteaof", "1.0.0", 1, this::rewriteLog)
         .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
@@ -71,16 +75,33 @@ final class SnapshotCommands implements CommandFamily {
   }
 
   /**
-   * {@code BGSAVE [SCHEDULE]}; reply: status; O(1), the work is done beside. SCHEDULE: if one runs,
-   * another one follows it.
+   * {@code BGSAVE [SCHEDULE|CANCEL]}; reply: status; O(1), the work is done beside. SCHEDULE: if
+   * one runs, another one follows it.
    */
   private void backgroundSave(ExecutionContext context, Args args, ReplyWriter reply) {
+    if (cancels(args)) {
+      reply.simple(cancel());
+      return;
+    }
     if (args.count() > 2 || (args.count() == 2 && !args.is(1, "SCHEDULE"))) {
       throw CommandError.SYNTAX;
     }
     boolean scheduled = args.count() == 2 && status.snapshots().running();
     check(scheduled ? control.startNextSnapshot() : control.startSnapshot());
     reply.simple(scheduled ? "Background saving scheduled" : "Background saving started");
+  }
+
+  private static boolean cancels(Args args) {
+    return args.count() == 2 && args.is(1, "CANCEL");
+  }
+
+  private String cancel() {
+    return switch (control.cancelSnapshot()) {
+      case RUNNING -> "Background saving cancelled";
+      case SCHEDULED -> "Scheduled background saving cancelled";
+      case NOTHING ->
+          throw CommandError.err("Background saving is currently not in progress or scheduled");
+    };
   }
 
   /**

@@ -295,11 +295,32 @@ class ServerCommandsTest {
     assertEquals("-ERR No shutdown in progress.", harness.run("SHUTDOWN", "ABORT"));
     assertEquals("", harness.run("SHUTDOWN", "NOSAVE", "NOW", "FORCE"));
     assertEquals(
-        List.of("shutdown ShutdownMode[save=false, now=true, force=true]"), harness.shard.calls);
+        List.of("shutdown ShutdownMode[save=false, now=true, force=true, needsSuccessor=false]"),
+        harness.shard.calls);
     assertNotNull(harness.deferred);
     assertNull(harness.complete(false));
     assertEquals("+OK", harness.run("SHUTDOWN", "ABORT"));
     assertEquals("-ERR Errors trying to SHUTDOWN. Check logs.", harness.complete(false));
+  }
+
+  @Test
+  void aSafeShutdownNeedsAReplicaAndAQuorum() {
+    String unsafe = "-ERR Errors trying to SHUTDOWN. It is not safe: no replica would take over.";
+    assertEquals(unsafe, harness.run("SHUTDOWN", "SAFE", "NOW"));
+    assertEquals("", harness.run("SHUTDOWN", "SAFE", "NOW", "FAILOVER"));
+    for (boolean replicaAnswers : List.of(true, false)) {
+      harness.shard.peers =
+          List.of(
+              new PeerPosition(FakeShard.B, 90, 9_000, replicaAnswers),
+              new PeerPosition(FakeShard.V, 90, 9_000, !replicaAnswers));
+      assertEquals(unsafe, harness.run("SHUTDOWN", "SAFE"));
+    }
+    assertEquals("", harness.run("SHUTDOWN", "SAFE", "FORCE"));
+    assertEquals(
+        List.of(
+            "shutdown ShutdownMode[save=false, now=false, force=false, needsSuccessor=true]",
+            "shutdown ShutdownMode[save=false, now=false, force=true, needsSuccessor=false]"),
+        harness.shard.calls);
   }
 
   @Test
@@ -312,7 +333,7 @@ class ServerCommandsTest {
         List.of(
             "snapshot",
             "next snapshot",
-            "shutdown ShutdownMode[save=true, now=false, force=false]"),
+            "shutdown ShutdownMode[save=true, now=false, force=false, needsSuccessor=false]"),
         harness.shard.calls);
   }
 

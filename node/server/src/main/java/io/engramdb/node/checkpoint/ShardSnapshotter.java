@@ -1,6 +1,7 @@
 package io.engramdb.node.checkpoint;
 
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.command.ShardControl.Cancelled;
 import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.shard.MemoryPosition;
@@ -395,6 +396,27 @@ public final class ShardSnapshotter {
       return null;
     }
     return start();
+  }
+
+  /** A cancelled snapshot counts as failed, because a backup or SAVE may be waiting for it. */
+  public Cancelled cancel() {
+    String why = "it was cancelled";
+    if (run != null) {
+      run.cancel(why);
+      endIfCommitted();
+      return Cancelled.RUNNING;
+    }
+    if (wantedUntilMs > 0) {
+      wantedUntilMs = 0;
+      noted(why);
+      return Cancelled.RUNNING;
+    }
+    if (another) {
+      another = false;
+      noted(why);
+      return Cancelled.SCHEDULED;
+    }
+    return Cancelled.NOTHING;
   }
 
   private void beginWanted() {

@@ -133,7 +133,7 @@ final class SnapshotRun {
 
   private final CountDownLatch published = new CountDownLatch(1);
   private boolean awaited;
-  private volatile boolean cancelled;
+  private volatile @Nullable String cancelled;
 
   /** Bytes of values that may still be in memory twice. */
   private long imageBytesLeft;
@@ -355,6 +355,15 @@ final class SnapshotRun {
     }
   }
 
+  /** Ends the snapshot at any stage, unless the snapshot thread has already verified it. */
+  void cancel(String why) {
+    if (publishing) {
+      cancelled = why;
+    } else {
+      abandon(why);
+    }
+  }
+
   private void releaseImages() {
     images.clear();
     keyedRows.releaseLarge();
@@ -397,7 +406,7 @@ final class SnapshotRun {
     awaited = true;
     try {
       if (!published.await(RECLAIM_WAIT_MS, TimeUnit.MILLISECONDS)) {
-        cancelled = true;
+        cancelled = "its memory is needed";
         var _ = published.await(RECLAIM_WAIT_MS, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
@@ -511,8 +520,8 @@ final class SnapshotRun {
   }
 
   private void stopIfCancelled() {
-    if (cancelled) {
-      throw new CancellationException("its memory is needed");
+    if (cancelled != null) {
+      throw new CancellationException(cancelled);
     }
   }
 

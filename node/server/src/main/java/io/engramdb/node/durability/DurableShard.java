@@ -16,6 +16,7 @@ import io.engramdb.node.checkpoint.SnapshotHead;
 import io.engramdb.node.checkpoint.SnapshotSettings;
 import io.engramdb.node.command.LoadStatus;
 import io.engramdb.node.command.ShardControl;
+import io.engramdb.node.command.ShardControl.Cancelled;
 import io.engramdb.node.command.ShardControl.Reload;
 import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.command.SnapshotTraffic;
@@ -335,6 +336,10 @@ public final class DurableShard {
   /** As {@link #startSnapshot}, but one that runs is followed by another. */
   public @Nullable String startNextSnapshot() {
     return snapshotter == null ? NO_SNAPSHOTS : snapshotter.startNext();
+  }
+
+  public Cancelled cancelSnapshot() {
+    return snapshotter == null ? Cancelled.NOTHING : snapshotter.cancel();
   }
 
   /**

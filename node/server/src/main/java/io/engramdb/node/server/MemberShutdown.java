@@ -61,7 +61,7 @@ final class MemberShutdown implements ShardOperations.Stopper {
     if (!mode.save()) {
       // Set before the thread starts, because the caller checks isRunning() next.
       if (stopping.compareAndSet(false, true)) {
-        new Thread(() -> stop(!mode.now()), "shutdown").start();
+        new Thread(() -> stop(!mode.now(), mode.needsSuccessor()), "shutdown").start();
       }
       return;
     }
@@ -91,20 +91,24 @@ final class MemberShutdown implements ShardOperations.Stopper {
   }
 
   void stopOnce(boolean handOver) {
+    stopOnce(handOver, false);
+  }
+
+  private void stopOnce(boolean handOver, boolean needsSuccessor) {
     if (stopping.compareAndSet(false, true)) {
-      stop(handOver);
+      stop(handOver, needsSuccessor);
     }
   }
 
-  private void stop(boolean handOver) {
+  private void stop(boolean handOver, boolean needsSuccessor) {
     aborted = false;
     LOG.info("Stopping");
     ShardRuntime shard = currentShard.get();
     if (shard != null) {
       shard.backups().archive().markBeforeStop();
       if (handOver) {
-        handOver(shard);
-        if (aborted) {
+        boolean handedOver = handOver(shard);
+        if (aborted || (needsSuccessor && !handedOver)) {
           stopping.set(false);
           LOG.info("Going on: the stop was taken back");
           return;
@@ -141,7 +145,7 @@ final class MemberShutdown implements ShardOperations.Stopper {
       }
     }
     if (saving.compareAndSet(token, PAST_SNAPSHOT)) {
-      stopOnce(!mode.now());
+      stopOnce(!mode.now(), mode.needsSuccessor());
       saving.set(null);
     }
   }
@@ -157,8 +161,9 @@ final class MemberShutdown implements ShardOperations.Stopper {
     }
   }
 
-  /** Waits until the leadership transfer has succeeded or failed. */
-  private static void handOver(ShardRuntime shard) {
+  /** Waits for the end of the leadership transfer, and returns whether it has succeeded. */
+  private static boolean handOver(ShardRuntime shard) {
+    AtomicBoolean succeeded = new AtomicBoolean();
     CountDownLatch ended = new CountDownLatch(1);
     DurableShard durable = shard.durable();
     shard
@@ -171,6 +176,7 @@ final class MemberShutdown implements ShardOperations.Stopper {
                       HAND_OVER_MS,
                       handedOver -> {
                         LOG.info(handedOver ? "handed over" : "could not hand over");
+                        succeeded.set(handedOver);
                         ended.countDown();
                       });
               if (!begun) {
@@ -184,6 +190,7 @@ final class MemberShutdown implements ShardOperations.Stopper {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    return succeeded.get();
   }
 
   /** A primary that has not handed over must not close its log on acknowledged async writes. */

@@ -125,6 +125,11 @@ final class ShardOperations implements ShardControl {
   }
 
   @Override
+  public Cancelled cancelSnapshot() {
+    return durable.cancelSnapshot();
+  }
+
+  @Override
   public @Nullable String replicateTo(ClientState client) {
     return replicas.attach(client);
   }
