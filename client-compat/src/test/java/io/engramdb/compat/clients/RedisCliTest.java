@@ -172,7 +172,7 @@ class RedisCliTest {
     for (String expected :
         List.of(
             "# Server",
-            "redis_version:7.",
+            "redis_version:8.8.",
             "redis_mode:standalone",
             "# Clients",
             "connected_clients:",

@@ -4,6 +4,7 @@ import static io.engramdb.control.api.ApiException.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.engramdb.control.api.Role;
+import io.engramdb.node.command.ClientLibraries;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -62,6 +63,8 @@ final class SearchIndexes {
     int start = Integer.parseInt(request.body().nextToken("\\d{1,6}", "0"));
     boolean mayReadData = request.caller().role() == Role.ADMINISTRATOR;
     try (NodeConnection node = connect(request)) {
+      // FT.INFO would have valkey-search's layout under the identity of Valkey.
+      node.call("CLIENT", "SETINFO", "LIB-NAME", ClientLibraries.TOOLS);
       List<Reply> names = new ArrayList<>(node.call("FT._LIST").elements());
       names.sort(Comparator.comparing(Reply::text));
       int end = Math.min(names.size(), start + PAGE_INDEXES);

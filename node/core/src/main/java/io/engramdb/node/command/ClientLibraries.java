@@ -1,5 +1,6 @@
 package io.engramdb.node.command;
 
+import io.engramdb.node.base.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
@@ -7,6 +8,10 @@ import org.jspecify.annotations.NullMarked;
 /** Recognizes client libraries that need replies of their own, by CLIENT SETINFO's LIB-NAME. */
 @NullMarked
 public final class ClientLibraries {
+  /** The name of Engram's own tools. They read the same replies under every identity. */
+  public static final String TOOLS = "engram";
+
+  private static final Bytes TOOLS_NAME = Bytes.utf8(TOOLS);
   private static final byte[] GLIDE = "Glide".getBytes(StandardCharsets.US_ASCII);
   private static final String VALKEY = "valkey";
 
@@ -29,6 +34,10 @@ public final class ClientLibraries {
       }
     }
     return isGlide(client);
+  }
+
+  public static boolean isOwnTool(ClientState client) {
+    return client.libraryName.equals(TOOLS_NAME);
   }
 
   /** Valkey GLIDE expects the replies of Valkey's modules instead of those of Redis' modules. */

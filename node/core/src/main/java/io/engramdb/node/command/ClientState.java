@@ -1,6 +1,7 @@
 package io.engramdb.node.command;
 
 import io.engramdb.node.base.Bytes;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What commands know and change of a client: plain data. One per connection, shard thread only. */
@@ -46,6 +47,9 @@ public final class ClientState {
 
   /** Connected to the {@code sentinel-port}, which serves discovery only. */
   public boolean onSentinelPort;
+
+  /** What the server tells this client of itself; it can change while the client is connected. */
+  public Supplier<ServerIdentity> identity = () -> ServerIdentity.REDIS_7_2;
 
   public Bytes name = Bytes.EMPTY;
   public Bytes libraryName = Bytes.EMPTY;

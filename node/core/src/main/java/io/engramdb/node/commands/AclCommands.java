@@ -496,7 +496,7 @@ public final class AclCommands implements CommandFamily {
       return;
     }
     requireToPrint(context, user);
-    boolean withDatabases = user.limitsDatabases();
+    boolean withDatabases = user.limitsDatabases() || context.client().identity.get().isValkey();
     reply.map(withDatabases ? 7 : 6);
     reply.bulk("flags");
     List<String> flags = user.flags();

@@ -21,7 +21,6 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
-import io.engramdb.node.command.CompatibleVersion;
 import io.engramdb.node.command.DatabaseUse;
 import io.engramdb.node.command.Durability;
 import io.engramdb.node.command.ExecutionContext;
@@ -30,6 +29,7 @@ import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.Secrets;
+import io.engramdb.node.command.ServerIdentity;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.security.AclLog;
 import io.engramdb.node.security.TokenLogin;
@@ -254,12 +254,13 @@ public final class ConnectionCommands implements CommandFamily {
 
   private void introduce(ExecutionContext context, ReplyWriter reply) {
     ClientState client = context.client();
+    ServerIdentity identity = client.identity.get();
     String zone = status.self().zone();
     reply.map(client.onSentinelPort ? 6 : zone.isEmpty() ? 7 : 8);
     reply.bulk("server");
-    reply.bulk("redis");
+    reply.bulk(identity.server());
     reply.bulk("version");
-    reply.bulk(CompatibleVersion.REDIS);
+    reply.bulk(identity.version());
     reply.bulk("proto");
     reply.integer(client.protocol);
     reply.bulk("id");

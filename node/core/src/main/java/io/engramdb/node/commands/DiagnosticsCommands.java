@@ -19,7 +19,6 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
-import io.engramdb.node.command.CompatibleVersion;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
@@ -27,6 +26,7 @@ import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.Routing;
+import io.engramdb.node.command.ServerIdentity;
 import io.engramdb.node.engine.Entry;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -257,8 +257,10 @@ public final class DiagnosticsCommands implements CommandFamily {
             `-'   `-'   `-'
         A memory trace, kept by three.
 
-        Redis ver. %s
+        %s ver. %s
         """;
-    reply.verbatim("txt", text.formatted(CompatibleVersion.REDIS).getBytes(StandardCharsets.UTF_8));
+    ServerIdentity identity = context.client().identity.get();
+    text = text.formatted(identity.isValkey() ? "Valkey" : "Redis", identity.version());
+    reply.verbatim("txt", text.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -9,13 +9,13 @@ import io.engramdb.node.command.AttachedReplica;
 import io.engramdb.node.command.BlockingStatus;
 import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.CommandSpec;
-import io.engramdb.node.command.CompatibleVersion;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.LoadStatus;
 import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.command.PeerPosition;
 import io.engramdb.node.command.ProcessStatus;
+import io.engramdb.node.command.ServerIdentity;
 import io.engramdb.node.command.ShardMember;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.command.SnapshotStatus;
@@ -185,14 +185,23 @@ final class ServerReport {
 
   private void server() {
     long uptimeSeconds = Math.max(0, nowMs - process.startedMs()) / 1000;
-    line("redis_version", CompatibleVersion.REDIS);
+    ServerIdentity identity =
+        ServerIdentity.of(services.configuration().text(ServerIdentity.DIRECTIVE));
+    String mode = standalone ? "standalone" : "cluster";
+    line("redis_version", identity.redisVersion());
     // Zeros, as a release of Redis has them: tools read the lines.
     line("redis_git_sha1", "00000000");
     line("redis_git_dirty", 0);
     line("engram_version", process.version());
     line("redis_build_id", BuildInfo.id());
-    line("server_name", "engram");
-    line("redis_mode", standalone ? "standalone" : "cluster");
+    line("server_name", identity.isValkey() ? identity.server() : "engram");
+    // Valkey has only server_mode, which the clients of Redis do not read.
+    line("redis_mode", mode);
+    if (identity.isValkey()) {
+      line("server_mode", mode);
+      line("valkey_version", identity.version());
+      line("valkey_release_stage", "ga");
+    }
     line("os", System.getProperty("os.name") + " " + System.getProperty("os.version"));
     line("arch_bits", 64);
     line("java_version", Runtime.version());

@@ -58,6 +58,7 @@ public final class ClusterParameters {
           "sentinel-auth",
           "sentinel-master-name",
           "sentinel-use-endpoint",
+          "server-identity",
           "set-max-intset-entries",
           "set-max-listpack-entries",
           "set-max-listpack-value",

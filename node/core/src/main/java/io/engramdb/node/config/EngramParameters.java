@@ -27,6 +27,8 @@ final class EngramParameters {
     t.integer("endpoint-port", 0, 0, 65_535).atStart();
     t.integer("endpoint-timeout-ms", 10_000, 100, 3_600_000).tunable();
     t.row("changes-retention", new DurationType(35), "0").tunable();
+    t.oneOf("server-identity", "redis-7.2", "redis-7.2", "redis-8.8", "valkey-9.1")
+        .since(FeatureVersion.CLOCK_STEPS);
     t.integer("search-timeout", 10_000, 0, 86_400_000).tunable();
     t.integer("search-default-dialect", 1, 1, 4).tunable();
     t.integer("search-min-prefix", 2, 1, Integer.MAX_VALUE)

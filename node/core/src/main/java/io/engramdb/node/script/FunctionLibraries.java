@@ -345,7 +345,7 @@ public final class FunctionLibraries {
 
   /** Compiles what has come and forgets what has gone since it was looked at last. */
   private void update(StoredScripts stored) {
-    host.resetIfExhausted();
+    host.resetIfUnusable();
     if (stored == source && stored.libraryVersion() == sourceVersion) {
       return;
     }

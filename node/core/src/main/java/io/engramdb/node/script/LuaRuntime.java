@@ -8,6 +8,7 @@ import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.ServerIdentity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -54,6 +55,8 @@ public final class LuaRuntime implements AutoCloseable {
 
   private static final byte[] ERR = ascii("err");
 
+  final ServerIdentity identity;
+
   private final Lua lua;
   private final LuaHeap heap;
   private final RedisApi api;
@@ -94,7 +97,8 @@ public final class LuaRuntime implements AutoCloseable {
     this.memoryLimitBytes = memoryLimitBytes;
     lua = new Lua(maxBytes, memoryLimitBytes, this::overdue);
     heap = lua.limits().heap();
-    api = new RedisApi(lua);
+    identity = host.identity();
+    api = new RedisApi(lua, identity);
     replies = new LuaReplies(lua);
     registry = new LibraryRegistry(lua);
     long stack = lua.main();

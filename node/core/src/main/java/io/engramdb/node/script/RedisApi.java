@@ -7,10 +7,10 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
-import io.engramdb.node.command.CompatibleVersion;
 import io.engramdb.node.command.EndpointScope;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.ScriptPort.Obstacle;
+import io.engramdb.node.command.ServerIdentity;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -57,6 +57,7 @@ final class RedisApi extends LuaLibrary {
   private static final CommandError DURING_LOAD =
       CommandError.err("redis.call/pcall can only be called inside a script invocation");
 
+  private final ServerIdentity identity;
   private final CallArguments arguments;
   private final LuaReplyWriter replies;
 
@@ -69,8 +70,9 @@ final class RedisApi extends LuaLibrary {
 
   private final KeySpec.PlaceVisitor slotVisitor = place -> slot = SlotHash.slotOf(keyArgs, place);
 
-  RedisApi(Lua lua) {
+  RedisApi(Lua lua, ServerIdentity identity) {
     super(lua);
+    this.identity = identity;
     arguments = new CallArguments(lua);
     replies = new LuaReplyWriter(lua);
   }
@@ -116,13 +118,20 @@ final class RedisApi extends LuaLibrary {
     put("LOG_VERBOSE", LOG_VERBOSE);
     put("LOG_NOTICE", LOG_NOTICE);
     put("LOG_WARNING", LOG_WARNING);
-    String[] version = CompatibleVersion.REDIS.split("\\.");
+    putVersion("REDIS_VERSION", identity.redisVersion());
+    if (identity.isValkey()) {
+      put("SERVER_NAME", identity.server());
+      putVersion("VALKEY_VERSION", identity.version());
+    }
+  }
+
+  private void putVersion(String name, String version) {
     int number = 0;
-    for (String part : version) {
+    for (String part : version.split("\\.", -1)) {
       number = number << 8 | Integer.parseInt(part);
     }
-    put("REDIS_VERSION_NUM", number);
-    put("REDIS_VERSION", CompatibleVersion.REDIS);
+    put(name + "_NUM", number);
+    put(name, version);
   }
 
   private void put(String name, int value) {

@@ -205,7 +205,7 @@ public final class ScriptCache {
   // --- keeping
 
   private Script compiled(ExecutionContext context, Bytes sha, Bytes text) {
-    host.resetIfExhausted();
+    host.resetIfUnusable();
     Script known = bySha.get(sha);
     if (known != null) {
       return known;

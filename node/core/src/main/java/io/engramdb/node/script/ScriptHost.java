@@ -5,6 +5,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.LongScript;
+import io.engramdb.node.command.ServerIdentity;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,8 @@ public final class ScriptHost implements LongScript, AutoCloseable {
   private Runnable whileBusy = () -> {};
   private BiConsumer<Args, ClientState> begins = (request, client) -> {};
 
+  private volatile ServerIdentity identity = ServerIdentity.REDIS_7_2;
+
   private final int maxBytes;
   private MemoryBudget budget = MemoryBudget.ofHeap();
 
@@ -98,14 +101,31 @@ public final class ScriptHost implements LongScript, AutoCloseable {
     return budget.luaLimitBytes() / 16;
   }
 
-  /** Drops an interpreter whose memory is used up. Its content is compiled again when needed. */
-  void resetIfExhausted() {
-    if (runtime != null && running == null && runtime.isExhausted()) {
-      LOG.warn("scripts and functions hold {} bytes: restarting Lua", interpreterBytes());
-      close();
-      scripts.forgetCompiled();
-      functions.forgetCompiled();
+  /** Sets the version that later scripts see. Any thread. */
+  public void identifyAs(ServerIdentity newIdentity) {
+    identity = newIdentity;
+  }
+
+  ServerIdentity identity() {
+    return identity;
+  }
+
+  /**
+   * Drops an interpreter whose memory is used up, or whose sealed tables show an earlier identity.
+   * Its content is compiled again when needed.
+   */
+  void resetIfUnusable() {
+    if (runtime == null || running != null) {
+      return;
     }
+    if (runtime.isExhausted()) {
+      LOG.warn("scripts and functions hold {} bytes: restarting Lua", interpreterBytes());
+    } else if (runtime.identity == identity) {
+      return;
+    }
+    close();
+    scripts.forgetCompiled();
+    functions.forgetCompiled();
   }
 
   /** After how long others are answered in the middle of a script, milliseconds. */

@@ -35,8 +35,18 @@ class SearchDefinitionsTest {
           node.client,
           CREATE + "; SELECT 1; FLUSHDB; FT.CREATE k SCHEMA x TAG; SELECT 0; FT._LIST; FLUSHALL",
           "+OK|+OK|+OK|-Cannot create index on db != 0|+OK|*1|+i|+OK|");
+      checkValkeyIdentity(node);
       checkPermissions(node.client);
     }
+  }
+
+  private static void checkValkeyIdentity(LoneNode node) throws Exception {
+    check(node.client, CREATE + "; CONFIG SET server-identity valkey-9.1", "+OK|+OK|");
+    try (RespSocket client = new RespSocket(node.port)) {
+      check(client, CREATE, "-Index i in database 0 already exists.|");
+      check(client, "CLIENT SETINFO LIB-NAME engram; " + CREATE, "+OK|-Index already exists|");
+    }
+    check(node.client, "CONFIG SET server-identity redis-7.2; FLUSHALL", "+OK|+OK|");
   }
 
   @Test

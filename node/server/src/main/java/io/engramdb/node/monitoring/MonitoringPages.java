@@ -3,10 +3,10 @@ package io.engramdb.node.monitoring;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.ArchiveStatus;
 import io.engramdb.node.command.CommandSpec;
-import io.engramdb.node.command.CompatibleVersion;
 import io.engramdb.node.command.LoadStatus;
 import io.engramdb.node.command.PeerPosition;
 import io.engramdb.node.command.ProcessStatus;
+import io.engramdb.node.command.ServerIdentity;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.command.SnapshotStoreStatus;
 import io.engramdb.node.commands.ShardServices;
@@ -165,7 +165,7 @@ public final class MonitoringPages {
         "role",
         status.isPrimary() ? "master" : "slave",
         "redis_version",
-        CompatibleVersion.REDIS,
+        ServerIdentity.of(services.configuration().text(ServerIdentity.DIRECTIVE)).redisVersion(),
         "redis_mode",
         services.cluster() == null ? "standalone" : "cluster",
         "engram_version",

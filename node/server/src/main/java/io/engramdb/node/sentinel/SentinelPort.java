@@ -6,8 +6,8 @@ import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandHandler;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
-import io.engramdb.node.command.CompatibleVersion;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.ServerIdentity;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,7 +49,10 @@ public final class SentinelPort {
       CommandSpec variant =
           switch (spec.fullName()) {
             case "role" -> spec.withHandler((_, _, reply) -> role(views.get(), reply));
-            case "info" -> spec.withHandler((_, args, reply) -> info(views.get(), args, reply));
+            case "info" ->
+                spec.withHandler(
+                    (context, args, reply) ->
+                        info(views.get(), context.client().identity.get(), args, reply));
             case "subscribe", "psubscribe" -> spec.withHandler(bounded(spec.handler()));
             default ->
                 spec.group() == CommandGroup.SENTINEL || UNCHANGED.contains(spec.fullName())
@@ -87,7 +90,8 @@ public final class SentinelPort {
     reply.bulk(view.name());
   }
 
-  private static void info(SentinelView view, Args args, ReplyWriter reply) {
+  private static void info(
+      SentinelView view, ServerIdentity identity, Args args, ReplyWriter reply) {
     List<String> sections = new ArrayList<>();
     if (wants(args, "SERVER")) {
       sections.add(
@@ -97,7 +101,7 @@ public final class SentinelPort {
           redis_mode:sentinel
           run_id:%s
           """
-              .formatted(CompatibleVersion.REDIS, view.cluster().self().id()));
+              .formatted(identity.redisVersion(), view.cluster().self().id()));
     }
     if (wants(args, "SENTINEL")) {
       sections.add(sentinelSection(view));

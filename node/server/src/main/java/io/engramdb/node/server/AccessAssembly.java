@@ -2,6 +2,7 @@ package io.engramdb.node.server;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.ServerIdentity;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.MemberSetting;
 import io.engramdb.node.durability.ReadBarriers;
@@ -13,7 +14,9 @@ import io.engramdb.node.shard.Shard;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -84,7 +87,13 @@ final class AccessAssembly {
     String sentinelSuffix = ":" + context.configuration().number("sentinel-port");
     String sharedSuffix = ":" + context.configuration().number("shared-sentinel-port");
     boolean enabled = hasSentinelPort(context);
+    AtomicReference<ServerIdentity> current = new AtomicReference<>();
+    context
+        .scope()
+        .followText(ServerIdentity.DIRECTIVE, value -> current.set(ServerIdentity.of(value)));
+    Supplier<ServerIdentity> identity = current::get;
     return client -> {
+      client.identity = identity;
       client.onSentinelPort =
           enabled
               && (client.localAddress.endsWith(sentinelSuffix)

@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.command.ServerIdentity;
 import io.engramdb.node.config.ConfigScope;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.engine.AccessRecord;
@@ -82,6 +83,8 @@ final class ConfigBindings {
         "maxmemory-clients",
         "maxmemory");
     number("busy-reply-threshold", clients.scripts()::busyAfterMs);
+    scope.followText(
+        ServerIdentity.DIRECTIVE, value -> clients.scripts().identifyAs(ServerIdentity.of(value)));
     text("notify-keyspace-events", clients.hub()::configureEvents);
     number("tracking-table-max-keys", clients.hub()::limitTrackedKeys);
     text("client-output-buffer-limit", limits -> sessions.limits().set(List.of(limits.split(" "))));

@@ -1,6 +1,7 @@
 package io.engramdb.node.cli;
 
 import io.engramdb.node.admin.AdminException;
+import io.engramdb.node.command.ServerIdentity;
 import io.engramdb.node.orchestration.local.ClusterDirectory;
 import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.orchestration.local.LocalRegions;
@@ -264,10 +265,19 @@ final class UpOptions {
     try {
       ClusterSettings settings = check();
       SettingsCheck.creation(settings);
-      return settings;
+      return withIdentity(settings);
     } catch (AdminException wrong) {
       throw usage(wrong.getMessage());
     }
+  }
+
+  /** The directive's own default stays Redis 7.2, so that an upgrade changes no cluster. */
+  private static ClusterSettings withIdentity(ClusterSettings settings) {
+    Map<String, String> all = new TreeMap<>(settings.directives());
+    if (all.keySet().stream().noneMatch(ServerIdentity.DIRECTIVE::equalsIgnoreCase)) {
+      all.put(ServerIdentity.DIRECTIVE, ServerIdentity.REDIS_8_8.setting());
+    }
+    return settings.toBuilder().directives(all).build();
   }
 
   /** Applies the options that may differ from those of an existing cluster. */

@@ -1,5 +1,6 @@
 package io.engramdb.node.importer;
 
+import io.engramdb.node.command.ClientLibraries;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.replication.ImportException;
 import io.engramdb.node.replication.RespClient;
@@ -80,12 +81,20 @@ final class TargetShard implements AutoCloseable {
     this.client = RespClient.connect(address, SILENCE_MS);
     try {
       // A cut-over relies on the replies, also if async-users lists the importing user.
-      client.call("CLIENT", "DURABILITY", "SYNC");
-    } catch (RespClient.ErrorReply refused) {
-      // The target has no such levels, or does not let this user choose.
+      offer("CLIENT", "DURABILITY", "SYNC");
+      // The errors that an import ignores are RediSearch's, whatever identity the target has.
+      offer("CLIENT", "SETINFO", "LIB-NAME", ClientLibraries.TOOLS);
     } catch (IOException e) {
       client.close();
       throw e;
+    }
+  }
+
+  private void offer(String... setting) throws IOException {
+    try {
+      client.call(setting);
+    } catch (RespClient.ErrorReply refused) {
+      // The target has no such setting, or does not let this user choose.
     }
   }
 

@@ -72,6 +72,18 @@ class MemberConfigTest {
     assertEquals(List.of("app on >pw +get"), read.lines("user"));
   }
 
+  @Test
+  void aNewClusterReportsRedis88AndAStoredOneKeeps72(@TempDir Path root) throws Exception {
+    String identity = "server-identity";
+    ClusterFile created = plan();
+    assertEquals("redis-8.8", regenerate(root, created).text(identity));
+    assertEquals(
+        "valkey-9.1", regenerate(root, plan("--set=Server-Identity=valkey-9.1")).text(identity));
+    ClusterFile stored =
+        ClusterPlan.create(created.settings().toBuilder().directives(Map.of()).build());
+    assertEquals("redis-7.2", regenerate(root, stored).text(identity));
+  }
+
   private static ClusterFile plan(String... flags) {
     UpOptions options = CommandLine.populateCommand(new Up(), flags).options;
     options.check();

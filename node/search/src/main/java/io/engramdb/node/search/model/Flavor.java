@@ -23,9 +23,10 @@ public enum Flavor {
   private static final CommandError VALKEY_TIMEOUT =
       SearchErrors.of("Search operation cancelled due to timeout");
 
-  /** The one place that decides. An identity of the whole cluster would be consulted here. */
+  /** The one place that decides. */
   public static Flavor of(ClientState client) {
-    return ClientLibraries.isValkey(client) ? VALKEY : REDISEARCH;
+    boolean byIdentity = client.identity.get().isValkey() && !ClientLibraries.isOwnTool(client);
+    return byIdentity || ClientLibraries.isValkey(client) ? VALKEY : REDISEARCH;
   }
 
   /** The dialect of a query without DIALECT. */
