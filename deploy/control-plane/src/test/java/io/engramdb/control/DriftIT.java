@@ -72,6 +72,21 @@ class DriftIT {
   }
 
   @Test
+  void theIdentityFollowsAnUpdateOfTheEngineAndIsRestored() throws IOException {
+    create("EngineVersion:'8.8'");
+    try (MemberClient node = manager()) {
+      assertEquals("redis-8.8", value(node, "server-identity"));
+      plane.call("UpdateCluster", "{ClusterName:'shop', Engine:'valkey'}");
+      plane.awaitCluster("shop", "available");
+      assertEquals("valkey-9.1", value(node, "server-identity"));
+
+      node.call("CONFIG", "SET", "server-identity", "redis-7.2");
+      assertContains("parameter server-identity", plane.awaitEvent("shop", "DriftRepaired"));
+      assertEquals("valkey-9.1", value(node, "server-identity"));
+    }
+  }
+
+  @Test
   void aRefusedLoginIsReportedAndBlocksNoDeletion() throws IOException {
     create("");
     try (MemberClient node = manager()) {

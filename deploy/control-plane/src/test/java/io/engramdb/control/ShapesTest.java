@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +42,19 @@ class ShapesTest {
   @AfterAll
   static void stop() throws IOException {
     plane.close();
+  }
+
+  @Test
+  void theIdentityFollowsTheEngineVersion() {
+    plane.createCluster("as-default", "NumShards:1");
+    plane.createCluster("as-redis8", "EngineVersion:'8.8'");
+    plane.createCluster("as-valkey", "Engine:'valkey'");
+    assertEquals(
+        List.of("7.1 redis-7.2", "8.8 redis-8.8", "7.3 valkey-9.1"),
+        Stream.of("as-default", "as-redis8", "as-valkey")
+            .map(name -> resources.clusters().get(name).options())
+            .map(options -> options.engineVersion() + " " + options.identity())
+            .toList());
   }
 
   @Test

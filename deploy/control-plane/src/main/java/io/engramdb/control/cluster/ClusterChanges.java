@@ -18,6 +18,7 @@ import io.engramdb.control.worker.Failures;
 import io.engramdb.node.admin.AdminException;
 import java.time.Clock;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** UpdateCluster, FailoverShard and DeleteCluster. */
@@ -147,7 +148,8 @@ public record ClusterChanges(
     resources.clusters().put(cluster);
     if (request.aclName() != null
         || request.parameterGroupName() != null
-        || request.securityGroupIds() != null) {
+        || request.securityGroupIds() != null
+        || !Objects.equals(cluster.options().identity(), old.options().identity())) {
       resources.policyChanged(List.of(cluster.name()));
     }
     if (!cluster.shape().equals(old.shape())) {

@@ -112,7 +112,8 @@ public record ClusterCreation(
             null,
             false,
             version.engine(),
-            version.engineVersion());
+            version.engineVersion(),
+            version.identity());
     Instant now = clock.instant();
     Cluster cluster =
         new Cluster(
@@ -180,7 +181,8 @@ public record ClusterCreation(
             null,
             false,
             version.engine(),
-            version.engineVersion());
+            version.engineVersion(),
+            /* identity= */ null);
     Instant now = clock.instant();
     Cluster cluster =
         new Cluster(

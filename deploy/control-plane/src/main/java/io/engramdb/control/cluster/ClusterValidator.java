@@ -86,6 +86,7 @@ public record ClusterValidator(Resources resources, NodeTypes nodeTypes) {
       topic = request.snsTopicArn().isEmpty() ? null : Topics.validate(request.snsTopicArn());
     }
     EngineVersion version = version(old, request);
+    boolean sameVersion = version.equals(EngineVersion.resolve(old.engine(), old.engineVersion()));
     return new Cluster.Options(
         Names.description(request.description(), old.description()),
         request.aclName() == null
@@ -102,7 +103,8 @@ public record ClusterValidator(Resources resources, NodeTypes nodeTypes) {
         topic,
         topicActive(old, request) && topic != null,
         version.engine(),
-        version.engineVersion());
+        version.engineVersion(),
+        sameVersion ? old.identity() : version.identity());
   }
 
   static void requireAddressFamily(String field, @Nullable String value, Cluster.Address address) {

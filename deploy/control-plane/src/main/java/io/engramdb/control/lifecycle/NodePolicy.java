@@ -7,6 +7,7 @@ import io.engramdb.control.parameter.Parameters;
 import io.engramdb.control.user.AccessStrings;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.command.ServerIdentity;
 import io.engramdb.node.config.ClusterParameters;
 import io.engramdb.node.config.ManagerLocks;
 import io.engramdb.node.orchestration.MemberClient;
@@ -93,6 +94,11 @@ record NodePolicy(PolicyPlan plan, @Nullable List<String> allowList, ManagementU
     directives
         .keySet()
         .removeIf(name -> Parameters.NEWER_DIRECTIVES.contains(name) && !client.hasDirective(name));
+    String identity = directives.remove(ServerIdentity.DIRECTIVE);
+    if (identity != null) {
+      // A command of its own, because it is refused until an upgrade is complete.
+      commands.add(configSet(Map.of(ServerIdentity.DIRECTIVE, identity)));
+    }
     if (!directives.isEmpty()) {
       commands.add(configSet(directives));
     }

@@ -6,6 +6,7 @@ import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.User;
 import io.engramdb.control.parameter.Parameters;
+import io.engramdb.node.command.ServerIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,9 @@ record Policy(
     if (options.parameterGroup() != null) {
       directives.putAll(
           Parameters.directives(resources.parameterGroups().get(options.parameterGroup())));
+    }
+    if (options.identity() != null) {
+      directives.put(ServerIdentity.DIRECTIVE, options.identity());
     }
     List<String> allowList = options.securityGroups() == null ? null : ranges(cluster, resources);
     if (options.acl() == null) {

@@ -137,6 +137,8 @@ public record Cluster(
   /**
    * What changes without a restart. An adopted cluster keeps its own users, parameters and allow
    * list while the ACL, the parameter group and the security groups are null.
+   *
+   * @param identity what the nodes report; null keeps that of an adopted or earlier cluster
    */
   public record Options(
       String description,
@@ -148,7 +150,8 @@ public record Cluster(
       @Nullable String topic,
       boolean topicActive,
       String engine,
-      String engineVersion) {}
+      String engineVersion,
+      @Nullable String identity) {}
 
   public boolean isRunning() {
     return phase == Phase.RUNNING;

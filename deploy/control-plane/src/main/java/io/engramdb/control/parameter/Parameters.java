@@ -53,6 +53,7 @@ public final class Parameters {
           "async-users",
           "changes-retention",
           "search-timeout",
+          "server-identity",
           "iam-login-keys");
 
   /** A parameter as the API shows it. */
