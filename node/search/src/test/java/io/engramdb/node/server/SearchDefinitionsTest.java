@@ -80,6 +80,10 @@ class SearchDefinitionsTest {
         "+OK|+OK|+OK|*2|*2|$1|a|$1|i|*2|$1|b|$1|i|");
     check(
         client,
+        "FT.ALIASLIST i; FT.ALIASLIST j; FT.ALIASLIST x",
+        "*2|$1|a|$1|b|*0|-Unknown index name|");
+    check(
+        client,
         "FT.DROPINDEX a; FT.DROPINDEX i; " + CREATE + "; FT._ALIASLIST; EXISTS d:1",
         "+OK|-Unknown Index name|+OK|*0|:1|");
     check(client, "FT.DROP j KEEPDOCS; EXISTS d:1; FT.DROP i \"\"; EXISTS d:1", "+OK|:1|+OK|:0|");

@@ -54,6 +54,7 @@ public final class DefinitionCommands implements CommandFamily {
         .add(ANYWHERE);
     table.read("ft._list", SINCE, 1, List.of(), DefinitionCommands::list).add(ANYWHERE);
     table.read("ft._aliaslist", SINCE, 1, List.of(), DefinitionCommands::listAliases).add(ANYWHERE);
+    table.read("ft.aliaslist", SINCE, 2, List.of(), DefinitionCommands::aliasesOf).add(ANYWHERE);
   }
 
   /** Starts the row of a command that submits a {@link DefinitionEdit}. */
@@ -177,6 +178,23 @@ public final class DefinitionCommands implements CommandFamily {
       }
     }
     reply.endArray(mark, count);
+  }
+
+  /** Replies with the aliases of one index. */
+  private static void aliasesOf(ExecutionContext context, Args args, ReplyWriter reply) {
+    CatalogTable table = context.keyspaces().catalog();
+    String asked = args.bytes(1).toString();
+    String index = Definitions.resolve(table::newest, asked);
+    int database = context.client().database;
+    if (index == null || database != 0) {
+      throw Flavor.of(context.client()).noSuchIndex(asked, database, DefinitionEdit.NO_INDEX);
+    }
+    List<String> aliases =
+        sortedNames(context, Definitions.ALIASES).stream()
+            .filter(alias -> index.equals(Definitions.aliasTarget(table::newest, alias)))
+            .toList();
+    reply.set(aliases.size());
+    aliases.forEach(alias -> reply.bulk(Bytes.utf8(alias).array()));
   }
 
   private static List<String> sortedNames(ExecutionContext context, CatalogKind kind) {
