@@ -22,8 +22,17 @@ public final class ReferenceServer implements AutoCloseable {
   }
 
   static ReferenceServer valkey(Path directory) throws Exception {
-    String program = System.getenv("VALKEY_SERVER");
-    assumeTrue(program != null, "VALKEY_SERVER must name a valkey-server 9; ./engram test sets it");
+    return namedBy("VALKEY_SERVER", "valkey-server 9", directory);
+  }
+
+  static ReferenceServer redis8(Path directory) throws Exception {
+    return namedBy("REDIS8_SERVER", "redis-server 8.8", directory);
+  }
+
+  private static ReferenceServer namedBy(String variable, String server, Path directory)
+      throws Exception {
+    String program = System.getenv(variable);
+    assumeTrue(program != null, variable + " must name a " + server + "; ./engram test sets it");
     return new ReferenceServer(program, directory);
   }
 

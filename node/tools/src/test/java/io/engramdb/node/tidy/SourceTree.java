@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Finds the repository and its source files. */
-final class SourceTree {
+public final class SourceTree {
 
   /** The modules on a node's class path. */
   static final List<String> NODE_MODULES =
@@ -36,7 +36,7 @@ final class SourceTree {
   private SourceTree() {}
 
   /** The repository's root: where the launcher and the modules are. */
-  static Path root() {
+  public static Path root() {
     Path at = Path.of("").toAbsolutePath();
     while (!Files.isDirectory(at.resolve("txlog/src")) || !Files.isDirectory(at.resolve("node"))) {
       Path parent = at.getParent();
