@@ -18,7 +18,7 @@ public interface CommandTarget {
       throws IOException;
 
   /**
-   * A later command of a divided value. A target that may evict the key meanwhile must then fail,
+   * A later command of a large value. A target that may evict the key meanwhile must then fail,
    * because the command would create a value without its beginning.
    */
   default void sendPart(byte[] key, int database, long offset, byte[]... words) throws IOException {

@@ -29,6 +29,11 @@ final class KeyCommands implements RdbVisitor {
   /** Takes the commands of the key at hand. */
   interface Output {
     void send(boolean mayLeaveOut, byte[]... words) throws IOException;
+
+    /** See {@link CommandTarget#sendPart}. */
+    default void sendPart(byte[]... words) throws IOException {
+      send(false, words);
+    }
   }
 
   private final Output to;
@@ -39,6 +44,9 @@ final class KeyCommands implements RdbVisitor {
 
   /** Expiries of the fields in the piece: field and time in turn. */
   private final List<byte[]> fieldTimes = new ArrayList<>();
+
+  /** Whether a piece was sent, and only an eviction can have removed the key since. */
+  private boolean mustExist;
 
   private boolean streamExists;
   private @Nullable StreamState state;
@@ -67,6 +75,17 @@ final class KeyCommands implements RdbVisitor {
     to.send(false, words);
   }
 
+  /** Sends a command that adds to the key, and would create it if it were missing. */
+  void extend(byte[]... words) throws IOException {
+    if (mustExist) {
+      to.sendPart(words);
+    } else {
+      send(words);
+    }
+    // A hash disappears if all its fields have expired.
+    mustExist |= fieldTimes.isEmpty() || 2 + fieldTimes.size() < words.length;
+  }
+
   /** Whatever was there before goes. */
   void begin(RdbKey key) throws IOException {
     name = key.name();
@@ -74,6 +93,7 @@ final class KeyCommands implements RdbVisitor {
     piece.clear();
     pieceBytes = 0;
     fieldTimes.clear();
+    mustExist = false;
     streamExists = false;
     state = null;
     send(word("DEL"), name);
@@ -95,7 +115,7 @@ final class KeyCommands implements RdbVisitor {
 
   private void endPiece() throws IOException {
     if (!piece.isEmpty()) {
-      send(piece.toArray(byte[][]::new));
+      extend(piece.toArray(byte[][]::new));
       piece.clear();
       pieceBytes = 0;
     }
@@ -124,7 +144,7 @@ final class KeyCommands implements RdbVisitor {
     begin(key);
     for (int at = 0; at < value.length; at += PIECE_BYTES) {
       int end = Math.min(value.length, at + PIECE_BYTES);
-      send(word("APPEND"), name, Arrays.copyOfRange(value, at, end));
+      extend(word("APPEND"), name, Arrays.copyOfRange(value, at, end));
     }
     endKey();
   }
@@ -183,12 +203,14 @@ final class KeyCommands implements RdbVisitor {
 
   @Override
   public void streamEntry(long ms, long sequence, byte[][] words) throws IOException {
-    byte[][] command = new byte[words.length + 3][];
-    command[0] = word("XADD");
-    command[1] = name;
-    command[2] = word(new StreamId(ms, sequence));
-    System.arraycopy(words, 0, command, 3, words.length);
-    send(command);
+    List<byte[]> command = new ArrayList<>(List.of(word("XADD"), name));
+    if (streamExists) {
+      // After an eviction, the key stays absent and XSETID fails.
+      command.add(word("NOMKSTREAM"));
+    }
+    command.add(word(new StreamId(ms, sequence)));
+    command.addAll(Arrays.asList(words));
+    send(command.toArray(byte[][]::new));
     streamExists = true;
   }
 

@@ -103,6 +103,19 @@ public final class KeyWriter implements RdbVisitor {
   /** A key that lives longer here than there, until {@link #settle}. */
   private record Postponed(int database, byte[] name, long expireAtMs, long hereMs) {}
 
+  private final class Pieces implements KeyCommands.Output {
+    @Override
+    public void send(boolean mayLeaveOut, byte[]... words) throws IOException {
+      target.sendOfKey(key.name(), mayLeaveOut, database, offset, words);
+    }
+
+    @Override
+    public void sendPart(byte[]... words) throws IOException {
+      checkStop();
+      target.sendPart(key.name(), database, offset, words);
+    }
+  }
+
   /** What a snapshot's reader has said. */
   private interface Event {
     void say(RdbVisitor to) throws IOException;
@@ -129,10 +142,7 @@ public final class KeyWriter implements RdbVisitor {
     this.follows = follows;
     this.offset = offset;
     this.stop = stop;
-    this.pieces =
-        new KeyCommands(
-            (mayLeaveOut, words) ->
-                target.sendOfKey(key.name(), mayLeaveOut, database, offset, words));
+    this.pieces = new KeyCommands(new Pieces());
     largeStreams = pieces;
     large = pieces;
   }
@@ -373,19 +383,8 @@ public final class KeyWriter implements RdbVisitor {
     if (!begin(next)) {
       return;
     }
-    boolean[] isBegun = {false};
-    ModuleDivision.Commands parts =
-        words -> {
-          checkStop();
-          if (isBegun[0]) {
-            target.sendPart(key.name(), database, offset, words);
-          } else {
-            target.sendOfKey(key.name(), false, database, offset, words);
-          }
-          isBegun[0] = true;
-        };
     pieces.begin(key);
-    new ModuleDivision(moduleTypes, parts).divide(key.name(), module, encodingVersion, items);
+    new ModuleDivision(moduleTypes, pieces::extend).divide(key.name(), module, encodingVersion, items);
     pieces.endKey();
     keys++;
   }

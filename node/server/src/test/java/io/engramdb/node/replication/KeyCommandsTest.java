@@ -1,5 +1,6 @@
 package io.engramdb.node.replication;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.snapshot.rdb.RdbKey;
@@ -11,6 +12,38 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class KeyCommandsTest {
+
+  /** A target that evicts the key must not end up with the value's end alone. */
+  @Test
+  void laterPiecesNeedTheKey() throws IOException {
+    List<String> sent = new ArrayList<>();
+    KeyCommands commands =
+        new KeyCommands(
+            new KeyCommands.Output() {
+              @Override
+              public void send(boolean mayLeaveOut, byte[]... words) {
+                sent.add(new String(words[0], US_ASCII));
+              }
+
+              @Override
+              public void sendPart(byte[]... words) {
+                sent.add("part " + new String(words[0], US_ASCII));
+              }
+            });
+    RdbKey key = new RdbKey(0, SourceLink.ascii("k"), RdbKey.NO_EXPIRY);
+    byte[] piece = new byte[KeyCommands.PIECE_BYTES];
+    commands.string(key, new byte[piece.length + 1]);
+    commands.beginList(key, 2);
+    commands.element(piece);
+    commands.element(piece);
+    commands.beginHash(key, 3, true);
+    commands.field(SourceLink.ascii("expiring"), piece, 1);
+    commands.field(SourceLink.ascii("lasting"), piece, RdbKey.NO_EXPIRY);
+    commands.field(SourceLink.ascii("last"), piece, RdbKey.NO_EXPIRY);
+    assertEquals(
+        "DEL, APPEND, part APPEND, DEL, RPUSH, part RPUSH, DEL, HSET, HPEXPIREAT, HSET, part HSET",
+        String.join(", ", sent));
+  }
 
   /** Servers since Redis 8 let no group have read more than was added. */
   @Test
