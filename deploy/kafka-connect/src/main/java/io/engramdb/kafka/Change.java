@@ -49,7 +49,7 @@ record Change(
     commandsByKey(keys, command)
         .forEach(
             (key, own) -> {
-              int slot = key.slot();
+              int slot = event.get("slot") instanceof Long stated ? stated.intValue() : key.slot();
               if (range.contains(slot)) {
                 int partition = SlotRange.indexOf(slot, partitions.size());
                 List<byte[]> words = own.isEmpty() ? null : own;

@@ -113,7 +113,7 @@ final class Nodes implements AutoCloseable {
         redirecting.computeIfAbsent(address, node -> new Connection(node, settings));
     // A primary that copies an external server would redirect to that server.
     if (isNew && !copiesExternalServer(connection)) {
-      optional(connection, "CLIENT", "CAPA", "redirect");
+      optional(connection, "CLIENT", "CAPA", "redirect", "databases");
     }
     return connection;
   }

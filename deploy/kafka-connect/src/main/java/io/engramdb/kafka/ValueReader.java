@@ -28,12 +28,17 @@ final class ValueReader {
 
   private final Nodes nodes;
   private final int maxBytes;
-  private final Map<Integer, HostAndPort> primaryBySlot = new HashMap<>();
+  private final Map<Integer, HostAndPort> primaryByRoute = new HashMap<>();
 
   record Lookup(int database, Key name) {
     static @Nullable Lookup of(Change change) {
       byte[] key = change.key();
       return key == null ? null : new Lookup(change.database(), new Key(key));
+    }
+
+    /** Equal for keys that are always on one shard, as are those of a database other than 0. */
+    int route() {
+      return database == 0 ? name.slot() : -database;
     }
   }
 
@@ -133,7 +138,7 @@ final class ValueReader {
         keys = keys.stream().filter(key -> !reading.found.containsKey(key)).toList();
       }
     } catch (JedisException e) {
-      primaryBySlot.clear();
+      primaryByRoute.clear();
       throw e;
     }
     return reading.found;
@@ -156,7 +161,7 @@ final class ValueReader {
   }
 
   private Place placeOf(Lookup key) {
-    return new Place(primaryBySlot.getOrDefault(key.name.slot(), nodes.current()), key.database);
+    return new Place(primaryByRoute.getOrDefault(key.route(), nodes.current()), key.database);
   }
 
   /** Sends a number of commands for each key, and passes on the replies unless they redirect. */
@@ -220,9 +225,8 @@ final class ValueReader {
       }
       String message = String.valueOf(error.getMessage());
       String target = message.substring(message.lastIndexOf(' ') + 1);
-      primaryBySlot.put(
-          key.name.slot(),
-          HostAndPort.from(target.startsWith(":") ? from.getHost() + target : target));
+      primaryByRoute.put(
+          key.route(), HostAndPort.from(target.startsWith(":") ? from.getHost() + target : target));
       return true;
     }
     return false;

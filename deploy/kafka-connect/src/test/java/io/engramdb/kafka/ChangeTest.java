@@ -3,6 +3,7 @@ package io.engramdb.kafka;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -81,5 +82,13 @@ class ChangeTest {
     assertEquals(
         List.of("old", "old", "new"),
         records.stream().map(record -> record.sourceOffset().get("cursor")).toList());
+  }
+
+  @Test
+  void theKeysOfAFurtherDatabaseHaveTheSlotThatTheEventStates() {
+    Map<String, Object> event = new HashMap<>(event("a b", "DEL a b"));
+    event.putAll(Map.of("db", 1L, "slot", 8192L));
+    List<Change> changes = Change.of(event, new SlotRange(8192, 12287), SlotRange.split(2));
+    assertEquals(List.of(1, 1), changes.stream().map(Change::partition).toList());
   }
 }

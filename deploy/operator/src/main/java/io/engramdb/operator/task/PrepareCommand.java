@@ -3,6 +3,7 @@ package io.engramdb.operator.task;
 import static java.util.Objects.requireNonNull;
 
 import io.engramdb.node.base.DataCapacity;
+import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.ConfigSources;
@@ -105,7 +106,7 @@ public final class PrepareCommand implements Callable<Integer> {
         SeedFile.plant(
             files,
             List.of(shard),
-            1,
+            DatabaseSlots.COUNT,
             new DataCapacity(configuration.number("maxmemory"), configuration.number("flash-size")),
             modules,
             ReadWatcher.NONE,

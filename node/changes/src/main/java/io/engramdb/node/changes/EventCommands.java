@@ -73,6 +73,11 @@ final class EventCommands {
     };
   }
 
+  /** Returns a DEL of the key that a MOVE has removed from one database and added to another. */
+  static Args removalOfMoved(Args move) {
+    return Args.of(DEL, move.copy(1));
+  }
+
   /** For DEL, MSET and the like, which consist of keys with their own arguments. */
   private static Args withoutHiddenKeys(KeySpec keys, Args effect, IntPredicate shown) {
     List<byte[]> words = new ArrayList<>(List.of(effect.copy(0)));

@@ -1,10 +1,12 @@
 package io.engramdb.node.changes;
 
+import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.changes.EventWriter.EventCause;
 import io.engramdb.node.changes.EventWriter.Replacement;
 import io.engramdb.node.changes.v1.ShardReply;
 import io.engramdb.node.changes.v1.ShardRequest;
+import io.engramdb.node.cluster.EffectSlots;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandFlag;
@@ -29,6 +31,7 @@ final class EventFilter implements ScanOutput {
   private final EventCommands commands;
   private final Deadlines deadlines;
   private final EventWriter out;
+  private final boolean clusterMode;
   private final @Nullable GlobPattern pattern;
   private final GlobPattern[] readable;
   private final KeySpec.PlaceVisitor collector = this::collect;
@@ -51,12 +54,14 @@ final class EventFilter implements ScanOutput {
       CommandTable table,
       EventCommands commands,
       Deadlines deadlines,
-      EventWriter out) {
+      EventWriter out,
+      boolean clusterMode) {
     this.request = request;
     this.table = table;
     this.commands = commands;
     this.deadlines = deadlines;
     this.out = out;
+    this.clusterMode = clusterMode;
     pattern = request.hasPattern() ? GlobPattern.of(request.getPattern().toByteArray()) : null;
     readable =
         request.getReadableKeysList().stream()
@@ -104,18 +109,13 @@ final class EventFilter implements ScanOutput {
 
   /** Whether an effect may change keys in these slots. */
   @Override
-  public boolean touches(Args effect, SlotSet some) {
+  public boolean touches(Args effect, int database, SlotSet some) {
     CommandSpec spec = table.resolve(effect);
     if (spec == null) {
       return false;
     }
-    findKeys(spec, effect);
-    for (int i = 0; i < keyCount; i++) {
-      if (some.contains(SlotHash.slotOf(effect, places[i]))) {
-        return true;
-      }
-    }
-    return spec.has(CommandFlag.CHANGES_ALL_KEYS);
+    return spec.has(CommandFlag.CHANGES_ALL_KEYS)
+        || EffectSlots.of(spec, effect, database).stream().anyMatch(some::contains);
   }
 
   /** As {@link #add(RecordBatches, Args, int)}, for an effect that may be in a large batch. */
@@ -146,7 +146,7 @@ final class EventFilter implements ScanOutput {
     }
     int database = effects.database();
     Args command = effect;
-    if (InsertionRuns.isLateEntry(effect) && shows(effect, 1)) {
+    if (InsertionRuns.isLateEntry(effect) && shows(effect, 1, database)) {
       if (lateEntries == null) {
         lateEntries = new LateEntryEvents(effects, position, table);
       }
@@ -168,13 +168,16 @@ final class EventFilter implements ScanOutput {
       return;
     }
     if (spec.has(CommandFlag.CHANGES_ALL_KEYS) && !slots.isEmpty()) {
-      out.keyless(position, database, cause, effect, slots);
+      addFlush(spec, effect, database, cause, position);
+      return;
+    }
+    if (WrittenKeys.isMove(spec) && addHalfOfMove(spec, effect, database, cause, position)) {
       return;
     }
     findKeys(spec, effect);
     int shown = 0;
     for (int i = 0; i < keyCount; i++) {
-      shown += shows(effect, places[i]) ? 1 : 0;
+      shown += shows(spec, effect, places[i], database) ? 1 : 0;
     }
     if (shown == 0) {
       return;
@@ -186,6 +189,33 @@ final class EventFilter implements ScanOutput {
     } else {
       writeWithKeys(spec, effect, database, cause, position);
     }
+  }
+
+  private void addFlush(
+      CommandSpec spec, Args effect, int database, EventCause cause, long position) {
+    if (!isInOneSlot(database) || !spec.has(CommandFlag.WHOLE_DATABASE)) {
+      out.keyless(position, database, cause, effect, slots);
+    } else if (slots.contains(DatabaseSlots.of(database))) {
+      // No other shard has keys of this database, so a reader may execute the command.
+      out.keyless(position, database, cause, effect, SlotSet.ALL);
+    }
+  }
+
+  /** Returns false unless the reader sees the key in exactly one of the two databases. */
+  private boolean addHalfOfMove(
+      CommandSpec spec, Args effect, int database, EventCause cause, long position) {
+    int target = WrittenKeys.targetDatabase(spec, effect, database);
+    boolean showsSource = shows(effect, 1, database);
+    if (showsSource == shows(effect, 1, target)) {
+      return false;
+    }
+    Args removal = EventCommands.removalOfMoved(effect);
+    if (showsSource) {
+      write(removal, database, cause, position);
+    } else {
+      write(removal, target, EventCause.RESET, position);
+    }
+    return true;
   }
 
   private void addTranslated(
@@ -208,7 +238,7 @@ final class EventFilter implements ScanOutput {
 
   private void addPartly(
       CommandSpec spec, Args effect, int database, EventCause cause, long position) {
-    Args share = EventCommands.shareOf(spec, effect, place -> shows(effect, place));
+    Args share = EventCommands.shareOf(spec, effect, place -> shows(spec, effect, place, database));
     if (share == null) {
       addReset(spec, effect, database, position);
     } else {
@@ -217,7 +247,8 @@ final class EventFilter implements ScanOutput {
   }
 
   private void addReset(CommandSpec spec, Args effect, int database, long position) {
-    Args removal = EventCommands.removalOfResults(spec, effect, place -> shows(effect, place));
+    Args removal =
+        EventCommands.removalOfResults(spec, effect, place -> shows(spec, effect, place, database));
     if (removal != null) {
       write(removal, WrittenKeys.database(spec, effect, database), EventCause.RESET, position);
     }
@@ -233,7 +264,8 @@ final class EventFilter implements ScanOutput {
   private void writeWithKeys(
       CommandSpec spec, Args command, int database, EventCause cause, long position) {
     List<Replacement> postponed = deadlines.postpone(spec, command, timeMs);
-    out.keyed(position, database, cause, command, postponed, places, keyCount);
+    out.keyed(
+        position, database, isInOneSlot(database), cause, command, postponed, places, keyCount);
   }
 
   private void findKeys(CommandSpec spec, Args command) {
@@ -251,11 +283,23 @@ final class EventFilter implements ScanOutput {
     places[keyCount++] = place;
   }
 
-  private boolean shows(Args command, int place) {
+  /** Without cluster mode, readers divide the keys of every database by their names. */
+  private boolean isInOneSlot(int database) {
+    return clusterMode && database != 0;
+  }
+
+  /** The second key of a COPY may be in another database than the selected one. */
+  private boolean shows(CommandSpec spec, Args command, int place, int selected) {
+    return shows(
+        command, place, place == 1 ? selected : WrittenKeys.database(spec, command, selected));
+  }
+
+  private boolean shows(Args command, int place, int database) {
     byte[] array = command.array();
     int offset = command.offset(place);
     int length = command.length(place);
-    if ((!hasAllSlots && !slots.contains(SlotHash.slotOf(array, offset, length)))
+    if ((!hasAllSlots
+            && !slots.contains(SlotHash.slotOf(clusterMode ? database : 0, command, place)))
         || (pattern != null && !pattern.matches(array, offset, length))) {
       return false;
     }

@@ -2,6 +2,7 @@ package io.engramdb.node.changes;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.changes.v1.ShardReply;
 import io.engramdb.node.changes.v1.ShardRequest;
@@ -48,6 +49,7 @@ final class EventWriter {
   private static final byte[] ID = bulks("id");
   private static final byte[] BATCH = bulks("batch");
   private static final byte[] COMMAND = bulks("command");
+  private static final byte[] SLOT = bulks("slot");
   private static final byte[] SLOTS = bulks("slots");
   private static final byte[] LINE_END = {'\r', '\n'};
 
@@ -105,22 +107,28 @@ final class EventWriter {
   /**
    * Writes an event whose keys are the words at the first {@code keyCount} places.
    *
+   * @param inOneSlot whether the database decides the keys' slot, which the event then states
    * @param replacements in the order of their places
    */
   void keyed(
       long position,
       int database,
+      boolean inOneSlot,
       EventCause cause,
       Args command,
       List<Replacement> replacements,
       int[] places,
       int keyCount) {
-    head(FIELDS, position, database, cause);
+    head(inOneSlot ? FIELDS + 1 : FIELDS, position, database, cause);
     line('*', keyCount);
     for (int i = 0; i < keyCount; i++) {
       bulk(command.array(), command.offset(places[i]), command.length(places[i]));
     }
     command(command, replacements);
+    if (inOneSlot) {
+      append(SLOT, 0, SLOT.length);
+      line(':', DatabaseSlots.of(database));
+    }
   }
 
   void keyless(long position, int database, EventCause cause, Args command, SlotSet slots) {

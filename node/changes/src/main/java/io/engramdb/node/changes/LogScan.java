@@ -103,7 +103,8 @@ final class LogScan implements BatchWalk.Visitor {
   }
 
   private boolean touches(RecordBatches effects, int first, int end, SlotSet some) {
-    return IntStream.range(first, end).anyMatch(i -> filter.touches(effects.select(i), some));
+    return IntStream.range(first, end)
+        .anyMatch(i -> filter.touches(effects.select(i), effects.database(), some));
   }
 
   /**

@@ -22,7 +22,7 @@ public interface ScanOutput {
   void showSlots(SlotSet slots);
 
   /** Whether the output for an effect depends on the shard still owning these slots. */
-  boolean touches(Args effect, SlotSet some);
+  boolean touches(Args effect, int database, SlotSet some);
 
   /** Whether the output has reached a limit of the request. */
   boolean isFull();

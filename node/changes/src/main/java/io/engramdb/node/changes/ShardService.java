@@ -342,7 +342,8 @@ final class ShardService implements AutoCloseable {
       EventCommands commands = new EventCommands(moduleTypes);
       Deadlines deadlines = new Deadlines(request.getCopy(), host.shard().time().currentMs());
       EventWriter out = new EventWriter(part.shard(), request.getResp3(), memory);
-      return new EventFilter(request, table, commands, deadlines, out);
+      return new EventFilter(
+          request, table, commands, deadlines, out, host.peers().isClusterEnabled());
     }
 
     private ScanOutput output(Part part, CallMemory memory) {

@@ -37,14 +37,16 @@ final class ChangeReader implements AutoCloseable {
       String cause,
       List<String> keys,
       List<String> command,
-      @Nullable String slots) {
+      @Nullable String slots,
+      @Nullable Long slot) {
     /** The command in lower case, after its cause unless that is a client. */
     @Override
     public String toString() {
       String line = String.join(" ", command).toLowerCase(Locale.ROOT);
       return (cause.equals("client") ? "" : cause + ": ")
           + line
-          + (slots == null ? "" : " in " + slots);
+          + (slots == null ? "" : " in " + slots)
+          + (slot == null ? "" : " at " + slot);
     }
   }
 
@@ -152,7 +154,8 @@ final class ChangeReader implements AutoCloseable {
               text(fields.get(9)),
               texts(fields.get(11)),
               texts(fields.get(13)),
-              fields.size() > 14 ? text(fields.get(15)) : null));
+              fields.getLast() instanceof byte[] slots ? text(slots) : null,
+              fields.getLast() instanceof Long slot ? slot : null));
     }
     return events;
   }

@@ -4,6 +4,7 @@ import static io.engramdb.node.server.ChangeReader.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
@@ -77,6 +78,30 @@ class ChangesClusterTest {
       reader.read("COUNT 1").forEach(event -> first.add(event.toString()));
     }
     assertEquals(Set.of("set a 2", "set b 2", "set c 2"), first, "shards take turns");
+  }
+
+  @Test
+  void theEventsOfAFurtherDatabaseFollowItsSlot() throws Exception {
+    for (int node = 0; node < 3; node++) {
+      cluster.await(node, "INFO catalog", "feature_version:" + FeatureVersion.LATEST.number());
+    }
+    try (ChangeReader ofOne = new ChangeReader(cluster.node(0).port).start("NOW SLOTS 8192");
+        ChangeReader ofSix = new ChangeReader(cluster.node(0).port).start("NOW SLOTS 6144");
+        RespClient writer = ChangeReader.connect(cluster.endpointPort(0))) {
+      run(writer, "SELECT 1; MSET a 1 b 2; MOVE a 6; SELECT 6; FLUSHDB; SELECT 1");
+      cluster.moveDatabase(1, 2);
+      run(writer, "INCR b");
+      assertEquals(
+          "[mset a 1 b 2 at 8192, move a 6 at 8192, flushdb in 0-16383, incr b at 8192]",
+          reader.drain("").toString());
+      assertEquals(
+          "[mset a 1 b 2 at 8192, del a at 8192, incr b at 8192]", ofOne.drain("").toString());
+      assertEquals("[reset: del a at 6144, flushdb in 0-16383]", ofSix.drain("").toString());
+      assertEquals(
+          "[snapshot: set b 3 at 8192]", ofOne.start("SNAPSHOT SLOTS 8192").drain("").toString());
+    } finally {
+      cluster.moveDatabase(1, 1);
+    }
   }
 
   @Test

@@ -77,6 +77,11 @@ public enum FeatureVersion {
     return isAtLeast(CLOCK_STEPS);
   }
 
+  /** Whether a shard in cluster mode may have keys in other databases than 0. */
+  public boolean supportsClusterDatabases() {
+    return isAtLeast(CLOCK_STEPS);
+  }
+
   /** Whether a restarted node can take its endpoint and Sentinel ports back from a standby. */
   public boolean supportsStandbyPorts() {
     return isAtLeast(CLOCK_STEPS);

@@ -1,8 +1,10 @@
 package io.engramdb.node.cluster;
 
+import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.ClusterDatabases;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandGroup;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Refuses with CROSSSLOT, MOVED or CLUSTERDOWN. A replica serves reads of clients that sent
  * READONLY, and shard channels. A command without keys is always accepted. For EXEC the keys of the
  * whole transaction count. Allocates nothing unless it refuses. One per shard, shard thread only.
+ *
+ * <p>A database other than 0 has one slot, which also decides about its commands without keys.
  */
 public final class SlotCheck implements AdmissionCheck {
 
@@ -56,6 +60,9 @@ public final class SlotCheck implements AdmissionCheck {
 
   @Override
   public @Nullable CommandError refuse(CommandSpec spec, Args request, ClientState client) {
+    if (client.database != 0 && !client.transaction.open && spec.usesDatabase()) {
+      return judgeDatabase(client.database, spec.isWrite(), client);
+    }
     boolean exec = isExec(spec, client);
     if (spec.keys().isEmpty() && !exec) {
       return client.viaEndpoint && spec.group() == CommandGroup.CLUSTER ? NO_CLUSTER : null;
@@ -63,6 +70,10 @@ public final class SlotCheck implements AdmissionCheck {
     if (client.viaEndpoint && spec.group() == CommandGroup.PUBSUB && !spec.mayReplicate(request)) {
       // An endpoint subscribes to shard channels on every shard.
       return null;
+    }
+    if (client.transaction.open && leavesDatabaseZero(client)) {
+      // Only EXEC knows all the databases.
+      return exec ? judgeAcrossDatabases(client) : null;
     }
     slot = NO_SLOT;
     sharded = spec.has(CommandFlag.PUBSUB);
@@ -73,6 +84,59 @@ public final class SlotCheck implements AdmissionCheck {
       visitRequest(spec, request);
     }
     return slot == NO_SLOT ? null : judge(write, client);
+  }
+
+  /** A transaction in a further database also publishes to shard channels on that shard. */
+  @Override
+  public @Nullable CommandError refuseQueued(CommandSpec spec, Args request, ClientState client) {
+    return client.database != 0 && spec.has(CommandFlag.PUBSUB)
+        ? null
+        : refuse(spec, request, client);
+  }
+
+  @Override
+  public @Nullable CommandError refuseInScript(CommandSpec spec, Args request, ClientState client) {
+    if (!spec.isSelect() || !client.mayUseClusterDatabases()) {
+      return refuseQueued(spec, request, client);
+    }
+    int database = ClusterDatabases.selectedAfter(spec, request, client.database);
+    return database == 0 || judgeDatabase(database, false, client) == null
+        ? null
+        : ClusterDatabases.OTHER_SHARD;
+  }
+
+  private static boolean leavesDatabaseZero(ClientState client) {
+    return client.database != 0
+        || (client.transaction.selects() && client.mayUseClusterDatabases());
+  }
+
+  /** The first slot of the transaction may redirect it. The others must be on the same shard. */
+  private @Nullable CommandError judgeAcrossDatabases(ClientState client) {
+    boolean write = client.transaction.changesData();
+    int database = client.database;
+    boolean first = true;
+    sharded = false;
+    for (Queued queued : client.transaction.queue()) {
+      database = ClusterDatabases.selectedAfter(queued.spec(), queued.args(), database);
+      if (database == 0) {
+        slot = NO_SLOT;
+        visitRequest(queued.spec(), queued.args());
+      } else {
+        slot = DatabaseSlots.of(database);
+      }
+      CommandError refusal = slot == NO_SLOT ? null : judge(write, client);
+      if (refusal != null) {
+        return first || !refusal.code().equals("MOVED") ? refusal : ClusterDatabases.OTHER_SHARD;
+      }
+      first &= slot == NO_SLOT;
+    }
+    return null;
+  }
+
+  private @Nullable CommandError judgeDatabase(int database, boolean write, ClientState client) {
+    slot = DatabaseSlots.of(database);
+    sharded = false;
+    return judge(write, client);
   }
 
   private static boolean isExec(CommandSpec spec, ClientState client) {

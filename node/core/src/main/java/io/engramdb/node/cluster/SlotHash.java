@@ -1,5 +1,6 @@
 package io.engramdb.node.cluster;
 
+import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +39,16 @@ public final class SlotHash {
       table[i] = (char) (table[i - 256] << 8 ^ table[table[i - 256] >>> 8]);
     }
     return table;
+  }
+
+  /** The slot of a key in a database, which depends on the key only in database 0. */
+  public static int slotOf(int database, byte[] key) {
+    return database == 0 ? slotOf(key, 0, key.length) : DatabaseSlots.of(database);
+  }
+
+  /** The same for one word of a request. */
+  public static int slotOf(int database, Args args, int word) {
+    return database == 0 ? slotOf(args, word) : DatabaseSlots.of(database);
   }
 
   /** The slot of one word of a request. */

@@ -69,6 +69,9 @@ public final class ClientState {
   /** CLIENT CAPA REDIRECT was sent; RESET does not undo it. */
   public boolean followsRedirects;
 
+  /** CLIENT CAPA DATABASES was sent; RESET does not undo it. */
+  public boolean knowsDatabaseSlots;
+
   /** ASKING was sent: holds for one command. */
   public boolean asking;
 
@@ -150,6 +153,11 @@ public final class ClientState {
     this.localAddress = localAddress;
     this.createdMs = createdMs;
     this.lastCommandMs = createdMs;
+  }
+
+  /** Whether it may use other databases than 0 in cluster mode, which cluster clients misroute. */
+  public boolean mayUseClusterDatabases() {
+    return viaEndpoint || knowsDatabaseSlots;
   }
 
   /** Whether a replica serves the current request if it only reads. */

@@ -42,6 +42,8 @@ public enum CommandFlag {
   LISTS_KEYS,
   /** Changes keys without naming them. */
   CHANGES_ALL_KEYS,
+  /** Covers all keys of the selected database, and none of another. */
+  WHOLE_DATABASE,
   /** May change the cluster's catalog. */
   CHANGES_CATALOG,
   /** A replication source may send it although it is no write, as Redis did before 7.0. */

@@ -36,6 +36,7 @@ public final class CommandSpec {
   private final boolean usesData;
   private final boolean runsScript;
   private final boolean exec;
+  private final boolean select;
   private final boolean touch;
   private final boolean fast;
   private final int firstKeyPlace;
@@ -108,6 +109,7 @@ public final class CommandSpec {
             flags.contains(CommandFlag.ADMIN) ? Restriction.MANAGER_ONLY : Restriction.NONE);
     this.readKeys = keys.stream().filter(CommandSpec::isRead).toList();
     this.exec = container == null && name.equals("exec");
+    this.select = container == null && name.equals("select");
     this.touch = flags.contains(CommandFlag.ALWAYS_TOUCHES);
     KeySpec first = keys.isEmpty() ? null : keys.get(0);
     boolean plain = first != null && first.keyword() == null && first.choice() == null;
@@ -298,6 +300,15 @@ public final class CommandSpec {
   /** Whether this is EXEC, which uses data if what it runs does. */
   public boolean isExec() {
     return exec;
+  }
+
+  public boolean isSelect() {
+    return select;
+  }
+
+  /** Whether the command works on keys of the selected database. A shard channel is no key. */
+  public boolean usesDatabase() {
+    return keys.isEmpty() ? has(CommandFlag.WHOLE_DATABASE) : !has(CommandFlag.PUBSUB);
   }
 
   public boolean isDenyOom() {

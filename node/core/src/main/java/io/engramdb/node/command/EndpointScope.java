@@ -15,5 +15,5 @@ public interface EndpointScope {
   boolean hasAllSlots();
 
   /** Whether the command would give a partial result if this shard ran it alone. */
-  boolean isPartial(CommandSpec spec, Args args);
+  boolean isPartial(CommandSpec spec, Args args, int database);
 }

@@ -24,6 +24,11 @@ public interface ExecutionContext {
 
   /** Whether cluster mode restricts which keys the client's command may reach. */
   default boolean hasClusterLimits() {
+    return client().database == 0 && seesOneShard();
+  }
+
+  /** Whether the client sees only this shard's part of a cluster. */
+  default boolean seesOneShard() {
     if (!keyspaces().hasSlots()) {
       return false;
     }

@@ -35,6 +35,7 @@ public final class TransactionState {
   private long watchedBytes;
   private boolean needsMemory;
   private boolean runsScripts;
+  private boolean selects;
 
   /** Ending the transaction leaves the returned list as it is. */
   public List<Queued> queue() {
@@ -82,6 +83,7 @@ public final class TransactionState {
     heapBytes += heapBytesOf(args);
     needsMemory |= spec.isDenyOom();
     runsScripts |= spec.runsScript();
+    selects |= spec.isSelect();
   }
 
   /** Whether a queued command changes data, or anything else that is replicated. */
@@ -114,6 +116,11 @@ public final class TransactionState {
     return runsScripts;
   }
 
+  /** Whether a SELECT is queued. */
+  public boolean selects() {
+    return selects;
+  }
+
   /** Whether a command is queued while a transaction is open, instead of being run. */
   public static boolean queues(CommandSpec spec) {
     return !spec.has(CommandFlag.RUNS_IN_MULTI);
@@ -135,5 +142,6 @@ public final class TransactionState {
     heapBytes = 0;
     needsMemory = false;
     runsScripts = false;
+    selects = false;
   }
 }

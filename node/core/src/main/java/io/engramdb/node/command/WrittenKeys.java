@@ -25,4 +25,13 @@ public final class WrittenKeys {
     }
     return database;
   }
+
+  /** The database that MOVE or COPY names, or else the selected one. */
+  public static int targetDatabase(CommandSpec spec, Args effect, int selected) {
+    return isMove(spec) ? (int) effect.longAt(2) : database(spec, effect, selected);
+  }
+
+  public static boolean isMove(CommandSpec spec) {
+    return spec.name().equals("move");
+  }
 }

@@ -197,6 +197,7 @@ public final class ClientCommands implements CommandFamily {
   private static void capa(ExecutionContext context, Args args, ReplyWriter out) {
     for (int word = 2; word < args.count(); word++) {
       context.client().followsRedirects |= args.is(word, "REDIRECT");
+      context.client().knowsDatabaseSlots |= args.is(word, "DATABASES");
     }
     out.ok();
   }

@@ -1,18 +1,16 @@
 package io.engramdb.node.commands;
 
+import io.engramdb.node.cluster.EffectSlots;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
-import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.feature.Features;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which keys a request names, and where they live: for those who route requests without being a
- * node. One thread.
+ * Where the keys of a request live: for those who route requests without being a node. One thread.
  */
 public final class CommandKeys {
 
@@ -25,17 +23,11 @@ public final class CommandKeys {
     table = builder.build();
   }
 
-  /** The keys of a request; none for what is not known, or malformed. */
-  public List<byte[]> of(byte[]... words) {
+  /** The slots of a logged command in a cluster; none for what is not known. */
+  public List<Integer> slotsOf(int database, byte[]... words) {
     Args args = Args.of(words);
     CommandSpec spec = table.resolve(args);
-    List<byte[]> keys = new ArrayList<>();
-    if (spec != null) {
-      for (KeySpec each : spec.keys()) {
-        each.visit(args, place -> keys.add(words[place]));
-      }
-    }
-    return keys;
+    return spec == null ? List.of() : EffectSlots.of(spec, args, database);
   }
 
   /** The names of the known commands, in lower case. */
@@ -43,7 +35,12 @@ public final class CommandKeys {
     return table.topLevel().stream().map(CommandSpec::name).toList();
   }
 
-  /** The slot of a key in a cluster. */
+  /** The slot of a key of a database in a cluster. */
+  public static int slotOf(int database, byte[] key) {
+    return SlotHash.slotOf(database, key);
+  }
+
+  /** The slot of a key of database 0 in a cluster. */
   public static int slotOf(byte[] key) {
     return SlotHash.slotOf(key, 0, key.length);
   }

@@ -17,6 +17,7 @@ import io.engramdb.node.command.AclCategory;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ClientState.ReplyMode;
+import io.engramdb.node.command.ClusterDatabases;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
@@ -286,11 +287,15 @@ public final class ConnectionCommands implements CommandFamily {
   /** {@code SELECT index}; reply: OK; no effects; O(1). */
   private void select(ExecutionContext context, Args args, ReplyWriter reply) {
     long database = args.longInRange(1, Integer.MIN_VALUE, Integer.MAX_VALUE, NOT_AN_INT);
-    if (clusterEnabled && database != 0) {
+    boolean hasOwnSlot = clusterEnabled && database != 0;
+    if (hasOwnSlot && !context.client().mayUseClusterDatabases()) {
       throw CommandError.err("SELECT is not allowed in cluster mode");
     }
     if (database < 0 || database >= context.keyspaces().count()) {
       throw CommandError.err("DB index is out of range");
+    }
+    if (hasOwnSlot) {
+      ClusterDatabases.requireAvailable(context);
     }
     context.client().database = (int) database;
     reply.ok();

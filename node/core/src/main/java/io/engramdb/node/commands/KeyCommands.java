@@ -9,6 +9,7 @@ import static io.engramdb.node.command.CommandFlag.FAST;
 import static io.engramdb.node.command.CommandFlag.LISTS_KEYS;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.STALE;
+import static io.engramdb.node.command.CommandFlag.WHOLE_DATABASE;
 import static io.engramdb.node.command.EventClass.GENERIC;
 import static io.engramdb.node.command.KeyEvents.events;
 import static io.engramdb.node.command.KeyFlag.ACCESS;
@@ -34,6 +35,7 @@ import static io.engramdb.node.command.Traits.STORES;
 
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClusterDatabases;
 import io.engramdb.node.command.ColdReads;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -129,13 +131,13 @@ final class KeyCommands implements CommandFamily {
     table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
     table
         .read("dbsize", "1.0.0", 1, List.of(), KeyCommands::dbSize)
-        .flags(FAST, LISTS_KEYS)
+        .flags(FAST, LISTS_KEYS, WHOLE_DATABASE)
         .categories(KEYSPACE)
         .add(KEYLESS, Routing.allSlots(SUM), MemoryCost.COPIED);
     table
         .write("flushdb", "1.0.0", -1, List.of(), EFFECTS, KeyCommands::flushDb)
         .categories(KEYSPACE, DANGEROUS)
-        .flags(CHANGES_ALL_KEYS)
+        .flags(CHANGES_ALL_KEYS, WHOLE_DATABASE)
         .add(KEYLESS, Routing.allSlots(FIRST), MemoryCost.COPIED, KeyEvents.NONE);
     table
         .write("flushall", "1.0.0", -1, List.of(), EFFECTS, KeyCommands::flushAll)
@@ -163,17 +165,17 @@ final class KeyCommands implements CommandFamily {
     table.read("type", "1.0.0", 2, one, KeyCommands::type).flags(FAST).add(READS, ColdReads.NONE);
     table
         .read("randomkey", "1.0.0", 1, List.of(), KeyCommands::randomKey)
-        .flags(LISTS_KEYS)
+        .flags(LISTS_KEYS, WHOLE_DATABASE)
         .add(KEYLESS, Routing.allSlots(RANDOM), MemoryCost.COPIED);
     table
         .read("scan", "2.8.0", -2, List.of(), KeyCommands::scan)
-        .flags(LISTS_KEYS)
+        .flags(LISTS_KEYS, WHOLE_DATABASE)
         .add(
             KEYLESS, Routing.of(Policy.SCAN).matching(KeyCommands::scanPattern), MemoryCost.COPIED);
     table
         .read("keys", "1.0.0", 2, List.of(), KeyCommands::keys)
         .categories(DANGEROUS)
-        .flags(LISTS_KEYS)
+        .flags(LISTS_KEYS, WHOLE_DATABASE)
         .add(KEYLESS, Routing.allSlots(CONCATENATE).matching(_ -> 1), MemoryCost.COPIED);
   }
 
@@ -346,10 +348,27 @@ final class KeyCommands implements CommandFamily {
 
   private static Keyspace database(ExecutionContext cx, Args args, int word) {
     long index = args.longInRange(word, Integer.MIN_VALUE, Integer.MAX_VALUE, INDEX_OUT_OF_RANGE);
+    if (index != 0 && hasOnlyDatabaseZero(cx)) {
+      throw NO_COPY_IN_CLUSTER;
+    }
     if (!cx.keyspaces().provides(index)) {
-      throw cx.keyspaces().hasSlots() ? NO_COPY_IN_CLUSTER : DATABASE_OUT_OF_RANGE;
+      throw DATABASE_OUT_OF_RANGE;
     }
     return cx.keyspaces().database((int) index);
+  }
+
+  private static boolean hasOnlyDatabaseZero(ExecutionContext cx) {
+    return cx.keyspaces().hasSlots() && !cx.isReplicated() && !cx.client().mayUseClusterDatabases();
+  }
+
+  /** The slot check knows only the selected database, so it has not covered the target's key. */
+  private static void requireTargetOnShard(ExecutionContext cx, Keyspace to, Args args, int word) {
+    if (to != cx.db() && cx.keyspaces().hasSlots() && !cx.isReplicated()) {
+      ClusterDatabases.requireAvailable(cx);
+      if (to.isHidden(args.copy(word))) {
+        throw ClusterDatabases.OTHER_SHARD;
+      }
+    }
   }
 
   /**
@@ -371,6 +390,7 @@ final class KeyCommands implements CommandFamily {
     if (to == cx.db() && sameKey(args)) {
       throw SAME_OBJECT;
     }
+    requireTargetOnShard(cx, to, args, 2);
     Entry source = Typed.read(cx, args, 1);
     if (source == null) {
       reply.integer(0);
@@ -396,13 +416,14 @@ final class KeyCommands implements CommandFamily {
    * if 1 / O(1).
    */
   private static void move(ExecutionContext cx, Args args, ReplyWriter reply) {
-    if (cx.keyspaces().hasSlots()) {
+    if (hasOnlyDatabaseZero(cx)) {
       throw NO_MOVE_IN_CLUSTER;
     }
     Keyspace to = database(cx, args, 2);
     if (to == cx.db()) {
       throw SAME_OBJECT;
     }
+    requireTargetOnShard(cx, to, args, 1);
     Entry source = Typed.find(cx, args, 1);
     if (source == null || to.find(args.array(), args.offset(1), args.length(1)) != null) {
       reply.integer(0);

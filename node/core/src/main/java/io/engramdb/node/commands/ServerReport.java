@@ -91,7 +91,7 @@ final class ServerReport {
     this.nowMs = context.nowMs();
     this.standalone = services.cluster() == null || context.client().viaEndpoint;
     this.seesOneShard =
-        context.client().viaEndpoint && !context.mayDefer() && context.hasClusterLimits();
+        context.client().viaEndpoint && !context.mayDefer() && context.seesOneShard();
   }
 
   /**

@@ -94,7 +94,8 @@ final class NewerParameters {
     t.text("cluster-announce-client-ipv6", "").fixed(announced);
     t.integer("cluster-announce-client-port", 0, 0, 65535).fixed(announced);
     t.integer("cluster-announce-client-tls-port", 0, 0, 65535).fixed(announced);
-    t.integer("cluster-databases", 1, 1, LONG).fixed("cluster mode has one database");
+    t.integer("cluster-databases", 1, 1, LONG)
+        .fixed("cluster ports serve one database; use the endpoint");
     t.bool("import-mode", false).fixed("use engram import or REPLICAOF");
     t.bool("lua-enable-deprecated-api", false)
         .alias("lua-enable-insecure-api")

@@ -690,7 +690,8 @@ public final class Keyspace {
   public int clear() {
     int count = keys.size();
     owner.observer().changingAll(index);
-    owner.losses++;
+    // Clients can empty a further database that is arriving only together with database 0.
+    owner.losses += index == 0 ? 1 : 0;
     if (owner.walk != null) {
       owner.walk.dropped(keys, dataSizeBytes() + tableSizeBytes() + spareBytes());
     }

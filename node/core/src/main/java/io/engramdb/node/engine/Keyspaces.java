@@ -1,5 +1,6 @@
 package io.engramdb.node.engine;
 
+import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.base.FeatureGate;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
@@ -76,7 +77,7 @@ public final class Keyspaces {
   private @Nullable AccessListener accessListener;
   private @Nullable DenseHeap denseHeap;
 
-  /** How often keys went that nobody had named: a database was emptied, a key evicted. */
+  /** How often keys went that nobody had named: database 0 was emptied, a key evicted. */
   long losses;
 
   /** Counts changes of the data; a command that leaves it as it was has changed nothing. */
@@ -85,15 +86,16 @@ public final class Keyspaces {
   private final WriteCounter writes = new WriteCounter();
 
   /**
-   * @param databaseCount 16 as a rule, 1 in cluster mode
-   * @param slotOf slot of a key (array, length), or null if slots are not counted
+   * @param databaseCount 16 as a rule
+   * @param slotOf slot of a key in database 0, or null if slots are not counted
    */
   public Keyspaces(int databaseCount, @Nullable SlotFunction slotOf) {
     Invariant.check(databaseCount > 0, "databaseCount=%d", databaseCount);
     slotted = slotOf != null;
     databases = new Keyspace[databaseCount];
     for (int i = 0; i < databaseCount; i++) {
-      databases[i] = new Keyspace(this, i, slotOf);
+      int slot = DatabaseSlots.of(i);
+      databases[i] = new Keyspace(this, i, i == 0 || slotOf == null ? slotOf : (_, _, _) -> slot);
     }
     eviction = new EvictionSampler(databases, access, random);
   }
@@ -174,6 +176,29 @@ public final class Keyspaces {
   public SlotSet ownedSlots() {
     SlotSet owned = slotted ? slots().owned() : SlotSet.ALL;
     return owned == null ? SlotSet.NONE : owned;
+  }
+
+  /** Whether a key, present or not, belongs to a slot that the shard does not own. */
+  public boolean isHidden(int database, byte[] key) {
+    return databases[database].isHidden(key);
+  }
+
+  /** The visible keys of a slot in all databases. */
+  public int countInSlot(int slot) {
+    int count = 0;
+    for (int i = 0; i < firstUnused; i++) {
+      count += databases[i].countInSlot(slot);
+    }
+    return count;
+  }
+
+  /** How many keys of all databases are in other slots than these. */
+  public long countBeyond(SlotSet slots) {
+    long count = 0;
+    for (int i = 0; i < firstUnused; i++) {
+      count += databases[i].countBeyond(slots);
+    }
+    return count;
   }
 
   public int count() {
@@ -292,7 +317,7 @@ public final class Keyspaces {
     return tracksAccess;
   }
 
-  /** How often keys went that nobody had named: a database was emptied, a key evicted. */
+  /** How often keys went that nobody had named: database 0 was emptied, a key evicted. */
   public long losses() {
     return losses;
   }

@@ -8,6 +8,7 @@ import io.engramdb.node.command.EventClass;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.KeyPredicate;
 import io.engramdb.node.shard.KeyChangeListener;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +53,7 @@ final class KeyspaceEvents implements KeyChangeListener {
   private final Publisher publisher;
 
   /** Keys that a slot move copies or cleans up; they cause no events. */
-  private final Predicate<byte[]> hidden;
+  private final KeyPredicate hidden;
 
   /** Whether the node replays its own log after a start, which causes no events. */
   private final BooleanSupplier loading;
@@ -74,7 +74,7 @@ final class KeyspaceEvents implements KeyChangeListener {
   /** The hash that is about to lose fields whose time has passed. */
   private byte @Nullable [] losingFields;
 
-  KeyspaceEvents(Publisher publisher, Predicate<byte[]> hidden, BooleanSupplier loading) {
+  KeyspaceEvents(Publisher publisher, KeyPredicate hidden, BooleanSupplier loading) {
     this.loading = loading;
     this.hidden = hidden;
     this.publisher = publisher;
@@ -325,7 +325,7 @@ final class KeyspaceEvents implements KeyChangeListener {
   }
 
   private void tell(EventClass group, String event, int database, byte[] key) {
-    if ((classes & group.bit()) == 0 || hidden.test(key) || loading.getAsBoolean()) {
+    if ((classes & group.bit()) == 0 || hidden.test(database, key) || loading.getAsBoolean()) {
       return;
     }
     byte[] word = event.getBytes(StandardCharsets.US_ASCII);

@@ -8,6 +8,7 @@ import io.engramdb.node.command.GlobPattern;
 import io.engramdb.node.command.Secrets;
 import io.engramdb.node.command.Subscriptions.Kind;
 import io.engramdb.node.command.TrackingState;
+import io.engramdb.node.engine.KeyPredicate;
 import io.engramdb.node.metrics.NodeMetrics;
 import io.engramdb.node.pubsub.PatternIndex.Listened;
 import io.engramdb.node.shard.Shard;
@@ -53,15 +54,11 @@ public final class MessageHub {
     events =
         new KeyspaceEvents(
             (channel, payload) -> deliver(false, channel, payload, false),
-            shard.keyspaces().database(0)::isHidden,
+            shard.keyspaces()::isHidden,
             () -> shard.state() == ShardState.LOADING);
     tracking =
         new TrackingTable(
-            outbox,
-            clients,
-            metrics,
-            shard.memory().budget(),
-            shard.keyspaces().database(0)::isHidden);
+            outbox, clients, metrics, shard.memory().budget(), shard.keyspaces()::isHidden);
     // Whoever leads next may change what is cached before this node hears of it.
     outbox.attach(tracking::broadcast, tracking::invalidateAll);
   }
@@ -191,7 +188,7 @@ public final class MessageHub {
   }
 
   /** Invalidates cached keys that another shard may change from now on. */
-  public void invalidateMoved(Predicate<Bytes> moved) {
+  public void invalidateMoved(KeyPredicate moved) {
     tracking.invalidateMoved(moved);
     shard.runEnded();
   }

@@ -10,10 +10,12 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.TrackingState;
 import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.KeyPredicate;
 import io.engramdb.node.metrics.NodeMetrics;
 import io.engramdb.node.shard.KeyChangeListener;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -23,7 +25,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,10 +53,13 @@ final class TrackingTable implements KeyChangeListener {
   private final NodeMetrics metrics;
 
   /** Keys that a slot move copies or cleans up; no client has cached them. */
-  private final Predicate<byte[]> hidden;
+  private final KeyPredicate hidden;
 
   /** Numbers of clients by key, the longest remembered first. Numbers may be of the departed. */
   private final Map<Bytes, Set<Long>> readers = new ShrinkingMap<>(LinkedHashMap::new);
+
+  /** The databases in which a remembered key may have been read. */
+  private final BitSet readDatabases = new BitSet();
 
   /** Who hears of all keys that begin so. */
   private final Map<Bytes, Set<ConnectedClient>> broadcasts = new TreeMap<>();
@@ -80,7 +84,7 @@ final class TrackingTable implements KeyChangeListener {
       LongFunction<@Nullable ConnectedClient> clients,
       NodeMetrics metrics,
       MemoryBudget budget,
-      Predicate<byte[]> hidden) {
+      KeyPredicate hidden) {
     this.hidden = hidden;
     maxBytes = budget.heapBytes() / HEAP_SHARE;
     budget.track(MemoryBudget.Use.CLIENTS, this::heapBytes);
@@ -179,6 +183,7 @@ final class TrackingTable implements KeyChangeListener {
     if (!reads) {
       return;
     }
+    readDatabases.set(client.database);
     collector.args = args;
     collector.reader = client.id;
     for (int i = 0; i < spec.keys().size(); i++) {
@@ -231,7 +236,7 @@ final class TrackingTable implements KeyChangeListener {
   @Override
   public void changing(int database, Entry entry) {
     byte[] key = entry.key();
-    if (hidden.test(key)) {
+    if (hidden.test(database, key)) {
       return;
     }
     Bytes name = Bytes.wrap(key);
@@ -265,8 +270,12 @@ final class TrackingTable implements KeyChangeListener {
    * Invalidates keys whose slots have left the shard. Broadcast clients get a flush, because the
    * table does not know what they have cached.
    */
-  void invalidateMoved(Predicate<Bytes> moved) {
-    List<Bytes> keys = readers.keySet().stream().filter(moved).limit(MAX_MOVED_KEYS + 1).toList();
+  void invalidateMoved(KeyPredicate moved) {
+    List<Bytes> keys =
+        readers.keySet().stream()
+            .filter(key -> readDatabases.stream().anyMatch(read -> moved.test(read, key.array())))
+            .limit(MAX_MOVED_KEYS + 1)
+            .toList();
     if (keys.size() > MAX_MOVED_KEYS) {
       invalidateAll();
       return;

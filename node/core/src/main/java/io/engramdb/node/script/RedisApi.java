@@ -4,6 +4,7 @@ import static io.engramdb.node.script.Lua.ascii;
 
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClusterDatabases;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
@@ -188,7 +189,8 @@ final class RedisApi extends LuaLibrary {
   }
 
   private static boolean needsOtherShard(CommandError error) {
-    return error.code().equals("CROSSSLOT")
+    // A script may catch a refused SELECT, as on any server.
+    return (error.code().equals("CROSSSLOT") && !error.equals(ClusterDatabases.OTHER_SHARD))
         || error.equals(CROSS_SLOT)
         || error.equals(FOREIGN_SLOT)
         || error.equals(CLUSTER_DOWN);
@@ -219,7 +221,9 @@ final class RedisApi extends LuaLibrary {
     refusal = refuseWrite(spec, present);
     refusal = refusal != null ? refusal : refuseSlot(spec, args, present);
     EndpointScope scope = present.port.endpointScope();
-    return refusal == null && scope != null && scope.isPartial(spec, args)
+    return refusal == null
+            && scope != null
+            && scope.isPartial(spec, args, present.context.client().database)
         ? EndpointScope.SPANS_SHARDS
         : refusal;
   }
@@ -227,7 +231,7 @@ final class RedisApi extends LuaLibrary {
   /** How a check's refusal is worded inside a script. */
   private static CommandError inScript(CommandError refusal) {
     return switch (refusal.code()) {
-      case "CROSSSLOT" -> CROSS_SLOT;
+      case "CROSSSLOT" -> refusal.equals(ClusterDatabases.OTHER_SHARD) ? refusal : CROSS_SLOT;
       case "MOVED", "ASK" -> FOREIGN_SLOT;
       case "CLUSTERDOWN" -> CLUSTER_DOWN;
       default -> refusal;
@@ -267,6 +271,7 @@ final class RedisApi extends LuaLibrary {
   private @Nullable CommandError refuseSlot(CommandSpec spec, Args args, ScriptRun present) {
     if (present.allowCrossSlot
         || spec.keys().isEmpty()
+        || present.context.client().database != 0
         || !present.context.keyspaces().hasSlots()) {
       return null;
     }

@@ -219,8 +219,9 @@ public final class BlockedClients {
   /** Those who wait for keys of these slots ask again, and hear who has them now. */
   public void askAgain(SlotSet slots) {
     for (Waiter waiter : List.copyOf(byClient.values())) {
-      byte[] key = waiter.places[0].key.array();
-      if (slots.contains(keyspaces.database(0).slotOf(key, 0, key.length))
+      Place first = waiter.places[0];
+      byte[] key = first.key.array();
+      if (slots.contains(keyspaces.database(first.database).slotOf(key, 0, key.length))
           && waiter.client.executeAgain(waiter.spec, waiter.wait.request())) {
         forget(waiter.client);
       }

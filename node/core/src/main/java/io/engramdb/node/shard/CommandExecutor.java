@@ -516,7 +516,7 @@ public final class CommandExecutor implements TransactionPort {
     int replyBytes = reply.mark() - mark;
     listener.replied(spec, args, client, replyBytes);
     if (active != null) {
-      active.record(spec, args, elapsedNanos, replyBytes);
+      active.record(spec, args, client.database, elapsedNanos, replyBytes);
       // The next command of a pipeline must not be charged for the meter.
       clockNanos = System.nanoTime();
     }

@@ -14,5 +14,5 @@ import org.jspecify.annotations.NullMarked;
 public interface CommandMeter {
 
   /** The cost of {@code EXEC} includes that of its commands. */
-  void record(CommandSpec spec, Args args, long elapsedNanos, int replyBytes);
+  void record(CommandSpec spec, Args args, int database, long elapsedNanos, int replyBytes);
 }

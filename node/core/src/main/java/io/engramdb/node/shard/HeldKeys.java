@@ -1,6 +1,7 @@
 package io.engramdb.node.shard;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
@@ -141,6 +142,9 @@ public final class HeldKeys {
   private boolean asksForSlot(CommandSpec spec, Args args) {
     if (heldSlots.isEmpty() || !spec.acceptsWords(args.count())) {
       return false;
+    }
+    if (database != 0 && spec.usesDatabase()) {
+      return heldSlots.contains(DatabaseSlots.of(database));
     }
     // A listing would miss the keys of slots that come back after the handover.
     if (keyspaces.slots().leaving() != null && spec.has(CommandFlag.LISTS_KEYS)) {

@@ -1,8 +1,10 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.ClusterDatabases;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.engine.Keyspaces;
@@ -32,8 +34,20 @@ final class VersionCheck implements AdmissionCheck {
 
   @Override
   public @Nullable CommandError refuse(CommandSpec spec, Args args, ClientState client) {
-    CommandError refusal = spec.refuseUnder(keyspaces.features().current());
+    FeatureVersion version = keyspaces.features().current();
+    CommandError refusal = spec.refuseUnder(version);
+    if (refusal == null && usesClusterDatabase(spec, args, client)) {
+      refusal = ClusterDatabases.refuseUnder(version);
+    }
     // The rest of the log may raise the version.
     return refusal == null || stateCheck.state().showsData() ? refusal : CommandError.LOADING;
+  }
+
+  /** Checking SELECT is not enough: it may have run on a shard whose version has risen sooner. */
+  private boolean usesClusterDatabase(CommandSpec spec, Args args, ClientState client) {
+    return ClusterDatabases.selectedAfter(spec, args, client.database) != 0
+        && keyspaces.hasSlots()
+        && client.mayUseClusterDatabases()
+        && (spec.isSelect() || CommandExecutor.usesData(spec, client));
   }
 }

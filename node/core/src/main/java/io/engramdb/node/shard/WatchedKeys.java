@@ -6,6 +6,7 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.command.TransactionState.WatchedKey;
 import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.KeyPredicate;
 import io.engramdb.node.engine.Keyspaces;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /** Which clients watch which keys (WATCH). Shard thread only. */
 public final class WatchedKeys {
@@ -88,10 +88,10 @@ public final class WatchedKeys {
   }
 
   /** Breaks the watches of matching keys, whether they exist or not. */
-  public void breakIf(Predicate<Bytes> matches) {
+  public void breakIf(KeyPredicate matches) {
     watchers.forEach(
         (watched, transactions) -> {
-          if (matches.test(watched.key())) {
+          if (matches.test(watched.database(), watched.key().array())) {
             transactions.forEach(transaction -> transaction.broken = true);
           }
         });

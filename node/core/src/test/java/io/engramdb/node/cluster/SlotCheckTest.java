@@ -132,6 +132,18 @@ class SlotCheckTest {
   }
 
   @Test
+  void aFurtherDatabaseRedirectsAllItsKeysToOneSlot() {
+    client.database = 1;
+    assertEquals("", refuse(mset, "mset", "a", "1", "b", "2"));
+    view = view(B, A, true, false);
+    assertEquals("MOVED 8192 10.0.0.1:7001", refuse(mset, "mset", "a", "1", "b", "2"));
+    assertEquals("", refuse(eval, "ping"));
+    client.transaction.open = true;
+    client.transaction.enqueue(get, Args.of("get", "foo"));
+    assertEquals("MOVED 8192 10.0.0.1:7001", refuse(exec, "exec"));
+  }
+
+  @Test
   void anAcceptedCommandAllocatesNothing() {
     Args args = Args.of("mset", "{t}a", "1", "{t}b", "2");
     Runnable checks =

@@ -58,7 +58,7 @@ final class ServerHarness {
 
   ServerHarness(boolean clusterMode, Configuration configuration) {
     this.configuration = configuration;
-    this.keyspaces = new Keyspaces(clusterMode ? 1 : 16, clusterMode ? SlotHash::slotOf : null);
+    this.keyspaces = new Keyspaces(16, clusterMode ? SlotHash::slotOf : null);
     this.view = clusterMode ? clusterView(true) : null;
     CommandTable[] built = new CommandTable[1];
     ShardServices services =

@@ -2,6 +2,7 @@ package io.engramdb.node.admin;
 
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.admin.v1.SlotSizes;
+import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterView;
 import io.engramdb.node.command.ShardStatus;
@@ -48,22 +49,25 @@ public record SlotOperations(
   SlotSizes sizes() {
     requireClusterMode();
     long[] bytes = new long[SlotSet.COUNT];
-    long cursor = 0;
-    do {
-      long from = cursor;
-      cursor = invoker.call(() -> measure(from, bytes));
-    } while (cursor != 0);
+    for (int i = 0; i < DatabaseSlots.COUNT; i++) {
+      int database = i;
+      long cursor = 0;
+      do {
+        long from = cursor;
+        cursor = invoker.call(() -> measure(database, from, bytes));
+      } while (cursor != 0);
+    }
     return SlotSizes.newBuilder().addAllBytes(Arrays.stream(bytes).boxed().toList()).build();
   }
 
-  private long measure(long from, long[] bytes) {
+  private long measure(int database, long from, long[] bytes) {
     if (status.loading()) {
       throw new AdminException(Reason.UNAVAILABLE, "the member is loading its data");
     }
     long startNs = System.nanoTime();
     long cursor = from;
     do {
-      cursor = shard.keyspaces().database(0).measureSlots(cursor, bytes);
+      cursor = shard.keyspaces().database(database).measureSlots(cursor, bytes);
     } while (cursor != 0 && System.nanoTime() - startNs < SCAN_STEP_NS);
     return cursor;
   }

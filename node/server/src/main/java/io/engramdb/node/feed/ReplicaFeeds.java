@@ -136,8 +136,7 @@ public final class ReplicaFeeds implements AutoCloseable {
         ? null
         : new SlotFilter(
             durable.exportSlots(slots),
-            key -> slots.contains(CommandKeys.slotOf(key)),
-            new CommandKeys(features)::of,
+            new CommandKeys(features)::slotsOf,
             KeyedState.allOf(durable.shard().keyspaces()));
   }
 

@@ -1,28 +1,22 @@
 package io.engramdb.node.feed;
 
 import io.engramdb.node.checkpoint.SlotExport;
+import io.engramdb.node.cluster.EffectSlots;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.shard.EffectReader.Effect;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Restricts a {@link ReplicaFeed} to the slots that another shard imports. One thread.
  *
  * @param export replaces the feed's snapshot; the feed closes it
- * @param moves whether a key belongs to the imported slots
- * @param keysOf the keys of a command
  * @param states those that move with the keys
  */
 public record SlotFilter(
-    SlotExport export,
-    Predicate<byte[]> moves,
-    Function<byte[][], List<byte[]>> keysOf,
-    List<KeyedState> states) {
+    SlotExport export, EffectSlots.Finder slotFinder, List<KeyedState> states) {
 
   /** Returns the effects, or parts of them, that the importer needs. */
   List<Effect> select(List<Effect> batch) {
@@ -41,9 +35,9 @@ public record SlotFilter(
     return selected;
   }
 
-  /** Effects without keys pass: the importer needs flushes, scripts and slot ownership. */
+  /** Effects without slots pass: the importer needs flushes, scripts and slot ownership. */
   private boolean accepts(Effect effect) {
-    List<byte[]> keys = keysOf.apply(effect.words());
-    return keys.isEmpty() || keys.stream().anyMatch(moves);
+    List<Integer> slots = slotFinder.slotsOf(effect.database(), effect.words());
+    return slots.isEmpty() || slots.stream().anyMatch(export.slots()::contains);
   }
 }

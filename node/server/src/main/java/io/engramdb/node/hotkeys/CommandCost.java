@@ -50,8 +50,9 @@ final class CommandCost {
     return keyCount;
   }
 
-  int slot(Args args) {
-    return SlotHash.slotOf(args, routedBy);
+  int slot(Args args, int database) {
+    // A shard channel belongs to no database.
+    return SlotHash.slotOf(keyCount == 0 ? 0 : database, args, routedBy);
   }
 
   long netBytes() {

@@ -99,7 +99,7 @@ record KeyStatsCommands(TrafficMeter traffic, SizeScanner sizes) implements Comm
       reply.array(0);
       return;
     }
-    IntToLongFunction keys = keyspaces.database(0)::countInSlot;
+    IntToLongFunction keys = keyspaces::countInSlot;
     sizes.replyWithSlots(
         context, args, reply, (scan, out) -> writeSlots(count, out, scan::slotBytes, keys));
   }

@@ -108,6 +108,6 @@ final class SizeScan {
 
   /** Only in cluster mode. */
   long slotBytes(int slot) {
-    return keyspaces.database(0).countInSlot(slot) == 0 ? 0 : slotBytes[slot];
+    return keyspaces.countInSlot(slot) == 0 ? 0 : slotBytes[slot];
   }
 }

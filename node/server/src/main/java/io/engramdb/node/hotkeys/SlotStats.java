@@ -16,7 +16,7 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.commands.ClusterCommands;
 import io.engramdb.node.commands.SlotCommands;
-import io.engramdb.node.engine.Keyspace;
+import io.engramdb.node.engine.Keyspaces;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -104,7 +104,7 @@ final class SlotStats implements CommandFamily {
       throw ClusterCommands.DISABLED;
     }
     Query query = parse(args, view.ownShard().slots());
-    Map<Metric, IntToLongFunction> columns = counters(context.keyspaces().database(0));
+    Map<Metric, IntToLongFunction> columns = counters(context.keyspaces());
     if (!enabled.contains(Metric.MEMORY_BYTES)) {
       write(query, columns, reply);
       return;
@@ -120,7 +120,7 @@ final class SlotStats implements CommandFamily {
   }
 
   /** The enabled metrics that need no scan. */
-  private Map<Metric, IntToLongFunction> counters(Keyspace keys) {
+  private Map<Metric, IntToLongFunction> counters(Keyspaces keys) {
     Map<Metric, IntToLongFunction> columns = new EnumMap<>(Metric.class);
     columns.put(Metric.KEY_COUNT, keys::countInSlot);
     SlotTraffic bySlot = traffic.slots();

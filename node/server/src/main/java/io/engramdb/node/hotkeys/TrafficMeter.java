@@ -40,12 +40,12 @@ final class TrafficMeter implements CommandMeter, MetricSource {
   }
 
   @Override
-  public void record(CommandSpec spec, Args args, long elapsedNanos, int replyBytes) {
+  public void record(CommandSpec spec, Args args, int database, long elapsedNanos, int replyBytes) {
     SlotTraffic bySlot = slots();
     if (!cost.measure(spec, args, elapsedNanos, replyBytes)) {
       return;
     }
-    int slot = shard.keyspaces().hasSlots() ? cost.slot(args) : -1;
+    int slot = shard.keyspaces().hasSlots() ? cost.slot(args, database) : -1;
     if (bySlot != null) {
       bySlot.add(slot, cost);
     }

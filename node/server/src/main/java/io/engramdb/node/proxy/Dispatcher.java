@@ -88,7 +88,7 @@ final class Dispatcher {
     Backend backend = findLocalBackend();
     if (backend == null
         || !backend.takesLocalReads()
-        || !(routes.unsharded || owns(backend, Request.slotOf(spec, args)))
+        || !(routes.unsharded || owns(backend, Request.slotOf(spec, args, mirror.state.database)))
         || !localReads.add(args)) {
       return false;
     }
@@ -122,6 +122,7 @@ final class Dispatcher {
     for (Args args : localReads.drain()) {
       Operation operation = new Operation(endpoint.resolve(args), Policy.KEYED, args);
       operation.costBytes += Operation.bytesOf(args);
+      operation.database = mirror.state.database;
       operation.repeatable = true;
       operation.sendTo(Request.BY_KEYS);
       order.add(operation);

@@ -3,6 +3,9 @@ package io.engramdb.node.proxy;
 import io.engramdb.node.command.Args;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -16,7 +19,7 @@ final class InfoPlan implements Plan {
   private static final String HEADING = "# Keyspace\r\n";
   private static final Pattern COUNTS =
       Pattern.compile(
-          "(?m)^db0:keys=(\\d+),expires=(\\d+),avg_ttl=(\\d+)(?:,subexpiry=(\\d+))?\r\n");
+          "(?m)^db(\\d+):keys=(\\d+),expires=(\\d+),avg_ttl=(\\d+)(?:,subexpiry=(\\d+))?\r\n");
 
   private boolean coversAllSlots;
 
@@ -49,7 +52,7 @@ final class InfoPlan implements Plan {
     }
     byte[] first = replies.getFirst();
     String body = Replies.text(first).substring(Replies.lineEnd(first, 0));
-    String rest = COUNTS.matcher(body).replaceFirst("");
+    String rest = COUNTS.matcher(body).replaceAll("");
     String merged =
         coversAllSlots && replies.size() == parts.size()
             ? rest.replace(HEADING, HEADING + total(replies))
@@ -58,29 +61,42 @@ final class InfoPlan implements Plan {
   }
 
   private static String total(List<byte[]> replies) {
-    long keys = 0;
-    long expiring = 0;
-    long hashes = 0;
-    double ttlSum = 0;
+    Map<Integer, Counts> databases = new TreeMap<>();
     for (byte[] reply : replies) {
-      Matcher counts = COUNTS.matcher(Replies.text(reply));
-      if (counts.find()) {
-        keys += Long.parseLong(counts.group(1));
-        expiring += Long.parseLong(counts.group(2));
-        ttlSum += Double.parseDouble(counts.group(2)) * Double.parseDouble(counts.group(3));
-        hashes += counts.group(4) == null ? 0 : Long.parseLong(counts.group(4));
+      Matcher line = COUNTS.matcher(Replies.text(reply));
+      while (line.find()) {
+        databases.computeIfAbsent(Integer.parseInt(line.group(1)), _ -> new Counts()).add(line);
       }
     }
-    long averageTtl = (long) (ttlSum / (double) Math.max(1, expiring));
-    return keys == 0
-        ? ""
-        : "db0:keys="
-            + keys
-            + ",expires="
-            + expiring
-            + ",avg_ttl="
-            + averageTtl
-            + (hashes == 0 ? "" : ",subexpiry=" + hashes)
-            + "\r\n";
+    StringBuilder lines = new StringBuilder();
+    databases.forEach((database, counts) -> lines.append(counts.line(database)));
+    return lines.toString();
+  }
+
+  /** The sum of the shards' lines about one database. */
+  private static final class Counts {
+    private long keys;
+    private long expiring;
+    private long hashes;
+    private double ttlSum;
+
+    void add(Matcher line) {
+      keys += Long.parseLong(line.group(2));
+      expiring += Long.parseLong(line.group(3));
+      ttlSum += Double.parseDouble(line.group(3)) * Double.parseDouble(line.group(4));
+      hashes += line.group(5) == null ? 0 : Long.parseLong(line.group(5));
+    }
+
+    String line(int database) {
+      long averageTtl = (long) (ttlSum / (double) Math.max(1, expiring));
+      return String.format(
+          Locale.ROOT,
+          "db%d:keys=%d,expires=%d,avg_ttl=%d%s\r\n",
+          database,
+          keys,
+          expiring,
+          averageTtl,
+          hashes == 0 ? "" : ",subexpiry=" + hashes);
+    }
   }
 }

@@ -22,6 +22,10 @@ final class Operation {
   Args args;
 
   private boolean retained;
+
+  /** The database that is selected when the request has run. */
+  int database;
+
   long costBytes = OVERHEAD_BYTES;
 
   List<Request> parts = List.of();

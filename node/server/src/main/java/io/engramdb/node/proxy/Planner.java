@@ -1,5 +1,7 @@
 package io.engramdb.node.proxy;
 
+import io.engramdb.node.base.DatabaseSlots;
+import io.engramdb.node.command.ClusterDatabases;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
@@ -31,11 +33,13 @@ final class Planner {
       throw CommandError.err("unknown command '" + operation.args.briefToZero(0) + "'");
     }
     operation.repeatable = Policies.isRepeatable(spec);
+    // SELECT is a barrier, so the mirror is up to date.
+    operation.database = mirror.state.database;
     if (transaction != null && transaction.isOpen() && operation.policy != Policy.RESET) {
       planInTransaction(operation, transaction);
     } else if (spec == null) {
       operation.sendTo(Request.NEAREST);
-    } else if (operation.policy.isDirect()) {
+    } else if (operation.policy.isDirect() || Policies.staysInOneSlot(spec, operation.database)) {
       planKeyed(operation, spec);
     } else {
       planSpecial(operation, spec);
@@ -70,7 +74,7 @@ final class Planner {
         transaction = null;
         changeConnection(operation, Request.NEAREST, false);
       }
-      case MULTI -> join(operation).append(operation);
+      case MULTI -> begin(operation);
       case WATCH -> {
         int slot = commonSlot(operation);
         join(operation).slot = slot;
@@ -86,6 +90,15 @@ final class Planner {
     }
   }
 
+  /** In a further database, the transaction's shard is known before its first key. */
+  private void begin(Operation multi) {
+    Transaction begun = join(multi);
+    begun.append(multi);
+    if (multi.database != 0 && begun.slot == Request.NO_SLOT) {
+      begun.slot = DatabaseSlots.of(multi.database);
+    }
+  }
+
   private void changeConnection(Operation operation, int target, boolean startsListening) {
     operation.plan = new ConnectionPlan(mirror, target, startsListening);
     operation.barrier = true;
@@ -93,7 +106,8 @@ final class Planner {
 
   private void planMultiKey(Operation operation, CommandSpec spec) {
     operation.ordered = false;
-    if (!endpoint.clusterMode() || Request.slotOf(spec, operation.args) != Request.SEVERAL_SLOTS) {
+    if (!endpoint.clusterMode()
+        || Request.slotOf(spec, operation.args, operation.database) != Request.SEVERAL_SLOTS) {
       operation.sendTo(Request.BY_KEYS);
     } else if (!KeyGroups.of(spec, operation.args).isComplete()) {
       throw CommandError.arity(spec.fullName());
@@ -107,7 +121,10 @@ final class Planner {
   /** The most heap that the parts of an operation take, if it is split by slot. */
   long splitBytes(Operation operation) {
     CommandSpec spec = operation.spec;
-    boolean splits = operation.policy == Policy.MULTI_KEY && !endpoint.routes().unsharded;
+    boolean splits =
+        operation.policy == Policy.MULTI_KEY
+            && mirror.state.database == 0
+            && !endpoint.routes().unsharded;
     return splits && spec != null && !inTransaction()
         ? MultiKeyPlan.heapBytes(spec, operation.args)
         : 0;
@@ -137,9 +154,14 @@ final class Planner {
             || TransactionState.queues(operation.spec)
             || operation.policy == Policy.ANYWHERE;
     if (queues) {
+      operation.database =
+          operation.spec == null
+              ? open.database
+              : ClusterDatabases.selectedAfter(operation.spec, operation.args, open.database);
       if (endpoint.routes().serving.size() > 1
           && operation.spec != null
-          && Policies.spansShards(operation.policy, operation.spec, operation.args)) {
+          && Policies.spansShards(
+              operation.policy, operation.spec, operation.args, operation.database)) {
         throw EndpointScope.SPANS_SHARDS;
       }
       open.slot = commonSlot(operation);
@@ -159,16 +181,29 @@ final class Planner {
   /** Returns the slot of the transaction with this operation in it. */
   private int commonSlot(Operation operation) {
     int before = transaction == null ? Request.NO_SLOT : transaction.slot;
-    int slot = Request.combine(before, Request.slotOf(operation.spec, operation.args));
-    if (slot == Request.SEVERAL_SLOTS && endpoint.routes().all.size() > 1) {
+    int own =
+        operation.database == 0
+            ? Request.slotOf(operation.spec, operation.args, 0)
+            : DatabaseSlots.of(operation.database);
+    int slot = Request.combine(before, own);
+    if (slot != Request.SEVERAL_SLOTS || endpoint.routes().all.size() <= 1) {
+      return slot;
+    }
+    boolean crossesDatabases =
+        operation.database != 0 || (transaction != null && transaction.usesFurtherDatabase);
+    if (!crossesDatabases || before < 0 || own < 0) {
       throw CommandError.CROSS_SLOT;
     }
-    return slot;
+    if (!endpoint.routes().isOneShard(before, own)) {
+      throw ClusterDatabases.OTHER_SHARD;
+    }
+    return before;
   }
 
   private Transaction join(Operation operation) {
     Transaction joined = transaction == null ? new Transaction() : transaction;
     transaction = joined;
+    joined.usesFurtherDatabase |= operation.database != 0;
     operation.transaction = joined;
     operation.position = joined.journal.size();
     operation.ordered = true;

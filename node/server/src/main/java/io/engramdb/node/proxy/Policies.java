@@ -23,6 +23,11 @@ final class Policies {
         : Policy.ANYWHERE;
   }
 
+  /** Whether a command that would cover all slots in database 0 has only one in this database. */
+  static boolean staysInOneSlot(CommandSpec spec, int database) {
+    return database != 0 && spec.has(CommandFlag.WHOLE_DATABASE);
+  }
+
   /** Whether a command may be sent again although it may have run. */
   static boolean isRepeatable(@Nullable CommandSpec spec) {
     if (spec == null) {
@@ -44,7 +49,10 @@ final class Policies {
    *
    * @param policy the request's policy, which may differ from its command's
    */
-  static boolean spansShards(Policy policy, CommandSpec spec, Args args) {
+  static boolean spansShards(Policy policy, CommandSpec spec, Args args, int database) {
+    if (staysInOneSlot(spec, database)) {
+      return false;
+    }
     return switch (policy) {
       case ALL_SHARDS -> true;
       case INFO -> InfoPlan.namesKeyspace(args);

@@ -6,6 +6,7 @@ import io.engramdb.node.cluster.ClusterView;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ClientState.ReplyMode;
+import io.engramdb.node.command.ClusterDatabases;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
@@ -102,8 +103,10 @@ final class RelayedSession implements Relay {
 
   /** Slots may have left the shard since the endpoint accepted the commands of a transaction. */
   private void failPartialTransaction() {
+    int database = client.database;
     for (TransactionState.Queued queued : client.transaction.queue()) {
-      client.transaction.failed |= host.scope.isPartial(queued.spec(), queued.args());
+      database = ClusterDatabases.selectedAfter(queued.spec(), queued.args(), database);
+      client.transaction.failed |= host.scope.isPartial(queued.spec(), queued.args(), database);
     }
   }
 

@@ -2,6 +2,7 @@ package io.engramdb.node.proxy;
 
 import static java.util.Objects.requireNonNull;
 
+import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
@@ -85,12 +86,15 @@ final class Request {
       return slot < 0 ? routes.nearest : routes.ofSlot(slot);
     }
     // Any shard answers CROSSSLOT.
-    int slot = target == BY_KEYS ? slotOf(operation.spec, args()) : target;
+    int slot = target == BY_KEYS ? slotOf(operation.spec, args(), operation.database) : target;
     return slot < 0 ? routes.anchor : routes.ofSlot(slot);
   }
 
   /** Returns the slot of all keys of a request. */
-  static int slotOf(@Nullable CommandSpec spec, Args args) {
+  static int slotOf(@Nullable CommandSpec spec, Args args, int database) {
+    if (database != 0 && spec != null && spec.usesDatabase()) {
+      return DatabaseSlots.of(database);
+    }
     int[] common = {NO_SLOT};
     if (spec != null && spec.acceptsWords(args.count())) {
       for (KeySpec keys : spec.keys()) {

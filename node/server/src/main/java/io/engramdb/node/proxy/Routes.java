@@ -57,6 +57,11 @@ final class Routes {
     return null;
   }
 
+  boolean isOneShard(int slot, int other) {
+    return all.stream()
+        .anyMatch(each -> each.slots().contains(slot) && each.slots().contains(other));
+  }
+
   /** Returns the live owner of a slot. */
   @Nullable Route ofSlot(int slot) {
     for (int i = 0; i < all.size(); i++) {

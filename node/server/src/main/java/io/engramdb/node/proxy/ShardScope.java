@@ -24,9 +24,9 @@ record ShardScope(RelayHost.Parts parts) implements EndpointScope {
   }
 
   @Override
-  public boolean isPartial(CommandSpec spec, Args args) {
+  public boolean isPartial(CommandSpec spec, Args args, int database) {
     if (!spec.keys().isEmpty()
-        || !Policies.spansShards(Policies.of(spec, args), spec, args)
+        || !Policies.spansShards(Policies.of(spec, args), spec, args, database)
         || hasAllSlots()) {
       return false;
     }

@@ -20,6 +20,13 @@ final class Transaction {
 
   long heapBytes;
   int slot = Request.NO_SLOT;
+
+  /** The database that the queued commands leave selected. */
+  int database;
+
+  /** Whether it uses a database other than 0, and may then combine the slots of one shard. */
+  boolean usesFurtherDatabase;
+
   boolean failed;
   boolean repeatable = true;
   boolean changesConnection;
@@ -35,6 +42,7 @@ final class Transaction {
   void append(Operation operation) {
     operation.retain();
     operation.journaled = true;
+    database = operation.database;
     journal.add(new Entry(operation.spec, operation.args));
     heapBytes += TransactionState.heapBytesOf(operation.args);
     repeatable &= Policies.isRepeatable(operation.spec);

@@ -52,13 +52,17 @@ public final class KeyWriter implements RdbVisitor {
 
   /**
    * Only if its time is still the one that was made up, and in whatever database: the source may
-   * have exchanged them meanwhile.
+   * have exchanged them meanwhile. It begins in the key's own, and stops at one of another shard.
    */
   private static final byte[] SETTLE =
       SourceLink.ascii(
-          "local d = 0 while redis.pcall('SELECT', d).ok do"
+          "local function settle()"
               + " if redis.call('PEXPIRETIME', KEYS[1]) == tonumber(ARGV[1]) then"
-              + " redis.call('PEXPIREAT', KEYS[1], ARGV[2]) end d = d + 1 end return 1");
+              + " redis.call('PEXPIREAT', KEYS[1], ARGV[2]) end end"
+              + " local d, reply = 0"
+              + " repeat settle() d = d + 1 reply = redis.pcall('SELECT', d) until reply.err"
+              + " if not reply.err:find('^CROSSSLOT') and redis.pcall('SELECT', 0).ok then"
+              + " pcall(settle) end return 1");
 
   private final CommandTarget target;
   private final DatabaseMap databases;

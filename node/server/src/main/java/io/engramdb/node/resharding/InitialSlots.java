@@ -27,7 +27,7 @@ public final class InitialSlots {
       return;
     }
     SlotSet slots = configured;
-    long foreign = shard.keyspaces().database(0).countBeyond(slots);
+    long foreign = shard.keyspaces().countBeyond(slots);
     if (foreign > 0) {
       LOG.error(
           "{} keys are not in the slots {} of cluster-slots: the shard keeps all slots",
@@ -38,7 +38,7 @@ public final class InitialSlots {
       // A shard that has lost all its disks may have given slots away since its first start.
       SlotSet free =
           others.get().stream().map(ShardDescriptor::slots).reduce(slots, SlotSet::minus);
-      if (!free.equals(slots) && shard.keyspaces().database(0).countBeyond(free) == 0) {
+      if (!free.equals(slots) && shard.keyspaces().countBeyond(free) == 0) {
         LOG.warn(
             "Not claiming slots {} of cluster-slots: other shards own them", slots.minus(free));
         slots = free;

@@ -1,8 +1,10 @@
 package io.engramdb.node.resharding;
 
+import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ShardDescriptor;
+import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.SlotMoves;
 import io.engramdb.node.engine.ShardSlots.Move;
 import io.engramdb.node.rdb.SeedFilter;
@@ -114,8 +116,8 @@ final class SlotImport implements Runnable {
     return move;
   }
 
-  boolean moves(byte[] key) {
-    return move.slots().contains(mover.node().slotOf(key));
+  boolean moves(int slot) {
+    return move.slots().contains(slot);
   }
 
   /** Whether it has not copied anything yet. */
@@ -253,11 +255,11 @@ final class SlotImport implements Runnable {
         SourceLink.openWithSlots(
             mover.node().connect(primary, SILENCE_MS), move.slots(), mover.featureVersion())) {
       source.beginFullSync();
-      DatabaseMap only = new DatabaseMap(null, true);
-      loadSnapshot(source, target, only);
+      DatabaseMap all = new DatabaseMap(null, true);
+      loadSnapshot(source, target, all);
       // Opened only now, because the source may close idle clients.
       try (RespClient control = mover.node().connect(primary, TIMEOUT_MS)) {
-        follow(source, control, new StreamPlayer(target, only, source.offset(), 0), target);
+        follow(source, control, new StreamPlayer(target, all, source.offset(), 0), target);
       }
     } catch (RuntimeException e) {
       // Nothing is owned yet, so this need not end the process.
@@ -273,15 +275,16 @@ final class SlotImport implements Runnable {
         CommandSpool claims = new CommandSpool(mover.node().spoolDirectory())) {
       KeyWriter keys = new KeyWriter(target, databases, clock, false, source.offset(), stop);
       keys.divideWith(mover.moduleTypes());
-      keys.copyStreamsExactly(new LargeStreamWriter(entries, claims, target::enqueue));
-      SeedFilter filter = new SeedFilter(List.of(keys), 1, 0);
-      filter.route(key -> moves(key.name()) ? 0 : -1);
+      keys.copyStreamsExactly(
+          new LargeStreamWriter(entries, claims, words -> target.enqueue(keys.database(), words)));
+      SeedFilter filter = new SeedFilter(List.of(keys), DatabaseSlots.COUNT, 0);
+      filter.route(key -> moves(SlotHash.slotOf((int) key.database(), key.name())) ? 0 : -1);
       filter.onAux(
           (name, value) -> {
             checkWanted();
             target.enqueueRow(name, value);
             if (Arrays.equals(name, SCRIPT_FIELD)) {
-              target.enqueue(SourceLink.ascii("SCRIPT"), SourceLink.ascii("LOAD"), value);
+              target.enqueue(0, SourceLink.ascii("SCRIPT"), SourceLink.ascii("LOAD"), value);
             }
           });
       RdbReader reader = RdbReader.of(source.snapshot(), RdbLimits.DEFAULT, ModulePolicy.FAIL);

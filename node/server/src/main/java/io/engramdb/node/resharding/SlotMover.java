@@ -5,12 +5,15 @@ import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ClusterView;
+import io.engramdb.node.cluster.EffectSlots;
 import io.engramdb.node.cluster.ShardDescriptor;
+import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.cluster.SlotImportCheck;
 import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.command.SlotMoves;
+import io.engramdb.node.engine.KeyPredicate;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.ShardSlots.Move;
@@ -32,7 +35,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +54,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     List<Move> offered();
 
     /** Invalidates these keys in client-side caches. Shard thread only. */
-    void invalidateCaches(Predicate<Bytes> keys);
+    void invalidateCaches(KeyPredicate keys);
 
     /** Ends the subscriptions to these shard channels. Shard thread only. */
     void unsubscribe(Predicate<Bytes> shardChannels);
@@ -69,11 +71,8 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     /** Connects to a node of another shard and logs in. Blocks. */
     RespClient connect(ClusterNode node, int timeoutMs) throws IOException;
 
-    /** What knows which keys a command names, for one thread. */
-    Function<byte[][], List<byte[]>> keyFinder();
-
-    /** Slot of a key. */
-    int slotOf(byte[] key);
+    /** What knows which slots a command uses, for one thread. */
+    EffectSlots.Finder slotFinder();
   }
 
   /** How long a batch waits for room in the log before it looks again. */
@@ -248,8 +247,8 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     return scheduler.nanoTime() - goneSinceNs >= HOLD_NS;
   }
 
-  private Predicate<Bytes> inSlots(SlotSet slots) {
-    return name -> slots.contains(node.slotOf(name.array()));
+  private static KeyPredicate inSlots(SlotSet slots) {
+    return (database, key) -> slots.contains(SlotHash.slotOf(database, key));
   }
 
   /** The source holds clients until it receives this, so the periodic broadcast is too late. */
@@ -282,7 +281,8 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     }
     if (!found.isEmpty()) {
       shard.blocked().askAgain(found);
-      node.unsubscribe(inSlots(found));
+      KeyPredicate moved = inSlots(found);
+      node.unsubscribe(channel -> moved.test(0, channel.array()));
     }
   }
 
@@ -317,9 +317,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
   // --- keys that belong elsewhere
 
   private void remove() {
-    SlotSet kept = kept();
-    Keyspace keys = shard.keyspaces().database(0);
-    if (removes || keys.countBeyond(kept) == 0) {
+    if (removes || shard.keyspaces().countBeyond(kept()) == 0) {
       return;
     }
     removes = true;
@@ -341,7 +339,10 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
       return;
     }
     SlotSet kept = kept();
-    Keyspace keys = shard.keyspaces().database(0);
+    Keyspace keys = firstWithKeysBeyond(kept);
+    if (keys == null) {
+      return;
+    }
     List<byte[]> words = new ArrayList<>(List.of(DEL));
     long endNs = scheduler.nanoTime() + REMOVING_NS;
     do {
@@ -349,11 +350,21 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     } while (cursor != 0 && words.size() <= REMOVED_AT_ONCE && scheduler.nanoTime() < endNs);
     if (words.size() > 1) {
       shard.beginTurn();
-      Effect del = new Effect(0, words.toArray(byte[][]::new));
+      Effect del = new Effect(keys.index(), words.toArray(byte[][]::new));
       shard.replicated().runFor(Provenance.SLOT_CLEANUP, List.of(del), shard.nowMs());
       shard.runEnded();
     }
     remove();
+  }
+
+  private @Nullable Keyspace firstWithKeysBeyond(SlotSet kept) {
+    for (int i = 0; i < shard.keyspaces().count(); i++) {
+      Keyspace keys = shard.keyspaces().database(i);
+      if (keys.countBeyond(kept) > 0) {
+        return keys;
+      }
+    }
+    return null;
   }
 
   // --- what a task asks
@@ -403,7 +414,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
             return false;
           }
           SlotSet others = SlotSet.ALL.minus(task.move().slots());
-          return shard.keyspaces().database(0).countBeyond(others) == 0;
+          return shard.keyspaces().countBeyond(others) == 0;
         });
   }
 

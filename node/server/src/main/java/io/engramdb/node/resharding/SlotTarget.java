@@ -1,5 +1,6 @@
 package io.engramdb.node.resharding;
 
+import io.engramdb.node.cluster.EffectSlots;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.engine.ShardSlots;
@@ -14,8 +15,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Function;
 
 /**
  * Brings what another shard says about keys of the slots that arrive to this one, in batches: one
@@ -26,11 +25,9 @@ final class SlotTarget implements CommandTarget {
   /** From this size on a batch is full; one command, or transaction, may exceed it. */
   private static final long BATCH_BYTES = 256 << 10;
 
-  private static final Set<String> ALL_KEYS = Set.of("FLUSHALL", "FLUSHDB");
-
   private final SlotMover mover;
   private final SlotImport task;
-  private final Function<byte[][], List<byte[]>> keysOf;
+  private final EffectSlots.Finder slotFinder;
   private final LibraryCopy libraries;
   private final List<KeyedState> states;
   private final BatchLoader batch;
@@ -41,7 +38,7 @@ final class SlotTarget implements CommandTarget {
     this.libraries = libraries;
     this.mover = mover;
     this.task = task;
-    keysOf = mover.node().keyFinder();
+    slotFinder = mover.node().slotFinder();
     states = mover.keyedStates();
     batch = mover.loader(task, BATCH_BYTES);
   }
@@ -50,7 +47,7 @@ final class SlotTarget implements CommandTarget {
   void enqueueRow(byte[] field, byte[] row) throws IOException {
     for (KeyedState state : states) {
       if (Arrays.equals(field, SavedStates.fieldOf(state.name()))) {
-        enqueue(state.effectOfRow(row));
+        enqueue(0, state.effectOfRow(row));
       }
     }
   }
@@ -59,12 +56,12 @@ final class SlotTarget implements CommandTarget {
   public void sendOfKey(byte[] key, boolean mayLeaveOut, int database, long offset, byte[]... words)
       throws IOException {
     // The snapshot's other keys were left out before.
-    enqueue(words);
+    enqueue(database, words);
   }
 
   /** Queues a command of the initial copy, which needs no filtering. */
-  void enqueue(byte[]... command) throws IOException {
-    add(command);
+  void enqueue(int database, byte[]... command) throws IOException {
+    batch.add(database, command);
     if (batch.isFull()) {
       flush();
       task.yieldToClients();
@@ -79,7 +76,7 @@ final class SlotTarget implements CommandTarget {
   @Override
   public void send(int database, long offset, byte[]... words) throws IOException {
     String name = SourceLink.name(words);
-    if (ALL_KEYS.contains(name)) {
+    if (name.equals("FLUSHALL") || (name.equals("FLUSHDB") && database == 0)) {
       throw new ImportException("all keys of the source were removed meanwhile");
     }
     if (name.equals("CLUSTER")) {
@@ -93,31 +90,31 @@ final class SlotTarget implements CommandTarget {
     if (name.equals("SCRIPT")) {
       // SCRIPT FLUSH would also remove this shard's own scripts.
       if (new String(words[1], StandardCharsets.US_ASCII).equalsIgnoreCase("LOAD")) {
-        add(words);
+        batch.add(database, words);
       }
       return;
     }
     if (KeyedState.ownerOf(Args.of(words[0]), states) != null) {
       // The source has restricted it to the moving slots.
-      add(words);
+      batch.add(database, words);
       return;
     }
-    List<byte[]> keys = keysOf.apply(words);
-    long moving = keys.stream().filter(task::moves).count();
+    List<Integer> slots = slotFinder.slotsOf(database, words);
+    long moving = slots.stream().filter(task::moves).count();
     if (moving == 0) {
       return;
     }
-    if (moving < keys.size()) {
+    if (moving < slots.size()) {
       // Without the other keys, the command could have a different result here.
       throw new ImportException("the source ran " + name + " on both moving and other keys");
     }
-    add(words);
+    batch.add(database, words);
   }
 
   @Override
   public void sendTransaction(List<StreamPlayer.Command> commands, long offset) throws IOException {
     for (StreamPlayer.Command each : commands) {
-      send(0, offset, each.words());
+      send(each.database(), offset, each.words());
     }
   }
 
@@ -136,10 +133,6 @@ final class SlotTarget implements CommandTarget {
   /** Whether everything that the source will ever say about the slots was said. */
   boolean isReleased() {
     return released;
-  }
-
-  private void add(byte[]... words) {
-    batch.add(0, words);
   }
 
   @Override

@@ -2,8 +2,10 @@ package io.engramdb.node.server;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.cluster.ClusterNode;
+import io.engramdb.node.cluster.EffectSlots;
 import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.commands.CommandKeys;
+import io.engramdb.node.engine.KeyPredicate;
 import io.engramdb.node.engine.ShardSlots.Move;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.peer.ClusterNews;
@@ -13,7 +15,6 @@ import io.engramdb.node.resharding.SlotMover;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** What this node is to whoever moves slots. */
@@ -37,7 +38,7 @@ record SlotNode(
   }
 
   @Override
-  public void invalidateCaches(Predicate<Bytes> keys) {
+  public void invalidateCaches(KeyPredicate keys) {
     hub.invalidateMoved(keys);
   }
 
@@ -62,12 +63,7 @@ record SlotNode(
   }
 
   @Override
-  public Function<byte[][], List<byte[]>> keyFinder() {
-    return new CommandKeys(features)::of;
-  }
-
-  @Override
-  public int slotOf(byte[] key) {
-    return CommandKeys.slotOf(key);
+  public EffectSlots.Finder slotFinder() {
+    return new CommandKeys(features)::slotsOf;
   }
 }

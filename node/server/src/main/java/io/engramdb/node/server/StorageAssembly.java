@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.checkpoint.ShardRestorer;
 import io.engramdb.node.checkpoint.SnapshotPeers;
 import io.engramdb.node.checkpoint.SnapshotSettings;
@@ -45,7 +46,7 @@ record StorageAssembly(
     DurableShard durable,
     DiskWatch diskWatch,
     RocksOverflowStore overflow) {
-  private static final int CLUSTER_DATABASES = 1;
+
   private static final String OVERFLOW_DIRECTORY = "overflow";
 
   static StorageAssembly create(ShardContext context, FlashTier flash, Runnable requestRestart)
@@ -128,7 +129,7 @@ record StorageAssembly(
   private static Keyspaces emptyKeyspaces(ShardContext context, OverflowStore overflow) {
     Keyspaces empty =
         context.clusterEnabled()
-            ? new Keyspaces(CLUSTER_DATABASES, SlotHash::slotOf)
+            ? new Keyspaces(DatabaseSlots.COUNT, SlotHash::slotOf)
             : new Keyspaces((int) context.configuration().number("databases"), null);
     empty.fitInto(context.budget());
     empty.enableOverflow(overflow);

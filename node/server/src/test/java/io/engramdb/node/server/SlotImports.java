@@ -19,7 +19,11 @@ final class SlotImports {
 
   /** Starts to import a key's slot and returns the id of the task. */
   static String beginMove(RespSocket target, String key) throws IOException {
-    String reply = target.ask("CLUSTER MIGRATION IMPORT " + slot(key) + " " + slot(key));
+    return beginMove(target, slot(key));
+  }
+
+  static String beginMove(RespSocket target, int slot) throws IOException {
+    String reply = target.ask("CLUSTER MIGRATION IMPORT " + slot + " " + slot);
     assertEquals("$40|", reply.substring(0, 4), reply);
     return reply.substring(4, 44);
   }

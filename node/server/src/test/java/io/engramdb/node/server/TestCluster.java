@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.net.Eventually;
@@ -134,6 +135,13 @@ public final class TestCluster implements AutoCloseable {
   public boolean move(String key, int node) throws Exception {
     RespSocket target = direct(node);
     SlotImports.awaitCompletion(target, SlotImports.beginMove(target, key));
+    return true;
+  }
+
+  /** Moves the slot of a database other than 0 to a node's shard. */
+  public boolean moveDatabase(int database, int node) throws Exception {
+    RespSocket target = direct(node);
+    SlotImports.awaitCompletion(target, SlotImports.beginMove(target, DatabaseSlots.of(database)));
     return true;
   }
 

@@ -1,11 +1,11 @@
 package io.engramdb.node.sim;
 
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.cluster.EffectSlots;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.command.SnapshotStatus;
-import io.engramdb.node.commands.CommandKeys;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.feed.CommittedLog;
 import io.engramdb.node.feed.ReplicaFeed;
@@ -13,9 +13,7 @@ import io.engramdb.node.feed.SlotFilter;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Connects a real {@link ReplicaFeed} to a simulated source and an importer's connection. */
 record SimFeed(SimNode node, ClientState client) implements ReplicaFeed.Member, ReplicaFeed.Peer {
@@ -25,13 +23,12 @@ record SimFeed(SimNode node, ClientState client) implements ReplicaFeed.Member, 
     return node.durable().shard().commandTable();
   }
 
-  void start(Function<byte[][], List<byte[]>> keysOf) {
+  void start(EffectSlots.Finder slotFinder) {
     SlotSet slots = client.replica.slotFilter;
     SlotFilter filter =
         new SlotFilter(
             node.durable().exportSlots(slots),
-            key -> slots.contains(CommandKeys.slotOf(key)),
-            keysOf,
+            slotFinder,
             KeyedState.allOf(node.durable().shard().keyspaces()));
     var request = new ReplicaFeed.Request(true, true, false, false, true, true, filter);
     ReplicaFeed feed = new ReplicaFeed(this, this, request, "0".repeat(40), node.workers());

@@ -4,11 +4,13 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ClusterView;
+import io.engramdb.node.cluster.EffectSlots;
 import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.cluster.SlotCheck;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.commands.CommandKeys;
 import io.engramdb.node.commands.SlotMoveCommands;
+import io.engramdb.node.engine.KeyPredicate;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.ShardSlots.Move;
 import io.engramdb.node.feature.Features;
@@ -22,7 +24,6 @@ import io.engramdb.node.shard.ShardState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -54,7 +55,7 @@ final class SimSlotNode implements SlotMover.Node {
     CommandFamily moves =
         SlotMoveCommands.of(
             mover,
-            client -> new SimFeed(node, client).start(keyFinder()),
+            client -> new SimFeed(node, client).start(slotFinder()),
             this::view,
             node.durable()::heardIndex);
     return new CommandSet(
@@ -142,7 +143,7 @@ final class SimSlotNode implements SlotMover.Node {
   }
 
   @Override
-  public void invalidateCaches(Predicate<Bytes> keys) {}
+  public void invalidateCaches(KeyPredicate keys) {}
 
   @Override
   public void unsubscribe(Predicate<Bytes> channels) {}
@@ -158,12 +159,7 @@ final class SimSlotNode implements SlotMover.Node {
   }
 
   @Override
-  public Function<byte[][], List<byte[]>> keyFinder() {
-    return KEYS::of;
-  }
-
-  @Override
-  public int slotOf(byte[] key) {
-    return CommandKeys.slotOf(key);
+  public EffectSlots.Finder slotFinder() {
+    return KEYS::slotsOf;
   }
 }

@@ -1,5 +1,6 @@
 package io.engramdb.node.sim;
 
+import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.CommandTable;
@@ -180,7 +181,7 @@ final class SimWorld {
     return prepared(
         clusterCommands == null
             ? new Keyspaces(SimNode.DATABASES, null)
-            : new Keyspaces(1, SlotHash::slotOf));
+            : new Keyspaces(DatabaseSlots.COUNT, SlotHash::slotOf));
   }
 
   /** A world without faults but those that a test makes. */

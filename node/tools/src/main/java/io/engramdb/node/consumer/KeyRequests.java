@@ -63,7 +63,8 @@ final class KeyRequests {
         Map<ServerAddress, List<Request>> byNode = new HashMap<>();
         for (Request request : open) {
           ServerAddress node =
-              primaryBySlot.getOrDefault(CommandKeys.slotOf(request.key), nodes.current());
+              primaryBySlot.getOrDefault(
+                  CommandKeys.slotOf((int) database, request.key), nodes.current());
           byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(request);
         }
         open = new ArrayList<>();
@@ -93,7 +94,7 @@ final class KeyRequests {
       for (Request request : pipeline) {
         request.reply = client.receiveUpTo(maxBytes);
         if (request.reply instanceof RespClient.ErrorReply error
-            && redirects(node, request.key, error)) {
+            && redirects(node, CommandKeys.slotOf((int) database, request.key), error)) {
           redirected.add(request);
         }
       }
@@ -118,7 +119,7 @@ final class KeyRequests {
     return pipelines;
   }
 
-  private boolean redirects(ServerAddress from, byte[] key, RespClient.ErrorReply error)
+  private boolean redirects(ServerAddress from, int slot, RespClient.ErrorReply error)
       throws IOException {
     String target = error.target();
     if (target == null) {
@@ -127,8 +128,7 @@ final class KeyRequests {
       }
       return false;
     }
-    primaryBySlot.put(
-        CommandKeys.slotOf(key), from.at(target.startsWith(":") ? from.host() + target : target));
+    primaryBySlot.put(slot, from.at(target.startsWith(":") ? from.host() + target : target));
     return true;
   }
 }

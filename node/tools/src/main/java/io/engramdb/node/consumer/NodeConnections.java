@@ -75,7 +75,7 @@ public final class NodeConnections implements AutoCloseable {
     RespClient client = connect(address, redirecting);
     // A primary that copies an external server would redirect to that server.
     if (isNew && !copiesExternalServer(client)) {
-      optional(client, "CLIENT", "CAPA", "redirect");
+      optional(client, "CLIENT", "CAPA", "redirect", "databases");
     }
     return client;
   }

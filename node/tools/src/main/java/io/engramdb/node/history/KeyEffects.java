@@ -28,7 +28,7 @@ final class KeyEffects {
   KeyEffects(int database, byte[] key) {
     this.database = database;
     this.key = key;
-    slot = CommandKeys.slotOf(key);
+    slot = CommandKeys.slotOf(database, key);
   }
 
   int slot() {

@@ -7,6 +7,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.KeyedState;
+import io.engramdb.node.command.WrittenKeys;
 import io.engramdb.node.commands.CommandKeys;
 import io.engramdb.node.engine.KeyspaceObserver;
 import io.engramdb.node.engine.Keyspaces;
@@ -26,9 +27,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Rebuilds the part of a shard's state on which one key depends.
  *
- * <p>The first pass keeps the key's slot. That suffices unless a command such as RENAME has crossed
- * slots, which scripts and clusters without cluster mode allow. The pass then only collects which
- * keys such commands connect, and a second pass keeps the key's group.
+ * <p>The first pass keeps the names of the key's hash slot, in all databases. That suffices unless
+ * a command such as RENAME has crossed slots, which scripts and clusters without cluster mode
+ * allow. The pass then only collects which keys such commands connect, and a second pass keeps the
+ * key's group.
  */
 final class PartialReplay {
   private final ValueLimits limits = new ValueLimits();
@@ -39,6 +41,7 @@ final class PartialReplay {
   private final ShardLog log;
   private Predicate<byte[]> kept;
   private boolean crossed;
+  private boolean skipsSnapshot;
 
   private PartialReplay(ShardLog log, Predicate<byte[]> kept, long maxBytes) {
     this.maxBytes = maxBytes;
@@ -47,11 +50,12 @@ final class PartialReplay {
   }
 
   /** Returns keyspaces that have the key, if it existed, and the shard's replicated states. */
-  static Keyspaces run(ShardLog log, byte[] key, long maxBytes) throws IOException {
+  static Keyspaces run(ShardLog log, int database, byte[] key, long maxBytes) throws IOException {
     int slot = CommandKeys.slotOf(key);
     PartialReplay replay =
         new PartialReplay(log, each -> CommandKeys.slotOf(each) == slot, maxBytes);
-    Keyspaces state = replay.pass(log.initialSlots().kept().contains(slot));
+    Keyspaces state =
+        replay.pass(log.initialSlots().kept().contains(CommandKeys.slotOf(database, key)));
     if (!replay.crossed) {
       return state;
     }
@@ -63,6 +67,7 @@ final class PartialReplay {
   }
 
   private Keyspaces pass(boolean loadsKeys) throws IOException {
+    skipsSnapshot = !loadsKeys;
     Keyspaces state = features.attach(Keyspaces.growing());
     state.observe(KeyspaceObserver.NONE);
     ReplayExecutor executor = new ReplayExecutor(table, state);
@@ -101,6 +106,12 @@ final class PartialReplay {
       // Without the snapshot's libraries these could fail, and no key depends on them.
       return spec.fullName().startsWith("function") ? null : effect;
     }
+    // In a cluster, a value from another database comes from another slot, which may be in the
+    // snapshot.
+    crossed |=
+        skipsSnapshot
+            && WrittenKeys.targetDatabase(spec, effect, -1) >= 0
+            && kept.test(keys.getFirst());
     return switch (spec.name()) {
       case "del", "unlink" -> keptPart(effect, 1);
       case "mset", "msetnx" -> keptPart(effect, 2);

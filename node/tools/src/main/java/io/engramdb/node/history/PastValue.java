@@ -56,7 +56,7 @@ public final class PastValue {
   public static @Nullable PastValue read(
       ClusterArchive archive, ClusterArchive.Period moment, int database, byte[] key, long maxBytes)
       throws IOException {
-    Keyspaces state = ownerState(archive.logs(moment), key, maxBytes);
+    Keyspaces state = ownerState(archive.logs(moment), database, key, maxBytes);
     ReplicationSource source = state.source();
     if (source.isLoading()) {
       throw new IOException(
@@ -79,16 +79,16 @@ public final class PastValue {
   }
 
   /** While a slot is handed over, no shard owns it, and its source still has the current keys. */
-  private static Keyspaces ownerState(List<ShardLog> logs, byte[] key, long maxBytes)
+  private static Keyspaces ownerState(List<ShardLog> logs, int database, byte[] key, long maxBytes)
       throws IOException {
-    int slot = CommandKeys.slotOf(key);
+    int slot = CommandKeys.slotOf(database, key);
     List<ShardLog> likelyFirst = new ArrayList<>();
     for (ShardLog log : logs) {
       likelyFirst.add(log.initialSlots().kept().contains(slot) ? 0 : likelyFirst.size(), log);
     }
     Keyspaces fallback = null;
     for (ShardLog log : likelyFirst) {
-      Keyspaces state = PartialReplay.run(log, key, maxBytes);
+      Keyspaces state = PartialReplay.run(log, database, key, maxBytes);
       SlotSet owned = state.slots().owned();
       ShardSlots.Move leaving = state.slots().leaving();
       if (owned != null && owned.contains(slot)) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.importer;
 
+import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.commands.CommandKeys;
 import io.engramdb.node.commands.InsertionScript;
@@ -29,7 +30,7 @@ public final class ImportTarget implements CommandTarget, AutoCloseable {
   private static final int TIMEOUT_MS = 10_000;
   private static final int SLOTS = 16_384;
 
-  /** Commands that concern every shard. */
+  /** Commands that concern every shard, if they run in database 0. */
   private static final Set<String> EVERYWHERE = Set.of("FLUSHALL", "FLUSHDB", "FUNCTION", "SCRIPT");
 
   /** Commands that are as good one key at a time. */
@@ -106,6 +107,7 @@ public final class ImportTarget implements CommandTarget, AutoCloseable {
         if (shard == null) {
           shard = new TargetShard(primary);
           known.put(primary.toString(), shard);
+          shard.enableDatabases();
         }
         int first = ((Long) parts.get(0)).intValue();
         Arrays.fill(bySlot, first, ((Long) parts.get(1)).intValue() + 1, shard);
@@ -128,7 +130,7 @@ public final class ImportTarget implements CommandTarget, AutoCloseable {
     return text.isEmpty() || text.equals("?") ? asked.host() : text;
   }
 
-  /** Whether it has slots, and one database. */
+  /** Whether it has slots. */
   public boolean isCluster() {
     return cluster;
   }
@@ -158,23 +160,23 @@ public final class ImportTarget implements CommandTarget, AutoCloseable {
     shards.forEach(shard -> shard.ignore(error));
   }
 
-  private TargetShard shardOf(byte[] key) {
-    return bySlot[CommandKeys.slotOf(key)];
+  private TargetShard shardOf(int database, byte[] key) {
+    return bySlot[CommandKeys.slotOf(database, key)];
   }
 
   @Override
   public void sendOfKey(byte[] key, boolean mayLeaveOut, int database, long offset, byte[]... words)
       throws IOException {
     if (mayLeaveOut) {
-      shardOf(key).sendOrLeaveOut(database, offset, words);
+      shardOf(database, key).sendOrLeaveOut(database, offset, words);
     } else {
-      shardOf(key).send(database, offset, words);
+      shardOf(database, key).send(database, offset, words);
     }
   }
 
   @Override
   public void sendPart(byte[] key, int database, long offset, byte[]... words) throws IOException {
-    shardOf(key).sendPart(key, database, offset, words);
+    shardOf(database, key).sendPart(key, database, offset, words);
   }
 
   /** A command for every shard. */
@@ -195,17 +197,17 @@ public final class ImportTarget implements CommandTarget, AutoCloseable {
 
   private void sendAsClient(int database, long offset, byte[]... words) throws IOException {
     String name = SourceLink.name(words);
-    if (EVERYWHERE.contains(name)) {
+    if (database == 0 && EVERYWHERE.contains(name)) {
       sendEverywhere(database, offset, words);
       return;
     }
-    if (cluster && words.length > 2 && DIVISIBLE.contains(name)) {
+    if (cluster && database == 0 && words.length > 2 && DIVISIBLE.contains(name)) {
       for (int i = 1; i < words.length; i++) {
-        shardOf(words[i]).send(database, offset, words[0], words[i]);
+        shardOf(database, words[i]).send(database, offset, words[0], words[i]);
       }
       return;
     }
-    shardAt(slotOf(words)).send(database, offset, words);
+    shardAt(slotOf(database, words)).send(database, offset, words);
   }
 
   /**
@@ -229,13 +231,13 @@ public final class ImportTarget implements CommandTarget, AutoCloseable {
     int slot = -1;
     for (StreamPlayer.Command each : commands) {
       String name = SourceLink.name(each.words());
-      if (EVERYWHERE.contains(name) || DIVISIBLE.contains(name)) {
+      if (each.database() == 0 && (EVERYWHERE.contains(name) || DIVISIBLE.contains(name))) {
         sendRow(row, slot, offset);
         slot = -1;
         sendAsClient(each.database(), offset, each.words());
         continue;
       }
-      int own = slotOf(each.words());
+      int own = slotOf(each.database(), each.words());
       if (own >= 0 && slot >= 0 && own != slot) {
         sendRow(row, slot, offset);
         slot = -1;
@@ -257,10 +259,9 @@ public final class ImportTarget implements CommandTarget, AutoCloseable {
   }
 
   /** The one slot that a command concerns; -1: none. */
-  private int slotOf(byte[][] words) throws ImportException {
-    int slot = -1;
-    for (byte[] key : keysOf(words)) {
-      int other = CommandKeys.slotOf(key);
+  private int slotOf(int database, byte[][] words) throws ImportException {
+    int slot = database == 0 ? -1 : DatabaseSlots.of(database);
+    for (int other : slotsOf(database, words)) {
       if (cluster && slot >= 0 && other != slot) {
         throw new ImportException(
             "the source ran "
@@ -272,13 +273,13 @@ public final class ImportTarget implements CommandTarget, AutoCloseable {
     return slot;
   }
 
-  private List<byte[]> keysOf(byte[][] words) {
+  private List<Integer> slotsOf(int database, byte[][] words) {
     if (InsertionScript.isCall(words)) {
-      return List.of(InsertionScript.keyOf(words));
+      return List.of(CommandKeys.slotOf(database, InsertionScript.keyOf(words)));
     }
     // A channel of a slot is where its subscribers are.
     boolean channel = words.length > 1 && SourceLink.name(words).equals("SPUBLISH");
-    return channel ? List.of(words[1]) : keys.of(words);
+    return channel ? List.of(CommandKeys.slotOf(words[1])) : keys.slotsOf(database, words);
   }
 
   private TargetShard shardAt(int slot) {

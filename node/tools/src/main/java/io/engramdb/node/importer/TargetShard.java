@@ -1,5 +1,6 @@
 package io.engramdb.node.importer;
 
+import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.command.ClientLibraries;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.replication.ImportException;
@@ -13,6 +14,7 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,6 +56,11 @@ final class TargetShard implements AutoCloseable {
   private final Set<String> ignoredErrors = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
   private int database;
+
+  /** Why a target in cluster mode has only database 0; null if it has the others too. */
+  private @Nullable String selectRefusal;
+
+  private int databases = Integer.MAX_VALUE;
 
   /**
    * A command that was sent.
@@ -101,6 +108,21 @@ final class TargetShard implements AutoCloseable {
   /** Answers one question; before {@link #begin}. */
   String ask(String... words) throws IOException {
     return String.valueOf(client.call(words));
+  }
+
+  /**
+   * Asks a shard in cluster mode for its further databases; before {@link #begin}. A SELECT that
+   * failed later would send the commands behind it to the wrong database.
+   */
+  void enableDatabases() throws IOException {
+    databases = DatabaseSlots.COUNT;
+    try {
+      client.call("CLIENT", "CAPA", "databases");
+      client.call("SELECT", "1");
+      client.call("SELECT", "0");
+    } catch (RespClient.ErrorReply refused) {
+      selectRefusal = refused.getMessage();
+    }
   }
 
   /** From now on, this error does not end the import. */
@@ -156,6 +178,15 @@ final class TargetShard implements AutoCloseable {
   private boolean select(int ofDatabase, long offset) throws IOException {
     if (ofDatabase == database) {
       return false;
+    }
+    if (selectRefusal != null || ofDatabase >= databases) {
+      throw new ImportException(
+          String.format(
+              Locale.ROOT,
+              "the source uses database %d, which the target lacks (%s); import it as database 0"
+                  + " with redis://HOST:PORT/%1$d",
+              ofDatabase,
+              selectRefusal != null ? selectRefusal : "cluster mode has " + databases));
     }
     database = ofDatabase;
     byte[][] words = {SourceLink.ascii("SELECT"), SourceLink.ascii("" + ofDatabase)};

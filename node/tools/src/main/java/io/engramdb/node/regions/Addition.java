@@ -108,6 +108,10 @@ final class Addition {
       if (cluster.state().shards().stream().anyMatch(ShardReport::getFollowsSource)) {
         throw new IOException(cluster + " replicates from another server; run REPLICAOF NO ONE");
       }
+      if (cluster.state().sum(ShardReport::getUnsupportedKeys) > 0) {
+        throw new IOException(
+            cluster + " has keys outside database 0, the only one of a region in cluster mode");
+      }
       if (!cluster.isMember() && !cluster.equals(first) && cluster.state().keys() > 0) {
         throw new IOException(
             String.format(

@@ -63,7 +63,7 @@ public final class SeedFile {
         new ShardSeed.Terms(
             capacity,
             modules,
-            key -> SlotHash.slotOf(key.name(), 0, key.name().length),
+            key -> SlotHash.slotOf((int) key.database(), key.name()),
             watcher,
             Features.installed(),
             keys);

@@ -94,6 +94,20 @@ class ClusterSeedTest {
     assertTrue(Files.exists(temp.resolve("cluster/shard-2-node-a/snapshots")));
   }
 
+  @Test
+  void eachFurtherDatabaseGoesWholeToTheShardOfItsSlot() throws IOException {
+    Path rdb =
+        file(
+            "databases.rdb",
+            to -> {
+              for (int i = 0; i < 30; i++) {
+                string(to, i < 10 ? 1 : 2, "key" + i);
+              }
+            });
+    seed(ModulePolicy.FAIL, "--shards", "2", "--replicas", "0").plant(List.of(rdb));
+    assertTrue(said.toString().contains("shard-1: 20 keys, for shard-2: 10 keys"), said::toString);
+  }
+
   private String refused(ClusterSeed seed, Path... files) {
     String message =
         assertThrows(AdminException.class, () -> seed.plant(List.of(files))).getMessage();

@@ -3,6 +3,7 @@ package io.engramdb.node.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.net.Eventually;
 import io.engramdb.node.rdb.StockRedis;
 import io.engramdb.node.rdb.TextClient;
@@ -195,6 +196,50 @@ class LiveImportTest {
   }
 
   @Test
+  void eachDatabaseGoesWholeToTheShardOfItsSlot() throws Exception {
+    try (StockRedis redis = redis("--repl-diskless-sync", "no", "--databases", "17");
+        TestCluster cluster = new TestCluster(directory.resolve("cluster"), 2)) {
+      cluster.startShards("0-8191", "8192-16383");
+      for (int node = 0; node < 2; node++) {
+        cluster.await(node, "INFO catalog", "feature_version:" + FeatureVersion.LATEST.number());
+      }
+      String[] words = {
+        url(redis.port()), "--to", "127.0.0.1:" + cluster.node(0).port, "--into-existing"
+      };
+      for (String database : List.of("0", "1", "2", "3")) {
+        redis.call("SELECT", database);
+        redis.call("MSET", "a", database, "b", database);
+        redis.call("SET", "expiring", "v", "EX", "300");
+      }
+      try (ImportProcess work = ImportProcess.start(directory, words);
+          TextClient theirs = new TextClient(redis.port());
+          TextClient ours = new TextClient(cluster.endpointPort(0))) {
+        work.awaitLine("following the source");
+        redis.call("FLUSHDB");
+        redis.call("SELECT", "1");
+        redis.call("EVAL", "redis.call('RENAME', 'a', 'c') redis.call('DEL', 'b')", "0");
+        cluster.await(1, "INFO keyspace", "db1:keys=2");
+        work.tellToEnd();
+        work.done();
+        for (String database : List.of("0", "1", "2", "3")) {
+          assertEquals(content(theirs, database), content(ours, database), database);
+        }
+      }
+      redis.call("SELECT", "16");
+      redis.call("SET", "k", "v");
+      try (ImportProcess work = ImportProcess.start(directory, words)) {
+        String line = work.failed();
+        assertTrue(line.contains("database 16, which the target lacks"), line);
+      }
+    }
+  }
+
+  private static String content(TextClient server, String database) throws IOException {
+    server.call("SELECT", database);
+    return server.call("MGET", "a", "b", "c") + " " + server.call("PEXPIRETIME", "expiring");
+  }
+
+  @Test
   void aClusterTakesOneDatabaseAndOneSlotAtATime() throws Exception {
     try (StockRedis redis = redis("--repl-diskless-sync", "no");
         LoneNode node = node("--cluster-enabled", "yes");
@@ -213,10 +258,6 @@ class LiveImportTest {
       }
       redis.call("SELECT", "3");
       redis.call("SET", "of-three", "v");
-      try (ImportProcess work = begin(redis.port(), node, "--once", "--into-existing")) {
-        String line = work.failed();
-        assertTrue(line.contains("the source uses database 3"), line);
-      }
       ours.call("FLUSHALL");
       String three = url(redis.port()) + "/3";
       try (ImportProcess work =

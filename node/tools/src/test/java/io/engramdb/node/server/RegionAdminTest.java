@@ -123,6 +123,21 @@ class RegionAdminTest {
     }
   }
 
+  @Test
+  void aRegionInClusterModeHasOnlyDatabaseZero() throws Exception {
+    Cluster one = regions.start(1, 1);
+    Cluster two = regions.start(1, 1);
+    one.await("SELECT 1; SET k v", "+OK|+OK|");
+    refused("has keys outside database 0", () -> admin.add(list(one, two)));
+    RespSocket selected = one.nodes.endpoint(0);
+    Pipelines.check(selected, "SELECT 1; DEL k", "+OK|:1|");
+    admin.add(list(one, two));
+    String refusal = "-ERR A region in cluster mode has only database 0|";
+    Pipelines.check(selected, "SET k v; SELECT 0; SET k v", refusal + "+OK|+OK|");
+    Pipelines.check(selected, "SELECT 1; MOVE k 1; COPY k k DB 1", refusal.repeat(3));
+    two.await("GET k", "$1|v|");
+  }
+
   /** Increments counters and edits collections until it is told to stop. */
   private static final class Writer implements Callable<Integer> {
     static final int KEYS = 20;

@@ -69,7 +69,7 @@ final class Link {
     this.fromMs = fromMs;
     this.status = status;
     applier = new Applier(host, plan, status, counters, end);
-    check = new OperationCheck(plan.origin(), host.shard().keyspaces().count());
+    check = new OperationCheck(plan.origin(), LinkTerms.databases(host.shard().keyspaces()));
     queueBytes = host.shard().memory().budget().queueLimitBytes(2 * QUEUE_BYTES) / 2;
     room = new Semaphore(queueBytes);
     // The shards of a region so spread over the peer's nodes.

@@ -1,6 +1,7 @@
 package io.engramdb.node.region.link;
 
 import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.extension.ServerFeature;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,8 +26,13 @@ public final class LinkTerms {
     terms.put("cluster-enabled", host.peers().isClusterEnabled() ? "yes" : "no");
     int version = host.shard().keyspaces().features().current().number();
     terms.put("feature-version", Integer.toString(Math.min(version, OPERATIONS_VERSION.number())));
-    terms.put("databases", Integer.toString(host.shard().keyspaces().count()));
+    terms.put("databases", Integer.toString(databases(host.shard().keyspaces())));
     return terms;
+  }
+
+  /** How many databases a region has. Journals and links find a key's slot by its name alone. */
+  public static int databases(Keyspaces keyspaces) {
+    return keyspaces.hasSlots() ? 1 : keyspaces.count();
   }
 
   /** Describes the first difference between two regions, or returns null if there is none. */

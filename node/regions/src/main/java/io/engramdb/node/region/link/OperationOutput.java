@@ -58,7 +58,7 @@ final class OperationOutput implements ScanOutput {
   }
 
   @Override
-  public boolean touches(Args effect, SlotSet some) {
+  public boolean touches(Args effect, int database, SlotSet some) {
     return JournalEffects.isOperation(effect) && some.contains(slotOf(effect));
   }
 

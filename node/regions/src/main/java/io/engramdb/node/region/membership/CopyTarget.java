@@ -7,6 +7,7 @@ import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionGroup;
+import io.engramdb.node.region.link.LinkTerms;
 import io.engramdb.node.replication.BatchLoader;
 import io.engramdb.node.replication.CommandTarget;
 import io.engramdb.node.replication.SourceLink;
@@ -50,7 +51,7 @@ final class CopyTarget implements CommandTarget {
     provenance = new Provenance(Provenance.Cause.REPLICATION, source.name());
     epoch = shard.epoch();
     slotsVersion = shard.keyspaces().slots().version();
-    databases = shard.keyspaces().count();
+    databases = LinkTerms.databases(shard.keyspaces());
     loader = new BatchLoader(shard, local.host().scheduler(), this::checkWanted, BATCH_BYTES);
   }
 
@@ -170,7 +171,7 @@ final class CopyTarget implements CommandTarget {
   }
 
   private void execute(List<Effect> batch) throws IOException {
-    if (batch.stream().anyMatch(command -> !shard.keyspaces().provides(command.database()))) {
+    if (batch.stream().anyMatch(command -> command.database() >= databases)) {
       throw new IOException("it has more databases");
     }
     CommandError failure =

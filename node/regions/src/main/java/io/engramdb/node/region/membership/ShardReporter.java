@@ -2,6 +2,7 @@ package io.engramdb.node.region.membership;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.checkpoint.Genesis;
+import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.group.RegionGroup;
@@ -15,6 +16,7 @@ import io.engramdb.node.region.membership.v1.ShardReport;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Describes a primary's shard. A report leaves like a read, once it is committed: a removal drops a
@@ -38,6 +40,7 @@ record ShardReporter(LocalShard local, Links links, Supplier<String> problem) {
             .setSlots(local.ownedSlots().toString())
             .setClockMs(local.shard().time().logTime())
             .setKeys(local.keyspaces().keyCount())
+            .setUnsupportedKeys(unsupportedKeys())
             .setMovesSlots(slots.leaving() != null || slots.arriving() != null)
             .setFollowsSource(local.keyspaces().source().exists())
             .putAllTerms(LinkTerms.of(local.host()));
@@ -46,6 +49,13 @@ record ShardReporter(LocalShard local, Links links, Supplier<String> problem) {
       describeMember(group, report);
     }
     return report.build();
+  }
+
+  private long unsupportedKeys() {
+    Keyspaces keyspaces = local.keyspaces();
+    return IntStream.range(LinkTerms.databases(keyspaces), keyspaces.count())
+        .mapToLong(database -> keyspaces.database(database).size())
+        .sum();
   }
 
   private void describeMember(RegionGroup group, ShardReport.Builder report) {

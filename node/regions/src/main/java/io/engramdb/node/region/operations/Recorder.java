@@ -3,6 +3,7 @@ package io.engramdb.node.region.operations;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClusterDatabases;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
@@ -128,6 +129,10 @@ public final class Recorder implements WriteRecorder {
     CommandError refusal = refuse(spec);
     if (refusal != null) {
       throw refusal;
+    }
+    if (selected != 0 && keyspaces.hasSlots() && spec.isWrite()) {
+      // The client has selected it before the cluster became a region.
+      throw ClusterDatabases.IN_REGION;
     }
     oversized.check(spec, args, selected);
     inCommand = true;

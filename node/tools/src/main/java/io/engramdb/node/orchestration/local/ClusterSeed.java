@@ -3,6 +3,7 @@ package io.engramdb.node.orchestration.local;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.base.DataCapacity;
+import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.orchestration.Advice;
 import io.engramdb.node.orchestration.Progress;
@@ -91,7 +92,7 @@ public final class ClusterSeed {
       return SeedFile.plant(
           rdbs,
           shards,
-          settings.databases(),
+          settings.clusterEnabled() ? DatabaseSlots.COUNT : settings.databases(),
           new DataCapacity(MemberConfig.dataShare(settings), settings.flashBytes()),
           modules,
           progress,

@@ -76,7 +76,7 @@ public record ClusterSettings(
     directives = directives == null ? Map.of() : Map.copyOf(directives);
   }
 
-  /** Databases that clients can choose from, in cluster mode one. */
+  /** Databases that the client ports serve, in cluster mode one. */
   @JsonIgnore
   public int databases() {
     return clusterEnabled
