@@ -121,7 +121,7 @@ final class ClientFilter {
 
   /** A client of the endpoint may be busy or blocked on a shard that this one does not see. */
   private void requireWholeState(String keyword) {
-    if (context.client().viaEndpoint && context.hasClusterLimits()) {
+    if (context.client().viaEndpoint && context.seesOneShard()) {
       throw CommandError.err(
           "the filter " + keyword + " is not available on the endpoint of several shards");
     }
