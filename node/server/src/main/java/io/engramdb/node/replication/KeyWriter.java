@@ -388,7 +388,8 @@ public final class KeyWriter implements RdbVisitor {
       return;
     }
     pieces.begin(key);
-    new ModuleDivision(moduleTypes, pieces::extend).divide(key.name(), module, encodingVersion, items);
+    new ModuleDivision(moduleTypes, pieces::extend)
+        .divide(key.name(), module, encodingVersion, items);
     pieces.endKey();
     keys++;
   }
