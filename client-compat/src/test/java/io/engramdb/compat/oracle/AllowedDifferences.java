@@ -252,11 +252,12 @@ final class AllowedDifferences {
               "the built-in modules add categories",
               command ->
                   is(command, "ACL") && word(command, 1).equals("CAT") && command.size() == 2,
-              (redis, ours) -> sameWithout(redis, ours, "json|bloom|search")),
+              (redis, ours) ->
+                  sameWithout(redis, ours, "json|bloom|cuckoo|cms|topk|tdigest|search")),
           new Rule(
               "the built-in modules add commands to categories",
               command -> is(command, "ACL") && word(command, 1).equals("CAT"),
-              (redis, ours) -> sameWithout(redis, ours, "(json|bf|ft)\\..*")),
+              (redis, ours) -> sameWithout(redis, ours, "(json|bf|cf|cms|topk|tdigest|ft)\\..*")),
           new Rule(
               "Redis promises no order of categories and libraries",
               command ->

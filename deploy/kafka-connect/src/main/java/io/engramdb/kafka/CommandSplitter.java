@@ -35,11 +35,11 @@ final class CommandSplitter {
       case "SETRANGE" -> string(3);
       case "RPUSH", "LPUSH", "RPUSHX", "LPUSHX", "SADD", "SREM", "ZREM", "HDEL", "XDEL" ->
           elements(2, at -> 1);
-      case "PFADD", "BF.MADD" -> elements(2, at -> 1);
-      case "BF.INSERT" -> elements(placeAfter("ITEMS"), at -> 1);
+      case "PFADD", "BF.MADD", "TDIGEST.ADD" -> elements(2, at -> 1);
+      case "BF.INSERT", "CF.INSERT" -> elements(placeAfter("ITEMS"), at -> 1);
       case "XACK" -> elements(3, at -> 1);
       case "XCLAIM" -> claimedIds();
-      case "HSET", "HMSET" -> elements(2, at -> 2);
+      case "HSET", "HMSET", "CMS.INCRBY" -> elements(2, at -> 2);
       case "ZADD" -> elements(firstScore(), at -> 2);
       case "HPEXPIREAT", "HPERSIST" -> countedFields(1);
       case "HSETEX" -> countedFields(2);

@@ -2,10 +2,6 @@ package io.engramdb.node.bloom;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.engramdb.node.command.Numbers;
-import io.engramdb.node.engine.value.ByteDifference;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,23 +19,14 @@ final class BloomDifference {
     if (!old.scheme.equals(wanted.scheme) || old.filters().size() != wanted.filters().size()) {
       return null;
     }
-    List<byte[][]> commands = new ArrayList<>();
-    int maxGap = ByteDifference.COMMAND_BYTES + key.length;
-    long cursor = 1;
     for (int i = 0; i < old.filters().size(); i++) {
       Filter before = old.filters().get(i);
       Filter after = wanted.filters().get(i);
       if (!before.shape.equals(after.shape) || before.items != after.items) {
         return null;
       }
-      int length = after.bitmap.length;
-      for (ByteDifference.Range range :
-          ByteDifference.of(before.bitmap, length, after.bitmap, length, maxGap)) {
-        byte[] chunk = Arrays.copyOfRange(after.bitmap, range.from(), range.to());
-        commands.add(new byte[][] {LOADCHUNK, key, Numbers.bytes(cursor + range.to()), chunk});
-      }
-      cursor += length;
     }
+    List<byte[][]> commands = wanted.bitmaps().commandsFrom(LOADCHUNK, key, old.bitmaps());
     return commands.isEmpty() || wanted.scheme instanceof RedisScheme ? commands : null;
   }
 }

@@ -7,6 +7,7 @@ import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.feature.Feature;
+import io.engramdb.node.sketch.Sketches;
 import java.util.List;
 
 /** Registers Bloom filters. */
@@ -15,7 +16,7 @@ public final class BloomFeature implements Feature {
 
   @Override
   public ModuleInfo module() {
-    return new ModuleInfo("bf", 80800);
+    return Sketches.MODULE;
   }
 
   @Override

@@ -3,12 +3,14 @@ package io.engramdb.node.bloom;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.sketch.ChunkedArrays;
+import io.engramdb.node.sketch.SketchLimits;
+import io.engramdb.node.sketch.Sketches;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
-import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /** A scalable Bloom filter: a chain of filters, of which only the last takes new items. */
@@ -16,8 +18,8 @@ final class BloomValue extends ModuleValue {
   /** Halving the error rate ends a chain at about 1,070 filters. */
   static final int MAX_FILTERS = 2048;
 
-  /** The bitmaps of a key, whatever is configured. RDB readers refuse values above 512 MB. */
-  static final long MAX_BYTES = 500L << 20;
+  /** The bitmaps of a key, whatever is configured. */
+  static final long MAX_BYTES = SketchLimits.MAX_BYTES;
 
   /** This object, its scheme and its list. */
   static final int OVERHEAD_BYTES = 144;
@@ -44,6 +46,10 @@ final class BloomValue extends ModuleValue {
 
   List<Filter> filters() {
     return filters;
+  }
+
+  ChunkedArrays bitmaps() {
+    return new ChunkedArrays(filters.stream().map(filter -> filter.bitmap).toList());
   }
 
   long bitmapBytes() {
@@ -106,20 +112,18 @@ final class BloomValue extends ModuleValue {
     StringJoiner json =
         new StringJoiner(",", "{\"expansion\":" + expansion + ",\"filters\":[", "]}");
     for (Filter filter : filters) {
-      CRC32 checksum = new CRC32();
-      checksum.update(filter.bitmap);
       Shape shape = filter.shape;
       json.add(
           String.format(
               Locale.ROOT,
               "{\"capacity\":%s,\"items\":%s,\"error\":%s,\"hashes\":%s,"
-                  + "\"bytes\":%s,\"crc32\":\"%08x\"}",
+                  + "\"bytes\":%s,\"crc32\":\"%s\"}",
               shape.capacity(),
               filter.items,
               shape.error(),
               shape.hashes(),
               filter.bitmap.length,
-              checksum.getValue()));
+              Sketches.checksum(filter.bitmap)));
     }
     return json.toString().getBytes(StandardCharsets.US_ASCII);
   }

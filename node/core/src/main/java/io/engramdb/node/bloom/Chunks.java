@@ -1,52 +1,32 @@
 package io.engramdb.node.bloom;
 
+import static io.engramdb.node.sketch.ChunkedArrays.HEADER_CURSOR;
+
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 
-/**
- * {@code BF.SCANDUMP} and {@code BF.LOADCHUNK}. The cursor of a chunk is one more than the offset
- * of its end in the concatenated bitmaps, and that of the header is 1.
- */
+/** {@code BF.SCANDUMP} and {@code BF.LOADCHUNK}. */
 @SuppressWarnings("StaticAssignmentOfThrowable") // A CommandError has no stack trace.
 record Chunks(FilterMemory memory) {
-  private static final int MAX_CHUNK_BYTES = 16 << 20;
-  private static final long HEADER_CURSOR = 1;
-
   private static final CommandError BAD_CURSOR =
       CommandError.err("Second argument must be numeric");
-  private static final CommandError BAD_DATA = CommandError.err("received bad data");
-  private static final CommandError NO_FILTER = CommandError.err("invalid offset - no link found");
-  private static final CommandError TOO_BIG =
-      CommandError.err("invalid chunk - Too big for current filter");
   private static final CommandError NO_CHUNKS =
       CommandError.err("a filter with valkey-bloom's hashing has no chunks; use DUMP and RESTORE");
 
-  private record Place(Filter filter, int offset) {
-    int remaining() {
-      return filter.bitmap.length - offset;
-    }
-  }
-
   /** {@code BF.SCANDUMP key cursor}. */
   static void scan(ExecutionContext context, Args args, ReplyWriter reply) {
-    BloomValue value = BloomCommands.require(context, args);
+    BloomValue value = BloomCommands.KEYS.require(context, args, 1);
     RedisScheme scheme = schemeOf(value);
     long cursor = args.longAt(2, BAD_CURSOR);
-    Place place = locate(value, cursor);
     reply.array(2);
     if (cursor == 0) {
       reply.integer(HEADER_CURSOR);
       reply.bulk(DumpHeader.write(scheme, value));
-    } else if (place != null) {
-      int length = Math.min(MAX_CHUNK_BYTES, place.remaining());
-      reply.integer(cursor + length);
-      reply.bulk(place.filter().bitmap, place.offset(), length);
-    } else {
+    } else if (!value.bitmaps().writeNext(cursor, reply)) {
       reply.integer(0);
       reply.bulk("");
     }
@@ -77,21 +57,9 @@ record Chunks(FilterMemory memory) {
   }
 
   private static void loadBits(ExecutionContext context, Entry entry, long cursor, Args args) {
-    BloomValue value = BloomCommands.asFilter(entry.value());
+    BloomValue value = BloomCommands.KEYS.cast(entry.value());
     schemeOf(value);
-    int length = args.length(3);
-    if (cursor <= length) {
-      throw BAD_DATA;
-    }
-    Place place = locate(value, cursor - length);
-    if (place == null) {
-      throw NO_FILTER;
-    }
-    if (length > place.remaining()) {
-      throw TOO_BIG;
-    }
-    context.db().edit(entry);
-    System.arraycopy(args.array(), args.offset(3), place.filter().bitmap, place.offset(), length);
+    value.bitmaps().load(context, entry, cursor, args);
   }
 
   private static RedisScheme schemeOf(BloomValue value) {
@@ -99,20 +67,5 @@ record Chunks(FilterMemory memory) {
       return scheme;
     }
     throw NO_CHUNKS;
-  }
-
-  /** Where the chunk after that cursor starts, or null if there is none. */
-  private static @Nullable Place locate(BloomValue value, long cursor) {
-    if (cursor < HEADER_CURSOR) {
-      return null;
-    }
-    long offset = cursor - HEADER_CURSOR;
-    for (Filter filter : value.filters()) {
-      if (offset < filter.bitmap.length) {
-        return new Place(filter, (int) offset);
-      }
-      offset -= filter.bitmap.length;
-    }
-    return null;
   }
 }

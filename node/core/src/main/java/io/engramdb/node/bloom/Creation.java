@@ -1,12 +1,15 @@
 package io.engramdb.node.bloom;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static io.engramdb.node.sketch.Sketches.ascii;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.Doubles;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.Numbers;
+import io.engramdb.node.command.OperationRecorder;
+import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.sketch.Sketches;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,73 +36,86 @@ final class Creation {
   private static final CommandError EXPANSION_RANGE =
       CommandError.err("expansion must be in the range [0, " + MAX_EXPANSION + "]");
 
-  private double error = 0.01;
-  private long capacity = 100;
-  private long expansion = RedisScheme.DEFAULT_EXPANSION;
+  private final boolean hasBuiltInDefaults;
+  private double error;
+  private long capacity;
+  private long expansion;
   private boolean nonScaling;
   private double tightening = ValkeyScheme.DEFAULT_TIGHTENING;
   private ValkeyScheme.@Nullable Seed seed;
   private boolean forbidden;
+  private boolean reserves;
   private int firstItem = 2;
 
+  Creation(ExecutionContext context, ValueLimits configured) {
+    ValueLimits builtIn = Sketches.BUILT_IN;
+    ValueLimits defaults = context.replaying() ? builtIn : configured;
+    error = defaults.bloomErrorRate;
+    capacity = defaults.bloomCapacity;
+    expansion = defaults.bloomExpansion;
+    hasBuiltInDefaults =
+        error == builtIn.bloomErrorRate
+            && capacity == builtIn.bloomCapacity
+            && expansion == builtIn.bloomExpansion;
+  }
+
   /** Parses {@code BF.RESERVE key error capacity [EXPANSION n] [NONSCALING]}. */
-  static Creation ofReserve(Args args) {
-    Creation options = new Creation();
-    options.error = rate(args, 2, "error rate");
-    options.capacity = capacity(args, 3);
+  Creation ofReserve(Args args) {
+    reserves = true;
+    error = rate(args, 2, "error rate");
+    capacity = capacity(args, 3);
     boolean expands = false;
     int at = 4;
     while (at < args.count()) {
       int word = at++;
       if (args.is(word, "NONSCALING")) {
-        options.nonScaling = true;
+        nonScaling = true;
       } else if (!args.is(word, "EXPANSION")) {
         throw UNKNOWN;
       } else if (at == args.count()) {
         throw CommandError.err("no expansion");
       } else {
-        options.expansion = expansion(args, at++);
-        expands = options.expansion > 0;
+        expansion = expansion(args, at++);
+        expands = expansion > 0;
       }
     }
-    if (expands && options.nonScaling) {
+    if (expands && nonScaling) {
       throw CommandError.err("Nonscaling filters cannot expand");
     }
-    options.firstItem = args.count();
-    return options;
+    firstItem = args.count();
+    return this;
   }
 
   /** Parses the options of {@code BF.INSERT}. */
-  static Creation ofInsert(Args args) {
-    Creation options = new Creation();
+  Creation ofInsert(Args args) {
     boolean tightens = false;
     int at = 2;
     while (at < args.count() && !args.is(at, "ITEMS")) {
       int word = at++;
       if (args.is(word, "NOCREATE")) {
-        options.forbidden = true;
+        forbidden = true;
       } else if (args.is(word, "NONSCALING")) {
-        options.nonScaling = true;
+        nonScaling = true;
       } else if (args.is(word, "CAPACITY")) {
-        options.capacity = capacity(args, present(args, at++));
+        capacity = capacity(args, present(args, at++));
       } else if (args.is(word, "ERROR")) {
-        options.error = rate(args, present(args, at++), "error rate");
+        error = rate(args, present(args, at++), "error rate");
       } else if (args.is(word, "EXPANSION")) {
-        options.expansion = expansion(args, present(args, at++));
+        expansion = expansion(args, present(args, at++));
       } else if (args.is(word, "TIGHTENING")) {
-        options.tightening = rate(args, present(args, at++), "tightening ratio");
+        tightening = rate(args, present(args, at++), "tightening ratio");
         tightens = true;
       } else if (args.is(word, "SEED")) {
-        options.seed = seed(args, present(args, at++));
+        seed = seed(args, present(args, at++));
       } else {
         throw UNKNOWN;
       }
     }
-    if (tightens && options.seed == null) {
+    if (tightens && seed == null) {
       throw CommandError.err("TIGHTENING requires SEED");
     }
-    options.firstItem = at == args.count() ? at : present(args, at + 1);
-    return options;
+    firstItem = at == args.count() ? at : present(args, at + 1);
+    return this;
   }
 
   private static int present(Args args, int word) {
@@ -171,13 +187,35 @@ final class Creation {
   }
 
   /** Logs the creation with all its parameters, in words that the scheme's own module accepts. */
-  void record(ExecutionContext context, byte[] key) {
-    List<byte[]> words = new ArrayList<>(List.of(key));
-    if (seed == null) {
-      words.addAll(List.of(Doubles.bytes(error), Numbers.bytes(capacity)));
+  void record(ExecutionContext context, Args args) {
+    Sketches.record(context, words(args, seed != null));
+  }
+
+  /** Tells other regions the request, with all parameters if their defaults would differ. */
+  void report(ExecutionContext context, Args args) {
+    OperationRecorder operations = context.operations();
+    if (operations == null) {
+      return;
+    }
+    if (hasBuiltInDefaults || forbidden) {
+      operations.report(args);
+    } else if (reserves) {
+      operations.report(Args.of(words(args, false).toArray(byte[][]::new)));
     } else {
+      operations.report(Sketches.withItems(words(args, true), args, firstItem));
+    }
+  }
+
+  private List<byte[]> words(Args args, boolean asInsert) {
+    List<byte[]> words =
+        new ArrayList<>(List.of(ascii(asInsert ? "BF.INSERT" : "BF.RESERVE"), args.copy(1)));
+    if (asInsert) {
       words.addAll(List.of(ascii("CAPACITY"), Numbers.bytes(capacity)));
       words.addAll(List.of(ascii("ERROR"), Doubles.bytes(error)));
+    } else {
+      words.addAll(List.of(Doubles.bytes(error), Numbers.bytes(capacity)));
+    }
+    if (seed != null) {
       words.addAll(List.of(ascii("TIGHTENING"), Doubles.bytes(tightening)));
       words.addAll(List.of(ascii("SEED"), seed.bytes()));
     }
@@ -186,11 +224,6 @@ final class Creation {
     } else {
       words.add(ascii("NONSCALING"));
     }
-    byte[] name = ascii(seed == null ? "BF.RESERVE" : "BF.INSERT");
-    context.effects().record(context.client().database, name, words.toArray(byte[][]::new));
-  }
-
-  private static byte[] ascii(String text) {
-    return text.getBytes(US_ASCII);
+    return words;
   }
 }

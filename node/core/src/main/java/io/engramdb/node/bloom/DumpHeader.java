@@ -1,7 +1,7 @@
 package io.engramdb.node.bloom;
 
-import static io.engramdb.node.bloom.Shape.check;
-import static io.engramdb.node.bloom.Shape.inRange;
+import static io.engramdb.node.sketch.Stored.check;
+import static io.engramdb.node.sketch.Stored.inRange;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

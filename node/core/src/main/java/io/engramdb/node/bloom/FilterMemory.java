@@ -1,9 +1,9 @@
 package io.engramdb.node.bloom;
 
-import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.sketch.SketchLimits;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +31,8 @@ record FilterMemory(ValueLimits limits) {
       }
       heapBytes += Filter.heapBytes(shape);
     }
-    // A slot move sends the whole value as one RESTORE.
     int filters = shapes.size() + (value == null ? 0 : value.filters().size());
-    long payloadBytes = bitmapBytes + filters * PAYLOAD_BYTES;
-    if (!context.replaying() && payloadBytes > context.memory().budget().valueLimitBytes()) {
-      throw MemoryBudget.Exceeded.permanently();
-    }
+    SketchLimits.checkMovable(context, bitmapBytes + filters * PAYLOAD_BYTES);
     context.memory().grow(heapBytes);
   }
 }

@@ -43,11 +43,12 @@ final class Insertion {
 
   /** Adds items until the chain can take no more, and logs the changes. */
   static Insertion run(ExecutionContext context, Args args, Creation options, FilterMemory memory) {
+    options.report(context, args);
     Entry entry = context.db().find(args.array(), args.offset(1), args.length(1));
     BloomValue value =
         entry == null
             ? create(context, args, options, memory)
-            : BloomCommands.asFilter(entry.value());
+            : BloomCommands.KEYS.cast(entry.value());
     Insertion insertion = new Insertion(context, args, options.firstItem(), value);
     if (entry != null) {
       insertion.requestGrowth(memory);
@@ -55,7 +56,7 @@ final class Insertion {
     insertion.addItems(entry);
     if (entry == null) {
       context.db().add(args.array(), args.offset(1), args.length(1), value);
-      options.record(context, args.copy(1));
+      options.record(context, args);
     }
     insertion.record();
     return insertion;

@@ -1,7 +1,7 @@
 package io.engramdb.node.bloom;
 
-import static io.engramdb.node.bloom.Shape.check;
-import static io.engramdb.node.bloom.Shape.inRange;
+import static io.engramdb.node.sketch.Stored.check;
+import static io.engramdb.node.sketch.Stored.inRange;
 
 import io.engramdb.node.base.MurmurHash;
 import io.engramdb.node.engine.value.ModuleInput;
@@ -55,6 +55,11 @@ record RedisScheme(int flags, long expansion) implements Scheme {
   @Override
   public boolean scales() {
     return (flags & NON_SCALING) == 0;
+  }
+
+  @Override
+  public int hashBits() {
+    return (flags & HASH_64) != 0 ? Long.SIZE : Integer.SIZE;
   }
 
   @Override

@@ -18,6 +18,8 @@ sealed interface Scheme permits RedisScheme, ValkeyScheme {
   /** The factor between the capacities of consecutive filters, if the chain scales. */
   long expansion();
 
+  int hashBits();
+
   long firstHash(byte[] array, int offset, int length);
 
   long secondHash(byte[] array, int offset, int length, long first);

@@ -1,7 +1,5 @@
 package io.engramdb.node.bloom;
 
-import java.io.IOException;
-
 /**
  * The parameters of one filter of a chain. They are known before its bitmap is allocated.
  *
@@ -22,21 +20,6 @@ record Shape(
 
   long modulus() {
     return log2 > 0 ? 1L << log2 : bits;
-  }
-
-  /** Refuses stored data unless the condition holds. */
-  static void check(boolean condition, String problem) throws IOException {
-    if (!condition) {
-      throw new IOException(problem);
-    }
-  }
-
-  /** Returns a stored number after checking its range. */
-  static long inRange(long value, long least, long greatest, String name) throws IOException {
-    if (value < least || value > greatest) {
-      throw new IOException("the " + name + " is out of range");
-    }
-    return value;
   }
 
   static boolean isRate(double value) {

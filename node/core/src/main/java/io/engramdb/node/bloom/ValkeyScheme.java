@@ -1,7 +1,7 @@
 package io.engramdb.node.bloom;
 
-import static io.engramdb.node.bloom.Shape.check;
-import static io.engramdb.node.bloom.Shape.inRange;
+import static io.engramdb.node.sketch.Stored.check;
+import static io.engramdb.node.sketch.Stored.inRange;
 
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
@@ -61,6 +61,11 @@ record ValkeyScheme(long expansion, double error, double tightening, boolean ran
   @Override
   public boolean scales() {
     return expansion > 0;
+  }
+
+  @Override
+  public int hashBits() {
+    return Long.SIZE;
   }
 
   @Override

@@ -27,6 +27,10 @@ public enum AclCategory {
   SCRIPTING,
   JSON,
   BLOOM,
+  CUCKOO,
+  CMS,
+  TOPK,
+  TDIGEST,
   SEARCH;
 
   private final String wireName = name().toLowerCase(Locale.ROOT);

@@ -24,6 +24,10 @@ public enum CommandGroup {
   BITMAP(AclCategory.BITMAP),
   JSON(AclCategory.JSON),
   BLOOM(AclCategory.BLOOM),
+  CUCKOO(AclCategory.CUCKOO),
+  CMS(AclCategory.CMS),
+  TOPK(AclCategory.TOPK),
+  TDIGEST(AclCategory.TDIGEST),
   SEARCH(AclCategory.SEARCH),
   /** For features without a group of their own. */
   MODULE(null);

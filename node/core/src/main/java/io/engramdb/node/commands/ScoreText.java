@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  *
  * <p>{@link DecimalText} reads short decimals, which is what clients send, without a String.
  */
-final class ScoreText {
+public final class ScoreText {
 
   private static final int MAX_SHORT_BYTES = 32;
 
@@ -34,7 +34,7 @@ final class ScoreText {
   private ScoreText() {}
 
   /** A score or increment; NaN if it is none, too large or too small. */
-  static double score(byte[] array, int offset, int length) {
+  public static double score(byte[] array, int offset, int length) {
     double exact = exact(array, offset, length);
     return Double.isNaN(exact) ? slow(array, offset, length, true) : exact;
   }

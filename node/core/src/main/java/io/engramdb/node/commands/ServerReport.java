@@ -590,7 +590,7 @@ final class ServerReport {
     services
         .metrics()
         .errors()
-        .forEach((code, count) -> line("errorstat_" + code, "count=" + count));
+        .forEach((code, count) -> line("errorstat_" + code.replace(':', '_'), "count=" + count));
   }
 
   private void latencyStats() {

@@ -44,6 +44,7 @@ public final class ConfigTable {
     RedisParameters.declare(builder);
     EngramParameters.declare(builder);
     AccessParameters.declare(builder);
+    SketchParameters.declare(builder);
     return builder.build();
   }
 

@@ -149,9 +149,11 @@ class ServerCommandsTest {
     assertTrue(harness.run("INFO", "modules").contains(line));
     assertTrue(harness.run("COMMAND", "DOCS", "bf.add").contains("$6 module $2 bf"));
     String names = harness.run("COMMAND", "LIST", "FILTERBY", "MODULE", "bf");
-    assertTrue(names.startsWith("*10 $10 bf.reserve"), names);
-    assertEquals(names, harness.run("COMMAND", "LIST", "FILTERBY", "ACLCAT", "bloom"));
-    assertEquals(names, harness.run("ACL", "CAT", "bloom"));
+    assertTrue(names.startsWith("*52 $10 bf.reserve") && names.endsWith("tdigest.info"), names);
+    String bloom = harness.run("COMMAND", "LIST", "FILTERBY", "ACLCAT", "bloom");
+    assertTrue(bloom.startsWith("*11 $10 bf.reserve"), bloom);
+    assertEquals(bloom, harness.run("ACL", "CAT", "bloom"));
+    assertTrue(harness.run("ACL", "CAT", "cms").startsWith("*6 $13 cms.initbydim"));
     assertTrue(harness.run("MODULE", "LOAD", "x.so").startsWith("-ERR MODULE command not allowed"));
   }
 
@@ -342,7 +344,7 @@ class ServerCommandsTest {
     assertEquals("$7 default", harness.run("ACL", "WHOAMI"));
     harness.client.user = "ann";
     assertEquals("$3 ann", harness.run("ACL", "WHOAMI"));
-    assertTrue(harness.run("ACL", "CAT").startsWith("*24 $8 keyspace $4 read"));
+    assertTrue(harness.run("ACL", "CAT").startsWith("*28 $8 keyspace $4 read"));
     assertTrue(harness.run("ACL", "CAT", "Admin").contains(" $10 config|get "));
     assertEquals("-ERR Unknown category 'nosuch'", harness.run("ACL", "CAT", "nosuch"));
     assertEquals("-ERR Unknown category 'no'", harness.run("ACL", "CAT", "no\0such"));

@@ -116,6 +116,11 @@ final class ScriptRunner {
       case "stream-node-max-bytes" -> limits.streamBlockBytes = value;
       case "stream-node-max-entries" -> limits.streamBlockEntries = value;
       case "proto-max-bulk-len" -> limits.stringBytes = value;
+      case "bf-initial-size" -> limits.bloomCapacity = value;
+      case "bf-expansion-factor" -> limits.bloomExpansion = value;
+      case "cf-initial-size" -> limits.cuckooCapacity = value;
+      case "cf-bucket-size" -> limits.cuckooBucketSize = value;
+      case "cf-max-expansions" -> limits.cuckooMaxFilters = value;
       default -> throw new IllegalArgumentException("no parameter " + name);
     }
   }

@@ -21,6 +21,8 @@ class OperationCommandTest {
       xtrim xsetid xgroup restore json.set json.merge json.del json.forget json.numincrby
       json.nummultby json.toggle json.strappend json.arrappend json.arrinsert json.arrpop
       json.arrtrim json.clear bf.reserve bf.add bf.madd bf.insert bf.loadchunk
+      cf.reserve cf.add cf.addnx cf.insert cf.insertnx cf.del cf.compact cms.initbydim
+      cms.initbyprob cms.incrby topk.reserve topk.incrby tdigest.create tdigest.add tdigest.reset
       """;
 
   @Test

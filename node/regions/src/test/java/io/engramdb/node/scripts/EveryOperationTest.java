@@ -89,6 +89,9 @@ class EveryOperationTest {
     peer.shard.limits().stringBytes = 1;
     peer.shard.limits().jsonDepth = 1;
     peer.shard.limits().bloomBytes = 1;
+    peer.shard.limits().bloomCapacity = 7;
+    peer.shard.limits().cuckooIterations = 7;
+    peer.shard.limits().cuckooMaxFilters = 1;
     peer.shard.limits().hyperLogLogSparseBytes = 0;
     for (Step step : block.steps()) {
       switch (step) {

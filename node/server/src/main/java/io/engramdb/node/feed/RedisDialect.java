@@ -107,6 +107,8 @@ public final class RedisDialect {
         to.add(is(words[2], "IDMP") ? with(effect, "XADD", 5) : effect);
       }
       case "XNACK" -> to.add(new Effect(effect.database(), release(words)));
+      // Only Engram takes the SEED seed ITEMS that precede the items.
+      case "TOPK.INCRBY" -> to.add(with(effect, name, 5));
       default -> to.add(effect);
     }
   }

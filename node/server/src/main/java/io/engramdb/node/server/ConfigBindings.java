@@ -29,6 +29,7 @@ final class ConfigBindings {
   static void bind(ShardContext context, StorageAssembly storage, ClientAssembly clients) {
     ConfigBindings bindings = new ConfigBindings(context);
     bindings.bindValueLimits(storage.valueLimits());
+    bindings.bindSketchDefaults(storage.valueLimits());
     bindings.bindShard(storage.shard());
     bindings.bindClients(clients);
     bindings.bindMetrics(context.metrics());
@@ -53,6 +54,17 @@ final class ConfigBindings {
     followLimit("json.max-path-limit", n -> limits.jsonDepth = n);
     scope.followNumber("json.max-document-size", bytes -> limits.jsonDocumentBytes = bytes);
     scope.followNumber("proto-max-bulk-len", bytes -> limits.stringBytes = bytes);
+  }
+
+  private void bindSketchDefaults(ValueLimits limits) {
+    scope.followText("bf-error-rate", rate -> limits.bloomErrorRate = Double.parseDouble(rate));
+    followLimit("bf-initial-size", n -> limits.bloomCapacity = n);
+    followLimit("bf-expansion-factor", n -> limits.bloomExpansion = n);
+    followLimit("cf-initial-size", n -> limits.cuckooCapacity = n);
+    followLimit("cf-bucket-size", n -> limits.cuckooBucketSize = n);
+    followLimit("cf-max-iterations", n -> limits.cuckooIterations = n);
+    followLimit("cf-expansion-factor", n -> limits.cuckooExpansion = n);
+    followLimit("cf-max-expansions", n -> limits.cuckooMaxFilters = n);
   }
 
   private void followLimit(String name, IntConsumer limit) {

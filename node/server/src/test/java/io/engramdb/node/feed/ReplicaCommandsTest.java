@@ -1,5 +1,6 @@
 package io.engramdb.node.feed;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +12,7 @@ import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.shard.EffectReader.Effect;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,10 +44,25 @@ class ReplicaCommandsTest {
     assertEquals(isEngram, isSent(isEngram, "XIDMPRECORD", "k", "p", "i", "1-1"));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyEngramReceivesTheSeedOfATopK(boolean isEngram) {
+    String sent =
+        said(isEngram, "TOPK.INCRBY", "k", "SEED", "7", "ITEMS", "x", "1").take().stream()
+            .map(piece -> new String(piece, US_ASCII).replaceAll("[$*][0-9]+\r\n", ""))
+            .collect(Collectors.joining())
+            .replace("\r\n", " ");
+    assertTrue(sent.endsWith(isEngram ? " k SEED 7 ITEMS x 1 " : " k x 1 "), sent);
+  }
+
   private static boolean isSent(boolean isEngram, String... effect) {
+    return said(isEngram, effect).sizeBytes() > 0;
+  }
+
+  private static ReplicaCommands said(boolean isEngram, String... effect) {
     byte[][] words = Stream.of(effect).map(word -> Bytes.utf8(word).array()).toArray(byte[][]::new);
     ReplicaCommands commands = new ReplicaCommands(TABLE, true, isEngram, ModuleTypes.NONE);
     commands.say(List.of(new Effect(0, words)));
-    return commands.sizeBytes() > 0;
+    return commands;
   }
 }

@@ -93,9 +93,9 @@ class ModuleValuesTest {
 
   private static void badPayloadsChangeNothing(RespSocket client) throws IOException {
     assertEquals(
-        "-ERR Bad data format: a value of module \"MBbloomCF\" (its encoding 4) can't be read"
+        "-ERR Bad data format: a value of module \"graphdata\" (its encoding 4) can't be read"
             + " (key 'bad')|",
-        Tallies.restore(client, "bad", payload("MBbloomCF", 4)));
+        Tallies.restore(client, "bad", payload("graphdata", 4)));
     ModuleData.Item one = new ModuleData.Int64(1);
     for (String payload :
         List.of(

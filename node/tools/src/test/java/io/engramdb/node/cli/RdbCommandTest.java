@@ -123,10 +123,10 @@ class RdbCommandTest {
       writer.header(writer.version());
       writer.module(
           new RdbKey(0, new byte[] {'c'}, RdbKey.NO_EXPIRY),
-          new ModuleData("MBbloomCF", 4, List.of()));
+          new ModuleData("graphdata", 4, List.of()));
       writer.end();
     }
-    String refusal = "unsupported: a value of module \"MBbloomCF\"";
+    String refusal = "unsupported: a value of module \"graphdata\"";
     CommandRun run = CommandRun.of("rdb", "check", file.toString());
     assertEquals(ExitCode.FAILED, run.code(), run::toString);
     assertTrue(run.out().contains(refusal) && run.out().contains("key \"c\""), run::toString);

@@ -35,8 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(180)
 class ModuleImportTest {
-  private static final ModuleData CUCKOO =
-      new ModuleData("MBbloomCF", 4, List.of(new ModuleData.Int64(1)));
+  private static final ModuleData GRAPH =
+      new ModuleData("graphdata", 4, List.of(new ModuleData.Int64(1)));
 
   @TempDir Path directory;
 
@@ -72,14 +72,15 @@ class ModuleImportTest {
   @Test
   void refusalsNameTheModuleAndTheKey() throws Exception {
     try (LoneNode node = node()) {
-      assertHas(failure(new Source(true), node), "MBbloomCF", "\"cuckoo\"", "--skip-modules");
-      assertHas(failure(new Source(false, "CF.ADD c x"), node), "CF.ADD c", "--skip-modules");
+      assertHas(failure(new Source(true), node), "graphdata", "\"graph\"", "--skip-modules");
+      assertHas(
+          failure(new Source(false, "GRAPH.QUERY c x"), node), "GRAPH.QUERY c", "--skip-modules");
       // Skipping this would lose a key of a supported module.
       assertHas(failure(new Source(false, "BF.LOAD b x"), node, "--skip-modules"), "BF.LOAD b");
       try (Source source = new Source(true)) {
         assertEquals("+OK|", node.client.ask("REPLICAOF 127.0.0.1 " + source.port()));
         node.awaitReply(
-            "INFO replication", text -> text.contains("MBbloomCF") && text.contains("\"cuckoo\""));
+            "INFO replication", text -> text.contains("graphdata") && text.contains("\"graph\""));
       }
     }
   }
@@ -87,16 +88,16 @@ class ModuleImportTest {
   @Test
   void onlyUnsupportedModulesAreLeftOut() throws Exception {
     String[] stream = {
-      "CF.ADD cuckoo x",
+      "GRAPH.QUERY graph x",
       "VADD vectors x",
       "MULTI",
-      "TOPK.ADD top x",
+      "GRAPH.DELETE other",
       "BF.RESERVE b 0.000001 1 NONSCALING",
       "EXEC",
       "BF.MADD b x y",
       "BF.ADD b z",
       "SET renamed 1",
-      "RENAME cuckoo renamed",
+      "RENAME graph renamed",
       "SET restored 1",
       "RESTORE restored 0 PAYLOAD REPLACE",
       "SET copied 1",
@@ -229,17 +230,17 @@ class ModuleImportTest {
     private final StringBuilder sync = new StringBuilder();
     volatile String module = "bf";
 
-    Source(boolean withCuckoo, String... stream) throws IOException {
-      this(snapshot(withCuckoo), stream);
+    Source(boolean withGraph, String... stream) throws IOException {
+      this(snapshot(withGraph), stream);
     }
 
-    private static byte[] snapshot(boolean withCuckoo) throws IOException {
+    private static byte[] snapshot(boolean withGraph) throws IOException {
       ByteArrayOutputStream file = new ByteArrayOutputStream();
       RdbWriter writer = new RdbWriter(file, 11, true);
       writer.header(writer.version());
       writer.string(key("plain"), new byte[] {'v'});
-      if (withCuckoo) {
-        writer.module(key("cuckoo"), CUCKOO);
+      if (withGraph) {
+        writer.module(key("graph"), GRAPH);
       }
       writer.end();
       return file.toByteArray();
@@ -248,7 +249,7 @@ class ModuleImportTest {
     Source(byte[] file, String... stream) throws IOException {
       sync.append("+FULLRESYNC ").append("a".repeat(40)).append(" 0\r\n$").append(file.length);
       sync.append("\r\n").append(new String(file, ISO_8859_1));
-      byte[] payload = DumpPayload.encode(11, false, to -> to.module(key(""), CUCKOO));
+      byte[] payload = DumpPayload.encode(11, false, to -> to.module(key(""), GRAPH));
       for (String command : stream) {
         String[] words = command.split(" ", -1);
         sync.append('*').append(words.length).append("\r\n");

@@ -58,6 +58,30 @@ public final class ValueLimits {
   /** The size that a Bloom filter's bitmaps may grow to (bf.bloom-memory-usage-limit). */
   public volatile long bloomBytes = 128L << 20;
 
+  /** The error rate of a new Bloom filter (bf-error-rate). */
+  public volatile double bloomErrorRate = 0.01;
+
+  /** Its capacity (bf-initial-size). */
+  public volatile int bloomCapacity = 100;
+
+  /** Its expansion (bf-expansion-factor); 0: it does not scale. */
+  public volatile int bloomExpansion = 2;
+
+  /** The capacity of a new cuckoo filter (cf-initial-size). */
+  public volatile int cuckooCapacity = 1024;
+
+  /** Its slots per bucket (cf-bucket-size). */
+  public volatile int cuckooBucketSize = 2;
+
+  /** The fingerprints that it moves before it grows (cf-max-iterations). */
+  public volatile int cuckooIterations = 20;
+
+  /** Its expansion (cf-expansion-factor); 0: it does not grow. */
+  public volatile int cuckooExpansion = 1;
+
+  /** The sub-filters at which a cuckoo filter refuses additions (cf-max-expansions). */
+  public volatile int cuckooMaxFilters = 32;
+
   /**
    * Bytes that a string may grow to (proto-max-bulk-len); never more than {@link
    * StringValue#MAX_BYTES}.

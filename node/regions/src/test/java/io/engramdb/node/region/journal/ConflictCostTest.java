@@ -73,6 +73,15 @@ class ConflictCostTest {
   }
 
   @Test
+  void cuckooFiltersAndCountMinSketches() {
+    prepare("CF.RESERVE k 20000", "CF.INSERT k ITEMS " + words(10_000, " ", i -> "i" + i));
+    conflict("CF.ADD k b#", "CF.ADD k a#");
+    conflict("CF.DEL k i#", "CF.INSERT k ITEMS c# d#");
+    prepare("CMS.INITBYDIM c 5000 4", "CMS.INCRBY c " + words(5000, " ", i -> i + " " + i));
+    conflict("CMS.INCRBY c b# 1", "CMS.INCRBY c a# 2");
+  }
+
+  @Test
   void aBloomFilterThatGrowsDuringTheConflict() {
     prepare("BF.RESERVE k 0.001 20000", "BF.MADD k " + words(19_990, " ", i -> "i" + i));
     conflict(8, 4000, "BF.MADD k b# c#", "BF.ADD k a#");

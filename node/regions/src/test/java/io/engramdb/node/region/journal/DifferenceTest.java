@@ -151,6 +151,11 @@ class DifferenceTest {
   }
 
   @Test
+  void cuckooFilters() {
+    check("CF.INSERT k CAPACITY 4000 ITEMS <E> <E>", "CF.ADD k <E>", "CF.LOADCHUNK k 1<I> <I>");
+  }
+
+  @Test
   void bloomFilters() {
     check(
         "BF.INSERT k CAPACITY 500 ITEMS " + repeated("<E>", " "),

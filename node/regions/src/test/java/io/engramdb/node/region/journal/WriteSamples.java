@@ -1,5 +1,7 @@
 package io.engramdb.node.region.journal;
 
+import static java.util.Map.entry;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,19 +52,24 @@ final class WriteSamples {
 
   /** What K holds for each family. A group has read the stream's first two entries. */
   static final Map<String, String> VALUES =
-      Map.of(
-          "string", "SET K 10",
-          "sketch", "PFADD K a b",
-          "hash", "HSET K f 1 g 2",
-          "set", "SADD K a b c",
-          "zset", "ZADD K 1 a 2 b 3 c",
-          "lex", "ZADD K 0 a 0 b 0 c",
-          "list", "RPUSH K a b c a",
-          "stream",
+      Map.ofEntries(
+          entry("string", "SET K 10"),
+          entry("sketch", "PFADD K a b"),
+          entry("hash", "HSET K f 1 g 2"),
+          entry("set", "SADD K a b c"),
+          entry("zset", "ZADD K 1 a 2 b 3 c"),
+          entry("lex", "ZADD K 0 a 0 b 0 c"),
+          entry("list", "RPUSH K a b c a"),
+          entry(
+              "stream",
               "XADD O 1-1 f 1; XADD O 2-1 f 2; XADD O 3-1 f 3; XGROUP CREATE O g 0;"
-                  + " XREADGROUP GROUP g c COUNT 2 STREAMS O >; XACK O g 1-1; RENAME O K",
-          "json", "JSON.SET K $ {\"n\":1,\"a\":[1,2,3],\"s\":\"x\",\"b\":true}",
-          "bloom", "BF.ADD K a");
+                  + " XREADGROUP GROUP g c COUNT 2 STREAMS O >; XACK O g 1-1; RENAME O K"),
+          entry("json", "JSON.SET K $ {\"n\":1,\"a\":[1,2,3],\"s\":\"x\",\"b\":true}"),
+          entry("bloom", "BF.ADD K a"),
+          entry("cuckoo", "CF.INSERT K CAPACITY 4 ITEMS a b c"),
+          entry("cms", "CMS.INITBYDIM K 9 2; CMS.INCRBY K a 1"),
+          entry("topk", "TOPK.RESERVE K 2 2 2 1; TOPK.ADD K a"),
+          entry("tdigest", "TDIGEST.CREATE K; TDIGEST.ADD K 1"));
 
   /** Each line has a family, a + if Redis 7.2 lacks the requests, a deviation, and the requests. */
   private static final String TABLE =
@@ -147,6 +154,14 @@ final class WriteSamples {
       json + OTHER_KEY | JSON.MSET K $.n 9 O $ 1
       bloom + | BF.ADD K b; BF.MADD K a c; BF.RESERVE K 0.001 50 EXPANSION 4; BF.LOADCHUNK K 1 HEADER
       bloom + | BF.INSERT K CAPACITY 20 NONSCALING ITEMS d; BF.INSERT K NOCREATE ITEMS e
+      cuckoo + | CF.RESERVE K 8 BUCKETSIZE 1; CF.ADD K d; CF.ADDNX K d; CF.INSERT K ITEMS a e
+      cuckoo + | CF.INSERTNX K NOCREATE ITEMS a f; CF.DEL K a; CF.COMPACT K
+      cuckoo + OTHER_KEY | CF.LOADCHUNK K 2 x
+      cms + | CMS.INITBYDIM K 5 2; CMS.INITBYPROB K 0.5 0.5; CMS.INCRBY K a 2 b 3
+      cms + OTHER_KEY | CMS.MERGE K 1 K WEIGHTS 2
+      topk + | TOPK.RESERVE K 1; TOPK.ADD K b c; TOPK.INCRBY K d 5
+      tdigest + | TDIGEST.CREATE K COMPRESSION 9; TDIGEST.ADD K 2 3; TDIGEST.RESET K
+      tdigest + OTHER_KEY | TDIGEST.MERGE O 1 K
       """;
 
   static final List<Sample> ALL = parse();

@@ -1,0 +1,138 @@
+package io.engramdb.node.sketch.countmin;
+
+import static io.engramdb.node.sketch.Sketches.ascii;
+import static io.engramdb.node.sketch.Stored.check;
+
+import io.engramdb.node.command.Args;
+import io.engramdb.node.engine.value.HeapSize;
+import io.engramdb.node.engine.value.ModuleInput;
+import io.engramdb.node.engine.value.ModuleOutput;
+import io.engramdb.node.engine.value.ModuleType;
+import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.sketch.Grid;
+import io.engramdb.node.sketch.Sketches;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** A count-min sketch: an item's count is at most the least of its counters. */
+final class CountMinValue extends ModuleValue {
+  static final ModuleType TYPE =
+      new ModuleType("CMSk-TYPE", 0, Sketches.REQUIRED_VERSION, CountMinValue::load);
+
+  /** This object and its grid. */
+  private static final int OVERHEAD_BYTES = 48;
+
+  final Grid grid;
+  private final byte[] counters;
+  private long total;
+
+  CountMinValue(Grid grid) {
+    this(grid, new byte[(int) counterBytes(grid)], 0);
+  }
+
+  private CountMinValue(Grid grid, byte[] counters, long total) {
+    this.grid = grid;
+    this.counters = counters;
+    this.total = total;
+  }
+
+  static long counterBytes(Grid grid) {
+    return grid.cells() * Integer.BYTES;
+  }
+
+  /** For a grid whose size has been checked. */
+  static long heapBytes(Grid grid) {
+    return OVERHEAD_BYTES + HeapSize.ofArray((int) counterBytes(grid));
+  }
+
+  /** The sum of all increments. */
+  long total() {
+    return total;
+  }
+
+  long estimate(Args args, int word) {
+    long least = Grid.MAX_COUNT;
+    for (int row = 0; row < grid.depth(); row++) {
+      least = Math.min(least, Grid.get(counters, grid.cell(row, args, word)));
+    }
+    return least;
+  }
+
+  /** Returns the new estimate. A counter stops at {@link Grid#MAX_COUNT}. */
+  long increase(Args args, int word, long increment) {
+    long least = Grid.MAX_COUNT;
+    for (int row = 0; row < grid.depth(); row++) {
+      int cell = grid.cell(row, args, word);
+      long old = Grid.get(counters, cell);
+      long count = old + Math.min(increment, Grid.MAX_COUNT - old);
+      Grid.set(counters, cell, count);
+      least = Math.min(least, count);
+    }
+    total = Sketches.saturatedSum(total, increment);
+    return least;
+  }
+
+  /** The weighted sum of sketches with equal grids, or null if a counter would leave its range. */
+  static @Nullable CountMinValue sum(CountMinValue[] sources, long[] weights) {
+    CountMinValue sum = new CountMinValue(sources[0].grid);
+    int cells = (int) sum.grid.cells();
+    try {
+      for (int cell = 0; cell < cells; cell++) {
+        long count = 0;
+        for (int i = 0; i < sources.length; i++) {
+          count = plusProduct(count, Grid.get(sources[i].counters, cell), weights[i]);
+        }
+        if (count < 0 || count > Grid.MAX_COUNT) {
+          return null;
+        }
+        Grid.set(sum.counters, cell, count);
+      }
+      for (int i = 0; i < sources.length; i++) {
+        sum.total = plusProduct(sum.total, sources[i].total, weights[i]);
+      }
+    } catch (ArithmeticException _) {
+      return null;
+    }
+    return sum.total < 0 ? null : sum;
+  }
+
+  private static long plusProduct(long sum, long count, long weight) {
+    return Math.addExact(sum, Math.multiplyExact(count, weight));
+  }
+
+  @Override
+  public ModuleType moduleType() {
+    return TYPE;
+  }
+
+  @Override
+  public long sizeBytes() {
+    return heapBytes(grid);
+  }
+
+  @Override
+  public CountMinValue copy() {
+    return new CountMinValue(grid, counters.clone(), total);
+  }
+
+  @Override
+  public byte[] describe() {
+    return ascii(
+        "{\"width\":%s,\"depth\":%s,\"count\":%s,\"crc32\":\"%s\"}"
+            .formatted(grid.width(), grid.depth(), total, Sketches.checksum(counters)));
+  }
+
+  @Override
+  public void save(ModuleOutput out) {
+    grid.save(out);
+    out.writeLong(total);
+    out.writeString(counters, 0, counters.length);
+  }
+
+  private static CountMinValue load(ModuleInput in, int encoding) throws IOException {
+    check(encoding == TYPE.encodingVersion(), "the encoding is not supported");
+    Grid grid = Grid.load(in);
+    long total = in.readLong();
+    return new CountMinValue(grid, grid.loadCells(in, Integer.BYTES), total);
+  }
+}

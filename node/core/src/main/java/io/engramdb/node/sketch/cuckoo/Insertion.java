@@ -1,0 +1,92 @@
+package io.engramdb.node.sketch.cuckoo;
+
+import static io.engramdb.node.command.KeyFlag.INSERT;
+import static io.engramdb.node.sketch.Sketches.ascii;
+
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.EffectRecorder;
+import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.engine.Entry;
+
+/**
+ * One request that adds items, and creates its key if necessary.
+ *
+ * @param unique whether an item that seems to be present is left out
+ */
+record Insertion(ExecutionContext context, Args args, Creation options, boolean unique) {
+  /** The outcomes, as the integers of the reply. */
+  static final byte ADDED = 1;
+
+  static final byte PRESENT = 0;
+  static final byte FULL = -1;
+
+  private static final byte[] INSERT = ascii("CF.INSERT");
+  private static final byte[] ITEMS = ascii("ITEMS");
+
+  /**
+   * Returns the outcome for each item.
+   *
+   * @param maxTables a client cannot add to a filter that has this many
+   */
+  byte[] run(int maxTables) {
+    options.report(context, args, unique);
+    Entry entry = CuckooCommands.KEYS.find(context, args);
+    CuckooValue value =
+        entry == null ? options.allocate(context) : CuckooCommands.KEYS.cast(entry.value());
+    if (entry != null && value.tables().size() >= maxTables && !context.isReplicated()) {
+      throw CuckooCommands.AT_MAXIMUM;
+    }
+    byte[] outcomes = new byte[args.count() - options.firstItem()];
+    if (entry != null && outcomes.length == 1 && addDirectly(entry, value, outcomes)) {
+      return outcomes;
+    }
+    Draft draft = new Draft(context, value, entry != null);
+    for (int i = 0; i < outcomes.length; i++) {
+      Item item = Item.at(args, options.firstItem() + i);
+      outcomes[i] = unique && draft.contains(item) ? PRESENT : draft.add(item) ? ADDED : FULL;
+    }
+    if (draft.added() > 0) {
+      draft.apply(entry);
+    }
+    if (entry == null) {
+      CuckooCommands.KEYS.add(context, args, value);
+      options.record(context, args);
+    }
+    record(outcomes, draft.added());
+    return outcomes;
+  }
+
+  /** The usual case needs no draft. Returns false if the only item finds no free slot. */
+  private boolean addDirectly(Entry entry, CuckooValue value, byte[] outcomes) {
+    Item item = Item.at(args, options.firstItem());
+    if (unique && value.contains(item)) {
+      outcomes[0] = PRESENT;
+      return true;
+    }
+    byte[] table = value.tableWith(item, Item.FREE);
+    if (table == null) {
+      return false;
+    }
+    context.db().edit(entry);
+    value.add(table, item);
+    outcomes[0] = ADDED;
+    record(outcomes, 1);
+    return true;
+  }
+
+  /** The other items have changed nothing, so replay needs only those that were added. */
+  private void record(byte[] outcomes, int added) {
+    if (added == 0) {
+      return;
+    }
+    EffectRecorder effects = context.effects();
+    effects.begin(context.client().database, INSERT, 2 + added);
+    effects.argument(args, 1);
+    effects.argument(ITEMS);
+    for (int i = 0; i < outcomes.length; i++) {
+      if (outcomes[i] == ADDED) {
+        effects.argument(args, options.firstItem() + i);
+      }
+    }
+  }
+}
