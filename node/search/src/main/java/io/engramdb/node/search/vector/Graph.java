@@ -1,14 +1,13 @@
 package io.engramdb.node.search.vector;
 
-import io.engramdb.node.search.model.FieldType;
+import static java.util.Objects.requireNonNull;
 
-/** What queries read of an index. An index that has become empty starts again with a new one. */
-final class Graph {
-  final FieldType.Vector type;
-  final Space space;
+/** The nodes and links of an HNSW graph. */
+sealed class Graph permits FieldGraph {
+  final Geometry geometry;
   final LinkLayout layout;
+  final int efConstruction;
   final Nodes nodes;
-  final Owners owners = new Owners();
   final LinkQueue queue = new LinkQueue();
 
   /** Where walks begin: a node of the highest level, which may have died since. */
@@ -20,14 +19,20 @@ final class Graph {
   /** Whether nodes from a file still wait for their vectors, so that no walk is possible. */
   boolean loading;
 
-  Graph(FieldType.Vector type, Space space) {
-    this.type = type;
-    this.space = space;
-    layout = new LinkLayout(Math.max(2, type.m()));
-    nodes = new Nodes(space);
+  Graph(Geometry geometry, int m, int efConstruction) {
+    this.geometry = geometry;
+    this.efConstruction = efConstruction;
+    layout = new LinkLayout(Math.max(2, m));
+    nodes = new Nodes(geometry);
+  }
+
+  /** An obsolete link may lead to a reused id, whose new node has fewer levels. */
+  final boolean isUsable(int node, int level) {
+    return nodes.state(node) == Nodes.LINKED
+        && (level == 0 || layout.topLevel(requireNonNull(nodes.links(node))) >= level);
   }
 
   long heapBytes() {
-    return nodes.heapBytes() + owners.heapBytes() + queue.heapBytes();
+    return nodes.heapBytes() + queue.heapBytes();
   }
 }

@@ -29,7 +29,7 @@ final class GraphFile {
   private GraphFile() {}
 
   /** Nodes may be added and removed during a pause, which leaves only some obsolete links. */
-  static void write(Graph graph, OutputStream stream, Runnable pause) throws IOException {
+  static void write(FieldGraph graph, OutputStream stream, Runnable pause) throws IOException {
     var out = new DataOutputStream(stream);
     writeBlock(out, header(graph.type));
     ByteBuffer block = ByteBuffer.allocate(maxBlockBytes(graph.layout));
@@ -49,7 +49,7 @@ final class GraphFile {
   }
 
   /** Adds the file's nodes to an empty graph, which must be discarded after a failure. */
-  static void read(Graph graph, InputStream stream) throws IOException {
+  static void read(FieldGraph graph, InputStream stream) throws IOException {
     var in = new DataInputStream(stream);
     int maxBytes = maxBlockBytes(graph.layout);
     check(Arrays.equals(readBlock(in, maxBytes), header(graph.type)), "another format or field");
@@ -82,7 +82,7 @@ final class GraphFile {
     return BLOCK_BYTES + NODE_HEADER_BYTES + 4 * layout.offset(LinkLayout.MAX_LEVEL + 1);
   }
 
-  private static void writeNode(Graph graph, int node, ByteBuffer block) {
+  private static void writeNode(FieldGraph graph, int node, ByteBuffer block) {
     int[] links = graph.nodes.links(node);
     int state = graph.nodes.state(node);
     if (links == null || state == Nodes.UNLINKED) {
@@ -99,7 +99,7 @@ final class GraphFile {
     }
   }
 
-  private static void readNode(Graph graph, ByteBuffer block) throws IOException {
+  private static void readNode(FieldGraph graph, ByteBuffer block) throws IOException {
     int node = block.getInt();
     byte state = block.get() == 0 ? Nodes.SAVED : Nodes.DEAD;
     long hash = block.getLong();

@@ -7,6 +7,7 @@ import io.engramdb.node.search.model.FieldType.ElementType;
  * Sums over blobs are doubles, so their order does not affect a result that is rounded to a float.
  */
 class Kernels {
+  static final int WIDEST_CODE_ALIGNMENT = 64;
 
   /** The length of a code must be a multiple of this. */
   int codeAlignment() {

@@ -1,5 +1,6 @@
 package io.engramdb.node.search.vector;
 
+import io.engramdb.node.base.HeapCost;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
@@ -12,6 +13,11 @@ record LinkLayout(int m) {
   static final int MAX_LEVEL = 31;
 
   private static final VarHandle ELEMENT = MethodHandles.arrayElementVarHandle(int[].class);
+
+  /** The upper levels add about two ints to the average node. */
+  static long averageHeapBytes(int m) {
+    return HeapCost.ofArray(4L * (2L * m + 3));
+  }
 
   int capacity(int level) {
     return level == 0 ? 2 * m : m;

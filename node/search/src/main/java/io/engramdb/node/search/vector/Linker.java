@@ -68,9 +68,19 @@ final class Linker {
     graph.linked++;
   }
 
-  /** Retires a linked or saved node. Needs the write lock. */
+  /** Removes a linked or unlinked node. Needs the write lock. */
+  void remove(int node) {
+    if (nodes.state(node) == Nodes.LINKED) {
+      retire(node);
+    } else {
+      nodes.retire(node);
+      nodes.free(node);
+    }
+  }
+
+  /** Retires a linked or saved node. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // There is one writer.
-  void retire(int node) {
+  private void retire(int node) {
     if (nodes.state(node) == Nodes.LINKED) {
       byLevel.get(wiring.topLevel(node)).remove(node);
       graph.linked--;

@@ -55,7 +55,7 @@ final class Nodes {
     int used;
   }
 
-  private final Space space;
+  private final Geometry space;
   private final RoaringBitmap freeIds = new RoaringBitmap();
   private Page[] pages = new Page[0];
   private int end;
@@ -70,7 +70,7 @@ final class Nodes {
   private int bucketCount = 1;
   private int listed;
 
-  Nodes(Space space) {
+  Nodes(Geometry space) {
     this.space = space;
   }
 

@@ -13,7 +13,7 @@ final class Ranker {
   private static final int MAX_UNRANKED = 1024;
   private static final int STEPS_PER_CHECK = 1024;
 
-  private final Graph graph;
+  private final FieldGraph graph;
   private final Space space;
   private final Scratch scratch;
   private final PreparedVector query;
@@ -28,7 +28,7 @@ final class Ranker {
   private int steps;
 
   Ranker(
-      Graph graph,
+      FieldGraph graph,
       Scratch scratch,
       PreparedVector query,
       int k,

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The error bounds the true distance from below, so scans on codes are exact. It also shows when
  * two codes are too coarse to compare, as with data that lie far from the origin.
  */
-final class Space {
+final class Space extends Geometry {
   private static final int MIN_QUANTIZED_DIMENSIONS = 16;
   private static final int LARGEST_BYTE = 127;
   private static final int SCALE = 0;
@@ -58,6 +58,7 @@ final class Space {
     return HEADER_BYTES + Math.ceilDiv(dimensions, alignment) * alignment;
   }
 
+  @Override
   int codeBytes() {
     return codeBytes;
   }
@@ -68,10 +69,12 @@ final class Space {
         : HeapCost.ofArray(codeBytes(dimensions, alignment));
   }
 
+  @Override
   long codeHeapBytes() {
     return codeHeapBytes(dimensions, kernels.codeAlignment());
   }
 
+  @Override
   long blobHeapBytes() {
     return HeapCost.ofArray(blobBytes);
   }
@@ -151,6 +154,7 @@ final class Space {
   }
 
   /** Whether two vectors are equal or, under COSINE, point in the same direction. */
+  @Override
   boolean equivalent(byte[] a, byte[] b) {
     if (Arrays.equals(a, b)) {
       return true;
@@ -185,11 +189,8 @@ final class Space {
     return elementType == ElementType.FLOAT64 || Float.isInfinite(rounded) ? distance : rounded;
   }
 
-  /**
-   * A distance that is precise enough to navigate by. It reads the blobs only if it must.
-   *
-   * @param other the code of {@code node}
-   */
+  /** Reads the blobs only if it must. */
+  @Override
   double estimate(byte[] code, byte[] blob, byte[] other, Nodes nodes, int node) {
     if (!quantized) {
       return exact(code, other);

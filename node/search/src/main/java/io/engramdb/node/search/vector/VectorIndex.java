@@ -25,13 +25,12 @@ import org.slf4j.LoggerFactory;
 public final class VectorIndex {
   private static final Logger LOG = LoggerFactory.getLogger(VectorIndex.class);
   private static final int EMPTY_BYTES = 600;
-  private static final int WIDEST_CODE_ALIGNMENT = 64;
   private static final int[] NO_NODES = {};
 
   private final FieldType.Vector type;
   private final boolean hasGraph;
   private final Space space;
-  private Graph graph;
+  private FieldGraph graph;
   private Linker linker;
 
   // Written by the index thread, for any thread.
@@ -47,7 +46,7 @@ public final class VectorIndex {
     this.type = type;
     hasGraph = type.algorithm() == FieldType.Algorithm.HNSW;
     space = new Space(type, kernels);
-    graph = new Graph(type, space);
+    graph = new FieldGraph(type, space);
     linker = new Linker(graph);
     heapBytes = EMPTY_BYTES + graph.heapBytes();
   }
@@ -55,10 +54,9 @@ public final class VectorIndex {
   /** The heap that one more vector takes. */
   public static long estimateBytes(FieldType.Vector type, boolean shared) {
     long bytes = Nodes.SLOT_BYTES + Owners.PAIR_BYTES;
-    bytes += Space.codeHeapBytes(type.dimensions(), WIDEST_CODE_ALIGNMENT);
+    bytes += Space.codeHeapBytes(type.dimensions(), Kernels.WIDEST_CODE_ALIGNMENT);
     if (type.algorithm() == FieldType.Algorithm.HNSW) {
-      // The upper levels add about two ints to the average node.
-      bytes += HeapCost.ofArray(4L * (2L * type.m() + 3));
+      bytes += LinkLayout.averageHeapBytes(type.m());
     }
     return shared ? bytes : bytes + HeapCost.ofArray(type.blobBytes());
   }
@@ -123,14 +121,8 @@ public final class VectorIndex {
       }
       // The blob may be this document's, which the keyspace has released.
       graph.nodes.setOwnsBlob(former, true);
-      if (graph.owners.hasDocuments(former)) {
-        continue;
-      }
-      if (graph.nodes.state(former) == Nodes.LINKED) {
-        linker.retire(former);
-      } else {
-        graph.nodes.retire(former);
-        graph.nodes.free(former);
+      if (!graph.owners.hasDocuments(former)) {
+        linker.remove(former);
       }
     }
     if (graph.nodes.size() == 0 && graph.nodes.end() > 0) {
@@ -140,7 +132,7 @@ public final class VectorIndex {
   }
 
   private void clear() {
-    graph = new Graph(type, space);
+    graph = new FieldGraph(type, space);
     linker = new Linker(graph);
   }
 
@@ -240,7 +232,7 @@ public final class VectorIndex {
     if (graph.nodes.end() > 0) {
       return false;
     }
-    var loaded = new Graph(type, space);
+    var loaded = new FieldGraph(type, space);
     try {
       GraphFile.read(loaded, in);
     } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.engramdb.node.search.vector;
 
 import io.engramdb.node.search.model.QueryBudget;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.IntIterator;
 import org.roaringbitmap.RoaringBitmap;
@@ -19,7 +20,7 @@ final class VectorQuery {
   private static final int WIDENING = 4;
   private static final int MIN_RANGE_BEAM = 64;
 
-  private final Graph graph;
+  private final FieldGraph graph;
   private final PreparedVector query;
   private final @Nullable RoaringBitmap allowed;
   private final QueryBudget budget;
@@ -36,7 +37,7 @@ final class VectorQuery {
   private final double scanCost;
 
   VectorQuery(
-      Graph graph, PreparedVector query, @Nullable RoaringBitmap allowed, QueryBudget budget) {
+      FieldGraph graph, PreparedVector query, @Nullable RoaringBitmap allowed, QueryBudget budget) {
     this.graph = graph;
     this.query = query;
     this.allowed = allowed;
@@ -83,7 +84,10 @@ final class VectorQuery {
     if (graph.loading || entry == Nodes.NONE || scanCost <= SMALL_SET || walkCost >= savedCost) {
       return false;
     }
-    var walk = new Walk(graph, scratch, query.code, query.blob, allowed);
+    RoaringBitmap documents = allowed;
+    IntPredicate filter =
+        documents == null ? null : node -> graph.owners.hasDocumentIn(node, documents);
+    var walk = new Walk(graph, scratch, query.code, query.blob, filter);
     int start = walk.descend(entry, 0);
     walk.begin((int) width);
     walk.seed(start);

@@ -1,12 +1,12 @@
 package io.engramdb.node.search.vector;
 
 import io.engramdb.node.search.model.QueryBudget;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
-import org.roaringbitmap.RoaringBitmap;
 
 /**
- * A beam search towards one vector. It passes through every node, but only linked nodes with an
- * allowed document enter the beam. The result is {@link Scratch#beam}, as complements.
+ * A beam search towards one vector. It passes through every node, but only linked nodes that are
+ * allowed enter the beam. The result is {@link Scratch#beam}, as complements.
  */
 final class Walk {
   private static final int VISITS_PER_CHECK = 2048;
@@ -19,12 +19,12 @@ final class Walk {
   private final Scratch scratch;
   private final byte[] code;
   private final byte[] blob;
-  private final @Nullable RoaringBitmap allowed;
+  private final @Nullable IntPredicate allowed;
   private final int[] neighbours;
   private int width;
   private long visits;
 
-  Walk(Graph graph, Scratch scratch, byte[] code, byte[] blob, @Nullable RoaringBitmap allowed) {
+  Walk(Graph graph, Scratch scratch, byte[] code, byte[] blob, @Nullable IntPredicate allowed) {
     this.graph = graph;
     this.scratch = scratch;
     this.code = code;
@@ -135,8 +135,7 @@ final class Walk {
       return;
     }
     scratch.frontier.add(candidate);
-    if (nodes.state(node) == Nodes.LINKED
-        && (allowed == null || graph.owners.hasDocumentIn(node, allowed))) {
+    if (nodes.state(node) == Nodes.LINKED && (allowed == null || allowed.test(node))) {
       if (scratch.beam.size() < width) {
         scratch.beam.add(~candidate);
       } else {
@@ -152,6 +151,6 @@ final class Walk {
       return Long.MAX_VALUE;
     }
     visits++;
-    return Candidates.of(graph.space.estimate(code, blob, other, nodes, node), node);
+    return Candidates.of(graph.geometry.estimate(code, blob, other, nodes, node), node);
   }
 }

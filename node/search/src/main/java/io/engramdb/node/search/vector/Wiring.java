@@ -23,7 +23,7 @@ final class Wiring {
     this.graph = graph;
     nodes = graph.nodes;
     layout = graph.layout;
-    beamWidth = Math.max(graph.type.efConstruction(), layout.m());
+    beamWidth = Math.max(graph.efConstruction, layout.m());
     maxVisits = 2L * beamWidth * layout.capacity(0);
   }
 
@@ -57,7 +57,7 @@ final class Wiring {
       int offset = layout.offset(level);
       int lost = 0;
       for (int i = 1; i <= links[offset]; i++) {
-        lost += isUsable(links[offset + i], level) ? 0 : 1;
+        lost += graph.isUsable(links[offset + i], level) ? 0 : 1;
       }
       if (2 * lost > links[offset]) {
         relink(node, level);
@@ -109,12 +109,13 @@ final class Wiring {
     int[] fresh = scratch.neighbours(layout.capacity(0));
     for (int i = 1; i <= links[offset]; i++) {
       int[] beyond = nodes.links(links[offset + i]);
-      if (beyond == null || isUsable(links[offset + i], level)) {
+      if (beyond == null || graph.isUsable(links[offset + i], level)) {
         continue;
       }
       int count = 0;
       for (int j = LinkLayout.count(beyond, offset); j > 0; j--) {
-        if (isUsable(beyond[offset + j], level) && scratch.visited.mark(beyond[offset + j]) == 1) {
+        if (graph.isUsable(beyond[offset + j], level)
+            && scratch.visited.mark(beyond[offset + j]) == 1) {
           fresh[count++] = beyond[offset + j];
         }
       }
@@ -138,7 +139,7 @@ final class Wiring {
     long[] found = new long[beam.size()];
     int count = 0;
     for (int i = 0; i < found.length; i++) {
-      if (isUsable(Candidates.node(~beam.get(i)), level)) {
+      if (graph.isUsable(Candidates.node(~beam.get(i)), level)) {
         found[count++] = ~beam.get(i);
       }
     }
@@ -170,7 +171,7 @@ final class Wiring {
       return;
     }
     for (int i = 1; i <= count; i++) {
-      if (!isUsable(links[offset + i], level)) {
+      if (!graph.isUsable(links[offset + i], level)) {
         links[offset + i] = to;
         return;
       }
@@ -229,7 +230,7 @@ final class Wiring {
     int[] usable = scratch.neighbours(layout.capacity(0));
     int count = 0;
     for (int i = 1; i <= links[offset]; i++) {
-      if (isUsable(links[offset + i], level)) {
+      if (graph.isUsable(links[offset + i], level)) {
         usable[count++] = links[offset + i];
       }
     }
@@ -242,16 +243,11 @@ final class Wiring {
     return measured;
   }
 
-  /** An obsolete link may lead to a reused id, whose new node has fewer levels. */
-  private boolean isUsable(int node, int level) {
-    return nodes.state(node) == Nodes.LINKED && (level == 0 || topLevel(node) >= level);
-  }
-
   /** Returns {@code to} as a candidate. */
   private long measure(int from, int to) {
     distanceCount++;
     byte[] blob = requireNonNull(nodes.blob(from));
-    return Candidates.of(graph.space.estimate(code(from), blob, code(to), nodes, to), to);
+    return Candidates.of(graph.geometry.estimate(code(from), blob, code(to), nodes, to), to);
   }
 
   private Walk walkTo(int node) {
