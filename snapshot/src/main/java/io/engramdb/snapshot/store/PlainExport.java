@@ -8,18 +8,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.Function;
 
 /**
  * Writes a snapshot anew as an RDB file for other servers: keys and function libraries, in the
  * version that they read. The remarks of a snapshot stay behind, because users with the hashes of
  * their passwords and loaded scripts stand there. What goes through memory is one value at most.
  */
-public final class PlainExport extends RdbWriter {
+public class PlainExport extends RdbWriter {
   private static final int BUFFER_SIZE_BYTES = 1 << 16;
   private static final byte[] OWN = "engram-".getBytes(StandardCharsets.US_ASCII);
 
-  private PlainExport(OutputStream out, int version) {
-    super(out, version, true);
+  protected PlainExport(OutputStream out, int version, boolean compresses) {
+    super(out, version, compresses);
   }
 
   /**
@@ -30,11 +31,21 @@ public final class PlainExport extends RdbWriter {
    */
   public static void write(SnapshotStore store, StoredSnapshot snapshot, int version, Path file)
       throws IOException {
+    write(store, snapshot, file, out -> new PlainExport(out, version, true));
+  }
+
+  /** The same through the writer of a subclass. */
+  public static void write(
+      SnapshotStore store,
+      StoredSnapshot snapshot,
+      Path file,
+      Function<OutputStream, PlainExport> writer)
+      throws IOException {
     try (OutputStream out =
         new BufferedOutputStream(
             Files.newOutputStream(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
             BUFFER_SIZE_BYTES)) {
-      store.read(snapshot, new PlainExport(out, version));
+      store.read(snapshot, writer.apply(out));
     }
   }
 

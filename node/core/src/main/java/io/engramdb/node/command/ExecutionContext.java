@@ -106,7 +106,7 @@ public interface ExecutionContext {
    */
   void defer(DeferredReply deferred);
 
-  /** Whether {@link #defer} is possible here. */
+  /** Whether {@link #defer} is possible here; not for a command that is executed again. */
   boolean mayDefer();
 
   /** Whether {@link #block} is possible here; if not, act as if the time was up. */

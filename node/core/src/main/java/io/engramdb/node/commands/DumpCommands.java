@@ -116,9 +116,12 @@ final class DumpCommands implements CommandFamily {
     Entry entry = Typed.read(cx, args, 1);
     if (entry == null) {
       reply.nil();
-    } else {
-      PayloadLimit.check(cx, entry);
-      reply.bulk(ValueDump.encode(entry.value(), cx.memory()));
+      return;
+    }
+    PayloadLimit.check(cx, entry);
+    Value value = entry.value();
+    if (!Exports.defers(cx, args, value)) {
+      reply.bulk(Exports.payload(cx, value));
     }
   }
 

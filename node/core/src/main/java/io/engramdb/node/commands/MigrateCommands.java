@@ -32,7 +32,6 @@ import io.engramdb.node.command.Secrets;
 import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.command.TransactionPort;
 import io.engramdb.node.engine.Entry;
-import io.engramdb.node.rdb.ValueDump;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -236,7 +235,7 @@ public final class MigrateCommands implements CommandFamily {
         // What it takes in memory, so as not to make what there may be no room for.
         throw TOO_MUCH;
       }
-      byte[] payload = ValueDump.encode(entry.value(), cx.memory());
+      byte[] payload = Exports.payload(cx, entry.value());
       bytes += payload.length;
       long ttlMs = entry.expires() ? Math.max(1, cx.db().expireAtMs(entry) - cx.nowMs()) : 0;
       items.add(new Item(key, ttlMs, payload));

@@ -28,6 +28,7 @@ final class KeyTable {
   final FieldExpiryIndex fieldExpiries = new FieldExpiryIndex(records);
 
   final OpenCollections open = new OpenCollections();
+  final UpkeepQueue upkeep = new UpkeepQueue();
   final InlineEncoder encoder = new InlineEncoder();
   private final KeyIndex index = new KeyIndex(records);
   private final Cleaner cleaner = new Cleaner(records, index, this::tellTimes);

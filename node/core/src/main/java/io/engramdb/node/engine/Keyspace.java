@@ -437,19 +437,32 @@ public final class Keyspace {
     return !keys.isFull() || owner.hasRoomFor(keys.indexBytes() * GROWTH);
   }
 
-  private void meet(Value value) {
+  private void meet(Entry entry, Value value) {
     if (value instanceof StreamValue stream && stream.isOfRedis88()) {
       owner.meetStreamOfRedis88();
     } else if (value instanceof ModuleValue module) {
       owner.modules().checkRegistered(module);
+      requestUpkeep(entry, module);
     }
+  }
+
+  /** Has the shard work on the entry's value between commands, if it needs that. */
+  public void requestUpkeep(Entry entry, ModuleValue value) {
+    if (value.needsUpkeep()) {
+      keys.upkeep.add(entry);
+    }
+  }
+
+  /** The next value that needs upkeep, or null. */
+  public @Nullable ModuleValue nextForUpkeep() {
+    return keys.upkeep.next(keys);
   }
 
   /** A new entry, known to everything but the table of keys. */
   Entry prepare(byte[] key, int offset, int length, Value value) {
     int hash = ByteHash.of(key, offset, length);
     Entry entry = register(keys.create(hash, key, offset, length, value));
-    meet(value);
+    meet(entry, value);
     return entry;
   }
 
@@ -477,7 +490,7 @@ public final class Keyspace {
     noteEdit(entry);
     forgetFields(entry);
     entry.setValue(value);
-    meet(value);
+    meet(entry, value);
     owner.observer().ready(index, entry);
   }
 

@@ -778,7 +778,7 @@ public final class CommandExecutor implements TransactionPort {
 
     @Override
     public boolean mayDefer() {
-      return depth == 0;
+      return depth == 0 && !resuming;
     }
 
     @Override

@@ -98,6 +98,7 @@ public final class Shard {
   private final Deferrals deferrals;
   private final BlockedClients blocked;
   private final HeldKeys heldKeys;
+  private final Upkeep upkeep;
   private final @Nullable ShardTier tier;
   private final NodeMetrics metrics;
   private final Runnable endTurnTask = this::endTurn;
@@ -149,6 +150,7 @@ public final class Shard {
     rollback = new Rollback(this);
     executor = executor(parts, tracker, memory);
     heldKeys = new HeldKeys(keyspaces);
+    upkeep = new Upkeep(keyspaces, scheduler, () -> !stopped && !limits.backgroundPaused);
     parts.budget().roomMaker(new DataShrinker(this, scheduler));
     tier = keyspaces.tier() instanceof ColdTier cold ? new ShardTier(this, scheduler, cold) : null;
     replicated =
@@ -624,6 +626,7 @@ public final class Shard {
     for (int i = 0; i < keyspaces.count() && !limits.backgroundPaused; i++) {
       keyspaces.database(i).rehash(REHASHED_PER_TICK);
     }
+    upkeep.tick();
     deferrals.poll();
     reads.checkSoon();
     time.publish();

@@ -109,6 +109,8 @@ public final class RedisDialect {
       case "XNACK" -> to.add(new Effect(effect.database(), release(words)));
       // Only Engram takes the SEED seed ITEMS that precede the items.
       case "TOPK.INCRBY" -> to.add(with(effect, name, 5));
+      case "VSET.LOAD" ->
+          throw new UnsayableException("VSET.LOAD: no command of Redis sets a quantized vector");
       default -> to.add(effect);
     }
   }
@@ -193,7 +195,7 @@ public final class RedisDialect {
     try {
       payload =
           ValueDump.encodeForOldServers(
-              ValueDump.decode(words[PAYLOAD_PLACE], limits, moduleTypes));
+              ValueDump.decode(words[PAYLOAD_PLACE], limits, moduleTypes).exported());
     } catch (ValueDump.WrongFooter | ValueDump.WrongValue e) {
       throw new IllegalStateException("a payload in the log can't be read", e);
     }

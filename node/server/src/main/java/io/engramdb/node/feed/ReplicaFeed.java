@@ -5,6 +5,7 @@ import io.engramdb.node.checkpoint.SlotExport;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.engine.value.ModuleTypes;
+import io.engramdb.node.rdb.ExportWriter;
 import io.engramdb.node.rdb.RdbTee;
 import io.engramdb.node.shard.EffectReader;
 import io.engramdb.node.shard.Workers;
@@ -324,13 +325,13 @@ public final class ReplicaFeed {
       if (request.endMark) {
         String mark = mark(snapshot);
         send("$EOF:" + mark + "\r\n");
-        write(file, expires, new Pieces());
+        write(opened, expires, new Pieces());
         send(mark);
       } else {
         Counter counter = new Counter();
-        write(file, expires, counter);
+        write(opened, expires, counter);
         send("$" + counter.sizeBytes + "\r\n");
-        write(file, expires, new Pieces());
+        write(opened, expires, new Pieces());
       }
     }
     return new LogCursor(member.log(), snapshot.index() + 1).continuing(snapshot.runningChecksum());
@@ -451,18 +452,30 @@ public final class ReplicaFeed {
     return ageMs >= 0 && ageMs < YOUNG_MS && member.log().firstIndex() <= snapshot.index() + 1;
   }
 
-  private void write(SeekableByteChannel file, boolean expires, OutputStream to)
-      throws IOException {
-    RdbReader from = reader(file);
+  private void write(Opened opened, boolean expires, OutputStream to) throws IOException {
+    RdbReader from = reader(opened.file);
     try (OutputStream buffered = new BufferedOutputStream(to, PIECE_BYTES)) {
       int older = expires ? RdbVersion.REDIS_7_4 : RdbVersion.REDIS_7_0;
       int version = request.slots ? RdbVersion.NEWEST_WRITTEN : older;
-      RdbWriter writer = new RdbWriter(buffered, version, false);
+      // Only Engram asks for log positions, and it builds the caches of module values itself.
+      RdbWriter writer =
+          request.logIndex
+              ? new RdbWriter(buffered, version, false)
+              : ExportWriter.ofReplica(
+                  buffered, version, member.moduleTypes(), bytes -> hold(opened, bytes));
       writer.header(writer.version());
       RdbVisitor wanted = request.functionsOnly ? new Functions(writer::function) : writer;
       // Remarks of ours and hints stay behind.
-      from.read(new RdbTee(wanted, new Functions(source -> {}), (name, value) -> {}));
+      from.read(new RdbTee(new Functions(source -> {}), wanted, (name, value) -> {}));
       writer.end();
+    }
+  }
+
+  private void hold(Opened opened, long valueBytes) throws IOException {
+    if (valueBytes == 0) {
+      member.reserveToConvert(opened.snapshot);
+    } else {
+      member.reserve(valueBytes);
     }
   }
 

@@ -124,7 +124,7 @@ public final class PastValue {
   public byte[] dump(long nowMs) throws IOException {
     return hasExpiringFields()
         ? DumpPayload.encode(RdbVersion.REDIS_7_4, true, to -> visit(nowMs, to))
-        : ValueDump.encode(value);
+        : ValueDump.encode(value.exported());
   }
 
   /** Whether the value is too large for {@link #dump}, and is restored by {@link #divide}. */

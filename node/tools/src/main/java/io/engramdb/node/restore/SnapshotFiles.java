@@ -1,5 +1,8 @@
 package io.engramdb.node.restore;
 
+import io.engramdb.node.engine.value.ModuleTypes;
+import io.engramdb.node.feature.Features;
+import io.engramdb.node.rdb.ExportWriter;
 import io.engramdb.snapshot.objects.Content;
 import io.engramdb.snapshot.objects.ObjectStore;
 import io.engramdb.snapshot.objects.StoreUrl;
@@ -44,7 +47,9 @@ public final class SnapshotFiles {
     try (ObjectStore target = ObjectStores.open(to.parent())) {
       return transfer(
           file -> {
-            PlainExport.write(from, snapshot, rdbVersion, file);
+            ModuleTypes types = Features.installed().valueTypes();
+            PlainExport.write(
+                from, snapshot, file, out -> ExportWriter.ofFile(out, rdbVersion, types));
             target.put(to.lastName(), Content.of(file), true);
             return Files.size(file);
           });

@@ -9,9 +9,14 @@ import java.io.IOException;
  * @param name the name in RDB files and in the reply of TYPE, such as {@code ReJSON-RL}
  * @param encodingVersion of what {@link ModuleValue#save} writes
  * @param requiredVersion below which a shard refuses such values
+ * @param hasExportedForm whether its values override {@link Value#exported}
  */
 public record ModuleType(
-    String name, int encodingVersion, FeatureVersion requiredVersion, Loader loader) {
+    String name,
+    int encodingVersion,
+    FeatureVersion requiredVersion,
+    Loader loader,
+    boolean hasExportedForm) {
 
   private static final int MAX_ENCODING_VERSION = 1023;
 
@@ -24,6 +29,11 @@ public record ModuleType(
      * @throws IOException if they are malformed or the encoding is not supported
      */
     ModuleValue load(ModuleInput in, int encodingVersion) throws IOException;
+  }
+
+  public ModuleType(
+      String name, int encodingVersion, FeatureVersion requiredVersion, Loader loader) {
+    this(name, encodingVersion, requiredVersion, loader, false);
   }
 
   public ModuleType {

@@ -48,6 +48,17 @@ public abstract non-sealed class ModuleValue extends Value {
     return false;
   }
 
+  /**
+   * Whether a cache inside the value, such as an index, is incomplete. The shard builds it for a
+   * value that it loads or adds, and after {@code Keyspace.requestUpkeep}.
+   */
+  public boolean needsUpkeep() {
+    return false;
+  }
+
+  /** Takes one short step towards a complete cache. Changes no saved item, and not the size. */
+  public void upkeep() {}
+
   @Override
   public final ValueType type() {
     return ValueType.MODULE;

@@ -29,6 +29,14 @@ public abstract sealed class Value
   /** An independent copy, for COPY. */
   public abstract Value copy();
 
+  /**
+   * The value to serialize for another server, valid until the next change. It differs if that
+   * server needs a cache which the stored form omits, and first completes that cache.
+   */
+  public Value exported() {
+    return this;
+  }
+
   /** Passes the large arrays that a {@link #copy} shares with this value until either changes. */
   public void forEachSharedArray(Consumer<byte[]> action) {}
 
