@@ -1,1 +1,2 @@
 io.engramdb.node.search.SearchFeature
+io.engramdb.node.search.vectorset.VectorSetFeature

@@ -4,7 +4,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ReplyWriter;
 
 /** Answers a random choice with repetition, which may be asked for more than there is. */
-final class RepeatedChoice {
+public final class RepeatedChoice {
 
   /** Elements of a reply at most; each one takes the shard's time. */
   private static final int MAX_ELEMENTS = 1_000_000;
@@ -23,7 +23,7 @@ final class RepeatedChoice {
    * @param choose writes one element
    * @param start where the reply begins
    */
-  static void write(long count, Runnable choose, ReplyWriter reply, int start) {
+  public static void write(long count, Runnable choose, ReplyWriter reply, int start) {
     for (long i = 0; i < count; i++) {
       if (i == MAX_ELEMENTS || reply.mark() - start > MAX_BYTES) {
         throw CommandError.OUT_OF_RANGE;

@@ -89,7 +89,7 @@ class ModuleImportTest {
   void onlyUnsupportedModulesAreLeftOut() throws Exception {
     String[] stream = {
       "GRAPH.QUERY graph x",
-      "VADD vectors x",
+      "EXHSET hash f x",
       "MULTI",
       "GRAPH.DELETE other",
       "BF.RESERVE b 0.000001 1 NONSCALING",
@@ -306,7 +306,7 @@ class ModuleImportTest {
             "*2\r\n+modules\r\n*1\r\n*4\r\n+ver\r\n:80800\r\n+name\r\n+" + module + "\r\n";
         case "PSYNC" -> sync.toString();
         case "REPLCONF" -> words.get(1).equals("ACK") ? "" : "+OK\r\n";
-        case "COMMAND" -> "*1\r\n*3\r\n$4\r\nvadd\r\n:-5\r\n*2\r\n+write\r\n+module\r\n";
+        case "COMMAND" -> "*1\r\n*3\r\n$6\r\nexhset\r\n:-5\r\n*2\r\n+write\r\n+module\r\n";
         default -> "-ERR unknown command\r\n";
       };
     }

@@ -84,6 +84,9 @@ final class RequestTouches {
       case ADJUSTS_EXISTING -> touches.add(new Touch(Touch.VALUE, Mode.ADJUST, Touch.UNKNOWN, 1));
       case ADDS_ENTRY -> create(part('x', hash(3)), 4);
       case CREATES_FILTER -> create(part('f', 0), 2);
+      case SETS_VECTOR -> setVector();
+      case SETS_VECTOR_ATTRIBUTES -> assign(Touch.below(part('v', hash(2)), 'a'), hash(3));
+      case REMOVES_VECTOR -> touches.add(new Touch(part('v', hash(2)), Mode.REMOVE, Touch.UNKNOWN));
       case CONSUMES -> {}
       default -> members(Mode.ADJUST);
     }
@@ -123,6 +126,21 @@ final class RequestTouches {
       if (request.is(word, "SET") || request.is(word, "INCRBY")) {
         Mode mode = request.is(word, "SET") ? Mode.ASSIGN : Mode.ADJUST;
         touches.add(new Touch(part('i', hash(request, word + 1, word + 3)), mode, hash(word + 3)));
+      }
+    }
+  }
+
+  /** An element's vector and attributes are cells of their own, since VADD may keep the latter. */
+  private void setVector() {
+    int vector = request.count() > 4 && request.is(2, "REDUCE") ? 4 : 2;
+    boolean isCounted = request.count() > vector + 1 && request.is(vector, "VALUES");
+    long values = isCounted ? request.longOr(vector + 1, 0) : 0;
+    int name = vector + 2 + Math.clamp(values, 0, request.count());
+    List<Long> element = part('v', hash(name));
+    assign(Touch.below(element, 'v'), hash(request, vector, name));
+    for (int word = name + 1; word + 1 < request.count(); word++) {
+      if (request.is(word, "SETATTR")) {
+        assign(Touch.below(element, 'a'), hash(++word));
       }
     }
   }
