@@ -209,6 +209,10 @@ final class TestShard {
     scheduler.advance(ms);
   }
 
+  ClientState client() {
+    return client;
+  }
+
   /** CLIENT NO-TOUCH. */
   void noTouch(boolean on) {
     client.noTouch = on;

@@ -50,9 +50,11 @@ final class SimilarityCommand implements CommandFamily {
     var search = new SimilaritySearch(set, new SimilarityRequest(args, set, memory));
     memory.reserve(search.heapBytes());
     search.begin(set);
-    if (search.scan(context.mayDefer() ? FIRST_SLICE_WORK : Work.LIMIT)) {
+    // An invalidation during a pause would precede the reply, which the client would then cache.
+    boolean mayPause = context.mayDefer() && context.client().tracking == null;
+    if (search.scan(mayPause ? FIRST_SLICE_WORK : Work.LIMIT)) {
       search.write(reply);
-    } else if (context.mayDefer()) {
+    } else if (mayPause) {
       context.defer(new PausedSearch(context, args.detached(), search));
     } else {
       throw Work.TOO_LONG;

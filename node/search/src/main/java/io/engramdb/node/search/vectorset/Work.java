@@ -13,8 +13,8 @@ final class Work {
 
   static final CommandError TOO_LONG =
       CommandError.err(
-          "VSIM would block the shard for too long. Run it outside of transactions and scripts,"
-              + " or simplify it");
+          "VSIM would block the shard for too long. Simplify it, or run it outside of"
+              + " transactions and scripts, on a connection without tracking");
 
   private long done;
 
