@@ -1,5 +1,6 @@
 package io.engramdb.node.scripts;
 
+import io.engramdb.node.command.TrackingState;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
@@ -168,6 +169,9 @@ class VectorSetCommandsTest {
     set.run("MULTI");
     set.run(request);
     assertTrue(set.run("EXEC").toString().contains("would block the shard for too long"));
+    set.shard.client().tracking = new TrackingState(0, false, TrackingState.Choice.ALL, false);
+    assertTrue(set.run(request).toString().contains("would block the shard for too long"));
+    set.shard.client().tracking = null;
     assertEquals("", set.shard.run(VectorShard.args(request)));
   }
 
