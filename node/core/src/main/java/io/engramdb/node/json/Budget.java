@@ -1,6 +1,7 @@
 package io.engramdb.node.json;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.regex.RegexBudget;
 import java.util.Arrays;
 import java.util.function.LongConsumer;
 
@@ -9,7 +10,7 @@ import java.util.function.LongConsumer;
  * about 10 ns. The allowance fits one pass over the largest document, and is spent before the other
  * members would replace a primary that does not answer.
  */
-final class Budget {
+final class Budget implements RegexBudget {
   /** The longest text of any document or reply. */
   static final int MAX_TEXT_BYTES = 1 << 30;
 
@@ -79,7 +80,8 @@ final class Budget {
     return count <= steps;
   }
 
-  void step(long count) {
+  @Override
+  public void step(long count) {
     steps -= count;
     if (steps < 0) {
       throw JsonErrors.TOO_MUCH_WORK;
@@ -91,13 +93,18 @@ final class Budget {
     step(1 + bytes / SCANNED_BYTES_PER_STEP);
   }
 
-  /** Counts the transitions that an automaton has made for one character. */
-  void matchedCharacter(long transitions) {
+  @Override
+  public void matchedCharacter(long transitions) {
     spareTransitions += TRANSITIONS_PER_CHARACTER - transitions;
     if (spareTransitions < 0) {
       throw JsonErrors.REGEX_TOO_SLOW;
     }
     step(transitions);
+  }
+
+  @Override
+  public RuntimeException regexTooLarge() {
+    return JsonErrors.REGEX_TOO_LARGE;
   }
 
   void checkMatches(int count) {
@@ -107,7 +114,8 @@ final class Budget {
   }
 
   /** Requests memory, which stays held until it is released or the command ends. */
-  void reserve(long bytes) {
+  @Override
+  public void reserve(long bytes) {
     heldBytes += bytes;
     if (heldBytes > grantedBytes) {
       memory.accept(heldBytes - grantedBytes);

@@ -1,5 +1,6 @@
 package io.engramdb.node.json;
 
+import io.engramdb.node.regex.Regex;
 import java.util.List;
 
 /** A logical expression in a filter selector. */

@@ -16,7 +16,7 @@ final class FilterEvaluation {
   /** The memory of those patterns, which outlives the test that has compiled them. */
   private long patternBytes;
 
-  private record Compiled(Json pattern, @Nullable Regex regex, long heapBytes) {}
+  private record Compiled(Json pattern, @Nullable JsonRegex regex, long heapBytes) {}
 
   FilterEvaluation(Evaluation queries, Budget budget) {
     this.queries = queries;
@@ -83,7 +83,7 @@ final class FilterEvaluation {
     }
     for (Json pattern : values(matches.pattern(), current, Integer.MAX_VALUE)) {
       budget.step(3L * subjects.size());
-      Regex regex = pattern.isString() ? compiled(matches, pattern) : null;
+      JsonRegex regex = pattern.isString() ? compiled(matches, pattern) : null;
       for (int i = 0; regex != null && i < subjects.size(); i++) {
         if (subjects.get(i).isString() && regex.test(subjects.get(i).flat(budget))) {
           return true;
@@ -93,7 +93,7 @@ final class FilterEvaluation {
     return false;
   }
 
-  private @Nullable Regex compiled(Filter.Matches matches, Json pattern) {
+  private @Nullable JsonRegex compiled(Filter.Matches matches, Json pattern) {
     Compiled last = patterns.get(matches);
     if (last != null) {
       if (last.pattern == pattern || Comparison.equal(last.pattern, pattern, false, budget)) {
@@ -103,7 +103,7 @@ final class FilterEvaluation {
       patternBytes -= last.heapBytes;
     }
     long held = budget.heldBytes();
-    Regex regex = Regex.compile(pattern.flat(budget), matches.mode(), budget);
+    JsonRegex regex = JsonRegex.compile(pattern.flat(budget), matches.mode(), budget);
     patterns.put(matches, new Compiled(pattern, regex, budget.heldBytes() - held));
     patternBytes += budget.heldBytes() - held;
     return regex;

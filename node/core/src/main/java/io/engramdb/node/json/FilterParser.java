@@ -3,6 +3,7 @@ package io.engramdb.node.json;
 import io.engramdb.node.json.Filter.Operand;
 import io.engramdb.node.json.Filter.Relation;
 import io.engramdb.node.json.Filter.ValueFunction;
+import io.engramdb.node.regex.Regex;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.regex.Regex;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -108,8 +109,8 @@ class JsonPathTest {
     for (int i = 0; i < 3000; i++) {
       String source = (random.nextInt(5) == 0 ? "(?i)" : "") + expression(random, 2);
       Pattern oracle = Pattern.compile(source, Pattern.UNICODE_CHARACTER_CLASS);
-      Regex whole = compile(source, Regex.Mode.MATCH);
-      Regex part = compile(source, Regex.Mode.SEARCH);
+      JsonRegex whole = compile(source, Regex.Mode.MATCH);
+      JsonRegex part = compile(source, Regex.Mode.SEARCH);
       for (int j = 0; j < 10; j++) {
         StringBuilder text = new StringBuilder();
         random.ints(random.nextInt(6), 0, 8).forEach(each -> text.append("aabB1é\" ".charAt(each)));
@@ -135,8 +136,8 @@ class JsonPathTest {
     return source + (depth == 2 ? List.of("", "", "$", "\\b").get(random.nextInt(4)) : "");
   }
 
-  private static Regex compile(String source, Regex.Mode mode) {
-    return Objects.requireNonNull(Regex.compile(quoted(source), mode, Budget.unlimited()), source);
+  private static JsonRegex compile(String source, Regex.Mode mode) {
+    return Objects.requireNonNull(JsonRegex.compile(quoted(source), mode, Budget.unlimited()), source);
   }
 
   private static JsonText quoted(String content) {

@@ -1,4 +1,4 @@
-package io.engramdb.node.json;
+package io.engramdb.node.regex;
 
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
-package io.engramdb.node.json;
+package io.engramdb.node.regex;
 
-import io.engramdb.node.json.Regex.Anchor;
-import io.engramdb.node.json.Regex.Term;
+import io.engramdb.node.regex.Regex.Anchor;
+import io.engramdb.node.regex.Regex.Term;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Parses I-Regexp (RFC 9485) with the common additions that RedisJSON accepts: anchors, {@code \d
  * \s \w \b}, hexadecimal escapes, POSIX classes, scripts, named and non-capturing groups, lazy
  * quantifiers, and the flags {@code i}, {@code m} and {@code s}.
+ *
+ * <p>POSIX extended expressions have the same additions. They differ mainly in that a backslash in
+ * brackets is an ordinary character.
  */
 final class RegexParser {
   private static final int NAMED_SET_COST = 3;
@@ -34,20 +37,34 @@ final class RegexParser {
 
   private final String source;
   private final boolean dotMatchesReturn;
+  private final boolean posix;
+  private final RegexBudget budget;
   private int at;
   private int flags;
 
-  private RegexParser(String source, boolean dotMatchesReturn) {
+  private RegexParser(String source, boolean dotMatchesReturn, boolean posix, RegexBudget budget) {
     this.source = source;
     this.dotMatchesReturn = dotMatchesReturn;
+    this.posix = posix;
+    this.budget = budget;
   }
 
   /** Returns null if the pattern is malformed. */
-  static @Nullable Term parse(String source, boolean dotMatchesReturn) {
-    RegexParser parser = new RegexParser(source, dotMatchesReturn);
+  static @Nullable Term parse(String source, boolean dotMatchesReturn, RegexBudget budget) {
+    return new RegexParser(source, dotMatchesReturn, false, budget).whole();
+  }
+
+  /** As {@link #parse}, for a pattern in the code points of {@link ByteEncoding}. */
+  static @Nullable Term parsePosix(String source, boolean ignoresCase, RegexBudget budget) {
+    RegexParser parser = new RegexParser(source, true, true, budget);
+    parser.flags = DOT_ALL | (ignoresCase ? IGNORE_CASE : 0);
+    return parser.whole();
+  }
+
+  private @Nullable Term whole() {
     try {
-      Term term = parser.choice(0);
-      return parser.peek() == END ? term : null;
+      Term term = choice(0);
+      return peek() == END ? term : null;
     } catch (Malformed e) {
       return null;
     }
@@ -55,12 +72,16 @@ final class RegexParser {
 
   private Term choice(int nesting) throws Malformed {
     if (nesting > MAX_NESTING) {
-      throw JsonErrors.REGEX_TOO_LARGE;
+      throw budget.regexTooLarge();
     }
     List<Term> options = new ArrayList<>();
     do {
       List<Term> terms = new ArrayList<>();
-      while (peek() != END && peek() != '|' && peek() != ')') {
+      if (posix && "*+?".indexOf(peek()) >= 0) {
+        // It repeats the empty text.
+        at++;
+      }
+      while (peek() != END && peek() != '|' && (peek() != ')' || (posix && nesting == 0))) {
         terms.add(quantified(atom(nesting)));
       }
       options.add(new Regex.Sequence(terms));
@@ -72,7 +93,7 @@ final class RegexParser {
     int min = peek() == '+' ? 1 : 0;
     int max = peek() == '?' ? 1 : -1;
     if (accept("{")) {
-      min = count();
+      min = posix && peek() == ',' ? 0 : count();
       max = !accept(",") ? min : peek() == '}' ? -1 : count();
       require(accept("}") && (max < 0 || min <= max));
     } else if (!accept("*") && !accept("+") && !accept("?")) {
@@ -128,6 +149,10 @@ final class RegexParser {
       return (before, after) -> CharacterSets.isWord(before) != CharacterSets.isWord(after);
     } else if (accept("\\B")) {
       return (before, after) -> CharacterSets.isWord(before) == CharacterSets.isWord(after);
+    } else if (posix && accept("\\<")) {
+      return (before, after) -> !CharacterSets.isWord(before) && CharacterSets.isWord(after);
+    } else if (posix && accept("\\>")) {
+      return (before, after) -> CharacterSets.isWord(before) && !CharacterSets.isWord(after);
     }
     return null;
   }
@@ -161,7 +186,7 @@ final class RegexParser {
     List<IntPredicate> parts = new ArrayList<>();
     int cost = 0;
     do {
-      IntPredicate named = accept("[:") ? known(CharacterSets.posix(upTo(":]"))) : namedSet();
+      IntPredicate named = namedSetInClass();
       parts.add(named != null ? named : range());
       cost += named != null ? 2 * NAMED_SET_COST : 1;
     } while (!accept("]"));
@@ -170,11 +195,24 @@ final class RegexParser {
         negated ? set.negate() : set, (flags & IGNORE_CASE) != 0 ? 1 + 3 * cost / 2 : cost / 2);
   }
 
+  private @Nullable IntPredicate namedSetInClass() throws Malformed {
+    if (accept("[:")) {
+      return known(CharacterSets.posix(upTo(":]")));
+    }
+    // Collating elements and equivalence classes are not supported.
+    require(!posix || !(accept("[.") || accept("[=")));
+    return posix ? null : namedSet();
+  }
+
   private IntPredicate range() throws Malformed {
-    int low = character();
-    int high = !source.startsWith("-]", at) && accept("-") ? character() : low;
+    int low = characterInClass();
+    int high = !source.startsWith("-]", at) && accept("-") ? characterInClass() : low;
     require(low <= high);
     return c -> c >= low && c <= high;
+  }
+
+  private int characterInClass() throws Malformed {
+    return posix ? read() : character();
   }
 
   private IntPredicate folded(IntPredicate set) {
@@ -225,7 +263,7 @@ final class RegexParser {
       value = value * 16 + digit;
       require(digit >= 0 && value <= Character.MAX_CODE_POINT);
     }
-    return value;
+    return posix && value <= 0xFF ? ByteEncoding.codePointOf((byte) value) : value;
   }
 
   private String upTo(String terminator) throws Malformed {

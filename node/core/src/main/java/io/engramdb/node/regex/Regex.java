@@ -1,16 +1,15 @@
-package io.engramdb.node.json;
+package io.engramdb.node.regex;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A regular expression as a Thompson automaton. A test takes linear time and constant stack, and
- * charges each transition to the {@link Budget}. One evaluation uses an instance.
+ * charges each transition to the {@link RegexBudget}. One evaluation uses an instance.
  */
-final class Regex {
-  private static final int MAX_STATES = 100_000;
+public final class Regex {
+  public static final int MAX_STATES = 100_000;
 
   /** A state with its places in the lists. */
   private static final int STATE_BYTES = 56;
@@ -22,7 +21,7 @@ final class Regex {
   /** The character before the start and after the end of the text. */
   static final int NONE = -1;
 
-  enum Mode {
+  public enum Mode {
     /** RFC 9535's {@code match}: the whole text. */
     MATCH,
     /** RFC 9535's {@code search}: any part. */
@@ -61,7 +60,8 @@ final class Regex {
     }
   }
 
-  private final Budget budget;
+  private final RegexBudget budget;
+  private final TextEncoding encoding;
   private final boolean whole;
   private final State accept = new State(null);
   private final State start;
@@ -76,7 +76,8 @@ final class Regex {
   private int reachedCount;
   private long position;
 
-  private Regex(Term term, boolean whole, Budget budget) {
+  private Regex(Term term, boolean whole, TextEncoding encoding, RegexBudget budget) {
+    this.encoding = encoding;
     this.budget = budget;
     this.whole = whole;
     start = build(term, accept);
@@ -84,20 +85,29 @@ final class Regex {
     waiting = new State[states];
   }
 
-  /**
-   * Returns null for a malformed pattern, which matches nothing (RFC 9535, 2.4.6).
-   *
-   * @throws CommandError LIMIT
-   */
-  static @Nullable Regex compile(JsonText pattern, Mode mode, Budget budget) {
-    if (pattern.length() > MAX_STATES) {
-      throw JsonErrors.REGEX_TOO_LARGE;
+  /** Compiles I-Regexp. Returns null for a malformed pattern. */
+  public static @Nullable Regex compile(
+      String source, Mode mode, TextEncoding encoding, RegexBudget budget) {
+    chargeParsing(source.length(), budget);
+    Term term = RegexParser.parse(source, mode == Mode.OPERATOR, budget);
+    return term == null ? null : new Regex(term, mode == Mode.MATCH, encoding, budget);
+  }
+
+  /** Compiles a POSIX extended expression that searches bytes. Returns null if it is malformed. */
+  public static @Nullable Regex compilePosix(
+      byte[] pattern, boolean ignoresCase, RegexBudget budget) {
+    chargeParsing(pattern.length, budget);
+    StringBuilder source = new StringBuilder(pattern.length);
+    for (byte each : pattern) {
+      source.appendCodePoint(ByteEncoding.codePointOf(each));
     }
-    budget.step((long) STEPS_PER_STATE * pattern.length());
-    budget.reserve((long) STATE_BYTES * pattern.length());
-    String source = new String(JsonStrings.decode(pattern), StandardCharsets.UTF_8);
-    Term term = RegexParser.parse(source, mode == Mode.OPERATOR);
-    return term == null ? null : new Regex(term, mode == Mode.MATCH, budget);
+    Term term = RegexParser.parsePosix(source.toString(), ignoresCase, budget);
+    return term == null ? null : new Regex(term, false, new ByteEncoding(), budget);
+  }
+
+  private static void chargeParsing(long length, RegexBudget budget) {
+    budget.step(STEPS_PER_STATE * length);
+    budget.reserve(STATE_BYTES * length);
   }
 
   /** Returns the state that matches the term and then continues at {@code next}. */
@@ -142,7 +152,7 @@ final class Regex {
 
   private State state(@Nullable Term term, State next, @Nullable State alternative) {
     if (++states > MAX_STATES) {
-      throw JsonErrors.REGEX_TOO_LARGE;
+      throw budget.regexTooLarge();
     }
     budget.step(STEPS_PER_STATE);
     budget.reserve(STATE_BYTES);
@@ -152,14 +162,13 @@ final class Regex {
     return state;
   }
 
-  /** Tests the content of a canonical string. */
-  boolean test(JsonText string) {
-    int at = string.from + 1;
+  public boolean test(byte[] text, int from, int to) {
+    int at = from;
     int before = NONE;
     position++;
     reachedCount = 0;
     while (true) {
-      int after = at < string.to - 1 ? JsonStrings.codePointAt(string.bytes, at) : NONE;
+      int after = at < to ? encoding.codePointAt(text, at) : NONE;
       if (before == NONE || !whole) {
         reach(start);
       }
@@ -175,7 +184,7 @@ final class Regex {
           reach(waiting[i].next);
         }
       }
-      at += JsonStrings.codePointBytes(string.bytes, at);
+      at += encoding.codePointBytes(text, at);
       before = after;
     }
   }
