@@ -37,6 +37,8 @@ final class CommandSplitter {
           elements(2, at -> 1);
       case "PFADD", "BF.MADD", "TDIGEST.ADD" -> elements(2, at -> 1);
       case "BF.INSERT", "CF.INSERT" -> elements(placeAfter("ITEMS"), at -> 1);
+      case "ARINSERT", "ARDEL" -> elements(2, at -> 1);
+      case "ARMSET", "ARDELRANGE" -> elements(2, at -> 2);
       case "XACK" -> elements(3, at -> 1);
       case "XCLAIM" -> claimedIds();
       case "HSET", "HMSET", "CMS.INCRBY" -> elements(2, at -> 2);

@@ -41,7 +41,7 @@ public final class DumpPayload {
   /**
    * The payload of a value.
    *
-   * @param version 9 to 14; servers take their own version and lower ones
+   * @param version 9 to 14; servers take their own version and lower ones. An array gets 14
    * @throws RdbRefusal the version has nothing for such a value
    */
   public static byte[] encode(int version, boolean compresses, Value value) throws RdbRefusal {
@@ -60,8 +60,9 @@ public final class DumpPayload {
       throws RdbRefusal {
     RdbOutput output = new RdbOutput(to, compresses, BUFFER_SIZE_BYTES);
     try {
-      value.visit(new Writer(output, version));
-      end(output, version);
+      Writer writer = new Writer(output, version);
+      value.visit(writer);
+      end(output, writer.isArray ? RdbVersion.REDIS_8_8 : version);
     } catch (RdbRefusal e) {
       throw e;
     } catch (IOException e) {
@@ -248,12 +249,15 @@ public final class DumpPayload {
 
   /** Writes one value and nothing around it but its type. */
   private static final class Writer extends ValueWriter implements NodeWriter {
+    boolean isArray;
+
     Writer(RdbOutput output, int version) {
       super(output, version);
     }
 
     @Override
     void writePrefix(RdbKey key, int type) throws IOException {
+      isArray = type == RdbValueType.ARRAY;
       output.writeByte(type);
     }
   }

@@ -67,6 +67,21 @@ final class ModuleReader {
     visitor.skippedModuleKey(key, module, input.offset() - start);
   }
 
+  /** An array counts as a module's value here, although Redis needs no module for it. */
+  void array(RdbKey key, RdbVisitor visitor, RdbLimits limits) throws IOException {
+    long start = input.offset();
+    ModuleItems items = new ArrayReader(input);
+    if (accepted.test(ArrayReader.MODULE)) {
+      deliver(key, ArrayReader.MODULE, 0, items, visitor, limits);
+      return;
+    } else if (policy == ModulePolicy.FAIL) {
+      throw input.fault(RdbFault.MODULE, start, "an array can't be read");
+    }
+    items.drainTo(ModuleSink.DISCARD);
+    skippedKeys++;
+    visitor.skippedModuleKey(key, ArrayReader.MODULE, input.offset() - start);
+  }
+
   long skippedKeys() {
     return skippedKeys;
   }
@@ -162,7 +177,7 @@ final class ModuleReader {
   }
 
   /** Reads all items of a value, and passes them on whole or one by one, as the visitor asks. */
-  void deliver(
+  private void deliver(
       RdbKey key,
       String module,
       int encodingVersion,

@@ -37,13 +37,13 @@ final class RdbValueType {
   /** As {@link #STREAM_4}, with pending entries that no consumer has. */
   static final int STREAM_5 = 27;
 
-  private static final int ARRAY = 28;
+  static final int ARRAY = 28;
 
   private RdbValueType() {}
 
   /** Whether values of that type are read; what is higher is no value, or a newer one. */
   static boolean isKnown(int type) {
-    return type <= STREAM_5;
+    return type <= ARRAY;
   }
 
   static boolean isStream(int type) {
@@ -55,8 +55,6 @@ final class RdbValueType {
 
   /** Why a type is not read. */
   static String unknown(int type) {
-    return type == ARRAY
-        ? "arrays of Redis 8.8 (value type 28) can't be read"
-        : "value type " + type + " is unknown";
+    return "value type " + type + " is unknown";
   }
 }

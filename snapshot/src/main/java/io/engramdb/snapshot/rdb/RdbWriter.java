@@ -157,6 +157,10 @@ public class RdbWriter extends ValueWriter {
 
   @Override
   void writePrefix(RdbKey key, int type) throws IOException {
+    if (type == RdbValueType.ARRAY && version < RdbVersion.REDIS_8_8) {
+      throw new RdbRefusal(
+          "arrays can't be written in version " + version().number() + ", only in 14");
+    }
     beginRecord(key.database(), key.expireAtMs());
     if (key.idleSeconds() != RdbKey.NO_IDLE) {
       output.writeByte(RdbOpcode.IDLE);

@@ -59,6 +59,7 @@ final class ValueReader {
       case RdbValueType.ZSET -> sortedSet(key, visitor, false);
       case RdbValueType.HASH -> hash(key, visitor);
       case RdbValueType.MODULE -> modules.key(key, visitor, limits);
+      case RdbValueType.ARRAY -> modules.array(key, visitor, limits);
       case RdbValueType.HASH_ZIPMAP -> packedHash(open(zipmap), key, visitor, PAIR);
       case RdbValueType.LIST_ZIPLIST -> packedList(open(ziplist), key, visitor);
       case RdbValueType.SET_INTSET -> packedSet(open(intset), key, visitor);

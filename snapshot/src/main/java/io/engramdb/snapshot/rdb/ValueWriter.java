@@ -122,6 +122,10 @@ abstract class ValueWriter implements RdbVisitor {
   public final ModuleSink beginLargeModule(RdbKey key, String module, int encodingVersion)
       throws IOException {
     Invariant.check(form == Form.NONE, "a value begins within another one");
+    if (module.equals(ArrayReader.MODULE)) {
+      writePrefix(key, RdbValueType.ARRAY);
+      return new ArrayWriter(output);
+    }
     writePrefix(key, RdbValueType.MODULE);
     return ModuleWriter.begin(module, encodingVersion, output);
   }

@@ -12,6 +12,7 @@ public enum AclCategory {
   LIST,
   HASH,
   STRING,
+  ARRAY,
   BITMAP,
   HYPERLOGLOG,
   GEO,

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 public enum CommandGroup {
   GENERIC(AclCategory.KEYSPACE),
   STRING(AclCategory.STRING),
+  ARRAY(AclCategory.ARRAY),
   LIST(AclCategory.LIST),
   SET(AclCategory.SET),
   SORTED_SET(AclCategory.SORTEDSET),

@@ -12,6 +12,7 @@ public enum EventClass {
   EVICTED('e'),
   STREAM('t'),
   MODULE('d'),
+  ARRAY('a'),
   MISSED('m'),
   NEW('n'),
   /** For events that Redis' module sends in one of these classes and Valkey's in the other. */

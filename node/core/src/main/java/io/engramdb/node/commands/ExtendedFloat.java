@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * to the nearest such value, ties to even. Text has at most 17 decimal places, trailing zeros
  * dropped. Infinity is represented by null.
  */
-final class ExtendedFloat {
+public final class ExtendedFloat {
 
   private static final int MANTISSA_BITS = 64;
 
@@ -48,20 +48,33 @@ final class ExtendedFloat {
   private ExtendedFloat() {}
 
   /** What a text turned out to be. */
-  enum Kind {
+  public enum Kind {
     FINITE,
     INFINITE,
     INVALID
   }
 
   /** A parsed text; the value is null unless finite. */
-  record Parsed(Kind kind, @Nullable BigDecimal value) {
+  public record Parsed(Kind kind, @Nullable BigDecimal value) {
     static final Parsed INVALID = new Parsed(Kind.INVALID, null);
     static final Parsed INFINITE = new Parsed(Kind.INFINITE, null);
   }
 
   /** Parses a whole range: decimal or hexadecimal with optional exponent, or infinity. */
   static Parsed parse(byte[] buffer, int offset, int length) {
+    Parsed parsed = parseExactly(buffer, offset, length);
+    BigDecimal exact = parsed.value();
+    if (exact == null) {
+      return parsed;
+    }
+    BigDecimal rounded = round(exact);
+    return rounded.abs().compareTo(GREATEST) > 0
+        ? Parsed.INVALID
+        : new Parsed(Kind.FINITE, rounded);
+  }
+
+  /** As {@link #parse}, without the rounding, which takes most of its time. */
+  public static Parsed parseExactly(byte[] buffer, int offset, int length) {
     if (length == 0 || length > MAX_TEXT_BYTES) {
       return Parsed.INVALID;
     }
@@ -81,13 +94,7 @@ final class ExtendedFloat {
       return new Parsed(Kind.FINITE, BigDecimal.ZERO);
     }
     long order = (long) exact.precision() - exact.scale();
-    if (Math.abs(order) > MAX_DECIMAL_EXPONENT) {
-      return Parsed.INVALID;
-    }
-    BigDecimal rounded = round(exact);
-    return rounded.abs().compareTo(GREATEST) > 0
-        ? Parsed.INVALID
-        : new Parsed(Kind.FINITE, rounded);
+    return Math.abs(order) > MAX_DECIMAL_EXPONENT ? Parsed.INVALID : new Parsed(Kind.FINITE, exact);
   }
 
   private static @Nullable BigDecimal decimal(String text) {

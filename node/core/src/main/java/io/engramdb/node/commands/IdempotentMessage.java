@@ -66,7 +66,7 @@ final class IdempotentMessage {
 
   /** Notes which entry it becomes; to be called before the stream gets that. */
   void remember(ExecutionContext cx, StreamValue stream, StreamId entry, ValueLimits limits) {
-    cx.keyspaces().meetStreamOfRedis88();
+    cx.keyspaces().meetValueOfRedis88();
     boolean isFirst = stream.messages() == null;
     IdempotentMessages messages = stream.ownMessages();
     if (isFirst && !cx.replaying()) {

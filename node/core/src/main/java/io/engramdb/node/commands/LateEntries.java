@@ -148,7 +148,7 @@ public final class LateEntries {
     if (unread) {
       UndeliveredEntries.add(cx, group, id);
     } else {
-      cx.keyspaces().meetStreamOfRedis88();
+      cx.keyspaces().meetValueOfRedis88();
       group.release(id, null, 0);
     }
   }

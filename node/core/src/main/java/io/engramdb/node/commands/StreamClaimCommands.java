@@ -439,7 +439,7 @@ final class StreamClaimCommands implements CommandFamily {
       if (pending != null || (release.force && stream.contains(id))) {
         if (released == 0) {
           cx.db().editUnwatched(entry);
-          cx.keyspaces().meetStreamOfRedis88();
+          cx.keyspaces().meetValueOfRedis88();
         }
         long count = release.countAfter(pending);
         if (count != countOfAlike && !alike.isEmpty()) {

@@ -121,7 +121,7 @@ final class StreamProducerCommands implements CommandFamily {
     boolean decided = cx.replaying() || (cx.keepsExpired() && present == null);
     if (decided || seconds != presentSeconds || maxMessages != presentMessages) {
       cx.db().editUnwatched(entry);
-      cx.keyspaces().meetStreamOfRedis88();
+      cx.keyspaces().meetValueOfRedis88();
       stream.ownMessages().configure(seconds, maxMessages);
       StreamEffects.configure(cx, args, seconds, maxMessages);
     }
@@ -168,7 +168,7 @@ final class StreamProducerCommands implements CommandFamily {
     }
     if (present == null) {
       cx.db().editUnwatched(entry);
-      cx.keyspaces().meetStreamOfRedis88();
+      cx.keyspaces().meetValueOfRedis88();
       stream.ownMessages().remember(producer, message, id);
     }
     reply.ok();

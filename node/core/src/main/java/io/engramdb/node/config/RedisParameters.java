@@ -239,6 +239,9 @@ final class RedisParameters {
     t.integer("hash-max-listpack-value", 64, 0, LONG).alias("hash-max-ziplist-value").tunable();
     t.integer("list-max-listpack-size", -2, -INT - 1, INT).alias("list-max-ziplist-size").tunable();
     t.integer("list-compress-depth", 0, 0, INT).withoutEffect();
+    t.integer("array-slice-size", 4096, 256, 65536).withoutEffect();
+    t.integer("array-sparse-kmax", 10, 0, 256).withoutEffect();
+    t.integer("array-sparse-kmin", 5, 0, 256).withoutEffect();
     t.integer("set-max-intset-entries", 512, 0, LONG).tunable();
     t.integer("set-max-listpack-entries", 128, 0, LONG).tunable();
     t.integer("set-max-listpack-value", 64, 0, LONG).tunable();

@@ -439,10 +439,13 @@ public final class Keyspace {
 
   private void meet(Entry entry, Value value) {
     if (value instanceof StreamValue stream && stream.isOfRedis88()) {
-      owner.meetStreamOfRedis88();
+      owner.meetValueOfRedis88();
     } else if (value instanceof ModuleValue module) {
       owner.modules().checkRegistered(module);
       requestUpkeep(entry, module);
+      if (module.isOfRedis88()) {
+        owner.meetValueOfRedis88();
+      }
     }
   }
 

@@ -32,7 +32,7 @@ public final class KeyspaceValidator {
               owner.walk != null || entry.mark() == owner.mark,
               "an entry is marked for a snapshot that does not run");
           Invariant.check(
-              owner.hasStreamsOfRedis88()
+              owner.hasValuesOfRedis88()
                   || !(value instanceof StreamValue stream && stream.isOfRedis88()),
               "nobody was told of what a stream has");
           sizeBytes[0] += entry.objectBytes();

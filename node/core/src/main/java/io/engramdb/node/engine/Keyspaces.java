@@ -65,8 +65,8 @@ public final class Keyspaces {
   /** Whether others have to do something, too. */
   private boolean severalBusy;
 
-  /** Some stream has, or had, what servers before Redis 8.8 know nothing of. */
-  private boolean streamsOfRedis88;
+  /** Some value has, or had, what servers before Redis 8.8 know nothing of. */
+  private boolean valuesOfRedis88;
 
   private LargestValues largest = new LargestValues();
 
@@ -323,16 +323,16 @@ public final class Keyspaces {
   }
 
   /**
-   * Whether a stream may have what servers before Redis 8.8 know nothing of: messages of idempotent
-   * producers, released entries.
+   * Whether a value may have what servers before Redis 8.8 know nothing of: an array, or a stream's
+   * messages of idempotent producers and released entries.
    */
-  public boolean hasStreamsOfRedis88() {
-    return streamsOfRedis88;
+  public boolean hasValuesOfRedis88() {
+    return valuesOfRedis88;
   }
 
-  /** To be called when a stream that is here gets such a thing. */
-  public void meetStreamOfRedis88() {
-    streamsOfRedis88 = true;
+  /** To be called when a value that is here gets such a thing. */
+  public void meetValueOfRedis88() {
+    valuesOfRedis88 = true;
   }
 
   /** Changes so far as INFO reports them. */
@@ -504,7 +504,7 @@ public final class Keyspaces {
   public void reset() {
     resetKeys();
     states.resetUncommitted();
-    streamsOfRedis88 = false;
+    valuesOfRedis88 = false;
   }
 
   /** Drops all keys without logging that, and abandons a running snapshot. */
@@ -532,7 +532,7 @@ public final class Keyspaces {
       databases[i].takeOver(other.databases[i]);
     }
     states.takeOver(other.states);
-    streamsOfRedis88 = other.streamsOfRedis88;
+    valuesOfRedis88 = other.valuesOfRedis88;
     changeCount++;
     observer.reloaded();
   }

@@ -247,7 +247,7 @@ final class SnapshotRun {
   }
 
   private static int version(Keyspaces keyspaces) {
-    if (keyspaces.hasStreamsOfRedis88()) {
+    if (keyspaces.hasValuesOfRedis88()) {
       return RdbVersion.REDIS_8_8;
     }
     for (int i = 0; i < keyspaces.count(); i++) {

@@ -4,6 +4,7 @@ import io.engramdb.node.checkpoint.ShardSnapshotter;
 import io.engramdb.node.checkpoint.SlotExport;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.SnapshotStatus;
+import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.rdb.ExportWriter;
 import io.engramdb.node.rdb.RdbTee;
@@ -318,20 +319,21 @@ public final class ReplicaFeed {
       // Another shard takes whatever there is: then the answer, for which a file may have to be
       // read,
       // does not matter.
-      boolean expires = !request.slots && fieldsExpire(snapshot, file);
+      int version = request.slots ? RdbVersion.NEWEST_WRITTEN : oldestVersion(snapshot, file);
+      boolean expires = !request.slots && version >= RdbVersion.REDIS_7_4;
       commands =
           new ReplicaCommands(member.commands(), expires, request.slots, member.moduleTypes());
       announceFullSync(snapshot.index());
       if (request.endMark) {
         String mark = mark(snapshot);
         send("$EOF:" + mark + "\r\n");
-        write(opened, expires, new Pieces());
+        write(opened, version, new Pieces());
         send(mark);
       } else {
         Counter counter = new Counter();
-        write(opened, expires, counter);
+        write(opened, version, counter);
         send("$" + counter.sizeBytes + "\r\n");
-        write(opened, expires, new Pieces());
+        write(opened, version, new Pieces());
       }
     }
     return new LogCursor(member.log(), snapshot.index() + 1).continuing(snapshot.runningChecksum());
@@ -386,17 +388,18 @@ public final class ReplicaFeed {
   }
 
   /**
-   * Whether version 12 is needed, which Redis 7.0 and 7.2 can't load. A later one may be there for
-   * what streams have, which replicas are not told.
+   * The oldest version that a replica can get: 12 if fields expire, and 14 for arrays. The snapshot
+   * may have a later one for what streams have, which replicas are not told.
    */
-  private static boolean fieldsExpire(SnapshotManifest snapshot, SeekableByteChannel file)
+  private static int oldestVersion(SnapshotManifest snapshot, SeekableByteChannel file)
       throws IOException {
     if (snapshot.rdbVersion() <= RdbVersion.REDIS_7_4) {
-      return snapshot.rdbVersion() == RdbVersion.REDIS_7_4;
+      boolean expires = snapshot.rdbVersion() == RdbVersion.REDIS_7_4;
+      return expires ? RdbVersion.REDIS_7_4 : RdbVersion.REDIS_7_0;
     }
-    ExpiringFields fields = new ExpiringFields();
-    reader(file).read(fields);
-    return fields.found;
+    NeededVersion needed = new NeededVersion();
+    reader(file).read(needed);
+    return needed.version;
   }
 
   private static RdbReader reader(SeekableByteChannel file) throws IOException {
@@ -452,11 +455,9 @@ public final class ReplicaFeed {
     return ageMs >= 0 && ageMs < YOUNG_MS && member.log().firstIndex() <= snapshot.index() + 1;
   }
 
-  private void write(Opened opened, boolean expires, OutputStream to) throws IOException {
+  private void write(Opened opened, int version, OutputStream to) throws IOException {
     RdbReader from = reader(opened.file);
     try (OutputStream buffered = new BufferedOutputStream(to, PIECE_BYTES)) {
-      int older = expires ? RdbVersion.REDIS_7_4 : RdbVersion.REDIS_7_0;
-      int version = request.slots ? RdbVersion.NEWEST_WRITTEN : older;
       // Only Engram asks for log positions, and it builds the caches of module values itself.
       RdbWriter writer =
           request.logIndex
@@ -495,16 +496,25 @@ public final class ReplicaFeed {
     void take(byte[] source) throws IOException;
   }
 
-  /** Looks for a field of a hash that expires. */
-  private static final class ExpiringFields extends ModuleSkippingVisitor {
-    private boolean found;
+  /** Looks for arrays, and for hash fields that expire. */
+  private static final class NeededVersion extends ModuleSkippingVisitor {
+    private int version = RdbVersion.REDIS_7_0;
 
     @Override
     protected void begin(RdbKey key, Kind kind, long count) {}
 
     @Override
     public void field(byte[] field, byte[] value, long expireAtMs) {
-      found |= expireAtMs != RdbKey.NO_EXPIRY;
+      if (expireAtMs != RdbKey.NO_EXPIRY) {
+        version = Math.max(version, RdbVersion.REDIS_7_4);
+      }
+    }
+
+    @Override
+    protected void beginModule(RdbKey key, String module) {
+      if (module.equals(ModuleType.ARRAY)) {
+        version = RdbVersion.REDIS_8_8;
+      }
     }
   }
 

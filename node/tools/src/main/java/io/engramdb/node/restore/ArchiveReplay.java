@@ -204,7 +204,7 @@ public final class ArchiveReplay {
                     file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                 key),
             BUFFER_BYTES)) {
-      int version = keyspaces.hasStreamsOfRedis88() ? RdbVersion.REDIS_8_8 : RdbVersion.REDIS_7_4;
+      int version = keyspaces.hasValuesOfRedis88() ? RdbVersion.REDIS_8_8 : RdbVersion.REDIS_7_4;
       RdbWriter writer = new RdbWriter(out, version, false);
       writer.header(writer.version());
       // Of several shards that are restored one alone has the say about a slot.

@@ -18,6 +18,9 @@ public record ModuleType(
     Loader loader,
     boolean hasExportedForm) {
 
+  /** The one name that is no module's. RDB stores such values as type 28, from version 14 on. */
+  public static final String ARRAY = "array";
+
   private static final int MAX_ENCODING_VERSION = 1023;
 
   /** Reads what {@link ModuleValue#save} or a Redis module wrote. Any thread. */
@@ -37,7 +40,7 @@ public record ModuleType(
   }
 
   public ModuleType {
-    if (!name.matches("[A-Za-z0-9_-]{9}")) {
+    if (!name.equals(ARRAY) && !name.matches("[A-Za-z0-9_-]{9}")) {
       throw new IllegalArgumentException(name + ": must be nine letters, digits, - or _");
     }
     if (encodingVersion < 0 || encodingVersion > MAX_ENCODING_VERSION) {

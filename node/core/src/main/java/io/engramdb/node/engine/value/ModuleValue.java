@@ -59,6 +59,11 @@ public abstract non-sealed class ModuleValue extends Value {
   /** Takes one short step towards a complete cache. Changes no saved item, and not the size. */
   public void upkeep() {}
 
+  /** Whether only Redis 8.8's RDB version has a form for it. */
+  public final boolean isOfRedis88() {
+    return moduleType().name().equals(ModuleType.ARRAY);
+  }
+
   @Override
   public final ValueType type() {
     return ValueType.MODULE;

@@ -81,6 +81,9 @@ final class RequestTouches {
       case ADDS_MEMBERS -> members(Mode.ASSIGN);
       case SCORES_MEMBERS -> scoredMembers(command.rule().members() == Members.LOCATED ? 2 : 1);
       case SETS_ELEMENT -> touches.add(new Touch(part('l', hash(2)), Mode.ASSIGN, hash(3), 1));
+      case SETS_INDEXES -> indexes(Mode.ASSIGN);
+      case REMOVES_INDEXES -> indexes(Mode.REMOVE);
+      case SETS_CONSECUTIVE_INDEXES -> consecutiveIndexes();
       case ADJUSTS_EXISTING -> touches.add(new Touch(Touch.VALUE, Mode.ADJUST, Touch.UNKNOWN, 1));
       case ADDS_ENTRY -> create(part('x', hash(3)), 4);
       case CREATES_FILTER -> create(part('f', 0), 2);
@@ -118,6 +121,21 @@ final class RequestTouches {
     int length = request.count() > 3 ? Math.min(request.length(3), MAX_RANGE_CELLS) : 0;
     for (int i = 0; i < length; i++) {
       assign(part('r', offset + i), PRESENT + (request.array()[request.offset(3) + i] & 0xFF));
+    }
+  }
+
+  private void indexes(Mode mode) {
+    int step = mode == Mode.ASSIGN ? 2 : 1;
+    for (int word = 2; word < request.count() && !isFull(); word += step) {
+      long content = mode == Mode.ASSIGN ? hash(word + 1) : Touch.UNKNOWN;
+      touches.add(new Touch(part('a', request.longOr(word, hash(word))), mode, content));
+    }
+  }
+
+  private void consecutiveIndexes() {
+    long first = request.longOr(2, hash(2));
+    for (int word = 3; word < request.count() && !isFull(); word++) {
+      assign(part('a', first + word - 3), hash(word));
     }
   }
 
