@@ -62,6 +62,7 @@ final class ServerReport {
           "errorstats",
           "cluster",
           "keyspace",
+          "keysizes",
           "flash",
           "raft");
 
@@ -115,6 +116,7 @@ final class ServerReport {
     section(wanted, "cluster", "Cluster", this::cluster);
     if (!seesOneShard) {
       section(wanted, "keyspace", "Keyspace", this::keyspace);
+      section(wanted, "keysizes", "Keysizes", () -> KeySizesReport.write(keyspaces, this::line));
     }
     for (MetricSource source : services.metrics().sources()) {
       SourceInfo info = new SourceInfo(source, this::line);

@@ -24,6 +24,9 @@ final class ColdTable {
   private static final int RECORD_BYTES = 2;
   private static final int HEAP_BYTES = 3;
 
+  /** In the second int, the type's byte and the size's bin lie below the id. */
+  private static final int ID_HIGH_SHIFT = Byte.SIZE + KeySizes.BIN_BITS;
+
   private static final int MAX_DUE_HASHES = 64;
   private static final int MAX_DUE_BYTES = 1 << 20;
 
@@ -118,7 +121,7 @@ final class ColdTable {
     long at = entry.address();
     int high = records.trailer(at, ID_HIGH_AND_TYPE);
     long id =
-        ((long) (high >>> Byte.SIZE) << Integer.SIZE)
+        ((long) (high >>> ID_HIGH_SHIFT) << Integer.SIZE)
             | Integer.toUnsignedLong(records.trailer(at, ID_LOW));
     ModuleType module = tier.keyspaces.modules().types().ofTag(high & 0xFF);
     return new ColdRecord(
@@ -129,7 +132,11 @@ final class ColdTable {
         records.trailer(at, HEAP_BYTES));
   }
 
-  private void setRecord(Entry entry, ColdRecord record) {
+  int sizeBinOf(Entry entry) {
+    return (records.trailer(entry.address(), ID_HIGH_AND_TYPE) >>> Byte.SIZE) % KeySizes.BINS;
+  }
+
+  private void setRecord(Entry entry, ColdRecord record, int sizeBin) {
     long at = entry.address();
     long id = record.key().id();
     records.setTrailer(at, ID_LOW, (int) id);
@@ -138,7 +145,8 @@ final class ColdTable {
         module != null
             ? tier.keyspaces.modules().types().tagOf(module)
             : ValueCodec.tagOf(record.type());
-    records.setTrailer(at, ID_HIGH_AND_TYPE, ((int) (id >>> Integer.SIZE) << Byte.SIZE) | tag);
+    int idHigh = (int) (id >>> Integer.SIZE) << ID_HIGH_SHIFT;
+    records.setTrailer(at, ID_HIGH_AND_TYPE, idHigh | (sizeBin << Byte.SIZE) | tag);
     records.setTrailer(at, RECORD_BYTES, record.recordBytes());
     records.setTrailer(at, HEAP_BYTES, record.heapBytes());
   }
@@ -182,8 +190,9 @@ final class ColdTable {
     }
     count(entry, -1);
     keys.objectBytes -= entry.objectBytes();
+    int sizeBin = entry.sizeBin();
     entry.makeCold(entry.fieldsExpire() ? new ColdHash((HashValue) entry.value()) : null);
-    setRecord(entry, record);
+    setRecord(entry, record, sizeBin);
     keys.objectBytes += entry.objectBytes();
     count(entry, 1);
     tier.spills++;
@@ -233,6 +242,7 @@ final class ColdTable {
     }
     count(entry, -1);
     keys.objectBytes -= entry.objectBytes();
+    keys.sizes.add(entry, -1);
     records.makeResident(entry.address());
     if (value.changesWithoutEdit() || !tier.keepsCopies()) {
       deleteCopy(entry);

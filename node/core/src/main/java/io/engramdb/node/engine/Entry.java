@@ -10,6 +10,7 @@ import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueCodec;
+import io.engramdb.node.engine.value.ValueLength;
 import io.engramdb.node.engine.value.ValueType;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -313,6 +314,22 @@ public final class Entry {
       return ValueCodec.typeOf(records().stringArray(at)[records().stringOffset(at)]);
     }
     return isPlainString() ? ValueType.STRING : ((Value) records().object(at)).type();
+  }
+
+  /** The value's bin in {@link KeySizes}. Does not read a cold value. */
+  int sizeBin() {
+    long at = address();
+    if (records().isCold(at)) {
+      return table.cold().sizeBinOf(this);
+    } else if (records().isString(at)) {
+      return KeySizes.binOf(records().inlineLength(at));
+    } else if (records().isCollection(at)) {
+      return KeySizes.binOf(
+          ValueLength.ofInline(records().stringArray(at), records().stringOffset(at)));
+    }
+    Object value = records().object(at);
+    return KeySizes.binOf(
+        value instanceof byte[] string ? string.length : ValueLength.of((Value) value));
   }
 
   /** What TYPE answers. Does not read a cold value. */

@@ -27,6 +27,7 @@ final class KeyTable {
   final ExpiryIndex expiries = new ExpiryIndex(records);
   final FieldExpiryIndex fieldExpiries = new FieldExpiryIndex(records);
 
+  final KeySizes sizes = new KeySizes();
   final OpenCollections open = new OpenCollections();
   final UpkeepQueue upkeep = new UpkeepQueue();
   final InlineEncoder encoder = new InlineEncoder();
@@ -45,6 +46,7 @@ final class KeyTable {
 
   /** Adds an entry to the memory account, and returns the bytes of its objects. */
   long charge(Entry entry) {
+    sizes.add(entry, 1);
     long bytes = entry.objectBytes();
     objectBytes += bytes;
     if (cold != null) {
@@ -55,6 +57,7 @@ final class KeyTable {
 
   /** Reverses {@link #charge} before a value changes or goes, and deletes its copy on flash. */
   long discharge(Entry entry) {
+    sizes.add(entry, -1);
     long bytes = entry.objectBytes();
     objectBytes -= bytes;
     if (cold != null) {
@@ -237,5 +240,6 @@ final class KeyTable {
     index.validate();
     expiries.validate();
     fieldExpiries.validate();
+    sizes.validate(this);
   }
 }

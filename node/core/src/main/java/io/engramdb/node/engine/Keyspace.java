@@ -90,6 +90,11 @@ public final class Keyspace {
         averageTimeToLiveMs());
   }
 
+  /** Includes hidden keys. */
+  public KeySizes sizes() {
+    return keys.sizes;
+  }
+
   public int expiringCount() {
     return keys.expiries.size();
   }
@@ -537,6 +542,10 @@ public final class Keyspace {
     changing(entry);
     if (entry.keepsString(length)) {
       noteOverwrite(entry);
+      int oldBin = KeySizes.binOf(entry.stringLength());
+      if (oldBin != KeySizes.binOf(length) && !edited.contains(entry)) {
+        keys.sizes.moveString(oldBin, KeySizes.binOf(length));
+      }
       entry.setString(source, offset, length);
       heedWaste();
       return;

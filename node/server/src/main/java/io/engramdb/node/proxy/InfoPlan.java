@@ -24,7 +24,8 @@ final class InfoPlan implements Plan {
   private boolean coversAllSlots;
 
   static boolean namesKeyspace(Args args) {
-    return IntStream.range(1, args.count()).anyMatch(i -> args.is(i, "KEYSPACE"));
+    return IntStream.range(1, args.count())
+        .anyMatch(i -> args.is(i, "KEYSPACE") || args.is(i, "KEYSIZES"));
   }
 
   @Override
@@ -55,8 +56,10 @@ final class InfoPlan implements Plan {
     String rest = COUNTS.matcher(body).replaceAll("");
     String merged =
         coversAllSlots && replies.size() == parts.size()
-            ? rest.replace(HEADING, HEADING + total(replies))
-            : rest.replace("\r\n" + HEADING, "");
+            ? KeySizesTotal.replace(
+                rest.replace(HEADING, HEADING + total(replies)),
+                replies.stream().map(Replies::text).toList())
+            : KeySizesTotal.remove(rest.replace("\r\n" + HEADING, ""));
     return List.of(Replies.header((char) first[0], merged.length() - 2L), Words.of(merged));
   }
 

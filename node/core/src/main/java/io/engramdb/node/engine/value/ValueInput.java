@@ -50,6 +50,11 @@ final class ValueInput {
     return Arrays.copyOfRange(bytes, position - length, position);
   }
 
+  void skipBytes() {
+    int length = length();
+    position += length;
+  }
+
   /** Reads the length of a byte string, whose content follows. */
   int length() {
     int length = count();
