@@ -60,7 +60,8 @@ final class Descriptions {
       list-max-listpack-size: The size of a list's chunks: a number of elements, or -1 to -5 for \
       4 to 64 KiB.
       maxmemory-policy: What a full shard does. noeviction refuses writes that need memory, \
-      allkeys-* evicts any key, and volatile-* evicts only keys with a TTL.
+      allkeys-* evicts any key, and volatile-* evicts only keys with a TTL. *-lru evicts by \
+      the last access, and *-lrm by the last write.
       maxmemory-samples: Keys that are compared to choose one for eviction. More are more \
       accurate and cost more CPU time.
       notify-keyspace-events: The changes that are published through Pub/Sub, one letter for each \

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,6 +116,7 @@ public final class ConfigTable {
     private String reason = "";
     private boolean hidden;
     private FeatureVersion since = FeatureVersion.INITIAL;
+    private Predicate<String> isNew = _ -> true;
     private Parameter.@Nullable Access access;
 
     Row(String name, ParameterType type, String initial) {
@@ -181,6 +183,12 @@ public final class ConfigTable {
       return this;
     }
 
+    /** Only the values that match, as they were given, need this feature version. */
+    public Row since(FeatureVersion version, Predicate<String> newValues) {
+      isNew = newValues;
+      return since(version);
+    }
+
     private Parameter.Access access() {
       if (access != null) {
         return access;
@@ -191,7 +199,7 @@ public final class ConfigTable {
     private Parameter toParameter() {
       try {
         String canonical = type.canonical(initial);
-        return new Parameter(name, alias, type, canonical, use, reason, hidden, access(), since);
+        return new Parameter(name, alias, type, canonical, use, reason, hidden, access(), since, isNew);
       } catch (ConfigException wrong) {
         throw new IllegalArgumentException(name + ": " + wrong.getMessage(), wrong);
       }

@@ -1,6 +1,7 @@
 package io.engramdb.node.config;
 
 import io.engramdb.node.base.FeatureVersion;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param initial canonical default
  * @param reason for {@link Use#FIXED}: why another value is refused; otherwise empty
  * @param hidden shown only to who asks for it by its name
- * @param since the feature version that another value than the default needs
+ * @param since the feature version that a new value other than the default needs
+ * @param isNew selects those values
  */
 public record Parameter(
     String name,
@@ -22,7 +24,8 @@ public record Parameter(
     String reason,
     boolean hidden,
     Access access,
-    FeatureVersion since) {
+    FeatureVersion since,
+    Predicate<String> isNew) {
 
   /** Who may set the parameter in a managed cluster. */
   public enum Access {
@@ -56,7 +59,7 @@ public record Parameter(
 
   /** Returns the version that an assignment needs. Earlier releases behave as with the default. */
   public FeatureVersion requiredVersion(String value) {
-    return value.equals(initial) ? FeatureVersion.INITIAL : since;
+    return value.equals(initial) || !isNew.test(value) ? FeatureVersion.INITIAL : since;
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.engramdb.node.config;
 
 import io.engramdb.node.base.Endpoint;
+import io.engramdb.node.base.FeatureVersion;
 
 /**
  * The directives of redis.conf 7.2. Tools read many of them; those that tune a mechanism which this
@@ -206,10 +207,12 @@ final class RedisParameters {
         "volatile-lfu",
         "volatile-random",
         "volatile-ttl",
+        "volatile-lrm",
         "allkeys-lru",
         "allkeys-lfu",
         "allkeys-random",
-        "noeviction");
+        "allkeys-lrm",
+        "noeviction").since(FeatureVersion.CLOCK_STEPS, name -> name.matches("(?i).*-lrm"));
     t.row("maxmemory-clients", ParameterType.memoryOrPercent(), "0");
     t.integer("maxmemory-samples", 5, 1, 64).tunable();
     t.integer("maxmemory-eviction-tenacity", 10, 0, 100).tunable();

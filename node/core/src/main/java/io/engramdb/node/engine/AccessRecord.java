@@ -26,6 +26,12 @@ public final class AccessRecord {
   /** A count does not decay after the clock was set back by up to this much. */
   private static final int MAX_STEP_MINUTES = 2 * 24 * 60;
 
+  /**
+   * Where eviction ignores reads, the flash tier still needs them. These low bits of the ticks then
+   * hold the second of the last access of any kind.
+   */
+  private static final int USE_MASK = 0x3F;
+
   /** The directive {@code maxmemory-policy}. */
   public EvictionPolicy policy = EvictionPolicy.NOEVICTION;
 
@@ -58,13 +64,26 @@ public final class AccessRecord {
 
   /** The bits of a new key. */
   int created(long nowMs) {
-    return policy.countsAccesses() ? minuteBits(nowMs) | FIRST_COUNT : clock(nowMs);
+    return policy.countsAccesses() ? minuteBits(nowMs) | FIRST_COUNT : withUse(clock(nowMs), nowMs);
+  }
+
+  /** The bits after a read. */
+  int read(int bits, long nowMs) {
+    return policy.ignoresReads() ? withUse(bits, nowMs) : accessed(bits, nowMs);
+  }
+
+  private boolean recordsUse() {
+    return usesTicks && policy.ignoresReads();
+  }
+
+  private int withUse(int bits, long nowMs) {
+    return recordsUse() ? (bits & ~USE_MASK) | ((int) (nowMs / 1000) & USE_MASK) : bits;
   }
 
   /** The bits after one more access. */
   int accessed(int bits, long nowMs) {
     if (!policy.countsAccesses()) {
-      return clock(nowMs);
+      return withUse(clock(nowMs), nowMs);
     }
     int count = count(bits, nowMs);
     if (count < MAX_COUNT) {
@@ -106,6 +125,11 @@ public final class AccessRecord {
     // In 32 bits the difference stays right when the seconds themselves no longer fit.
     int idle = clock(nowMs) - bits;
     return usesTicks && idle < -MAX_SKEW_TICKS ? Integer.toUnsignedLong(idle) : Math.max(0, idle);
+  }
+
+  /** The larger, the sooner the value moves to flash. */
+  long coldness(int bits, long nowMs) {
+    return recordsUse() ? (nowMs / 1000 - bits) & USE_MASK : worthlessness(bits, nowMs);
   }
 
   /** The larger, the sooner the key goes. */

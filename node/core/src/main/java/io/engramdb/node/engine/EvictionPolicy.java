@@ -9,6 +9,8 @@ public enum EvictionPolicy {
   VOLATILE_LFU(true, Order.FREQUENCY),
   VOLATILE_RANDOM(true, Order.RANDOM),
   VOLATILE_TTL(true, Order.EXPIRY),
+  VOLATILE_LRM(true, Order.UNMODIFIED),
+  ALLKEYS_LRM(false, Order.UNMODIFIED),
   ALLKEYS_LRU(false, Order.IDLE),
   ALLKEYS_LFU(false, Order.FREQUENCY),
   ALLKEYS_RANDOM(false, Order.RANDOM);
@@ -17,6 +19,7 @@ public enum EvictionPolicy {
   enum Order {
     NONE,
     IDLE,
+    UNMODIFIED,
     FREQUENCY,
     RANDOM,
     EXPIRY
@@ -37,9 +40,14 @@ public enum EvictionPolicy {
     return order == Order.FREQUENCY;
   }
 
+  /** Whether only changes make a key recent. */
+  public boolean ignoresReads() {
+    return order == Order.UNMODIFIED;
+  }
+
   /** Whether each value has to know of its own accesses. */
   public boolean needsAccesses() {
-    return order == Order.FREQUENCY || order == Order.IDLE;
+    return order == Order.FREQUENCY || order == Order.IDLE || order == Order.UNMODIFIED;
   }
 
   /** The policy that the configuration calls so. */

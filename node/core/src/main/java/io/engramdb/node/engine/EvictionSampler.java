@@ -49,7 +49,7 @@ final class EvictionSampler {
           case NONE -> false;
           case RANDOM -> evictAny();
           case EXPIRY -> evictSoonest();
-          case IDLE, FREQUENCY -> evictWorst(nowMs);
+          case IDLE, UNMODIFIED, FREQUENCY -> evictWorst(nowMs);
         };
     spared = SparedKeys.NONE;
     return evicted;

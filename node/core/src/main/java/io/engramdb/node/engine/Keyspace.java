@@ -132,9 +132,11 @@ public final class Keyspace {
     if (keys.cold != null) {
       keys.cold.noteRead(entry);
     }
-    accessed(entry);
-    if (owner.accessListener() instanceof AccessListener listener && owner.tracksAccess()) {
-      listener.read(index, entry);
+    if (owner.tracksAccess()) {
+      entry.setAccess(owner.access().read(entry.access(), owner.nowMs()));
+      if (owner.accessListener() instanceof AccessListener listener) {
+        listener.read(index, entry);
+      }
     }
     return entry;
   }
@@ -179,9 +181,17 @@ public final class Keyspace {
     }
   }
 
+  /** An order by the last write must also hold on replicas, and under CLIENT NO-TOUCH. */
   private void accessed(Entry entry) {
-    if (owner.tracksAccess()) {
+    if (owner.tracksAccess() || owner.access().policy.ignoresReads()) {
       entry.setAccess(owner.access().accessed(entry.access(), owner.nowMs()));
+    }
+  }
+
+  private void noteExpiryChange(Entry entry) {
+    owner.changeCount++;
+    if (owner.access().policy.ignoresReads()) {
+      accessed(entry);
     }
   }
 
@@ -676,7 +686,7 @@ public final class Keyspace {
     Invariant.check(expireAtMs >= 0, "expireAtMs=%d", expireAtMs);
     changing(entry);
     owner.observer().expirySet(index, entry);
-    owner.changeCount++;
+    noteExpiryChange(entry);
     long changeMs = entry.expires() ? expireAtMs - expireAtMs(entry) : expireAtMs;
     expirySumMs += changeMs;
     perSlot.addExpiry(entry, entry.expires() ? 0 : 1, changeMs);
@@ -694,7 +704,7 @@ public final class Keyspace {
     }
     changing(entry);
     owner.observer().expiryCleared(index, entry);
-    owner.changeCount++;
+    noteExpiryChange(entry);
     dropExpiry(entry);
     return true;
   }

@@ -22,7 +22,7 @@ final class PromotionFilter {
 
   private long updatedMs;
 
-  /** The {@link AccessRecord#worthlessness} of the last value that was spilled. */
+  /** The {@link AccessRecord#coldness} of the last value that was spilled. */
   private long spilledRank;
 
   PromotionFilter(Keyspaces keyspaces) {
@@ -49,6 +49,6 @@ final class PromotionFilter {
   }
 
   private long rankOf(Entry entry) {
-    return keyspaces.access().worthlessness(entry.access(), keyspaces.nowMs());
+    return keyspaces.access().coldness(entry.access(), keyspaces.nowMs());
   }
 }

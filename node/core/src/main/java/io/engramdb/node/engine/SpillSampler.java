@@ -111,7 +111,7 @@ final class SpillSampler {
     Consumer<Entry> collector =
         entry -> {
           if (qualifies(cold, entry, onlyCopied)) {
-            long rank = keyspaces.access().worthlessness(entry.access(), keyspaces.nowMs());
+            long rank = keyspaces.access().coldness(entry.access(), keyspaces.nowMs());
             sample.add(new Candidate(database, entry.hash(), entry.access(), rank));
             sampledBytes += entry.valueBytes();
           }

@@ -63,7 +63,7 @@ public final class AccessHints implements AccessListener {
   public static void apply(Keyspaces keyspaces, Operation hint) {
     Keyspace keyspace = keyspaces.database(hint.database());
     Entry entry = keyspace.inspect(hint.key());
-    if (entry != null) {
+    if (entry != null && !keyspaces.access().policy.ignoresReads()) {
       Args words = hint.command();
       int frequency = Math.clamp(words.count() > 2 ? words.longOr(2, 0) : 0, 0, MAX_FREQUENCY);
       keyspace.setIdleSeconds(entry, 0);
@@ -71,9 +71,10 @@ public final class AccessHints implements AccessListener {
     }
   }
 
-  /** Whether the eviction policy looks at accesses, and all regions understand hints. */
+  /** Whether the eviction policy looks at reads, and all regions understand hints. */
   public boolean isWanted() {
     return keyspaces.access().policy.needsAccesses()
+        && !keyspaces.access().policy.ignoresReads()
         && sink.groupVersion().supportsExtendedOperations();
   }
 
