@@ -15,6 +15,8 @@ public enum EventClass {
   ARRAY('a'),
   MISSED('m'),
   NEW('n'),
+  OVERWRITTEN('o'),
+  TYPE_CHANGED('c'),
   /** For events that Redis' module sends in one of these classes and Valkey's in the other. */
   MODULE_OR_GENERIC('d');
 
@@ -29,11 +31,11 @@ public enum EventClass {
     return 1 << ordinal();
   }
 
-  /** The classes that letters name; {@code A} stands for all but {@link #MISSED}, {@link #NEW}. */
+  /** The classes that letters name; {@code A} stands for all but m, n, o and c. */
   public static int bits(String letters) {
     int bits = 0;
     for (EventClass each : values()) {
-      boolean ofAll = each != MISSED && each != NEW && letters.indexOf('A') >= 0;
+      boolean ofAll = "mnoc".indexOf(each.letter) < 0 && letters.indexOf('A') >= 0;
       if (ofAll || letters.indexOf(each.letter) >= 0) {
         bits |= each.bit();
       }

@@ -42,9 +42,9 @@ public record KeyEvents(Shape shape, EventClass group, Function<Args, String> na
     EVENT_ONLY,
     /** Only the events that the handler announces, then {@code del} if the key is gone. */
     ANNOUNCED,
-    /** As {@link #EACH_KEY}, but only {@code del} for a key that is gone. */
+    /** The event, then {@code overwritten}; only {@code del} for a key that is gone. */
     RESTORE,
-    /** As {@link #EACH_KEY}, then {@code expire} if an expiry time was set. */
+    /** {@code overwritten}, the event, then {@code expire} if an expiry time was set. */
     SET,
     /** The event, or {@code del} if the destination is gone. */
     STORE,

@@ -262,6 +262,7 @@ final class FieldExpiryCommands implements CommandFamily {
 
   private static void tellOfExpiry(
       ExecutionContext cx, Args args, long expireAtMs, List<Integer> changed) {
+    changed.forEach(word -> HashCommands.announceField(cx, args, word));
     if (isPast(cx, expireAtMs)) {
       recordRemoval(cx, args, changed);
       announce(cx, args, "hdel");
@@ -312,6 +313,7 @@ final class FieldExpiryCommands implements CommandFamily {
         changed = true;
       }
       hash.persist(name);
+      HashCommands.announceField(cx, args, i);
       reply.integer(DONE);
     }
   }
@@ -335,6 +337,7 @@ final class FieldExpiryCommands implements CommandFamily {
           changed = true;
         }
         hash.remove(name);
+        HashCommands.announceField(cx, args, i);
       }
     }
     if (changed && entry != null && hash != null) {
@@ -381,6 +384,7 @@ final class FieldExpiryCommands implements CommandFamily {
           cx.db().edit(entry);
         }
         hash.persist(name);
+        HashCommands.announceField(cx, args, i);
         changed.add(i);
       }
     }
@@ -427,6 +431,7 @@ final class FieldExpiryCommands implements CommandFamily {
         if (time != null) {
           hash.expireAt(name, time.expireAtMs());
         }
+        HashCommands.announceField(cx, args, i);
       }
       options.record(cx, args);
       announce(cx, args, "hset");
@@ -454,6 +459,7 @@ final class FieldExpiryCommands implements CommandFamily {
         hash.remove(name);
         removed.add(i);
       }
+      HashCommands.announceField(cx, args, i);
     }
     if (!removed.isEmpty()) {
       recordRemoval(cx, args, removed);

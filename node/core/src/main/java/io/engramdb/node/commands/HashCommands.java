@@ -313,6 +313,11 @@ final class HashCommands implements CommandFamily {
     return hash;
   }
 
+  /** Names the field at that word in the command's keyspace events. */
+  static void announceField(ExecutionContext cx, Args args, int word) {
+    cx.db().announceField(args.array(), args.offset(word), args.length(word));
+  }
+
   /** The entry of the hash at word 1; WRONGTYPE for another type. */
   private static @Nullable Entry find(ExecutionContext cx, Args args) {
     Entry entry = Typed.findOne(cx, args);
@@ -342,6 +347,7 @@ final class HashCommands implements CommandFamily {
       if (hash.put(Typed.range(args, i), Typed.range(args, i + 1), limits)) {
         added++;
       }
+      announceField(cx, args, i);
     }
     cx.keyspaces().writes().add((args.count() - 2) / 2);
     return added;
@@ -364,6 +370,7 @@ final class HashCommands implements CommandFamily {
       return;
     }
     edit(cx, args, entry).put(Typed.range(args, 2), Typed.range(args, 3), limits);
+    announceField(cx, args, 2);
     reply.integer(1);
   }
 
@@ -383,6 +390,7 @@ final class HashCommands implements CommandFamily {
         }
         if (hash.remove(name)) {
           removed++;
+          announceField(cx, args, i);
         }
       }
       if (hash.size() == 0) {
@@ -412,6 +420,7 @@ final class HashCommands implements CommandFamily {
     }
     ByteRange value = ByteRange.of(Numbers.bytes(sum));
     edit(cx, args, entry).putKeepingExpiry(Typed.range(args, 2), value, limits);
+    announceField(cx, args, 2);
     reply.integer(sum);
   }
 
@@ -438,6 +447,7 @@ final class HashCommands implements CommandFamily {
     byte[] text = ExtendedFloat.text(sum);
     HashValue changed = edit(cx, args, entry);
     changed.putKeepingExpiry(Typed.range(args, 2), ByteRange.of(text), limits);
+    announceField(cx, args, 2);
     recordFloat(cx, args, text, changed.expireAtMs(Typed.range(args, 2)) >= 0);
     reply.bulk(text);
   }

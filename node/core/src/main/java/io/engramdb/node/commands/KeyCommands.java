@@ -202,7 +202,7 @@ final class KeyCommands implements CommandFamily {
     table
         .write("copy", "6.2.0", -3, copied, VERBATIM, KeyCommands::copy)
         .flags(DENYOOM)
-        .add(STORES, events(GENERIC, "copy_to"), DatabaseUse.SELECTED_AND_OPTION);
+        .add(STORES, events(Shape.RESTORE, GENERIC, "copy_to"), DatabaseUse.SELECTED_AND_OPTION);
     List<KeySpec> moved = List.of(KeySpec.key(1).with(RW, ACCESS, UPDATE));
     table
         .write("move", "1.0.0", 3, moved, VERBATIM, KeyCommands::move)

@@ -162,7 +162,7 @@ final class StringCommands implements CommandFamily {
     table
         .write("getset", "1.0.0", 3, exchange, VERBATIM, StringCommands::getSet)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(STRING, "set"), Replaces.IF_STRING);
+        .add(STORES, events(Shape.SET, STRING, "set"), Replaces.IF_STRING);
     table
         .write("getex", "6.2.0", -2, exchange, EFFECTS, StringCommands::getEx)
         .flags(FAST)

@@ -290,7 +290,7 @@ final class RedisParameters {
             SpecialTypes.percentiles("latency-tracking-info-percentiles"),
             "50 99 99.9")
         .tunable();
-    t.row("notify-keyspace-events", SpecialTypes.keyspaceEvents(), "").tunable();
+    t.row("notify-keyspace-events", SpecialTypes.keyspaceEvents(), "").tunable().since(FeatureVersion.CLOCK_STEPS, letters -> letters.matches(".*[aocSTIV].*"));
   }
 
   private static void cluster(ConfigTable.Builder t) {

@@ -59,18 +59,20 @@ final class SpecialTypes {
   /** Classes of keyspace events; {@code A} stands for all that a wildcard subscriber wants. */
   static ParameterType keyspaceEvents() {
     return new ParameterType() {
-      private static final String OF_ALL = "g$lshzxetd";
+      private static final String OF_ALL = "g$lshzxetda";
+      private static final String OTHERS = "ocKEmnSTIV";
+      private static final String LETTERS = "Ag$lshzxeKEtmdnocaSTIV";
 
       @Override
       public String canonical(String value) throws ConfigException {
         for (char letter : value.toCharArray()) {
-          if ("Ag$lshzxeKEtmdn".indexOf(letter) < 0) {
-            throw new ConfigException("Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
+          if (LETTERS.indexOf(letter) < 0) {
+            throw new ConfigException("Invalid event class character. Use '" + LETTERS + "'.");
           }
         }
         boolean all = value.indexOf('A') >= 0 || holdsAll(value);
         StringBuilder flags = new StringBuilder(all ? "A" : "");
-        for (char letter : (all ? "KEmn" : OF_ALL + "KEmn").toCharArray()) {
+        for (char letter : (all ? OTHERS : OF_ALL + OTHERS).toCharArray()) {
           if (value.indexOf(letter) >= 0) {
             flags.append(letter);
           }
@@ -84,7 +86,7 @@ final class SpecialTypes {
 
       @Override
       public String describe() {
-        return "letters of Ag$lshzxeKEtmdn";
+        return "letters of " + LETTERS;
       }
     };
   }

@@ -628,6 +628,11 @@ public final class Keyspace {
     owner.observer().announced(index, buffer, offset, length, event);
   }
 
+  /** Names a field that the running command has changed, for the events of its hash. */
+  public void announceField(byte[] buffer, int offset, int length) {
+    owner.observer().fieldChanged(buffer, offset, length);
+  }
+
   /** Has memory cleaned at the end of the command, if that pays. */
   private void heedWaste() {
     if (keys.isWasteful()) {

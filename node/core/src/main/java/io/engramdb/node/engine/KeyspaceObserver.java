@@ -70,6 +70,9 @@ public interface KeyspaceObserver {
   /** A command causes an event beyond those that its row in the table of events lists. */
   default void announced(int database, byte[] buffer, int offset, int length, String event) {}
 
+  /** The running command has changed this field of its hash. */
+  default void fieldChanged(byte[] buffer, int offset, int length) {}
+
   /**
    * A key was created, removed or replaced, or a stream got an entry. Clients that are blocked on
    * the key try again when the running command has ended.

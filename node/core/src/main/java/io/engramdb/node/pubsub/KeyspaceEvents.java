@@ -7,8 +7,11 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.EventClass;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyEvents.Shape;
+import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.Entry;
-import io.engramdb.node.engine.KeyPredicate;
+import io.engramdb.node.engine.KeyInspector;
+import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.shard.KeyChangeListener;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -16,6 +19,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +41,9 @@ final class KeyspaceEvents implements KeyChangeListener {
     /** Names of events that the command's row does not know of. */
     private final List<String> others = new ArrayList<>(0);
 
+    /** The type before the command, if the key was there and overwrites are reported. */
+    @Nullable String oldType;
+
     boolean added;
     boolean existed;
     boolean toldNew;
@@ -52,13 +59,16 @@ final class KeyspaceEvents implements KeyChangeListener {
 
   private final Publisher publisher;
 
-  /** Keys that a slot move copies or cleans up; they cause no events. */
-  private final KeyPredicate hidden;
+  private final FieldEvents fieldEvents;
+  private final Keyspaces keyspaces;
 
   /** Whether the node replays its own log after a start, which causes no events. */
   private final BooleanSupplier loading;
 
   private final Map<Place, Changes> noted = new LinkedHashMap<>();
+
+  /** The fields that the running command has changed, if they are reported. */
+  private List<byte[]> fields = List.of();
 
   private int classes;
   private boolean byKey;
@@ -74,17 +84,19 @@ final class KeyspaceEvents implements KeyChangeListener {
   /** The hash that is about to lose fields whose time has passed. */
   private byte @Nullable [] losingFields;
 
-  KeyspaceEvents(Publisher publisher, KeyPredicate hidden, BooleanSupplier loading) {
+  KeyspaceEvents(Publisher publisher, Keyspaces keyspaces, BooleanSupplier loading) {
     this.loading = loading;
-    this.hidden = hidden;
+    this.keyspaces = keyspaces;
     this.publisher = publisher;
+    fieldEvents = new FieldEvents(publisher);
   }
 
   /** The directive's letters. */
   void configure(String letters) {
     byKey = letters.indexOf('K') >= 0;
     byEvent = letters.indexOf('E') >= 0;
-    classes = byKey || byEvent ? EventClass.bits(letters) : 0;
+    fieldEvents.configure(letters);
+    classes = byKey || byEvent || fieldEvents.isOn() ? EventClass.bits(letters) : 0;
     noted.clear();
   }
 
@@ -97,6 +109,7 @@ final class KeyspaceEvents implements KeyChangeListener {
   @Override
   public void begin(CommandSpec spec, ClientState client) {
     noted.clear();
+    fields = List.of();
     looksOnly = spec.events().shape() == Shape.NO_MISSES;
   }
 
@@ -118,7 +131,22 @@ final class KeyspaceEvents implements KeyChangeListener {
     if (losingFields != null && Arrays.equals(losingFields, key)) {
       losingFields = null;
     } else if (expiring == null || !Arrays.equals(expiring, key)) {
-      note(database, key);
+      Changes changes = note(database, key);
+      if (reportsOverwrites() && !changes.added && changes.oldType == null) {
+        changes.oldType = entry.typeName();
+      }
+    }
+  }
+
+  private boolean reportsOverwrites() {
+    return (classes & (EventClass.OVERWRITTEN.bit() | EventClass.TYPE_CHANGED.bit())) != 0;
+  }
+
+  @Override
+  public void fieldChanged(byte[] buffer, int offset, int length) {
+    if (fieldEvents.isOn()) {
+      fields = fields.isEmpty() ? new ArrayList<>() : fields;
+      fields.add(Arrays.copyOfRange(buffer, offset, offset + length));
     }
   }
 
@@ -158,14 +186,32 @@ final class KeyspaceEvents implements KeyChangeListener {
   }
 
   @Override
-  public void fieldsExpired(int database, byte[] key, boolean all) {
-    tell(EventClass.HASH, "hexpired", database, key);
+  public void fieldsExpired(int database, byte[] key, List<byte[]> expired, boolean all) {
+    List<byte[]> names = !fieldEvents.isOn() ? List.of() : all ? fieldsOf(database, key) : expired;
+    tell(EventClass.HASH, "hexpired", database, key, names);
     if (all) {
       tell(EventClass.GENERIC, "del", database, key);
       expiring = key;
     } else {
       losingFields = key;
     }
+  }
+
+  private List<byte[]> fieldsOf(int database, byte[] key) {
+    List<byte[]> names = new ArrayList<>();
+    try {
+      if (find(database, key).peekValue() instanceof HashValue hash) {
+        hash.visitAll((name, _, _) -> names.add(name.copy()));
+      }
+      return names;
+    } catch (ColdReadException e) {
+      // The hash must still expire, and its key's events still leave.
+      return List.of();
+    }
+  }
+
+  private Entry find(int database, byte[] key) {
+    return Objects.requireNonNull(new KeyInspector(keyspaces.database(database)).find(key));
   }
 
   @Override
@@ -237,15 +283,22 @@ final class KeyspaceEvents implements KeyChangeListener {
         if (!changes.gone) {
           // What is there is written over, even if the keyspace sees it go and come.
           tellNew(place, changes.existed ? null : changes);
+          tellOverwritten(place, changes);
           tell(rule.group(), rule.event(args), place);
         }
         tellGone(place, changes);
       }
       default -> {
         tellNew(place, changes);
+        if (rule.shape() == Shape.SET) {
+          tellOverwritten(place, changes);
+        }
         boolean overdue = rule.shape() == Shape.RESTORE && changes.gone;
         if (rule.shape() != Shape.ANNOUNCED && !overdue) {
           tell(rule.group(), rule.event(args), place);
+        }
+        if (rule.shape() == Shape.RESTORE) {
+          tellOverwritten(place, changes);
         }
         changes.others.forEach(event -> tell(rule.group(), event, place));
         if (rule.shape() == Shape.SET && changes.expirySet) {
@@ -263,6 +316,21 @@ final class KeyspaceEvents implements KeyChangeListener {
     }
   }
 
+  private void tellOverwritten(Place place, @Nullable Changes changes) {
+    if (changes == null || changes.gone || !reportsOverwrites()) {
+      return;
+    }
+    String type = find(place.database, place.key.array()).typeName();
+    if (changes.oldType != null) {
+      tell(EventClass.OVERWRITTEN, "overwritten", place);
+      if (!type.equals(changes.oldType)) {
+        tell(EventClass.TYPE_CHANGED, "type_changed", place);
+      }
+    }
+    // MSET may name the key again.
+    changes.oldType = type;
+  }
+
   private void tellGone(Place place, @Nullable Changes changes) {
     if (changes != null && changes.gone) {
       tell(EventClass.GENERIC, "del", place);
@@ -274,6 +342,7 @@ final class KeyspaceEvents implements KeyChangeListener {
       Place place = new Place(database, args.bytes(i));
       Changes changes = noted.get(place);
       tellNew(place, changes);
+      tellOverwritten(place, changes);
       if (changes != null && changes.expirySet) {
         tell(EventClass.GENERIC, "expire", place);
       }
@@ -287,6 +356,7 @@ final class KeyspaceEvents implements KeyChangeListener {
     tellNew(target, noted.get(target));
     tell(EventClass.GENERIC, from, source);
     tell(EventClass.GENERIC, to, target);
+    tellOverwritten(target, noted.get(target));
   }
 
   private void tellMove(Args args, int database) {
@@ -321,11 +391,16 @@ final class KeyspaceEvents implements KeyChangeListener {
   }
 
   private void tell(EventClass group, String event, Place place) {
-    tell(group, event, place.database, place.key.array());
+    tell(group, event, place.database, place.key.array(), group == EventClass.HASH ? fields : List.of());
   }
 
   private void tell(EventClass group, String event, int database, byte[] key) {
-    if ((classes & group.bit()) == 0 || hidden.test(database, key) || loading.getAsBoolean()) {
+    tell(group, event, database, key, List.of());
+  }
+
+  /** Keys that a slot move copies or cleans up are hidden, and cause no events. */
+  private void tell(EventClass group, String event, int database, byte[] key, List<byte[]> names) {
+    if ((classes & group.bit()) == 0 || keyspaces.isHidden(database, key) || loading.getAsBoolean()) {
       return;
     }
     byte[] word = event.getBytes(StandardCharsets.US_ASCII);
@@ -335,9 +410,12 @@ final class KeyspaceEvents implements KeyChangeListener {
     if (byEvent) {
       publisher.publish(channel("__keyevent@", database, word), key);
     }
+    if (!names.isEmpty()) {
+      fieldEvents.publish(word, database, key, names);
+    }
   }
 
-  private static Bytes channel(String prefix, int database, byte[] tail) {
+  static Bytes channel(String prefix, int database, byte[] tail) {
     byte[] head = (prefix + database + "__:").getBytes(StandardCharsets.US_ASCII);
     byte[] name = Arrays.copyOf(head, head.length + tail.length);
     System.arraycopy(tail, 0, name, head.length, tail.length);

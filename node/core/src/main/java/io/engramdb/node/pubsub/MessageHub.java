@@ -54,7 +54,7 @@ public final class MessageHub {
     events =
         new KeyspaceEvents(
             (channel, payload) -> deliver(false, channel, payload, false),
-            shard.keyspaces()::isHidden,
+            shard.keyspaces(),
             () -> shard.state() == ShardState.LOADING);
     tracking =
         new TrackingTable(

@@ -171,6 +171,11 @@ final class AccessTracker implements KeyspaceObserver {
   }
 
   @Override
+  public void fieldChanged(byte[] buffer, int offset, int length) {
+    changes.fieldChanged(buffer, offset, length);
+  }
+
+  @Override
   public void ready(int database, Entry entry) {
     blocked.signal(database, entry);
   }
@@ -203,7 +208,7 @@ final class AccessTracker implements KeyspaceObserver {
   public void fieldsExpired(int database, byte[] key, List<byte[]> fields, boolean all) {
     changes.expiring(database, key, all);
     logRemoval(database, all ? DEL : HDEL, key, fields, Provenance.EXPIRY);
-    changes.fieldsExpired(database, key, all);
+    changes.fieldsExpired(database, key, fields, all);
   }
 
   @Override

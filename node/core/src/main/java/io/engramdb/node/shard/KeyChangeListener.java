@@ -4,6 +4,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.engine.Entry;
+import java.util.List;
 
 /**
  * Receives a shard's key changes: on a primary as commands, expiry and eviction make them, and on a
@@ -55,15 +56,19 @@ public interface KeyChangeListener {
   /**
    * Fields of a hash whose time had passed are removed; {@link #changing} of the key follows.
    *
+   * @param fields their names; none if the hash goes with them
    * @param all whether the hash goes with them; {@link #removing} follows then, too
    */
-  default void fieldsExpired(int database, byte[] key, boolean all) {}
+  default void fieldsExpired(int database, byte[] key, List<byte[]> fields, boolean all) {}
 
   /** A key is given up for room; {@link #removing} of the same key follows. */
   default void evicted(int database, byte[] key) {}
 
   /** Something else happened to a key; see {@code KeyspaceObserver}. */
   default void announced(int database, byte[] buffer, int offset, int length, String event) {}
+
+  /** The running command has changed this field of its hash. */
+  default void fieldChanged(byte[] buffer, int offset, int length) {}
 
   /** A key that was read is not there. */
   default void missed(int database, byte[] buffer, int offset, int length) {}

@@ -6,6 +6,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.engine.Entry;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -92,9 +93,9 @@ public final class KeyChanges {
     }
   }
 
-  void fieldsExpired(int database, byte[] key, boolean all) {
+  void fieldsExpired(int database, byte[] key, List<byte[]> fields, boolean all) {
     for (KeyChangeListener listener : listeners) {
-      listener.fieldsExpired(database, key, all);
+      listener.fieldsExpired(database, key, fields, all);
     }
   }
 
@@ -107,6 +108,12 @@ public final class KeyChanges {
   void announced(int database, byte[] buffer, int offset, int length, String event) {
     for (KeyChangeListener listener : listeners) {
       listener.announced(database, buffer, offset, length, event);
+    }
+  }
+
+  void fieldChanged(byte[] buffer, int offset, int length) {
+    for (KeyChangeListener listener : listeners) {
+      listener.fieldChanged(buffer, offset, length);
     }
   }
 

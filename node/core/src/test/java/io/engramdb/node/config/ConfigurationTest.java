@@ -245,7 +245,7 @@ class ConfigurationTest {
         refusal(c, "maxmemory-clients", "101%"));
     assertEquals("Invalid save parameters", refusal(c, "save", "abc"));
     assertEquals(
-        "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.",
+        "Invalid event class character. Use 'Ag$lshzxeKEtmdnocaSTIV'.",
         refusal(c, "notify-keyspace-events", "Q"));
     assertEquals(
         "argument(s) must be one of the following: debug, verbose, notice, warning, nothing",

@@ -242,7 +242,7 @@ public final class Recorder implements WriteRecorder {
   }
 
   @Override
-  public void fieldsExpired(int expiredDatabase, byte[] key, boolean all) {
+  public void fieldsExpired(int expiredDatabase, byte[] key, List<byte[]> fields, boolean all) {
     skipsChange = true;
   }
 
