@@ -54,6 +54,7 @@ class RecordLimitTest {
     "k, HPERSIST k FIELDS 3 *5000 a *5001, HPERSIST k FIELDS 2 *5000 a | HPERSIST k FIELDS 1 *5001",
     "k, EVAL s 1 k 1-1 2 f *5000 1-2 2 f *5001, EVAL s 1 k 1-1 2 f *5000 | EVAL s 1 k 1-2 2 f"
         + " *5001",
+    "k, ARMSET k 1 *5000 2 *5001, ARMSET k 1 *5000 | ARMSET k 2 *5001",
     "k, HSET k a 1 b *10000, reset: DEL k",
     "k, RESTORE k 0 *10000, reset: DEL k",
     "a b, SMOVE a b *10000, reset: DEL a | reset: DEL b",

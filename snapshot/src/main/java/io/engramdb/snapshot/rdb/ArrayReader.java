@@ -89,23 +89,14 @@ final class ArrayReader implements ModuleItems {
     throw input.fault(RdbFault.MALFORMED, start, "an element of an array is malformed");
   }
 
-  /** Restores what the client wrote: Redis stores a double only if it prints as that text. */
+  /** The client's text: Redis stores a double only if it prints as that plain text. */
   private static String text(double value) {
     if (value == 0) {
       return Double.toString(value);
     } else if (Math.abs(value) <= 0x1p62 && value == Math.rint(value)) {
       return (long) value + ".0";
     }
-    BigDecimal shortest = BigDecimal.valueOf(value).stripTrailingZeros();
-    int places = shortest.scale();
-    int exponent = shortest.precision() - places - 1;
-    if (places <= 0 && places >= -7) {
-      return shortest.toPlainString() + ".0";
-    } else if (places > 0 && (places < 7 || Math.abs(exponent) < 4)) {
-      return shortest.toPlainString();
-    }
-    return shortest.movePointLeft(exponent).stripTrailingZeros().toPlainString()
-        + (exponent < 0 ? "e" : "e+")
-        + exponent;
+    String digits = BigDecimal.valueOf(value).stripTrailingZeros().toPlainString();
+    return digits.contains(".") ? digits : digits + ".0";
   }
 }

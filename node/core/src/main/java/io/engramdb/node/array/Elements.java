@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Byte strings by unsigned index, in a path-compressed radix tree. Copies share their nodes until
  * they change them, and always share the strings, which are immutable.
  */
+@SuppressWarnings("ReferenceEquality") // Nodes are compared by identity.
 final class Elements {
 
   @FunctionalInterface
@@ -72,12 +73,16 @@ final class Elements {
   private Node put(@Nullable Node old, long index, byte[] value) {
     Node node = editableCovering(old, index);
     int digit = node.digitOf(index);
+    Object present = node.get(digit);
     if (node.isLeaf()) {
-      account(node.get(digit), -1);
+      account(present, -1);
       account(value, 1);
       set(node, digit, value);
     } else {
-      set(node, digit, put((Node) node.get(digit), index, value));
+      Node child = put((Node) present, index, value);
+      if (child != present) {
+        set(node, digit, child);
+      }
     }
     return node;
   }
@@ -87,7 +92,8 @@ final class Elements {
     if (old != null && old.covers(index)) {
       return old.editable();
     }
-    int differingBit = old == null ? 0 : Long.SIZE - 1 - Long.numberOfLeadingZeros(index ^ old.base);
+    int differingBit =
+        old == null ? 0 : Long.SIZE - 1 - Long.numberOfLeadingZeros(index ^ old.base);
     Node node = new Node(index, differingBit / Node.DIGIT_BITS * Node.DIGIT_BITS);
     if (old != null) {
       node.set(node.digitOf(old.base), old);
@@ -218,7 +224,6 @@ final class Elements {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality")
   private boolean contains(Node wanted) {
     Node node = root;
     while (node != null && node.shift > wanted.shift) {

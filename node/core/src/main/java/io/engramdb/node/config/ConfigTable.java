@@ -199,7 +199,8 @@ public final class ConfigTable {
     private Parameter toParameter() {
       try {
         String canonical = type.canonical(initial);
-        return new Parameter(name, alias, type, canonical, use, reason, hidden, access(), since, isNew);
+        return new Parameter(
+            name, alias, type, canonical, use, reason, hidden, access(), since, isNew);
       } catch (ConfigException wrong) {
         throw new IllegalArgumentException(name + ": " + wrong.getMessage(), wrong);
       }

@@ -201,18 +201,19 @@ final class RedisParameters {
   private static void memory(ConfigTable.Builder t) {
     t.memory("maxmemory", 0, 0, LONG);
     t.oneOf(
-        "maxmemory-policy",
-        "noeviction",
-        "volatile-lru",
-        "volatile-lfu",
-        "volatile-random",
-        "volatile-ttl",
-        "volatile-lrm",
-        "allkeys-lru",
-        "allkeys-lfu",
-        "allkeys-random",
-        "allkeys-lrm",
-        "noeviction").since(FeatureVersion.CLOCK_STEPS, name -> name.matches("(?i).*-lrm"));
+            "maxmemory-policy",
+            "noeviction",
+            "volatile-lru",
+            "volatile-lfu",
+            "volatile-random",
+            "volatile-ttl",
+            "volatile-lrm",
+            "allkeys-lru",
+            "allkeys-lfu",
+            "allkeys-random",
+            "allkeys-lrm",
+            "noeviction")
+        .since(FeatureVersion.CLOCK_STEPS, name -> name.matches("(?i).*-lrm"));
     t.row("maxmemory-clients", ParameterType.memoryOrPercent(), "0");
     t.integer("maxmemory-samples", 5, 1, 64).tunable();
     t.integer("maxmemory-eviction-tenacity", 10, 0, 100).tunable();
@@ -242,9 +243,6 @@ final class RedisParameters {
     t.integer("hash-max-listpack-value", 64, 0, LONG).alias("hash-max-ziplist-value").tunable();
     t.integer("list-max-listpack-size", -2, -INT - 1, INT).alias("list-max-ziplist-size").tunable();
     t.integer("list-compress-depth", 0, 0, INT).withoutEffect();
-    t.integer("array-slice-size", 4096, 256, 65536).withoutEffect();
-    t.integer("array-sparse-kmax", 10, 0, 256).withoutEffect();
-    t.integer("array-sparse-kmin", 5, 0, 256).withoutEffect();
     t.integer("set-max-intset-entries", 512, 0, LONG).tunable();
     t.integer("set-max-listpack-entries", 128, 0, LONG).tunable();
     t.integer("set-max-listpack-value", 64, 0, LONG).tunable();
@@ -290,7 +288,9 @@ final class RedisParameters {
             SpecialTypes.percentiles("latency-tracking-info-percentiles"),
             "50 99 99.9")
         .tunable();
-    t.row("notify-keyspace-events", SpecialTypes.keyspaceEvents(), "").tunable().since(FeatureVersion.CLOCK_STEPS, letters -> letters.matches(".*[aocSTIV].*"));
+    t.row("notify-keyspace-events", SpecialTypes.keyspaceEvents(), "")
+        .tunable()
+        .since(FeatureVersion.CLOCK_STEPS, letters -> letters.matches(".*[aocSTIV].*"));
   }
 
   private static void cluster(ConfigTable.Builder t) {

@@ -19,7 +19,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -200,7 +199,8 @@ final class KeyspaceEvents implements KeyChangeListener {
   private List<byte[]> fieldsOf(int database, byte[] key) {
     List<byte[]> names = new ArrayList<>();
     try {
-      if (find(database, key).peekValue() instanceof HashValue hash) {
+      if (find(database, key) instanceof Entry entry
+          && entry.peekValue() instanceof HashValue hash) {
         hash.visitAll((name, _, _) -> names.add(name.copy()));
       }
       return names;
@@ -210,8 +210,8 @@ final class KeyspaceEvents implements KeyChangeListener {
     }
   }
 
-  private Entry find(int database, byte[] key) {
-    return Objects.requireNonNull(new KeyInspector(keyspaces.database(database)).find(key));
+  private @Nullable Entry find(int database, byte[] key) {
+    return new KeyInspector(keyspaces.database(database)).find(key);
   }
 
   @Override
@@ -317,10 +317,11 @@ final class KeyspaceEvents implements KeyChangeListener {
   }
 
   private void tellOverwritten(Place place, @Nullable Changes changes) {
-    if (changes == null || changes.gone || !reportsOverwrites()) {
+    Entry entry = reportsOverwrites() ? find(place.database, place.key.array()) : null;
+    if (changes == null || entry == null) {
       return;
     }
-    String type = find(place.database, place.key.array()).typeName();
+    String type = entry.typeName();
     if (changes.oldType != null) {
       tell(EventClass.OVERWRITTEN, "overwritten", place);
       if (!type.equals(changes.oldType)) {
@@ -391,7 +392,12 @@ final class KeyspaceEvents implements KeyChangeListener {
   }
 
   private void tell(EventClass group, String event, Place place) {
-    tell(group, event, place.database, place.key.array(), group == EventClass.HASH ? fields : List.of());
+    tell(
+        group,
+        event,
+        place.database,
+        place.key.array(),
+        group == EventClass.HASH ? fields : List.of());
   }
 
   private void tell(EventClass group, String event, int database, byte[] key) {
@@ -400,7 +406,9 @@ final class KeyspaceEvents implements KeyChangeListener {
 
   /** Keys that a slot move copies or cleans up are hidden, and cause no events. */
   private void tell(EventClass group, String event, int database, byte[] key, List<byte[]> names) {
-    if ((classes & group.bit()) == 0 || keyspaces.isHidden(database, key) || loading.getAsBoolean()) {
+    if ((classes & group.bit()) == 0
+        || keyspaces.isHidden(database, key)
+        || loading.getAsBoolean()) {
       return;
     }
     byte[] word = event.getBytes(StandardCharsets.US_ASCII);

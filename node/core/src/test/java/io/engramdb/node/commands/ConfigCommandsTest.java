@@ -49,6 +49,20 @@ class ConfigCommandsTest {
   }
 
   @Test
+  void onlyTheNewPoliciesAndEventClassesWaitForTheirFeatureVersion() {
+    String policy = "maxmemory-policy";
+    String events = "notify-keyspace-events";
+    assertEquals("+OK", harness.run("CONFIG", "SET", policy, "allkeys-lru", events, "KEAmn"));
+    assertTrue(harness.run("CONFIG", "SET", policy, "Volatile-LRM").contains("feature version 3"));
+    for (String letter : "a o c S T I V".split(" ", -1)) {
+      assertTrue(harness.run("CONFIG", "SET", events, "E" + letter).contains("feature version 3"));
+    }
+    harness.keyspaces.features().set(FeatureVersion.LATEST);
+    assertEquals("+OK", harness.run("CONFIG", "SET", policy, "allkeys-lrm", events, "VEcoah"));
+    assertEquals("haocEV", harness.configuration.text(events));
+  }
+
+  @Test
   void whatCanNotChangeMayBeCalledWhatItIs() {
     assertEquals("+OK", harness.run("CONFIG", "SET", "databases", "16", "save", "60 1"));
     assertEquals("*2 $4 save $4 60 1", harness.run("CONFIG", "GET", "save"));

@@ -84,6 +84,37 @@ class ServerCommandsTest {
   }
 
   @Test
+  void keySizesFollowEveryChange() {
+    for (String request :
+        List.of(
+            "MSET empty x short 123 long x",
+            "SET empty ",
+            "SETRANGE long 70000 x",
+            "RPUSH list a b c",
+            "SADD numbers 1 2 3 70000",
+            "SADD set a",
+            "ZADD zset 1 a 2 b",
+            "HSET hash a 1 b 2",
+            "HDEL hash a",
+            "XADD stream * a b",
+            "SELECT 2",
+            "SET gone 1",
+            "RPUSH list" + " element".repeat(1500),
+            "DEL gone")) {
+      harness.run(request.split(" ", -1));
+    }
+    assertEquals(
+        Map.of(
+            "db0_distrib_strings_sizes", "0=1,2=1,64K=1",
+            "db0_distrib_lists_items", "2=1",
+            "db0_distrib_sets_items", "1=1,4=1",
+            "db0_distrib_zsets_items", "2=1",
+            "db0_distrib_hashes_items", "1=1",
+            "db2_distrib_lists_items", "1K=1"),
+        info("keysizes"));
+  }
+
+  @Test
   void infoOfAReplicaNamesThePrimary() {
     harness.shard.self = FakeShard.B;
     Map<String, String> fields = info("replication");
@@ -344,7 +375,7 @@ class ServerCommandsTest {
     assertEquals("$7 default", harness.run("ACL", "WHOAMI"));
     harness.client.user = "ann";
     assertEquals("$3 ann", harness.run("ACL", "WHOAMI"));
-    assertTrue(harness.run("ACL", "CAT").startsWith("*28 $8 keyspace $4 read"));
+    assertTrue(harness.run("ACL", "CAT").startsWith("*29 $8 keyspace $4 read"));
     assertTrue(harness.run("ACL", "CAT", "Admin").contains(" $10 config|get "));
     assertEquals("-ERR Unknown category 'nosuch'", harness.run("ACL", "CAT", "nosuch"));
     assertEquals("-ERR Unknown category 'no'", harness.run("ACL", "CAT", "no\0such"));

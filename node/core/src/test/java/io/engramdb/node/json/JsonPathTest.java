@@ -137,7 +137,8 @@ class JsonPathTest {
   }
 
   private static JsonRegex compile(String source, Regex.Mode mode) {
-    return Objects.requireNonNull(JsonRegex.compile(quoted(source), mode, Budget.unlimited()), source);
+    return Objects.requireNonNull(
+        JsonRegex.compile(quoted(source), mode, Budget.unlimited()), source);
   }
 
   private static JsonText quoted(String content) {

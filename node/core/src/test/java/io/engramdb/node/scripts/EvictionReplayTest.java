@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.engine.EvictionPolicy;
+import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.KeyspaceValidator;
+import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.feature.Features;
+import io.engramdb.node.shard.ReplayExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -72,6 +76,45 @@ class EvictionReplayTest {
     assertEquals(
         "-OOM command not allowed when used memory > 'maxmemory'.", run(shard, "SET new y"));
     assertEquals("\"x\"", run(shard, "GET old"));
+  }
+
+  @Test
+  void underLrmOnlyWritesProtectAKey() {
+    TestShard shard = new TestShard(2, NOW_MS, 1);
+    shard.limitMemory(LIMIT_BYTES, EvictionPolicy.ALLKEYS_LRM);
+    shard.keyspaces().access().samples = 64;
+    run(shard, "MSET read 1 written 1 expiring 1");
+    shard.advance(5000);
+    run(shard, "GET read");
+    run(shard, "TOUCH read");
+    run(shard, "SETNX read 2");
+    run(shard, "EXPIRE expiring 100");
+    shard.noTouch(true);
+    run(shard, "INCR written");
+    assertEquals(":5", run(shard, "OBJECT IDLETIME read"));
+    assertEquals(":0", run(shard, "OBJECT IDLETIME written"));
+    assertEquals(":0", run(shard, "OBJECT IDLETIME expiring"));
+    shard.commit();
+    shard.limitMemory(shard.keyspaces().usedBytes() - 1, EvictionPolicy.ALLKEYS_LRM);
+    run(shard, "SET new y");
+    assertEquals(List.of("DEL read", "SET new y"), shard.commit());
+  }
+
+  @Test
+  void aReplicaKnowsTheTimesOfTheLastWrites() {
+    TestShard shard = new TestShard(2, NOW_MS, 1);
+    for (String request : List.of("MSET a 1 b 1", "INCR b")) {
+      run(shard, request);
+      shard.commit();
+      shard.advance(5000);
+    }
+    Keyspaces replica = Features.installed().attach(new Keyspaces(16, null));
+    replica.access().policy = EvictionPolicy.ALLKEYS_LRM;
+    ReplayExecutor replay = new ReplayExecutor(shard.table(), replica);
+    shard.records().forEach(record -> replay.apply(1, record));
+    Keyspace keys = replica.database(0);
+    assertEquals(5, keys.idleSeconds(keys.inspect(new byte[] {'a'})));
+    assertEquals(0, keys.idleSeconds(keys.inspect(new byte[] {'b'})));
   }
 
   @Test

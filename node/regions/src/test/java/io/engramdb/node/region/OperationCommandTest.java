@@ -23,6 +23,7 @@ class OperationCommandTest {
       json.arrtrim json.clear bf.reserve bf.add bf.madd bf.insert bf.loadchunk
       cf.reserve cf.add cf.addnx cf.insert cf.insertnx cf.del cf.compact cms.initbydim
       cms.initbyprob cms.incrby topk.reserve topk.incrby tdigest.create tdigest.add tdigest.reset
+      arset armset arinsert arring arseek ardel ardelrange
       """;
 
   @Test

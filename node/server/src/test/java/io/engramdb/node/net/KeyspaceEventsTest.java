@@ -138,6 +138,73 @@ class KeyspaceEventsTest {
     }
   }
 
+  @Test
+  void overwritesAndArraysTellWhatRedis88Tells() throws Exception {
+    configure("KEAoc");
+    try (RespSocket client = new RespSocket(local.port);
+        RespSocket listener = new RespSocket(local.port)) {
+      listener.ask("hello 3");
+      listener.ask("psubscribe __key*");
+      String over = "overwritten a";
+      String type = "type_changed a";
+      assertTold(
+          client,
+          listener,
+          new Row("mset a 1 a 2", List.of("set a", over, "set a")),
+          new Row("set a 2 ex 100", List.of(over, "set a", "expire a")),
+          new Row("getset a 3", List.of(over, "set a")),
+          new Row("incrbyfloat a 1", List.of("incrbyfloat a")),
+          new Row("sadd s x", List.of("sadd s")),
+          new Row("sunionstore a s", List.of(over, type, "sunionstore a")),
+          new Row("copy s a replace", List.of("copy_to a", over)),
+          new Row("arset r 0 x", List.of("arset r")),
+          new Row("rename r a", List.of("rename_from r", "rename_to a", over, type)),
+          new Row("ardel a 1", List.of()),
+          new Row("ardel a 0", List.of("ardel a", "del a")),
+          new Row("sinterstore s none", List.of("del s")));
+    }
+  }
+
+  @Test
+  void eventsNameTheFieldsThatHaveChanged() throws Exception {
+    try (RespSocket client = new RespSocket(local.port);
+        RespSocket listener = new RespSocket(local.port)) {
+      listener.ask("hello 3");
+      listener.ask("psubscribe __*");
+      configure("STIVh");
+      client.ask("hset h f 1 g,h 2");
+      assertEquals("__subkeyspace@0__:h hset|1:f,3:g,h", message(listener));
+      assertEquals("__subkeyevent@0__:hset 1:h|1:f,3:g,h", message(listener));
+      assertEquals("__subkeyspaceitem@0__:h\nf hset", message(listener));
+      assertEquals("__subkeyspaceitem@0__:h\ng,h hset", message(listener));
+      assertEquals("__subkeyspaceevent@0__:hset|h 1:f,3:g,h", message(listener));
+      configure("Sh");
+      for (Row row :
+          List.of(
+              new Row("hdel h f f none", List.of("hdel|1:f")),
+              new Row("hsetnx h a 1", List.of("hset|1:a")),
+              new Row("hincrbyfloat h b 1", List.of("hincrbyfloat|1:b")),
+              new Row("hsetex h ex 100 fields 1 c 1", List.of("hset|1:c", "hexpire|1:c")),
+              new Row("hexpire h 100 nx fields 2 a c", List.of("hexpire|1:a")),
+              new Row("hpersist h fields 2 a b", List.of("hpersist|1:a")),
+              new Row("hgetex h persist fields 2 b c", List.of("hpersist|1:c")),
+              new Row("hgetdel h fields 3 none c g,h", List.of("hdel|1:c,3:g,h")),
+              new Row("hpexpire h 1 fields 1 a", List.of("hexpire|1:a", "hexpired|1:a")),
+              new Row("hpexpire h 1 fields 1 b", List.of("hexpire|1:b", "hexpired|1:b")))) {
+        client.ask(row.command());
+        for (String event : row.events()) {
+          assertEquals("__subkeyspace@0__:h " + event, message(listener), row.command());
+        }
+      }
+    }
+  }
+
+  /** The channel and the payload of the next message. */
+  private static String message(RespSocket listener) throws Exception {
+    String[] strings = listener.reply().split("\\|\\$\\d+\\|", -1);
+    return strings[3] + " " + strings[4].substring(0, strings[4].length() - 1);
+  }
+
   private static void assertTold(RespSocket client, RespSocket listener, Row... wanted)
       throws Exception {
     List<Row> told = new ArrayList<>();

@@ -70,6 +70,7 @@ class EndpointShardsTest {
         "MSET a 1 b 2 a 3; MGET a x b a; EXISTS a b a x; TOUCH a b; DBSIZE; KEYS *",
         "+OK|*4|$1|3|$-1|$1|2|$1|3|:3|:2|:2|*2|$1|b|$1|a|");
     checkContains(client, "EXPIRE a 100; INFO keyspace", "db0:keys=2,expires=1,");
+    checkContains(client, "INFO keysizes", "db0_distrib_strings_sizes:1=2");
     checkContains(client, "INFO", "redis_mode:standalone");
     checkContains(client, "HELLO 3", "standalone");
     checkContains(client, "INFO cluster", "cluster_enabled:0");

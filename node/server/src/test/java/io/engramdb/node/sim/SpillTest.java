@@ -91,6 +91,20 @@ class SpillTest {
   }
 
   @Test
+  void underLrmReadsKeepValuesInMemoryWithoutMakingThemRecent() {
+    node.keyspaces.access().policy = EvictionPolicy.ALLKEYS_LRM;
+    write(0, 400);
+    for (int i = 400; i < 1000; i += 20) {
+      node.scheduler.advance(1000);
+      read(0, 100);
+      write(i, i + 20);
+    }
+    assertEquals(0, node.stats().misses());
+    assertTrue(node.isCold("k100"));
+    assertTrue(Long.parseLong(node.call("OBJECT IDLETIME k0").replace(":", "")) > 30);
+  }
+
+  @Test
   void aLongScanPromotesOnlyWhatIsReadTwice() {
     write(0, 2000);
     node.scheduler.advance(1000);

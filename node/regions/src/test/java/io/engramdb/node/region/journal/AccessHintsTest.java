@@ -56,8 +56,10 @@ class AccessHintsTest {
     assertTrue(hints(pair.a) < 15 * HOT_KEYS, hints(pair.a) + " hints");
   }
 
-  @Test
-  void aPolicyThatIgnoresAccessesSendsNoHints() {
+  @ParameterizedTest
+  @CsvSource({"NOEVICTION", "ALLKEYS_LRM"})
+  void aPolicyThatIgnoresAccessesSendsNoHints(EvictionPolicy policy) {
+    pair.a.primary.keyspaces().access().policy = policy;
     pair.a.run("SET hot:0 " + VALUE);
     pair.pass(200);
     readHotKeys(pair.a);
