@@ -253,7 +253,7 @@ class RdbReaderTest {
     assertFault(RdbFault.MALFORMED, 12, v(9).key(0).raw(0xc4));
     assertFault(RdbFault.MALFORMED, 10, v(9).raw(254).raw(0xc0));
     assertFault(RdbFault.MALFORMED, 9, v(9).raw(254).length(1L << 40));
-    assertFault(RdbFault.UNKNOWN_TYPE, 9, v(9).raw(28).string("k"));
+    assertFault(RdbFault.UNKNOWN_TYPE, 9, v(9).raw(29).string("k"));
     assertFault(RdbFault.UNKNOWN_TYPE, 11, v(9).key(8));
     assertFault(RdbFault.UNKNOWN_TYPE, 9, v(9).raw(243));
     assertFault(RdbFault.MALFORMED, 13, v(9).key(18).length(1).length(3));

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.CommandError;
-import io.engramdb.node.engine.value.HeapSize;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
@@ -136,7 +135,7 @@ final class ArrayValue extends ModuleValue {
               // One element adds at most two nodes, so they can be reported afterwards.
               long before = elements.heapBytes();
               elements.put(index, value);
-              in.reserve(elements.heapBytes() - before - HeapSize.ofArray(value.length));
+              in.reserve(elements.heapBytes() - before - value.length);
             });
     return new ArrayValue(elements, cursor);
   }

@@ -6,14 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.engramdb.node.array.ArrayFeature;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
-import io.engramdb.node.engine.value.ModuleInput;
+import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.engine.value.ValueCodec;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.feature.ValueDivider;
 import io.engramdb.node.rdb.ModuleDecoder;
+import io.engramdb.node.rdb.ModuleDivision;
+import io.engramdb.node.rdb.ValueDump;
 import io.engramdb.snapshot.rdb.ModuleData;
+import io.engramdb.snapshot.rdb.ModuleItems;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbRefusal;
 import io.engramdb.snapshot.rdb.RdbVersion;
@@ -22,7 +26,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,6 +92,17 @@ class ArrayTest {
   }
 
   @Test
+  void aRecordOnFlashKeepsTheArray() throws IOException {
+    restore(OF_REDIS);
+    ModuleValue array =
+        (ModuleValue)
+            requireNonNull(shard.keyspaces().database(0).inspect(new byte[] {'k'})).value();
+    Value loaded = ValueCodec.decode(ValueCodec.encode(array), array.moduleType());
+    assertEquals(shard.dump("k"), new String(ValueDump.encode(loaded), ISO_8859_1));
+    assertEquals(array.sizeBytes(), loaded.sizeBytes());
+  }
+
+  @Test
   void olderFileVersionsRefuseArrays() throws IOException {
     run("ARSET k 0 a");
     ModuleData data = items();
@@ -135,12 +149,8 @@ class ArrayTest {
     }
     run("ARSEEK k 18446744073709551615");
     List<Args> commands = new ArrayList<>();
-    requireNonNull(new ArrayFeature().dividers().get("array"))
-        .divide(
-            "copy".getBytes(ISO_8859_1),
-            new ItemInput(items().items().iterator()),
-            0,
-            words -> commands.add(Args.of(words)));
+    new ModuleDivision(Features.installed().valueTypes(), words -> commands.add(Args.of(words)))
+        .divide("copy".getBytes(ISO_8859_1), "array", 0, ModuleItems.of(items().items()));
     for (Args command : commands) {
       assertTrue(command.sizeBytes() <= ValueDivider.PART_BYTES || command.count() == 4);
       shard.execute(command);
@@ -160,35 +170,5 @@ class ArrayTest {
     for (String pattern : List.of("(", "[a", "a{2,1}", "a**", "(a)\\1", "[[.a.]]", "[[:no:]]")) {
       assertEquals("-ERR invalid regular expression", run("ARGREP k - + RE " + pattern), pattern);
     }
-  }
-
-  private record ItemInput(Iterator<ModuleData.Item> items) implements ModuleInput {
-    @Override
-    public long readLong() {
-      return ((ModuleData.Int64) items.next()).value();
-    }
-
-    @Override
-    public byte[] readString() {
-      return ((ModuleData.Blob) items.next()).bytes();
-    }
-
-    @Override
-    public float readFloat() throws IOException {
-      throw new IOException("an array has no floats");
-    }
-
-    @Override
-    public double readDouble() throws IOException {
-      throw new IOException("an array has no doubles");
-    }
-
-    @Override
-    public boolean hasString() {
-      return false;
-    }
-
-    @Override
-    public void reserve(long bytes) {}
   }
 }
