@@ -31,6 +31,11 @@ public final class Doubles {
   /** Digits of a double with an exponent, the sign counted as one. */
   private static final int MAX_DIGITS = 18;
 
+  private static final int MILLION = 1_000_000;
+
+  /** No two decimals of up to 15 digits read as the same double. */
+  private static final double MAX_UNIQUE_DIGITS = 1e15;
+
   private Doubles() {}
 
   /** The text of a value as bytes. */
@@ -61,7 +66,22 @@ public final class Doubles {
     if (value < 0) {
       buffer[at++] = '-';
     }
-    return shortest(Math.abs(value), value < 0, buffer, at);
+    double magnitude = Math.abs(value);
+    double millionths = Math.rint(magnitude * MILLION);
+    if (millionths < MAX_UNIQUE_DIGITS && millionths / MILLION == magnitude) {
+      return fewPlaces((long) millionths, buffer, at);
+    }
+    return shortest(magnitude, value < 0, buffer, at);
+  }
+
+  /** Writes a fraction of up to six places, as most measurements are, without allocating. */
+  private static int fewPlaces(long millionths, byte[] buffer, int offset) {
+    int at = Numbers.write(millionths / MILLION, buffer, offset);
+    buffer[at++] = '.';
+    for (long rest = millionths % MILLION; rest > 0; rest = rest * 10 % MILLION) {
+      buffer[at++] = (byte) ('0' + rest * 10 / MILLION);
+    }
+    return at;
   }
 
   private static int ascii(String text, byte[] buffer, int offset) {
