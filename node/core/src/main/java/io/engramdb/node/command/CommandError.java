@@ -45,6 +45,9 @@ public final class CommandError extends RuntimeException {
   public static final CommandError NO_AUTH = new CommandError("NOAUTH", "Authentication required.");
   public static final CommandError CROSS_SLOT =
       new CommandError("CROSSSLOT", "Keys in request don't hash to the same slot");
+  public static final CommandError LINK_LEAVES_SHARD =
+      new CommandError(
+          "CROSSSLOT", "The value has a rule with a key of another shard. Give both one hash tag");
   public static final CommandError NOT_IN_TRANSACTION =
       err("Command not allowed inside a transaction");
   public static final CommandError EXEC_ABORT =

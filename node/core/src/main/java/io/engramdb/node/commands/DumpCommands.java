@@ -32,6 +32,7 @@ import io.engramdb.node.command.Replaces;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.VersionRefusal;
 import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.LinkedValue;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ModuleValue;
@@ -226,6 +227,11 @@ final class DumpCommands implements CommandFamily {
               : ValueDump.decode(payload, limits, types, valueLimit, memory::reserve);
       if (value instanceof ModuleValue module && !cx.replaying()) {
         requireVersion(cx, module.moduleType());
+      }
+      if (value instanceof LinkedValue linked
+          && !cx.isReplicated()
+          && linked.leavesShard(cx.db())) {
+        throw CommandError.LINK_LEAVES_SHARD;
       }
       memory.releaseTo(mark);
       memory.keep(value.sizeBytes());

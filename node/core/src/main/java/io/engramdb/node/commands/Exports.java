@@ -5,6 +5,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.engine.LinkedValue;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.rdb.ValueDump;
@@ -36,7 +37,7 @@ final class Exports {
     if (value instanceof ModuleValue module && !complete(module, STEPS_PER_COMMAND)) {
       throw INCOMPLETE;
     }
-    return ValueDump.encode(value.exported(), cx.memory());
+    return ValueDump.encode(LinkedValue.withoutLinks(value).exported(), cx.memory());
   }
 
   private static boolean complete(ModuleValue value, int maxSteps) {

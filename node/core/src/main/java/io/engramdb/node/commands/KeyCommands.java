@@ -56,6 +56,7 @@ import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.StateCommands;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspace;
+import io.engramdb.node.engine.LinkedValue;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import java.util.List;
@@ -336,6 +337,9 @@ final class KeyCommands implements CommandFamily {
     Value value = source.value();
     long expireAtMs = from.expireAtMs(source);
     from.remove(source);
+    if (value instanceof LinkedValue linked) {
+      linked.relink(from, from == to ? args.copy(word) : null);
+    }
     insert(to, args, word, value, expireAtMs);
   }
 
@@ -407,7 +411,7 @@ final class KeyCommands implements CommandFamily {
     if (target != null) {
       to.remove(target);
     }
-    insert(to, args, 2, value.copy(), cx.db().expireAtMs(source));
+    insert(to, args, 2, LinkedValue.withoutLinks(value).copy(), cx.db().expireAtMs(source));
     reply.integer(1);
   }
 

@@ -30,6 +30,7 @@ final class KeyTable {
   final KeySizes sizes = new KeySizes();
   final OpenCollections open = new OpenCollections();
   final UpkeepQueue upkeep = new UpkeepQueue();
+  final ValueIndexes valueIndexes = new ValueIndexes();
   final InlineEncoder encoder = new InlineEncoder();
   private final KeyIndex index = new KeyIndex(records);
   private final Cleaner cleaner = new Cleaner(records, index, this::tellTimes);
@@ -227,7 +228,7 @@ final class KeyTable {
 
   /** Heap bytes of everything except records and values. */
   long tableBytes() {
-    return index.sizeBytes() + records.poolBytes() + expiryBytes();
+    return index.sizeBytes() + records.poolBytes() + expiryBytes() + valueIndexes.sizeBytes();
   }
 
   /** Heap bytes of what tells when keys and fields expire. */

@@ -273,6 +273,16 @@ public final class Keyspace {
     keys.forEach(visitor);
   }
 
+  /** The index of a type's values; null until the database has held one. */
+  public @Nullable ValueIndex valueIndex(String typeName) {
+    return keys.valueIndexes.find(typeName);
+  }
+
+  /** Says why the keys of these slots cannot leave the shard without the others, or null. */
+  public @Nullable String refuseMove(SlotSet slots) {
+    return keys.valueIndexes.refuseMove(key -> slots.contains(slotOf(key, 0, key.length)));
+  }
+
   /** Buckets of the table of keys. */
   public long bucketCount() {
     return keys.bucketCount();
@@ -479,7 +489,10 @@ public final class Keyspace {
   /** A new entry, known to everything but the table of keys. */
   Entry prepare(byte[] key, int offset, int length, Value value) {
     int hash = ByteHash.of(key, offset, length);
-    Entry entry = register(keys.create(hash, key, offset, length, value));
+    Entry entry = keys.create(hash, key, offset, length, value);
+    // The index gives a value its key, which adds to its weight.
+    keys.valueIndexes.add(entry, value);
+    register(entry);
     meet(entry, value);
     return entry;
   }
@@ -505,9 +518,11 @@ public final class Keyspace {
   /** Exchanges the value of a present key; its expiry stays. */
   public void replace(Entry entry, Value value) {
     changing(entry);
+    keys.valueIndexes.remove(entry);
     noteEdit(entry);
     forgetFields(entry);
     entry.setValue(value);
+    keys.valueIndexes.add(entry, value);
     meet(entry, value);
     owner.observer().ready(index, entry);
   }
@@ -565,6 +580,7 @@ public final class Keyspace {
       noteOverwrite(entry);
       System.arraycopy(source, offset, present, 0, length);
     } else {
+      keys.valueIndexes.remove(entry);
       noteEdit(entry);
       entry.setString(source, offset, length);
     }
@@ -671,6 +687,7 @@ public final class Keyspace {
     owner.observer().removing(index, entry);
     owner.observer().ready(index, entry);
     owner.changeCount++;
+    keys.valueIndexes.remove(entry);
     if (!edited.remove(entry)) {
       keys.discharge(entry);
     }

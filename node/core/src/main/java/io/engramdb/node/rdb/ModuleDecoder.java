@@ -81,9 +81,11 @@ public final class ModuleDecoder implements KnownModules {
     new ModuleDivision(types, _ -> {}).divide(new byte[0], name, encodingVersion, items);
   }
 
-  /** Passes the value on in its type's current encoding. */
-  void convert(RdbKey key, ModuleData data, RdbVisitor to) throws IOException {
-    ModuleRdb.write(key, load(data), to);
+  /** Passes the value on in its type's current encoding, and returns it. */
+  ModuleValue convert(RdbKey key, ModuleData data, RdbVisitor to) throws IOException {
+    ModuleValue value = load(data);
+    ModuleRdb.write(key, value, to);
+    return value;
   }
 
   private ModuleValue load(ModuleData data) throws RdbRefusal {

@@ -1,7 +1,9 @@
 package io.engramdb.node.rdb;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.LogText;
 import io.engramdb.node.engine.LibraryHead;
+import io.engramdb.node.engine.LinkedValue;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.ModuleFeed;
@@ -51,6 +53,7 @@ public final class SeedFilter implements RdbVisitor {
   private boolean skips;
   private long expiredKeys;
   private long droppedKeys;
+  private @Nullable String cutLink;
 
   /**
    * A filter.
@@ -199,11 +202,28 @@ public final class SeedFilter implements RdbVisitor {
     if (begins(key)) {
       if (decoder == null) {
         to.module(key, data);
-      } else {
-        decoder.convert(key, data, to);
+      } else if (decoder.convert(key, data, to) instanceof LinkedValue linked) {
+        linked.linkedKeys().forEach(other -> checkLink(key, other));
       }
     }
     ends();
+  }
+
+  private void checkLink(RdbKey key, byte[] other) {
+    RdbKey otherKey = new RdbKey(key.database(), other, RdbKey.NO_EXPIRY);
+    if (cutLink == null && shardOf.applyAsInt(key) != shardOf.applyAsInt(otherKey)) {
+      cutLink = LogText.word(key.name()) + " and " + LogText.word(other);
+    }
+  }
+
+  /** Says what has been lost although all keys were passed on. */
+  public List<String> warnings() {
+    return cutLink == null
+        ? List.of()
+        : List.of(
+            "compaction rules have ended where their keys are on different shards, such as "
+                + cutLink
+                + "; give both keys of a rule one hash tag, or use one shard");
   }
 
   @Override

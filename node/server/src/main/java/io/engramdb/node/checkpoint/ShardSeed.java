@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Gives a shard that is not born yet its first data: makes of foreign RDB files a snapshot that
@@ -56,7 +57,7 @@ public final class ShardSeed {
    * @param functions function libraries in it
    * @param moduleKeys keys left out because only a module understands them, by its name
    * @param definitions how many definitions of modules, such as indexes, were imported
-   * @param warnings name those that were not
+   * @param warnings name those that were not, and links between keys that were cut
    */
   public record Report(
       List<Long> keys,
@@ -156,7 +157,7 @@ public final class ShardSeed {
           filter.functions(),
           filter.moduleKeys(),
           definitions.count(),
-          definitions.warnings());
+          Stream.concat(definitions.warnings().stream(), filter.warnings().stream()).toList());
     } finally {
       writers.forEach(SeedWriter::discard);
     }

@@ -15,6 +15,7 @@ import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.commands.CommandKeys;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.durability.DurableShard;
+import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.session.SessionRegistry;
@@ -101,6 +102,13 @@ public final class ReplicaFeeds implements AutoCloseable {
     }
     if (replica.slotFilter != null && !durable.shard().keyspaces().hasSlots()) {
       return "slot-filter needs cluster mode";
+    }
+    Keyspaces keyspaces = durable.shard().keyspaces();
+    for (int i = 0; replica.slotFilter != null && i < keyspaces.count(); i++) {
+      String reason = keyspaces.database(i).refuseMove(replica.slotFilter);
+      if (reason != null) {
+        return reason;
+      }
     }
     if (threads.size() >= MAX_FEEDS) {
       return "there are " + MAX_FEEDS + " replicas already";

@@ -6,6 +6,11 @@ final class ModuleCodec {
 
   record Output(ValueOutput out) implements ModuleOutput {
     @Override
+    public boolean isLocal() {
+      return true;
+    }
+
+    @Override
     public void writeLong(long value) {
       out.number(value);
     }
@@ -27,6 +32,11 @@ final class ModuleCodec {
   }
 
   record Input(ValueInput in) implements ModuleInput {
+    @Override
+    public boolean isLocal() {
+      return true;
+    }
+
     @Override
     public long readLong() {
       return in.number();

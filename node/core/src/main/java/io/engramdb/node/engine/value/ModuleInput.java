@@ -27,4 +27,9 @@ public interface ModuleInput {
    * request. A refusal is an unchecked exception that the loader must not catch.
    */
   void reserve(long bytes);
+
+  /** See {@link ModuleOutput#isLocal}. Such items need no validation. */
+  default boolean isLocal() {
+    return false;
+  }
 }

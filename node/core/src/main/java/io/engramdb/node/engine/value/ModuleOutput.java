@@ -11,4 +11,9 @@ public interface ModuleOutput {
 
   /** Writes a binary string. The array is not retained. */
   void writeString(byte[] array, int offset, int length);
+
+  /** Whether only this process reads the items, from flash. They may then have any layout. */
+  default boolean isLocal() {
+    return false;
+  }
 }
