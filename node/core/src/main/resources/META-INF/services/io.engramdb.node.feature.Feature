@@ -5,3 +5,4 @@ io.engramdb.node.sketch.countmin.CountMinFeature
 io.engramdb.node.sketch.topk.TopKFeature
 io.engramdb.node.sketch.tdigest.TDigestFeature
 io.engramdb.node.array.ArrayFeature
+io.engramdb.node.timeseries.TimeSeriesFeature

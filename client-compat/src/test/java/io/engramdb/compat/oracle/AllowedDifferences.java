@@ -253,7 +253,7 @@ final class AllowedDifferences {
               command ->
                   is(command, "ACL") && word(command, 1).equals("CAT") && command.size() == 2,
               (redis, ours) ->
-                  sameWithout(redis, ours, "json|bloom|cuckoo|cms|topk|tdigest|search")),
+                  sameWithout(redis, ours, "json|bloom|cuckoo|cms|topk|tdigest|search|timeseries")),
           new Rule(
               "the built-in modules add commands to categories",
               command -> is(command, "ACL") && word(command, 1).equals("CAT"),

@@ -31,7 +31,7 @@ final class EventCommands {
   /** Whether Redis 7.2 may not understand an effect as it is. */
   boolean needsTranslation(CommandSpec spec, Args effect) {
     return switch (spec.name()) {
-      case "hgetdel", "xnack" -> true;
+      case "hgetdel", "xnack", "ts._load" -> true;
       // No older command keeps the expiry time of a field.
       case "hsetex" -> !effect.is(2, "KEEPTTL");
       case "xadd" -> effect.is(2, "IDMP") || LateEntries.isKeyword(effect, 2);

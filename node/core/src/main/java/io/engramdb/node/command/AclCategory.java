@@ -26,6 +26,7 @@ public enum AclCategory {
   CONNECTION,
   TRANSACTION,
   SCRIPTING,
+  TIMESERIES,
   JSON,
   BLOOM,
   CUCKOO,

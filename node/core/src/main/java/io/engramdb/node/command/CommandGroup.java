@@ -30,6 +30,7 @@ public enum CommandGroup {
   TOPK(AclCategory.TOPK),
   TDIGEST(AclCategory.TDIGEST),
   SEARCH(AclCategory.SEARCH),
+  TIMESERIES(AclCategory.TIMESERIES),
   /** For features without a group of their own. */
   MODULE(null);
 

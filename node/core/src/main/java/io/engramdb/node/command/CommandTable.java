@@ -242,11 +242,13 @@ public final class CommandTable {
       return this;
     }
 
-    /** As {@link #include(CommandFamily)}, and marks the rows as commands of that module. */
+    /** As {@link #include(CommandFamily)}, and gives that module the rows that have none. */
     public Builder include(CommandFamily family, @Nullable ModuleInfo module) {
       int first = rows.size();
       include(family);
-      rows.subList(first, rows.size()).forEach(spec -> spec.module = module);
+      for (CommandSpec spec : rows.subList(first, rows.size())) {
+        spec.module = spec.module == null ? module : spec.module;
+      }
       return this;
     }
 

@@ -76,6 +76,13 @@ public final class ClusterParameters {
           "stream-node-max-entries",
           "timeout",
           "tracking-table-max-keys",
+          "ts-chunk-size-bytes",
+          "ts-compaction-policy",
+          "ts-duplicate-policy",
+          "ts-encoding",
+          "ts-ignore-max-time-diff",
+          "ts-ignore-max-val-diff",
+          "ts-retention-policy",
           "zset-max-listpack-entries",
           "zset-max-listpack-value");
 

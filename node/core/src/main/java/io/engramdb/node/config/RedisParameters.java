@@ -29,6 +29,7 @@ final class RedisParameters {
     replicationTuning(table);
     memory(table);
     encodings(table);
+    SeriesParameters.declare(table);
     limits(table);
     observation(table);
     cluster(table);

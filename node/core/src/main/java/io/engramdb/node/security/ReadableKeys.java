@@ -1,5 +1,6 @@
 package io.engramdb.node.security;
 
+import io.engramdb.node.base.Excerpt;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -48,5 +49,15 @@ public final class ReadableKeys {
           "NOPERM", "User " + account.name() + " has lost the permission to run this command");
     }
     return patterns;
+  }
+
+  /** Adds the refusal of a key to the ACL log, and returns the error, which does not name it. */
+  public static CommandError refuse(ClientState client, byte[] key) {
+    if (client.account instanceof UserAccount account) {
+      String name = Excerpt.of(key, 0, key.length);
+      AclLog.Context where = AclLog.Context.TOP_LEVEL;
+      account.registry().log().add(Verdict.KEY, where, name, account.name(), client);
+    }
+    return new CommandError("NOPERM", "No permissions to access a key");
   }
 }

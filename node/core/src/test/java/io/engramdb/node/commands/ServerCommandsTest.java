@@ -175,7 +175,7 @@ class ServerCommandsTest {
     harness.keyspaces.features().set(FeatureVersion.LATEST);
     String entry = "%4 $4 name $2 bf $3 ver :80800 $4 path $0  $4 args *0";
     assertTrue(harness.run3("MODULE", "LIST").contains(entry));
-    assertTrue(harness.run("MODULE", "LIST").startsWith("*2 *8 $4 name $6 ReJSON $3 ver :80800"));
+    assertTrue(harness.run("MODULE", "LIST").startsWith("*3 *8 $4 name $6 ReJSON $3 ver :80800"));
     String line = "module:name=bf,ver=80800,api=1,filters=0,usedby=[],using=[],options=[]";
     assertTrue(harness.run("INFO", "modules").contains(line));
     assertTrue(harness.run("COMMAND", "DOCS", "bf.add").contains("$6 module $2 bf"));
@@ -375,7 +375,7 @@ class ServerCommandsTest {
     assertEquals("$7 default", harness.run("ACL", "WHOAMI"));
     harness.client.user = "ann";
     assertEquals("$3 ann", harness.run("ACL", "WHOAMI"));
-    assertTrue(harness.run("ACL", "CAT").startsWith("*29 $8 keyspace $4 read"));
+    assertTrue(harness.run("ACL", "CAT").startsWith("*30 $8 keyspace $4 read"));
     assertTrue(harness.run("ACL", "CAT", "Admin").contains(" $10 config|get "));
     assertEquals("-ERR Unknown category 'nosuch'", harness.run("ACL", "CAT", "nosuch"));
     assertEquals("-ERR Unknown category 'no'", harness.run("ACL", "CAT", "no\0such"));

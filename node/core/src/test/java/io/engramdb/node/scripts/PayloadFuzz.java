@@ -91,6 +91,12 @@ final class PayloadFuzz {
     return this;
   }
 
+  /** Adds a value with items that DUMP omits. */
+  PayloadFuzz from(ModuleData original) {
+    originals.add(original);
+    return this;
+  }
+
   /** Runs these requests, which name the key {@code k}, on every value that is accepted. */
   void check(String... requests) throws IOException {
     int accepted = 0;

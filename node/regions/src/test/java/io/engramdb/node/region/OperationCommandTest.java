@@ -24,6 +24,7 @@ class OperationCommandTest {
       cf.reserve cf.add cf.addnx cf.insert cf.insertnx cf.del cf.compact cms.initbydim
       cms.initbyprob cms.incrby topk.reserve topk.incrby tdigest.create tdigest.add tdigest.reset
       arset armset arinsert arring arseek ardel ardelrange
+      ts.create ts.alter ts.add ts.madd ts.incrby ts.decrby ts.del ts._load
       """;
 
   @Test

@@ -32,7 +32,8 @@ class EveryOperationTest {
   /** A block ends when its data are larger, because comparing them would take too long. */
   private static final int LARGE_BYTES = 100_000;
 
-  private static final Set<String> REFUSED = Set.of("flushall", "flushdb", "swapdb");
+  private static final Set<String> REFUSED =
+      Set.of("flushall", "flushdb", "swapdb", "ts.createrule");
 
   /** These change only what belongs to one region: consumer groups and idempotent producers. */
   private static final Set<String> REGIONAL =

@@ -78,6 +78,7 @@ public final class SearchFeature implements ServerFeature {
     return List.of(
         new ReadCommands(node),
         new CursorCommands(node),
+        new SeriesQueries(node),
         new DropCommands(new DocumentDeletion(node)),
         new ParameterCommands(host.config().configuration()));
   }

@@ -28,6 +28,9 @@ record ShardService(SearchNode node) implements PartServer.Handler {
 
   @Override
   public CompletableFuture<EncodedPart> run(PartRequest message, QueryBudget budget) {
+    if (message.hasSeries()) {
+      return new SeriesQueries(node).serve(message, budget);
+    }
     Request request = Request.of(message);
     if (request.concernsCursor()) {
       return useCursor(request, message, budget);

@@ -8,6 +8,7 @@ import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.rdb.ValueDump;
 import io.engramdb.node.shard.EffectReader.Effect;
+import io.engramdb.node.timeseries.SeriesParts;
 import io.engramdb.snapshot.rdb.RdbVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -111,6 +112,7 @@ public final class RedisDialect {
       case "TOPK.INCRBY" -> to.add(with(effect, name, 5));
       case "VSET.LOAD" ->
           throw new UnsayableException("VSET.LOAD: no command of Redis sets a quantized vector");
+      case "TS._LOAD" -> to.add(new Effect(effect.database(), SeriesParts.inRedisDialect(words)));
       default -> to.add(effect);
     }
   }

@@ -5,6 +5,7 @@ import io.engramdb.node.config.ConfigScope;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.engine.AccessRecord;
 import io.engramdb.node.engine.EvictionPolicy;
+import io.engramdb.node.engine.value.SeriesDefaults;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.metrics.ShardMetrics;
 import io.engramdb.node.session.SessionRegistry;
@@ -54,6 +55,26 @@ final class ConfigBindings {
     followLimit("json.max-path-limit", n -> limits.jsonDepth = n);
     scope.followNumber("json.max-document-size", bytes -> limits.jsonDocumentBytes = bytes);
     scope.followNumber("proto-max-bulk-len", bytes -> limits.stringBytes = bytes);
+    scope.follow(
+        () -> limits.series = seriesDefaults(scope.configuration()),
+        "ts-retention-policy",
+        "ts-encoding",
+        "ts-chunk-size-bytes",
+        "ts-duplicate-policy",
+        "ts-ignore-max-time-diff",
+        "ts-ignore-max-val-diff",
+        "ts-compaction-policy");
+  }
+
+  private static SeriesDefaults seriesDefaults(Configuration configuration) {
+    return new SeriesDefaults(
+        configuration.number("ts-retention-policy"),
+        configuration.text("ts-encoding").equals("compressed"),
+        (int) configuration.number("ts-chunk-size-bytes"),
+        configuration.text("ts-duplicate-policy"),
+        configuration.number("ts-ignore-max-time-diff"),
+        Double.parseDouble(configuration.text("ts-ignore-max-val-diff")),
+        configuration.text("ts-compaction-policy"));
   }
 
   private void bindSketchDefaults(ValueLimits limits) {

@@ -15,9 +15,11 @@ class InstalledFeaturesTest {
     try (LoneNode node = new LoneNode(directory)) {
       node.awaitReply("MODULE LIST", reply -> reply.contains("search"));
       assertEquals(
-          "*3|*8|$4|name|$6|search|$3|ver|:21005|$4|path|$0||$4|args|*0|"
+          "*5|*8|$4|name|$6|search|$3|ver|:21005|$4|path|$0||$4|args|*0|"
+              + "*8|$4|name|$9|vectorset|$3|ver|:1|$4|path|$0||$4|args|*0|"
               + "*8|$4|name|$6|ReJSON|$3|ver|:80800|$4|path|$0||$4|args|*0|"
-              + "*8|$4|name|$2|bf|$3|ver|:80800|$4|path|$0||$4|args|*0|",
+              + "*8|$4|name|$2|bf|$3|ver|:80800|$4|path|$0||$4|args|*0|"
+              + "*8|$4|name|$10|timeseries|$3|ver|:80800|$4|path|$0||$4|args|*0|",
           node.client.ask("MODULE LIST"));
     }
   }

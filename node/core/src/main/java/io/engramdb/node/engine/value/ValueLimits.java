@@ -82,6 +82,9 @@ public final class ValueLimits {
   /** The sub-filters at which a cuckoo filter refuses additions (cf-max-expansions). */
   public volatile int cuckooMaxFilters = 32;
 
+  /** The defaults of a new time series. */
+  public volatile SeriesDefaults series = SeriesDefaults.STANDARD;
+
   /**
    * Bytes that a string may grow to (proto-max-bulk-len); never more than {@link
    * StringValue#MAX_BYTES}.

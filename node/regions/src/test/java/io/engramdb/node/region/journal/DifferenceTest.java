@@ -90,6 +90,16 @@ class DifferenceTest {
   }
 
   @Test
+  void timeSeries() {
+    check(
+        "TS.ADD k 300 1 DUPLICATE_POLICY LAST",
+        "TS.MADD" + " k <I> <I>".repeat(20),
+        "TS.ADD k <I> nan",
+        "TS.DEL k <I> <I>",
+        "TS.ALTER k RETENTION <I>");
+  }
+
+  @Test
   void lists() {
     check(
         "RPUSH k " + repeated("<E>", " "),

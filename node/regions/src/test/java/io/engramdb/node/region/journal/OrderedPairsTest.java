@@ -99,7 +99,8 @@ class OrderedPairsTest {
       Args request = Args.of(sample.request().split(" ", -1));
       missing.remove(Objects.requireNonNull(RegionShard.TABLE.resolve(request)).fullName());
     }
-    assertEquals(Set.of(), missing);
+    // It also refuses to create a compaction rule, so there is none to delete.
+    assertEquals(Set.of("ts.createrule", "ts.deleterule"), missing);
   }
 
   @Test

@@ -65,6 +65,7 @@ final class WriteSamples {
               "XADD O 1-1 f 1; XADD O 2-1 f 2; XADD O 3-1 f 3; XGROUP CREATE O g 0;"
                   + " XREADGROUP GROUP g c COUNT 2 STREAMS O >; XACK O g 1-1; RENAME O K"),
           entry("array", "ARINSERT K a b c"),
+          entry("series", "TS.ADD K 2 1; TS.ADD K 10 1"),
           entry("json", "JSON.SET K $ {\"n\":1,\"a\":[1,2,3],\"s\":\"x\",\"b\":true}"),
           entry("bloom", "BF.ADD K a"),
           entry("cuckoo", "CF.INSERT K CAPACITY 4 ITEMS a b c"),
@@ -148,6 +149,9 @@ final class WriteSamples {
       stream + ENTRY_ID | XADD K IDMP p m * f 13
       array + | ARSET K 1 x y; ARMSET K 0 z 70 w; ARINSERT K i; ARRING K 2 r; ARSEEK K 1; ARDEL K 0
       array + | ARDELRANGE K 0 9
+      series + | TS.CREATE K RETENTION 6; TS.ALTER K DUPLICATE_POLICY MAX LABELS l v; TS.ADD K 5 3
+      series + | TS.ADD K 10 2 ON_DUPLICATE SUM; TS.MADD K 5 4; TS.DEL K 0 7; TS._LOAD K LINKS 0 0
+      series + | TS.INCRBY K 2 TIMESTAMP 10; TS.DECRBY K 1 TIMESTAMP 10
       json + | JSON.SET K $ {"n":5,"a":[]}; JSON.SET K . {"n":6} NX; JSON.SET K $ {"n":7} XX
       json + | JSON.SET K $.m 1; JSON.SET K $.m 2 NX; JSON.SET K $.m 3 XX; JSON.MSET K $.n 8
       json + | JSON.MERGE K $ {"n":null,"m":4}; JSON.DEL K; JSON.DEL K $.a[0]; JSON.FORGET K $

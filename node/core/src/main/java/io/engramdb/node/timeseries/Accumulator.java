@@ -1,0 +1,202 @@
+package io.engramdb.node.timeseries;
+
+import java.util.List;
+
+/** The state of all aggregators for one bucket. It takes samples in the order of their times. */
+final class Accumulator {
+  static final int OBJECT_BYTES = 128;
+
+  private final boolean hasVariance;
+  private final boolean hasArea;
+
+  /** The samples that are numbers. */
+  long count;
+
+  long nans;
+  double sum;
+  double min = Double.POSITIVE_INFINITY;
+  double max = Double.NEGATIVE_INFINITY;
+  double first;
+
+  /** The average, once the sum has overflowed. */
+  double mean;
+
+  /** The newest number, which may precede the bucket. */
+  long lastTime = Samples.NONE;
+
+  double last = Double.NaN;
+
+  /** Only for the stored form. A variance from this sum would cancel out. */
+  double squares;
+
+  // The sums of the distances from the first value, and of their squares.
+  double deviations;
+  double squaredDeviations;
+
+  /** The area under the line through the samples, from this time to the newest one. */
+  long areaStart;
+
+  double area;
+
+  Accumulator(List<Aggregator> aggregators) {
+    boolean variance = false;
+    for (Aggregator each : aggregators) {
+      variance |= each.isVariance();
+    }
+    hasVariance = variance;
+    hasArea = aggregators.contains(Aggregator.TWA);
+  }
+
+  Accumulator(Accumulator other) {
+    hasVariance = other.hasVariance;
+    hasArea = other.hasArea;
+    count = other.count;
+    nans = other.nans;
+    sum = other.sum;
+    min = other.min;
+    max = other.max;
+    first = other.first;
+    mean = other.mean;
+    lastTime = other.lastTime;
+    last = other.last;
+    squares = other.squares;
+    deviations = other.deviations;
+    squaredDeviations = other.squaredDeviations;
+    areaStart = other.areaStart;
+    area = other.area;
+  }
+
+  /** Begins a bucket, or the part of it from that time on. The newest number stays. */
+  void begin(long start) {
+    count = 0;
+    nans = 0;
+    sum = 0;
+    min = Double.POSITIVE_INFINITY;
+    max = Double.NEGATIVE_INFINITY;
+    first = 0;
+    squares = 0;
+    deviations = 0;
+    squaredDeviations = 0;
+    areaStart = start;
+    area = 0;
+  }
+
+  /** Takes the current sample of a cursor, if it has one, as the last number before the bucket. */
+  void follow(Cursor before) {
+    boolean exists = before.hasSample();
+    lastTime = exists ? before.time() : Samples.NONE;
+    last = exists ? before.value() : Double.NaN;
+  }
+
+  /** Consumes the samples of a forward cursor up to and including a time. */
+  void addUpTo(Cursor cursor, long time) {
+    while (cursor.hasSample() && cursor.time() <= time) {
+      long[] times = cursor.times;
+      double[] values = cursor.values;
+      int at = cursor.start;
+      for (int end = cursor.end; at < end && times[at] <= time; at++) {
+        add(times[at], values[at]);
+      }
+      cursor.start = at;
+    }
+  }
+
+  void add(long time, double value) {
+    if (Double.isNaN(value)) {
+      nans++;
+      return;
+    }
+    if (count++ == 0) {
+      first = value;
+    }
+    double total = sum + value;
+    if (!Double.isFinite(total)) {
+      double before = Double.isFinite(sum) ? sum / (double) Math.max(1, count - 1) : mean;
+      mean = before * ((double) (count - 1) / (double) count) + value / (double) count;
+    }
+    sum = total;
+    if (value < min) {
+      min = value;
+    }
+    if (value > max) {
+      max = value;
+    }
+    if (hasVariance) {
+      squares += value * value;
+      deviations += value - first;
+      squaredDeviations += (value - first) * (value - first);
+    }
+    if (hasArea && lastTime == Samples.NONE) {
+      areaStart = time;
+    } else if (hasArea) {
+      area += areaUpTo(time, time, value);
+    }
+    lastTime = time;
+    last = value;
+  }
+
+  /** Whether the bucket has a sample that the aggregator uses. */
+  boolean has(Aggregator aggregator) {
+    return (aggregator != Aggregator.COUNTNAN && count > 0) || (aggregator.seesNan() && nans > 0);
+  }
+
+  /** The result of any aggregator but {@code twa}, also for an empty bucket. */
+  double result(Aggregator aggregator) {
+    return switch (aggregator) {
+      case SUM -> sum;
+      case COUNT -> (double) count;
+      case COUNTNAN -> (double) nans;
+      case COUNTALL -> (double) (count + nans);
+      case AVG -> Double.isFinite(sum) ? sum / (double) count : mean;
+      case MIN -> ifAny(min);
+      case MAX -> ifAny(max);
+      case RANGE -> ifAny(max - min);
+      case FIRST -> ifAny(first);
+      case LAST -> ifAny(last);
+      case VAR_P -> variance(count);
+      case VAR_S -> variance(count - 1);
+      case STD_P -> Math.sqrt(variance(count));
+      case STD_S -> Math.sqrt(variance(count - 1));
+      case TWA -> throw new IllegalArgumentException("twa needs the next sample");
+    };
+  }
+
+  private double ifAny(double value) {
+    return count == 0 ? Double.NaN : value;
+  }
+
+  private double variance(long divisor) {
+    double spread = squaredDeviations - deviations * deviations / (double) count;
+    return ifAny(Math.max(0, spread) / (double) Math.max(1, divisor));
+  }
+
+  /**
+   * The time-weighted average up to the end of the bucket, or of the series if that is earlier.
+   *
+   * @param nextTime of the first number after the bucket, or {@link Samples#NONE}
+   */
+  double timeWeighted(long end, long nextTime, double next) {
+    if (lastTime == Samples.NONE || (nextTime == Samples.NONE && count == 0)) {
+      return Double.NaN;
+    }
+    if (nextTime == Samples.NONE) {
+      return lastTime == areaStart ? last : area / (double) (lastTime - areaStart);
+    }
+    return end == areaStart
+        ? lineAt(end, nextTime, next)
+        : (area + areaUpTo(end, nextTime, next)) / (double) (end - areaStart);
+  }
+
+  /** The area that the line to the next number adds until a time. */
+  private double areaUpTo(long end, long nextTime, double next) {
+    long start = Math.max(lastTime, areaStart);
+    double height = (lineAt(start, nextTime, next) + lineAt(end, nextTime, next)) / 2;
+    return height * (double) (end - start);
+  }
+
+  private double lineAt(long time, long nextTime, double next) {
+    return time == nextTime
+        ? next
+        : last + (next - last) * (double) (time - lastTime) / (double) (nextTime - lastTime);
+  }
+}

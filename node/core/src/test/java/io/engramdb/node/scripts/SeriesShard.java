@@ -1,0 +1,64 @@
+package io.engramdb.node.scripts;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.KeyspaceValidator;
+import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.SeriesDefaults;
+import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.timeseries.LabelCommands;
+import java.util.Objects;
+import java.util.Random;
+import org.jspecify.annotations.NullMarked;
+
+/** A shard with all commands on time series. */
+@NullMarked
+final class SeriesShard {
+  final TestShard shard =
+      new TestShard(new LabelCommands((context, query, reply) -> query.run(context, reply)));
+
+  SeriesShard() {
+    shard.keyspaces().features().set(FeatureVersion.LATEST);
+  }
+
+  /** Runs requests that are separated by semicolons. Replies have | for each line end. */
+  String ask(String requests) {
+    StringBuilder replies = new StringBuilder();
+    for (String request : requests.split("; ", -1)) {
+      replies.append(shard.run(Args.of(request.split(" ", -1))));
+    }
+    return replies.toString().replace("\r\n", "|");
+  }
+
+  /** As {@link #ask}, for requests that must succeed. */
+  void run(String requests) {
+    String replies = ask(requests);
+    assertFalse(replies.startsWith("-") || replies.contains("|-"), () -> requests + ": " + replies);
+  }
+
+  ModuleValue value(String key) {
+    Entry entry = shard.keyspaces().database(0).inspect(key.getBytes(ISO_8859_1));
+    return (ModuleValue) Objects.requireNonNull(entry).peekValue();
+  }
+
+  String data() {
+    return KeyspaceText.of(shard.keyspaces());
+  }
+
+  /**
+   * One replica replays the whole log. The other has other defaults, and often loads a snapshot.
+   */
+  void checkReplicas() {
+    shard.commit();
+    KeyspaceValidator.validate(shard.keyspaces());
+    ValueLimits limits = new ValueLimits();
+    limits.series = new SeriesDefaults(7, false, 64, "sum", 5, 5, "min:1s:1h");
+    assertEquals(data(), KeyspaceText.of(shard.replayed()));
+    assertEquals(data(), KeyspaceText.of(shard.replayed(limits, new Random(1))));
+  }
+}
