@@ -14,6 +14,7 @@
 
   <properties>
     <test.forks>3</test.forks>
+    <test.mostly.waits>true</test.mostly.waits>
     <test.jit.flags>-XX:TieredStopAtLevel=1</test.jit.flags>
   </properties>
 

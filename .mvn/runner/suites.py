@@ -15,7 +15,7 @@ from typing import TypeVar
 import phases
 from modules import LOGS, Module
 from report import Report
-from selection import UNIT, Tier, matches
+from selection import CLUSTER, UNIT, Tier, matches
 from worker import Worker, WorkerError
 
 T = TypeVar("T")
@@ -34,7 +34,7 @@ def consume(queue: deque[T]) -> Iterator[T]:
         yield item
 
 
-@dataclass
+@dataclass(eq=False)
 class Suite:
     module: Module
     tier: Tier
@@ -45,19 +45,26 @@ class Suite:
     methods: dict[str, list[str]] = field(default_factory=dict)
     waiting: deque[str] = field(default_factory=deque)
     discovered: threading.Event = field(default_factory=threading.Event)
+    ended: threading.Event = field(default_factory=threading.Event)
 
     @property
     def starts_processes(self) -> bool:
         return self.module.uses_launcher and self.tier.name != UNIT.name
 
+    @property
+    def mostly_waits(self) -> bool:
+        return self.tier.name == CLUSTER.name and self.module.setting("test.mostly.waits") == "true"
+
     def run(self) -> None:
         try:
             worker = Worker(self.module, self.tier, self.properties)
             self._discover(worker)
+            self.discovered.set()
+            self._drain(worker)
+            self.run_waiting()
         finally:
             self.discovered.set()
-        self._drain(worker)
-        self.run_waiting()
+            self.ended.set()
 
     def run_waiting(self) -> None:
         """Several threads may call this, each of which starts a JVM."""
@@ -107,8 +114,21 @@ class Suite:
 
 
 def run_suites(first: list[Job], suites: list[Suite], threads: int, report: Report) -> None:
+    """Suites that mostly wait get a further thread, unless only one is wanted."""
+    light = [suite for suite in suites if suite.mostly_waits and threads > 1]
+    others = [suite.run for suite in suites if suite not in light]
     helpers = [partial(help_out, suites)] * threads
-    run_jobs([*first, *(suite.run for suite in suites), *helpers], threads, report)
+    main = partial(run_jobs, [*first, *others, *helpers], threads, report)
+    beside = [partial(run_after_processes, suite, suites) for suite in light]
+    run_jobs([main, *beside], 1 + len(beside), report)
+
+
+def run_after_processes(light: Suite, suites: list[Suite]) -> None:
+    """Clusters of processes leave no CPU for it."""
+    for suite in suites:
+        if suite.starts_processes:
+            suite.ended.wait()
+    light.run()
 
 
 def help_out(suites: list[Suite]) -> None:
