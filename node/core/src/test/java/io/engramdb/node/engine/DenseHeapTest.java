@@ -62,7 +62,7 @@ class DenseHeapTest {
     assertFalse(keyspaces.exceeds(1536 * MB));
 
     Entry entry = keyspaces.database(0).find("key".getBytes(US_ASCII));
-    keyspaces.largest().note(entry, budget.valueLimitBytes());
+    keyspaces.largest().note(entry, budget.valueLimitBytes(), keyspaces.modules().types());
 
     long limit = budget.currentDataLimitBytes();
     assertTrue(keyspaces.exceeds(1536 * MB));
