@@ -78,7 +78,7 @@ class MultiKeyPlanTest {
       assertEquals(Policy.ANYWHERE, Policies.of(spec, args("x")));
       assertEquals(
           !routing.equals(Routing.ANY_NODE),
-          Policies.spansShards(Policy.ANYWHERE, spec, args("x")));
+          Policies.spansShards(Policy.ANYWHERE, spec, args("x"), 0));
     }
   }
 
