@@ -10,7 +10,7 @@ import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.Value;
-import io.engramdb.node.feature.ValueDivider;
+import io.engramdb.node.engine.value.ValueDivider;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -8,6 +8,7 @@ import io.engramdb.node.engine.CatalogKind;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.LoggedState;
 import io.engramdb.node.engine.value.ModuleType;
+import io.engramdb.node.engine.value.ValueDivider;
 import io.engramdb.node.engine.value.ValueLimits;
 import java.io.IOException;
 import java.util.List;

@@ -4,6 +4,7 @@ import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleTypes;
+import io.engramdb.node.engine.value.ValueDivider;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.snapshot.rdb.ModuleItems;
 import java.io.IOException;
@@ -31,16 +32,12 @@ public final class Features {
   private Features(List<Feature> all) {
     this.all = all;
     List<ModuleType> types = new ArrayList<>();
-    Map<String, ModuleTypes.Divider> dividers = new HashMap<>();
+    Map<String, ValueDivider> dividers = new HashMap<>();
     for (Feature feature : all) {
       types.addAll(feature.valueTypes());
-      feature.dividers().forEach((name, divider) -> dividers.put(name, adapt(divider)));
+      dividers.putAll(feature.dividers());
     }
     valueTypes = new ModuleTypes(types, dividers);
-  }
-
-  private static ModuleTypes.Divider adapt(ValueDivider divider) {
-    return (key, in, version, commands) -> divider.divide(key, in, version, commands::accept);
   }
 
   /** The features on the class path. */

@@ -9,7 +9,7 @@ import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.value.ModuleInput;
-import io.engramdb.node.feature.ValueDivider;
+import io.engramdb.node.engine.value.ValueDivider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.engramdb.node.scripts;
 
-import io.engramdb.node.command.TrackingState;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
@@ -12,9 +11,10 @@ import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.MemoryBudget.Use;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.DeferredReply;
+import io.engramdb.node.command.TrackingState;
 import io.engramdb.node.engine.value.ModuleInput;
+import io.engramdb.node.engine.value.ValueDivider;
 import io.engramdb.node.feature.Features;
-import io.engramdb.node.feature.ValueDivider;
 import io.engramdb.node.rdb.ExportWriter;
 import io.engramdb.node.rdb.ValueDump;
 import io.engramdb.node.search.vectorset.VectorSetFeature;

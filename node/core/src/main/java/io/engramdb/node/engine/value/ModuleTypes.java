@@ -1,10 +1,8 @@
 package io.engramdb.node.engine.value;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The registered module types. Immutable. */
@@ -18,14 +16,7 @@ public final class ModuleTypes {
 
   private final List<ModuleType> types;
   private final List<String> names;
-  private final Map<String, Divider> dividers;
-
-  /** A feature's {@code ValueDivider}, for the packages below the features. */
-  @FunctionalInterface
-  public interface Divider {
-    void divide(byte[] key, ModuleInput in, int encodingVersion, Consumer<byte[][]> commands)
-        throws IOException;
-  }
+  private final Map<String, ValueDivider> dividers;
 
   /** Throws {@link IllegalArgumentException} if two types have the same name. */
   public ModuleTypes(List<ModuleType> types) {
@@ -33,7 +24,7 @@ public final class ModuleTypes {
   }
 
   /** The same with dividers, by their types' names. */
-  public ModuleTypes(List<ModuleType> types, Map<String, Divider> dividers) {
+  public ModuleTypes(List<ModuleType> types, Map<String, ValueDivider> dividers) {
     this.types = List.copyOf(types);
     this.dividers = Map.copyOf(dividers);
     names = types.stream().map(ModuleType::name).toList();
@@ -64,7 +55,7 @@ public final class ModuleTypes {
   }
 
   /** The divider of a divisible type. */
-  public Divider dividerOf(String name) {
+  public ValueDivider dividerOf(String name) {
     return Objects.requireNonNull(dividers.get(name), name);
   }
 

@@ -7,7 +7,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.engine.value.ModuleInput;
-import io.engramdb.node.feature.ValueDivider;
+import io.engramdb.node.engine.value.ValueDivider;
 import io.engramdb.node.search.vector.CodeSpace;
 import java.io.IOException;
 import java.util.ArrayList;

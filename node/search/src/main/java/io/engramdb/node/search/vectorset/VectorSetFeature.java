@@ -3,9 +3,9 @@ package io.engramdb.node.search.vectorset;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.engine.value.ModuleType;
+import io.engramdb.node.engine.value.ValueDivider;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.feature.Feature;
-import io.engramdb.node.feature.ValueDivider;
 import java.util.List;
 import java.util.Map;
 

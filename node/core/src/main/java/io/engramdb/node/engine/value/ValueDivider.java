@@ -1,6 +1,5 @@
-package io.engramdb.node.feature;
+package io.engramdb.node.engine.value;
 
-import io.engramdb.node.engine.value.ModuleInput;
 import java.io.IOException;
 
 /**
