@@ -14,7 +14,8 @@ import java.util.function.Supplier;
 
 /**
  * The change cursor for another feature, with that feature's own {@link ScanOutput}. It has its own
- * workers, so clients of CHANGES cannot delay it.
+ * workers, so clients of CHANGES cannot delay it. It reads from primaries, which have a write
+ * first.
  *
  * <p>Shard thread only. A result fails with the {@link CommandError} that CHANGES would return, and
  * canceling it ends the work.
@@ -42,7 +43,8 @@ public final class LogReader {
 
   /** Registers the call with this name, by which the nodes read each other's logs. */
   public LogReader(ServerFeature.Host host, String callName, ScanOutput.Factory outputs) {
-    node = ChangesNode.install(host, new ShardService(host, callName, outputs));
+    ShardService service = new ShardService(host, callName, outputs);
+    node = ChangesNode.install(host, service, /* prefersPrimary= */ true);
   }
 
   /** Returns a cursor before the first batch at or after a log time. */
