@@ -161,7 +161,8 @@ final class LoadLoop implements AutoCloseable {
       if (intendedNs > nowNs || intendedNs >= endNs) {
         return;
       }
-      LoadConnection connection = connections.get((int) (issued % connections.size()));
+      long pipelines = issued / options.pipeline();
+      LoadConnection connection = connections.get((int) (pipelines % connections.size()));
       if (!connection.hasRoom()) {
         // It will leave late, and its latency counts from when it should have left.
         return;
@@ -171,8 +172,9 @@ final class LoadLoop implements AutoCloseable {
     }
   }
 
+  /** The requests of a pipeline are due together. */
   private long intendedNs() {
-    return beginNs + (long) (issued * intervalNs);
+    return beginNs + (long) ((issued - issued % options.pipeline()) * intervalNs);
   }
 
   private void refill(LoadConnection connection) {
@@ -206,6 +208,11 @@ final class LoadLoop implements AutoCloseable {
   private void await() throws IOException {
     if (!options.openLoop() || !flushAll() || System.nanoTime() >= endNs) {
       selector.select(SELECT_MS);
+      return;
+    }
+    if (options.pipeline() > 1) {
+      // Short naps take most of a CPU, which a load of pipelines must leave to the servers.
+      selector.select(1);
       return;
     }
     // A selector waits for milliseconds at least; the next request is due in microseconds.

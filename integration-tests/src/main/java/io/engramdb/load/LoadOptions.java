@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param etcd gRPC instead of RESP
  * @param certificate the server's, for TLS
  * @param connectionCount sockets
- * @param pipeline requests that each connection keeps unanswered in the closed loop
+ * @param pipeline requests that each connection keeps unanswered in the closed loop, or sends
+ *     together in the open loop
  * @param sliding whether an answer makes room for the next request at once; else a connection waits
  *     for all of its pipeline, as redis-benchmark does
  * @param ratePerSecond of the open loop, over all connections; 0: closed loop

@@ -86,6 +86,15 @@ class LoadLoopTest {
   }
 
   @Test
+  void anOpenLoopSendsWholePipelines() throws IOException {
+    try (SlowServer server = new SlowServer(0)) {
+      JsonNode result = server.load("--rate 100 --seconds 0.2 --pipeline 8");
+      assertEquals(24, result.get("total").asInt());
+      assertEquals(0, result.get("unanswered").asInt());
+    }
+  }
+
+  @Test
   void aTimedLoopAwaitsItsRequestsButRatesOnlyThoseAnsweredInTime() throws IOException {
     try (SlowServer server = new SlowServer(1)) {
       JsonNode result = server.load("--seconds 0.2 --pipeline 7");
