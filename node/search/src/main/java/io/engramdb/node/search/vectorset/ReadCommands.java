@@ -131,7 +131,10 @@ final class ReadCommands implements CommandFamily {
     field("vector-dim", set.shape.dimensions(), reply);
     field("projection-input-dim", set.shape.inputDimensions(), reply);
     field("size", set.size(), reply);
-    field("max-level", graph == null ? 0 : graph.nodes.topLevel(), reply);
+    field(
+        "max-level",
+        graph == null ? set.shape.usualTopLevel(set.size()) : graph.nodes.topLevel(),
+        reply);
     field("attributes-count", set.attributeCount(), reply);
     field("vset-uid", 0, reply);
     field("hnsw-max-node-uid", set.size(), reply);

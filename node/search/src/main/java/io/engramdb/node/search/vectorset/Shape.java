@@ -24,6 +24,11 @@ record Shape(Quantization quantization, int dimensions, int inputDimensions, int
     return Math.min(m, MAX_GRAPH_M);
   }
 
+  /** The highest level on which a graph of this size can expect a node. */
+  int usualTopLevel(int size) {
+    return size < graphM() ? 0 : 1 + usualTopLevel(size / graphM());
+  }
+
   /** The name in VINFO and VEMB. */
   String quantizationName() {
     return switch (quantization) {
