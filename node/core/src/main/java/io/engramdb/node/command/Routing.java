@@ -10,10 +10,15 @@ import org.jspecify.annotations.NullMarked;
  * @param clusterWide whether one shard's result is partial unless the endpoint routes the command,
  *     so that transactions and scripts refuse it
  * @param patternIndex finds the pattern that limits the keys which a request lists; 0 for none
+ * @param showsKey whether {@code COMMAND INFO} shows a key that the command does not have
  */
 @NullMarked
 public record Routing(
-    Policy policy, ReplyMerge merge, boolean clusterWide, ToIntFunction<Args> patternIndex)
+    Policy policy,
+    ReplyMerge merge,
+    boolean clusterWide,
+    ToIntFunction<Args> patternIndex,
+    boolean showsKey)
     implements CommandTrait {
 
   /** The shard of the command's keys, which must share a slot. */
@@ -86,7 +91,7 @@ public record Routing(
           case SCAN, ALL_SLOTS, ALL_SHARDS, REPLICATE -> true;
           default -> false;
         };
-    return new Routing(policy, merge, clusterWide, _ -> 0);
+    return new Routing(policy, merge, clusterWide, _ -> 0, /* showsKey= */ false);
   }
 
   /**
@@ -110,11 +115,19 @@ public record Routing(
 
   /** The same routing for a command whose one node answers for the whole cluster. */
   public Routing forWholeCluster() {
-    return new Routing(policy, merge, true, patternIndex);
+    return new Routing(policy, merge, true, patternIndex, showsKey);
+  }
+
+  /**
+   * The same routing for a keyless command that any node answers, but that a cluster client sends
+   * only if it finds a key. {@code COMMAND INFO} offers it the first argument, as {@code not_key}.
+   */
+  public Routing showingKey() {
+    return new Routing(policy, merge, clusterWide, patternIndex, /* showsKey= */ true);
   }
 
   /** The same routing for a command that one shard can answer if its pattern fixes the slot. */
   public Routing matching(ToIntFunction<Args> pattern) {
-    return new Routing(policy, merge, clusterWide, pattern);
+    return new Routing(policy, merge, clusterWide, pattern, showsKey);
   }
 }

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /** Writes a command's row as COMMAND INFO and COMMAND DOCS show it. Shard thread only. */
 final class CommandDescription {
 
+  private static final List<KeySpec> ROUTING_ARGUMENT =
+      List.of(KeySpec.key(1).with(KeyFlag.NOT_KEY));
+
   private final CommandDocs docs;
 
   CommandDescription(CommandDocs docs) {
@@ -26,7 +29,8 @@ final class CommandDescription {
 
   /** Ten elements: name, arity, flags, first, last, step, categories, tips, keys, subcommands. */
   void writeRow(CommandSpec spec, ReplyWriter reply) {
-    KeyRange range = KeyRange.of(spec.keys());
+    List<KeySpec> shownKeys = spec.routing().showsKey() ? ROUTING_ARGUMENT : spec.keys();
+    KeyRange range = KeyRange.of(shownKeys);
     reply.array(10);
     reply.bulk(spec.fullName());
     reply.integer(spec.arity());
@@ -46,8 +50,8 @@ final class CommandDescription {
       reply.simple('@' + category.wireName());
     }
     writeTips(docs.find(spec.fullName()), reply);
-    reply.set(spec.keys().size());
-    spec.keys().forEach(keys -> writeKeySpec(keys, reply));
+    reply.set(shownKeys.size());
+    shownKeys.forEach(keys -> writeKeySpec(keys, reply));
     reply.set(spec.subcommands().size());
     spec.subcommands().forEach(sub -> writeRow(sub, reply));
   }

@@ -12,7 +12,8 @@ import java.util.List;
 
 /**
  * The commands that find series by their labels. They have no keys, so clients send them to any
- * node, which answers for all shards.
+ * node, which answers for all shards. The cluster client of redis-py refuses to send them unless
+ * {@code COMMAND INFO} shows a key.
  */
 public record LabelCommands(Handler handler) implements CommandFamily {
 
@@ -38,6 +39,6 @@ public record LabelCommands(Handler handler) implements CommandFamily {
             handler.execute(context, new LabelQuery(kind, args, context.memory()::reserve), reply);
     table
         .read(name, since, arity, List.of(), parsing)
-        .add(Traits.KEYLESS, Routing.ANY_NODE.forWholeCluster());
+        .add(Traits.KEYLESS, Routing.ANY_NODE.forWholeCluster().showingKey());
   }
 }
