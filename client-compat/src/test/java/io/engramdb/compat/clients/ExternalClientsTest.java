@@ -41,7 +41,13 @@ class ExternalClientsTest {
   static final String PYTHON = "/usr/bin/python3";
   private static final int LEAST_NODE_VERSION = 20;
   private static final List<String> NODE_FILES =
-      List.of("package.json", "checks.mjs", "ioredis.mjs", "node-redis.mjs", "bullmq.mjs");
+      List.of(
+          "package.json",
+          "checks.mjs",
+          "ioredis.mjs",
+          "node-redis.mjs",
+          "bullmq.mjs",
+          "data-types.mjs");
   private static final List<String> PYTHON_CHECKS =
       List.of(
           "strings",
