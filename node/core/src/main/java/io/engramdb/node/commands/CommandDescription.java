@@ -1,6 +1,7 @@
 package io.engramdb.node.commands;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.engramdb.node.command.AclCategory;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
@@ -8,7 +9,6 @@ import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.ModuleInfo;
 import io.engramdb.node.command.ReplyWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +57,7 @@ final class CommandDescription {
   }
 
   private static void writeTips(@Nullable JsonNode document, ReplyWriter reply) {
-    List<JsonNode> tips = elements(document, "tips");
+    JsonNode tips = elements(document, "tips");
     reply.set(tips.size());
     tips.forEach(tip -> reply.bulk(tip.asText()));
   }
@@ -169,12 +169,8 @@ final class CommandDescription {
     reply.endMap(mark, pairs);
   }
 
-  private static List<JsonNode> elements(@Nullable JsonNode node, String name) {
-    List<JsonNode> elements = new ArrayList<>();
-    if (node != null) {
-      node.path(name).forEach(elements::add);
-    }
-    return elements;
+  private static JsonNode elements(@Nullable JsonNode node, String name) {
+    return node == null ? MissingNode.getInstance() : node.path(name);
   }
 
   private static String field(@Nullable JsonNode node, String name, String otherwise) {
@@ -194,7 +190,7 @@ final class CommandDescription {
     return 1;
   }
 
-  private static int statuses(ReplyWriter reply, String name, List<JsonNode> values) {
+  private static int statuses(ReplyWriter reply, String name, JsonNode values) {
     if (values.isEmpty()) {
       return 0;
     }
@@ -204,7 +200,7 @@ final class CommandDescription {
     return 1;
   }
 
-  private static int history(ReplyWriter reply, List<JsonNode> changes) {
+  private static int history(ReplyWriter reply, JsonNode changes) {
     if (changes.isEmpty()) {
       return 0;
     }
@@ -218,7 +214,7 @@ final class CommandDescription {
     return 1;
   }
 
-  private static int arguments(ReplyWriter reply, List<JsonNode> arguments) {
+  private static int arguments(ReplyWriter reply, JsonNode arguments) {
     if (arguments.isEmpty()) {
       return 0;
     }

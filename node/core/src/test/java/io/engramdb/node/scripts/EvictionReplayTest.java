@@ -84,6 +84,7 @@ class EvictionReplayTest {
     shard.limitMemory(LIMIT_BYTES, EvictionPolicy.ALLKEYS_LRM);
     shard.keyspaces().access().samples = 64;
     run(shard, "MSET read 1 written 1 expiring 1");
+    shard.commit();
     shard.advance(5000);
     run(shard, "GET read");
     run(shard, "TOUCH read");

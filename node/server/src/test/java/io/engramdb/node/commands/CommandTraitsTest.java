@@ -98,6 +98,8 @@ class CommandTraitsTest {
         FULL.all().stream()
             .filter(spec -> spec.isWrite() || spec.isLogged())
             .filter(spec -> spec.isAvailableUnder(FeatureVersion.INITIAL))
+            // It logs only DEL.
+            .filter(spec -> !spec.fullName().equals("cluster|flushslot"))
             .count(),
         "Released builds cannot replay a new command: its row must require a later version");
   }

@@ -119,9 +119,10 @@ class ConnectionCommandsTest {
       assertTrue(hello.startsWith("%8|$6|server|$5|redis|$7|version|$5|7.2.4|$5|proto|:3|"), hello);
       assertTrue(
           hello.endsWith(
-              "$4|mode|$10|standalone|$4|role|$6|master|$7|modules|*2|"
+              "$4|mode|$10|standalone|$4|role|$6|master|$7|modules|*3|"
                   + "%4|$4|name|$6|ReJSON|$3|ver|:80800|$4|path|$0||$4|args|*0|"
                   + "%4|$4|name|$2|bf|$3|ver|:80800|$4|path|$0||$4|args|*0|"
+                  + "%4|$4|name|$10|timeseries|$3|ver|:80800|$4|path|$0||$4|args|*0|"
                   + "$17|availability_zone|$1|a|"),
           hello);
       expect(client, "client getname", "$2|me|", "get a", "_|");
