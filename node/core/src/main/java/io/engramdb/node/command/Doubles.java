@@ -1,6 +1,5 @@
 package io.engramdb.node.command;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -27,9 +26,6 @@ public final class Doubles {
 
   /** Values of less than that many decimal orders around 1 never have an exponent. */
   private static final int PLAIN_ORDERS = 4;
-
-  /** Digits of a double with an exponent, the sign counted as one. */
-  private static final int MAX_DIGITS = 18;
 
   private static final int MILLION = 1_000_000;
 
@@ -71,7 +67,7 @@ public final class Doubles {
     if (millionths < MAX_UNIQUE_DIGITS && millionths / MILLION == magnitude) {
       return fewPlaces((long) millionths, buffer, at);
     }
-    return shortest(magnitude, value < 0, buffer, at);
+    return layOut(ShortestDecimal.of(magnitude), buffer, at);
   }
 
   /** Writes a fraction of up to six places, as most measurements are, without allocating. */
@@ -91,74 +87,33 @@ public final class Doubles {
     return offset + text.length();
   }
 
-  /** Writes a positive value from the digits and the decimal exponent that the JDK finds. */
-  private static int shortest(double value, boolean negative, byte[] buffer, int offset) {
-    byte[] text = Double.toString(value).getBytes(StandardCharsets.ISO_8859_1);
-    byte[] digits = new byte[text.length];
-    int count = 0;
-    int fractionDigits = 0;
-    int exponent = 0;
-    boolean behindPoint = false;
-    for (int i = 0; i < text.length; i++) {
-      byte c = text[i];
-      if (c == 'E') {
-        exponent = Integer.parseInt(new String(text, i + 1, text.length - i - 1));
-        break;
-      }
-      if (c == '.') {
-        behindPoint = true;
-        continue;
-      }
-      if (count > 0 || c != '0') {
-        digits[count++] = c;
-      }
-      if (behindPoint) {
-        fractionDigits++;
-      }
-    }
-    int scale = exponent - fractionDigits;
-    while (digits[count - 1] == '0') {
-      count--;
-      scale++;
-    }
-    return layOut(digits, count, scale, negative, buffer, offset);
-  }
-
-  /** Writes {@code digits × 10^scale}. */
-  private static int layOut(
-      byte[] digits, int count, int scale, boolean negative, byte[] buffer, int offset) {
+  private static int layOut(ShortestDecimal decimal, byte[] buffer, int offset) {
+    long digits = decimal.digits();
+    int scale = decimal.scale();
+    int count = Numbers.lengthOf(digits);
     int order = scale + count - 1;
-    int at = offset;
     if (scale >= 0 && order < count + MAX_TRAILING_ZEROS) {
-      at = put(digits, 0, count, buffer, at);
-      return zeros(scale, buffer, at);
+      return zeros(scale, buffer, Numbers.write(digits, buffer, offset));
     }
     if (scale < 0 && (scale > -MAX_FRACTION_DIGITS || Math.abs(order) < PLAIN_ORDERS)) {
       int whole = count + scale;
-      if (whole <= 0) {
-        at = zeros(1, buffer, at);
-        buffer[at++] = '.';
-        at = zeros(-whole, buffer, at);
-        return put(digits, 0, count, buffer, at);
-      }
-      at = put(digits, 0, whole, buffer, at);
-      buffer[at++] = '.';
-      return put(digits, whole, count, buffer, at);
+      return whole > 0
+          ? withPoint(digits, whole, buffer, offset)
+          : Numbers.write(digits, buffer, zeros(-whole, buffer, ascii("0.", buffer, offset)));
     }
-    int shown = Math.min(count, MAX_DIGITS - (negative ? 1 : 0));
-    buffer[at++] = digits[0];
-    if (shown > 1) {
-      buffer[at++] = '.';
-      at = put(digits, 1, shown, buffer, at);
-    }
+    int at =
+        count > 1 ? withPoint(digits, 1, buffer, offset) : Numbers.write(digits, buffer, offset);
     buffer[at++] = 'e';
     buffer[at++] = (byte) (order < 0 ? '-' : '+');
     return Numbers.write(Math.abs(order), buffer, at);
   }
 
-  private static int put(byte[] digits, int from, int to, byte[] buffer, int offset) {
-    System.arraycopy(digits, from, buffer, offset, to - from);
-    return offset + to - from;
+  /** Writes digits with a point after the first {@code whole} of them. */
+  private static int withPoint(long digits, int whole, byte[] buffer, int offset) {
+    int end = Numbers.write(digits, buffer, offset + 1);
+    System.arraycopy(buffer, offset + 1, buffer, offset, whole);
+    buffer[offset + whole] = '.';
+    return end;
   }
 
   private static int zeros(int count, byte[] buffer, int offset) {

@@ -13,6 +13,22 @@ public final class DecimalLong {
 
   private static final byte[] MIN_LONG = "-9223372036854775808".getBytes(StandardCharsets.US_ASCII);
 
+  private static final long[] POWERS_OF_TEN = new long[MAX_LONG_DIGITS - 1];
+
+  /** The digits of 00 to 99. */
+  private static final byte[] PAIRS = new byte[200];
+
+  static {
+    POWERS_OF_TEN[0] = 1;
+    for (int i = 1; i < POWERS_OF_TEN.length; i++) {
+      POWERS_OF_TEN[i] = 10 * POWERS_OF_TEN[i - 1];
+    }
+    for (int i = 0; i < 100; i++) {
+      PAIRS[2 * i] = (byte) ('0' + i / 10);
+      PAIRS[2 * i + 1] = (byte) ('0' + i % 10);
+    }
+  }
+
   private DecimalLong() {}
 
   /** Whether the range is an integer in the strict form. */
@@ -56,13 +72,9 @@ public final class DecimalLong {
     if (value < 0) {
       return value == Long.MIN_VALUE ? MIN_LONG.length : 1 + lengthOf(-value);
     }
-    int length = 1;
-    long bound = 10;
-    while (length < 19 && value >= bound) {
-      length++;
-      bound *= 10;
-    }
-    return length;
+    // 1233 / 4096 is about log10(2), so the bits give the length or one less.
+    int length = ((Long.SIZE - Long.numberOfLeadingZeros(value)) * 1233) >>> 12;
+    return (value | 1) >= POWERS_OF_TEN[length] ? length + 1 : length;
   }
 
   /**
@@ -78,14 +90,26 @@ public final class DecimalLong {
     int end = offset + lengthOf(value);
     long rest = Math.abs(value);
     int at = end;
-    do {
-      buffer[--at] = (byte) ('0' + rest % 10);
-      rest /= 10;
-    } while (rest > 0);
+    while (rest >= 100) {
+      long higher = rest / 100;
+      at -= 2;
+      writePair((int) (rest - 100 * higher), buffer, at);
+      rest = higher;
+    }
+    if (rest >= 10) {
+      writePair((int) rest, buffer, at - 2);
+    } else {
+      buffer[at - 1] = (byte) ('0' + rest);
+    }
     if (value < 0) {
-      buffer[--at] = '-';
+      buffer[offset] = '-';
     }
     return end;
+  }
+
+  private static void writePair(int pair, byte[] buffer, int offset) {
+    buffer[offset] = PAIRS[2 * pair];
+    buffer[offset + 1] = PAIRS[2 * pair + 1];
   }
 
   /** A value in decimal as bytes. */
