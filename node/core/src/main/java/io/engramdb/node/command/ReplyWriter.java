@@ -1,5 +1,7 @@
 package io.engramdb.node.command;
 
+import java.util.Arrays;
+
 /**
  * What a handler can say. Each call writes one element; containers announce how many elements
  * follow. RESP2 and RESP3 differ only behind this interface.
@@ -22,6 +24,11 @@ public interface ReplyWriter {
 
   /** A status; the text has no line break. */
   void simple(byte[] ascii);
+
+  /** A status from the start of a buffer, which the caller may use again. */
+  default void simple(byte[] buffer, int length) {
+    simple(Arrays.copyOf(buffer, length));
+  }
 
   /** A status; not for the hot path. */
   void simple(String ascii);

@@ -132,6 +132,11 @@ public abstract sealed class RespReplyWriter implements ReplyWriter
   }
 
   @Override
+  public final void simple(byte[] buffer, int length) {
+    line('+', buffer, length);
+  }
+
+  @Override
   public final void simple(String ascii) {
     simple(ascii(ascii));
   }

@@ -6,6 +6,7 @@ import java.util.List;
 final class Accumulator {
   static final int OBJECT_BYTES = 128;
 
+  private final boolean hasExtremes;
   private final boolean hasVariance;
   private final boolean hasArea;
 
@@ -39,15 +40,19 @@ final class Accumulator {
   double area;
 
   Accumulator(List<Aggregator> aggregators) {
+    boolean extremes = false;
     boolean variance = false;
     for (Aggregator each : aggregators) {
+      extremes |= each.needsExtremes();
       variance |= each.isVariance();
     }
+    hasExtremes = extremes;
     hasVariance = variance;
     hasArea = aggregators.contains(Aggregator.TWA);
   }
 
   Accumulator(Accumulator other) {
+    hasExtremes = other.hasExtremes;
     hasVariance = other.hasVariance;
     hasArea = other.hasArea;
     count = other.count;
@@ -91,14 +96,35 @@ final class Accumulator {
   /** Consumes the samples of a forward cursor up to and including a time. */
   void addUpTo(Cursor cursor, long time) {
     while (cursor.hasSample() && cursor.time() <= time) {
-      long[] times = cursor.times;
-      double[] values = cursor.values;
-      int at = cursor.start;
-      for (int end = cursor.end; at < end && times[at] <= time; at++) {
+      cursor.start = addRun(cursor.times, cursor.values, cursor.start, cursor.end, time);
+    }
+  }
+
+  /** Adds at least one sample, and returns the index of the first one after the time. */
+  private int addRun(long[] times, double[] values, int start, int limit, long time) {
+    double total = sum;
+    int end = start;
+    while (end < limit && times[end] <= time) {
+      total += values[end++];
+    }
+    // A finite total proves that no value is NaN, and that no partial sum has overflowed.
+    if (hasVariance || hasArea || !Double.isFinite(total)) {
+      for (int at = start; at < end; at++) {
         add(times[at], values[at]);
       }
-      cursor.start = at;
+      return end;
     }
+    for (int at = start; hasExtremes && at < end; at++) {
+      addToExtremes(values[at]);
+    }
+    if (count == 0) {
+      first = values[start];
+    }
+    count += end - start;
+    sum = total;
+    lastTime = times[end - 1];
+    last = values[end - 1];
+    return end;
   }
 
   void add(long time, double value) {
@@ -115,11 +141,8 @@ final class Accumulator {
       mean = before * ((double) (count - 1) / (double) count) + value / (double) count;
     }
     sum = total;
-    if (value < min) {
-      min = value;
-    }
-    if (value > max) {
-      max = value;
+    if (hasExtremes) {
+      addToExtremes(value);
     }
     if (hasVariance) {
       squares += value * value;
@@ -133,6 +156,15 @@ final class Accumulator {
     }
     lastTime = time;
     last = value;
+  }
+
+  private void addToExtremes(double value) {
+    if (value < min) {
+      min = value;
+    }
+    if (value > max) {
+      max = value;
+    }
   }
 
   /** Whether the bucket has a sample that the aggregator uses. */

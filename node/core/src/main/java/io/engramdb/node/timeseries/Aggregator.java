@@ -48,6 +48,10 @@ enum Aggregator {
     return ALL.stream().filter(each -> each.number == number).findAny().orElse(null);
   }
 
+  boolean needsExtremes() {
+    return this == MIN || this == MAX || this == RANGE;
+  }
+
   boolean isVariance() {
     return this == STD_P || this == STD_S || this == VAR_P || this == VAR_S;
   }

@@ -66,18 +66,30 @@ final class Bits {
   void readAll(int width, long[] into, int from, int to) {
     if (width == 0) {
       Arrays.fill(into, from, to, 0);
-    } else if (width > NARROW_WIDTH) {
-      for (int at = from; at < to; at++) {
-        into[at] = read(width);
-      }
-    } else {
-      long mask = (1L << width) - 1;
-      int bit = (int) position;
-      for (int at = from; at < to; at++, bit += width) {
-        into[at] = (wordAt(bytes, bit >>> 3) >>> (bit & 7)) & mask;
-      }
-      position = bit;
+      return;
     }
+    int at = width <= NARROW_WIDTH / 4 ? readFours(width, into, from, to) : from;
+    for (; at < to; at++) {
+      into[at] = read(width);
+    }
+  }
+
+  /** Takes four fields from each word, and returns the index of the first unread field. */
+  private int readFours(int width, long[] into, int from, int to) {
+    long mask = (1L << width) - 1;
+    int bit = (int) position;
+    int at = from;
+    for (; at < to - 3; at += 4, bit += 4 * width) {
+      long word = wordAt(bytes, bit >>> 3) >>> (bit & 7);
+      into[at] = word & mask;
+      word >>>= width;
+      into[at + 1] = word & mask;
+      word >>>= width;
+      into[at + 2] = word & mask;
+      into[at + 3] = (word >>> width) & mask;
+    }
+    position = bit;
+    return at;
   }
 
   private long readNarrow(int width) {
@@ -118,6 +130,19 @@ final class Bits {
         total -= Long.SIZE;
       }
       used = total;
+    }
+
+    /** Writes fields of one width. Narrow ones are joined in fours. */
+    void writeAll(long[] values, int count, int width) {
+      int at = 0;
+      for (; width <= Long.SIZE / 4 && at < count - 3; at += 4) {
+        long low = values[at] | (values[at + 1] << width);
+        long high = values[at + 2] | (values[at + 3] << width);
+        write(low | (high << (2 * width)), 4 * width);
+      }
+      for (; at < count; at++) {
+        write(values[at], width);
+      }
     }
 
     void writeWidth(int width) {

@@ -190,14 +190,16 @@ final class Block {
       int deltaWidth = Bits.widthOf(highDelta - lowDelta);
       if (compressed && deltaWidth < width) {
         begin(true, deltaWidth, codes[0], lowDelta);
-        for (int i = 1; deltaWidth > 0 && i < count; i++) {
-          out.write(codes[i] - codes[i - 1] - lowDelta, deltaWidth);
+        for (int i = 1; i < count; i++) {
+          codes[i - 1] = codes[i] - codes[i - 1] - lowDelta;
         }
+        out.writeAll(codes, count - 1, deltaWidth);
       } else {
         begin(false, width, low, slope);
-        for (int i = 0; width > 0 && i < count; i++) {
-          out.write(codes[i] - i * slope - low, width);
+        for (int i = 0; i < count; i++) {
+          codes[i] -= i * slope + low;
         }
+        out.writeAll(codes, count, width);
       }
     }
 

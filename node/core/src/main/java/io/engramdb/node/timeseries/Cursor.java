@@ -23,15 +23,17 @@ final class Cursor {
   int start;
   int end;
 
-  Cursor(Samples samples, Effort effort) {
+  /** Without a buffer, it allocates one when it reaches a block. */
+  Cursor(Samples samples, Effort effort, @Nullable Block buffer) {
     this.samples = samples;
     this.effort = effort;
+    this.buffer = buffer;
     times = samples.headTimes;
     values = samples.headValues;
   }
 
   Cursor(Samples samples) {
-    this(samples, Effort.UNLIMITED);
+    this(samples, Effort.UNLIMITED, null);
   }
 
   /** Changes to other samples. */

@@ -5,6 +5,9 @@ final class RangeScan {
   /** What a value in a row costs, beside its samples. */
   private static final int STEPS_PER_VALUE = 16;
 
+  /** Allocating a block would cost more than a short query. Scans on one thread never nest. */
+  private static final ThreadLocal<Block> BUFFER = ThreadLocal.withInitial(Block::new);
+
   private final RangeQuery query;
   private final Effort effort;
   private final Buckets buckets;
@@ -27,8 +30,8 @@ final class RangeScan {
     numbers = query.filter.withoutNan();
     bucket = new Accumulator(query.aggregators);
     Samples none = new Samples(true);
-    cursor = new Cursor(none, effort);
-    neighbour = new Cursor(none, effort);
+    cursor = new Cursor(none, effort, BUFFER.get());
+    neighbour = new Cursor(none, effort, null);
   }
 
   Rows scan(Samples samples, long oldest) {
@@ -111,7 +114,9 @@ final class RangeScan {
     neighbour.forward(from, Long.MAX_VALUE, numbers);
     int firstRow = rows.size;
     while (rows.size - firstRow < maxRows && (query.showsEmpty || cursor.hasSample())) {
-      start = query.showsEmpty ? start : buckets.startOf(cursor.time());
+      if (!query.showsEmpty && cursor.time() > buckets.lastOf(start)) {
+        start = buckets.startOf(cursor.time());
+      }
       long last = Math.min(buckets.lastOf(start), query.to);
       bucket.begin(Math.max(start, query.from));
       bucket.addUpTo(cursor, last);

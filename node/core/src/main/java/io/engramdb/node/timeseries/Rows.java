@@ -10,6 +10,7 @@ import java.util.Arrays;
 final class Rows {
   private static final int FIRST_CAPACITY = 4;
   private static final int MAX_VALUES = 1 << 27;
+  private static final int MAX_EXPONENT_CHARS = "e+308".length();
   private static final long[] NO_TIMES = {};
   private static final double[] NO_VALUES = {};
 
@@ -104,31 +105,35 @@ final class Rows {
     reply.array(1 + width);
     reply.integer(times[row]);
     for (int at = row * width; at < (row + 1) * width; at++) {
-      if (reply.protocol() == 2) {
-        reply.simple(statusOf(values[at], buffer));
-      } else {
+      if (reply.protocol() > 2) {
         reply.real(values[at]);
+      } else if (Double.isNaN(values[at])) {
+        reply.simple("NaN");
+      } else {
+        reply.simple(buffer, writeStatus(values[at], buffer));
       }
     }
   }
 
-  /** The module's text under RESP2: {@code 1.5}, {@code 5E-2}, {@code 1E21} or {@code NaN}. */
-  private static byte[] statusOf(double value, byte[] buffer) {
-    if (Double.isNaN(value)) {
-      return new byte[] {'N', 'a', 'N'};
-    }
+  /**
+   * Writes the module's text under RESP2, such as {@code 1.5}, {@code 5E-2} or {@code 1E21}, and
+   * returns its length.
+   */
+  private static int writeStatus(double value, byte[] buffer) {
     int length = Doubles.write(value, buffer, 0);
     int sign = buffer[0] == '-' ? 1 : 0;
     if (buffer[sign] == '0' && length > sign + 1) {
-      return Arrays.copyOf(buffer, toExponent(buffer, sign, length));
+      return toExponent(buffer, sign, length);
     }
-    int end = 0;
-    for (int i = 0; i < length; i++) {
-      if (buffer[i] != '+') {
-        buffer[end++] = buffer[i] == 'e' ? (byte) 'E' : buffer[i];
+    for (int at = Math.max(0, length - MAX_EXPONENT_CHARS); at < length; at++) {
+      if (buffer[at] == 'e') {
+        buffer[at] = 'E';
+      } else if (buffer[at] == '+') {
+        System.arraycopy(buffer, at + 1, buffer, at, length - at - 1);
+        return length - 1;
       }
     }
-    return Arrays.copyOf(buffer, end);
+    return length;
   }
 
   /** Rewrites a fraction such as 0.05 at an offset, and returns the new length. */
