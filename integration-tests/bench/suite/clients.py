@@ -58,7 +58,7 @@ class Load:
 
     def label(self) -> str:
         name = self.name or self.requests[0].split()[1]
-        size = "" if self.data_bytes == VALUE_BYTES else f" of {self.data_bytes >> 10} KiB"
+        size = "" if self.data_bytes < 1 << 10 else f" of {self.data_bytes >> 10} KiB"
         tls = " over TLS" if self.certificate else ""
         return f"{name}{size}{tls} c{self.connections} P{self.pipeline}"
 
@@ -72,9 +72,9 @@ class Load:
     def run(self, server: Server, seconds: float) -> Sample:
         return self._generate(server, "--seconds", str(seconds), "--warm-up", str(LEAD_IN_SECONDS))
 
-    def fill(self, server: Server, count: int) -> None:
+    def fill(self, server: Server, count: int) -> Sample:
         """Sends so many requests, once each."""
-        self._generate(server, "--requests", str(count))
+        return self._generate(server, "--requests", str(count))
 
     def _arguments(self) -> list[str]:
         arguments = ["--connections", str(self.connections), "--pipeline", str(self.pipeline)]

@@ -23,7 +23,10 @@ def _figure(value: float, unit: str) -> str:
 
 
 def _ratio(ratio: dict[str, float] | None) -> str:
-    return "" if ratio is None else "{median:.2f} [{low:.2f}-{high:.2f}]".format(**ratio)
+    if ratio is None:
+        return ""
+    places = 4 if 0 < ratio["median"] < 0.1 else 2
+    return "{median:.{0}f} [{low:.{0}f}-{high:.{0}f}]".format(places, **ratio)
 
 
 def _ours(line: dict[str, Any]) -> str:

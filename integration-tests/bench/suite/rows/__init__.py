@@ -23,6 +23,7 @@ from .restart import restart
 from .sockets import io_threads
 from .sweep import sweep
 from .text import text
+from .types import types
 from .vectors import vectors
 from .workloads import one_node, tls
 
@@ -63,6 +64,7 @@ ROWS = [
     Row("lag", "lag between two regions at half their capacity", lag),
     Row("single", "one data node, log on tmpfs, vs Redis without persistence", single.volatile),
     Row("json", "JSON commands vs our own GET and SET: CPU time; memory", documents),
+    Row("types", "time series, sketches, arrays, vector sets vs our own GET and SET", types),
     once("vectors", "vector search vs the vector sets of Redis; restart, updates", vectors),
     Row("text", "text search vs RediSearch 1.2", text),
     Row("indexes", "a large text index: FT.ALTER, a restart, an export", indexes),
