@@ -8,6 +8,8 @@ import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,13 +17,14 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** Three shards of three nodes in this JVM, their faults, and clients that use any node. */
 @NullMarked
 final class SearchCluster implements AutoCloseable {
-  private static final int SHARDS = 3;
+  static final int SHARDS = 3;
   private static final int SHARD_SIZE = 3;
   static final int NODES = SHARDS * SHARD_SIZE;
 
@@ -29,13 +32,19 @@ final class SearchCluster implements AutoCloseable {
   private static final int BLOCKS = 4 * SHARDS;
 
   final TestCluster nodes;
+  private final IntFunction<List<String>> directivesOfShard;
   private final int[] owners = IntStream.range(0, BLOCKS).map(block -> block / 4).toArray();
 
   /** Counts each node's stops and starts, so it is odd while the node is down. */
   private final AtomicIntegerArray lives = new AtomicIntegerArray(NODES);
 
   SearchCluster(Path root) throws IOException {
+    this(root, _ -> List.of());
+  }
+
+  SearchCluster(Path root, IntFunction<List<String>> directivesOfShard) {
     nodes = new TestCluster(root, NODES);
+    this.directivesOfShard = directivesOfShard;
   }
 
   void start() throws Exception {
@@ -53,16 +62,17 @@ final class SearchCluster implements AutoCloseable {
         IntStream.range(4 * shard, 4 * shard + 4)
             .mapToObj(block -> SlotSet.share(block, BLOCKS))
             .reduce(SlotSet.NONE, SlotSet::plus);
-    nodes.start(
-        node,
-        membersOf(shard),
+    List<String> directives = new ArrayList<>(directivesOfShard.apply(shard));
+    Collections.addAll(
+        directives,
         "cluster-enabled yes",
         "cluster-slots " + slots,
         "search-timeout 19000",
         "endpoint-timeout-ms 19000");
+    nodes.start(node, membersOf(shard), directives.toArray(String[]::new));
   }
 
-  private static List<Integer> membersOf(int shard) {
+  static List<Integer> membersOf(int shard) {
     return IntStream.range(shard * SHARD_SIZE, (shard + 1) * SHARD_SIZE).boxed().toList();
   }
 
@@ -107,9 +117,18 @@ final class SearchCluster implements AutoCloseable {
   /** Stops the primary without a handover, and restarts it once it has a successor. */
   void kill(int shard) throws Exception {
     int node = primary(shard);
+    stop(node);
+    restart(node);
+  }
+
+  void stop(int node) {
     lives.incrementAndGet(node);
     nodes.stop(node);
-    primary(shard);
+  }
+
+  /** Starts a stopped node once its shard has a primary. */
+  void restart(int node) throws Exception {
+    primary(node / SHARD_SIZE);
     start(node);
     await(node, "INFO raft", "raft_state:following");
     await(node, "MODULE LIST", "search");
