@@ -160,7 +160,7 @@ final class KeyArchive {
           PastRows rows = new PastRows();
           PastValue value = valueAt(archive, timeMs, key);
           if (value != null) {
-            value.visit(rows);
+            rows.collect(value);
           }
           return rows.preview();
         });

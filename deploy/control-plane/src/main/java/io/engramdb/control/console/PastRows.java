@@ -3,7 +3,9 @@ package io.engramdb.control.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.engramdb.node.command.Doubles;
+import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.feature.Features;
+import io.engramdb.node.history.PastValue;
 import io.engramdb.node.rdb.ModuleDecoder;
 import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.ModuleSink;
@@ -30,6 +32,18 @@ final class PastRows implements RdbVisitor {
 
   Preview preview() {
     return new Preview(type, rows, rowCount - rows.size());
+  }
+
+  void collect(PastValue value) throws IOException {
+    ModuleValue module = value.module();
+    ModuleValue.Preview elements = module == null ? null : module.preview(MAX_ROWS);
+    if (module == null || elements == null) {
+      value.visit(this);
+      return;
+    }
+    type = module.moduleType().name();
+    elements.rows().forEach(row -> add(row.toArray(byte[][]::new)));
+    rowCount = elements.elements();
   }
 
   private void add(byte[]... cells) {

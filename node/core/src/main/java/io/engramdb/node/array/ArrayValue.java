@@ -212,6 +212,17 @@ final class ArrayValue extends ModuleValue {
     return words.toArray(byte[][]::new);
   }
 
+  @Override
+  public Preview preview(int maxRows) {
+    List<List<byte[]>> rows = new ArrayList<>();
+    elements.forEach(
+        (index, value) -> {
+          rows.add(List.of(Indexes.text(index), value));
+          return rows.size() < maxRows;
+        });
+    return new Preview(rows, elements.count());
+  }
+
   /** Indexes are decimal strings, and values are base64 like all strings of a dump. */
   @Override
   public byte[] describe() {

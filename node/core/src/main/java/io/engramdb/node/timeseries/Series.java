@@ -1,6 +1,7 @@
 package io.engramdb.node.timeseries;
 
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.Doubles;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.LinkedValue;
 import io.engramdb.node.engine.ValueIndex;
@@ -9,6 +10,7 @@ import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.Value;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -107,6 +109,17 @@ final class Series extends ModuleValue implements LinkedValue {
   @Override
   public byte[] describe() {
     return SeriesDescription.of(this);
+  }
+
+  /** The newest samples come first. */
+  @Override
+  public Preview preview(int maxRows) {
+    List<List<byte[]>> rows = new ArrayList<>();
+    Cursor cursor = new Cursor(samples).backward(limit(), Long.MAX_VALUE, SampleFilter.ALL);
+    for (; rows.size() < maxRows && cursor.hasSample(); cursor.advance()) {
+      rows.add(List.of(Words.ascii(Long.toString(cursor.time())), Doubles.bytes(cursor.value())));
+    }
+    return new Preview(rows, samples.countFrom(limit()));
   }
 
   @Override

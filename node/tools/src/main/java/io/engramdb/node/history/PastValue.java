@@ -8,6 +8,7 @@ import io.engramdb.node.engine.ReplicationSource;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.HashValue;
+import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.rdb.ModuleDivision;
@@ -113,6 +114,11 @@ public final class PastValue {
   /** Returns {@link RdbKey#NO_EXPIRY} if the key had none. */
   public long expireAtMs() {
     return expireAtMs;
+  }
+
+  /** Returns null for a value of a core type. */
+  public @Nullable ModuleValue module() {
+    return value instanceof ModuleValue module ? module : null;
   }
 
   /** Shows the value without the hash fields that had expired. */

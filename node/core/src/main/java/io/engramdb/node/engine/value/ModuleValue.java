@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract non-sealed class ModuleValue extends Value {
 
+  /** Some elements as rows of texts, and the number of all elements. */
+  public record Preview(List<List<byte[]>> rows, long elements) {}
+
   public abstract ModuleType moduleType();
 
   /**
@@ -29,6 +32,11 @@ public abstract non-sealed class ModuleValue extends Value {
 
   /** The value for {@code engram rdb dump}: one line of JSON, or null to show the saved items. */
   public byte @Nullable [] describe() {
+    return null;
+  }
+
+  /** The first elements for the console's history, or null to show {@link #describe}. */
+  public @Nullable Preview preview(int maxRows) {
     return null;
   }
 

@@ -15,7 +15,9 @@ import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.sketch.Grid;
 import io.engramdb.node.sketch.Sketches;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.StringJoiner;
 
 /** A HeavyKeeper: each cell counts one item, until others have decayed it to zero. */
@@ -120,6 +122,17 @@ final class TopKValue extends ModuleValue {
   @Override
   public TopKValue copy() {
     return new TopKValue(grid, decay, cells.clone(), leaders.copy());
+  }
+
+  @Override
+  public Preview preview(int maxRows) {
+    int[] ranking = leaders.ranking();
+    return new Preview(
+        Arrays.stream(ranking)
+            .limit(maxRows)
+            .mapToObj(at -> List.of(leaders.item(at), ascii(String.valueOf(leaders.count(at)))))
+            .toList(),
+        ranking.length);
   }
 
   /** Shows the items in base64, as the tool shows keys. */

@@ -97,6 +97,20 @@ public final class SuggestionValue extends ModuleValue {
   }
 
   @Override
+  public Preview preview(int maxRows) {
+    List<List<byte[]>> rows = new ArrayList<>();
+    if (root != null) {
+      root.forEach(
+          entry -> {
+            if (rows.size() < maxRows) {
+              rows.add(List.of(entry.text));
+            }
+          });
+    }
+    return new Preview(rows, count);
+  }
+
+  @Override
   public void save(ModuleOutput out) {
     out.writeLong(count);
     if (root != null) {

@@ -10,6 +10,7 @@ import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.search.vector.CodeGraph;
 import io.engramdb.node.search.vector.CodeSpace;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -168,6 +169,16 @@ final class VectorSetValue extends ModuleValue {
   private boolean hasSpaceOf(VectorSetValue other) {
     return shape.equals(other.shape)
         && (projection == null || projection.hasMatrixOf(requireNonNull(other.projection)));
+  }
+
+  @Override
+  public Preview preview(int maxRows) {
+    List<List<byte[]>> rows = new ArrayList<>();
+    Cursor cursor = new Cursor(root);
+    for (Element at = cursor.next(); at != null && rows.size() < maxRows; at = cursor.next()) {
+      rows.add(List.of(at.name, at.attributes));
+    }
+    return new Preview(rows, size());
   }
 
   @Override
