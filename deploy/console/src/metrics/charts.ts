@@ -1,24 +1,18 @@
 import type { MetricName, Timeline, Values } from "../api/types";
 import { formatBytes, formatMicros, formatNumber } from "../text/format";
+import type { PlotLine, PlotSpec } from "./plot";
 
-export interface Line {
-  label: string;
+/** A peak is drawn only where a step has several samples. */
+interface Line extends PlotLine {
   values: (timeline: Timeline) => Values;
-  /** A peak is drawn only where a step has several samples. */
-  style: "main" | "second" | "third" | "peak" | "limit";
 }
 
-export interface ChartSpec {
-  title: string;
+export interface ChartSpec extends PlotSpec {
   description: string;
   /** Replaces the description for a single node. */
   ofNode?: string;
-  format: (value: number) => string;
   lines: Line[];
-  /** The y axis reaches at least this value. */
   top: number;
-  /** The possible distances between grid lines. */
-  steps?: number[];
 }
 
 const BYTES = {

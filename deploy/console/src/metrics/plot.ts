@@ -1,13 +1,33 @@
 import type uPlot from "uplot";
-import type { ChartSpec, Line } from "./charts";
 import type { History } from "./useHistory";
+
+export interface PlotLine {
+  label: string;
+  style: "main" | "second" | "third" | "peak" | "limit";
+}
+
+export interface PlotSpec {
+  title: string;
+  format: (value: number) => string;
+  lines: PlotLine[];
+  /** The y axis reaches from 0 to at least this value. Without it, the axis fits the data. */
+  top?: number;
+  /** The possible distances between grid lines. */
+  steps?: number[];
+  /** Whether the x axis has plain numbers instead of seconds since 1970. */
+  undated?: boolean;
+}
+
+/** The range of the x axis, and the marks on it. */
+export type Frame = Pick<History, "from" | "to" | "incidents" | "events">;
 
 export const PLOT_HEIGHT = 160;
 
 const DAY = 86_400;
+const MILLISECONDS = { minute: "2-digit", second: "2-digit", fractionalSecondDigits: 3 } as const;
 const TONE_COLORS = { bad: "--bad", warning: "--warning", neutral: "--muted" };
 
-const LINE_STYLES: Record<Line["style"], { color: string; width: number; dash?: number[] }> = {
+const LINE_STYLES: Record<PlotLine["style"], { color: string; width: number; dash?: number[] }> = {
   main: { color: "--accent", width: 1.75 },
   second: { color: "--line-second", width: 1.5 },
   third: { color: "--line-third", width: 1.25 },
@@ -17,19 +37,17 @@ const LINE_STYLES: Record<Line["style"], { color: string; width: number; dash?: 
 
 const color = (name: string) => getComputedStyle(document.body).getPropertyValue(name);
 
-export const lineColor = (line: Line) => `var(${LINE_STYLES[line.style].color})`;
+export const lineColor = (line: PlotLine) => `var(${LINE_STYLES[line.style].color})`;
 
 interface Callbacks {
-  history: () => History;
+  frame: () => Frame;
   onHover: (index: number | undefined) => void;
   onZoom: (from: number, to: number) => void;
 }
 
 /** The plot's data has the lines in reverse, so that the first is drawn on top. */
-export function plotOptions(
-  spec: ChartSpec,
-  { history, onHover, onZoom }: Callbacks,
-): uPlot.Options {
+export function plotOptions(spec: PlotSpec, { frame, onHover, onZoom }: Callbacks): uPlot.Options {
+  const { top, undated } = spec;
   const axis = { stroke: () => color("--muted"), ticks: { show: false } };
   return {
     width: 300,
@@ -46,28 +64,30 @@ export function plotOptions(
       },
     },
     scales: {
-      x: { range: () => [history().from, history().to] },
-      y: { range: (_plot, _low, high) => [0, high > spec.top ? high * 1.1 : spec.top] },
+      x: { time: !undated, range: () => [frame().from, frame().to] },
+      y: top ? { range: (_plot, _low, high) => [0, high > top ? high * 1.1 : top] } : {},
     },
     axes: [
       {
         ...axis,
         grid: { show: false },
         size: 24,
-        space: 80,
-        values: (_plot, ticks, _axis, _space, step) => ticks.map((tick) => formatTick(tick, step)),
+        space: undated ? 160 : 80,
+        values: (_plot, ticks, _axis, _space, step) =>
+          ticks.map((tick) => (undated ? String(tick) : formatTick(tick, step))),
       },
       {
         ...axis,
         grid: { stroke: () => color("--border"), width: 1 },
-        size: 68,
+        size: (_plot, labels: string[] | null) =>
+          Math.max(68, ...(top ? [] : (labels ?? [])).map((label) => 20 + 7 * label.length)),
         incrs: spec.steps,
         values: (_plot, ticks) => ticks.map(spec.format),
       },
     ],
     series: [{}, ...spec.lines.map(series).reverse()],
     hooks: {
-      drawAxes: [(plot) => drawMarks(plot, history())],
+      drawAxes: [(plot) => drawMarks(plot, frame())],
       setCursor: [({ cursor }) => onHover(cursor.idx ?? undefined)],
       setSelect: [
         (plot) => {
@@ -80,7 +100,7 @@ export function plotOptions(
   };
 }
 
-function series(line: Line): uPlot.Series {
+function series(line: PlotLine): uPlot.Series {
   const { color: name, width, dash } = LINE_STYLES[line.style];
   const stroke = () => color(name);
   return {
@@ -102,6 +122,9 @@ function isolatedPoints(plot: uPlot, seriesIndex: number) {
 
 function formatTick(seconds: number, step: number) {
   const date = new Date(seconds * 1000);
+  if (step < 1) return date.toLocaleTimeString(undefined, MILLISECONDS);
+  if (step > 90 * DAY)
+    return date.toLocaleDateString(undefined, { year: "numeric", month: "short" });
   const midnight = date.getHours() === 0 && date.getMinutes() === 0 && date.getSeconds() === 0;
   return step >= DAY || midnight
     ? date.toLocaleDateString(undefined, { month: "short", day: "numeric" })
@@ -112,7 +135,7 @@ function formatTick(seconds: number, step: number) {
 }
 
 /** Shades the incidents, and marks each event with a line and a triangle. */
-function drawMarks(plot: uPlot, { incidents, events }: History) {
+function drawMarks(plot: uPlot, { incidents, events }: Frame) {
   const { ctx, bbox } = plot;
   const x = (time: number) => plot.valToPos(time, "x", true);
   const pixel = devicePixelRatio;
