@@ -90,6 +90,86 @@ async function restoreKey(ui) {
   assert.equal(python("print(client.get('demo:order:1').decode())"), ORDER);
 }
 
+async function viewSeries(ui) {
+  const python = await connect(ui, "shop");
+  python(`
+import math
+run = client.execute_command
+run('TS.CREATE', 'types:{t}raw', 'RETENTION', 86400000, 'LABELS', 'room', ${LITERAL})
+run('TS.CREATE', 'types:{t}hourly')
+run('TS.CREATERULE', 'types:{t}raw', 'types:{t}hourly', 'AGGREGATION', 'avg', 3600000)
+value = lambda i: 'nan' if 900 <= i < 1000 else round(8 * math.sin(i / 300) + i % 7 / 3, 1)
+run('TS.MADD', *(word for i in range(3000) for word in ('types:{t}raw', 1760000000000 + 10000 * i, value(i))))
+run('TS.CREATE', 'types:empty')
+run('TS.ADD', 'types:nan', 1, 'nan')
+run('TS.ADD', 'types:last', 2 ** 63 - 1, '1e300')`);
+  const plot = details(ui).getByRole("img", { name: "Samples over time" });
+  await openKey(ui, "types:{t}raw");
+  await ui.see("Each point is a bucket of about 59 seconds");
+  await ui.see("3,000 samples");
+  await ui.see("86400000 ms");
+  await ui.see("AVG", ui.row("types:{t}hourly"));
+  assert.equal(await ui.row("room").locator("pre").last().textContent(), MARKUP);
+  await ui.capture("keys-series");
+  await plot.scrollIntoViewIfNeeded();
+  const box = await plot.boundingBox();
+  await ui.page.mouse.move(box.x + 0.7 * box.width, box.y + 50);
+  await ui.page.mouse.down();
+  await ui.page.mouse.move(box.x + 0.8 * box.width, box.y + 50, { steps: 3 });
+  await ui.page.mouse.up();
+  await ui.see("Each point is a sample");
+  await ui.button("Earlier").waitFor();
+  await ui.button("Reset").click();
+  await ui.see("Each point is a bucket");
+  for (const [name, text] of [
+    ["types:empty", "No samples"],
+    ["types:nan", "Only NaN"],
+    ["types:last", "1.00000e+300"],
+  ]) {
+    await openKey(ui, name);
+    await ui.see(text, details(ui));
+  }
+  python("client.delete(*client.scan_iter('types:*', count=1000))");
+}
+
+async function viewOtherTypes(ui) {
+  await ui.api("RunCommands", {
+    ClusterName: "shop",
+    Commands: `CF.ADD types:cuckoo a
+CMS.INITBYDIM types:counts 20 3
+TOPK.RESERVE types:top 3
+TOPK.ADD types:top ${LITERAL}
+TDIGEST.CREATE types:digest
+TDIGEST.ADD types:digest 1 2 3
+VADD types:vectors VALUES 4 1 0.5 0 0 ${LITERAL} SETATTR '{"year":1979}'
+ARSET types:array 18446744073709551614 ${LITERAL}`,
+  });
+  await ui.open("/clusters/shop/keys");
+  await find(ui, "types:*");
+  for (const [label, name, text] of [
+    ["cuckoo filter", "types:cuckoo", "Number of buckets"],
+    ["count-min sketch", "types:counts", "width"],
+    ["top-k", "types:top", "injected"],
+    ["t-digest", "types:digest", "0.999"],
+    ["vector set", "types:vectors", "1979"],
+    ["array", "types:array", "18446744073709551614"],
+  ]) {
+    await ui.fill({ Type: { label } });
+    await ui.see(/^1 key /);
+    await ui.page.getByRole("button", { name }).click();
+    await ui.row(text).waitFor();
+    await ui.checkMarkup(name);
+  }
+  await submit(ui, "Edit", { Element: "edited" }, ui.row("injected"));
+  await ui.row("edited").waitFor();
+  await link(ui, "History").click();
+  await ui.button("Before", ui.row("edited")).click();
+  await ui.see("18446744073709551614", ui.dialog.getByRole("row").filter({ hasText: "injected" }));
+  await ui.page.keyboard.press("Escape");
+  const python = await connect(ui, "shop");
+  python("client.delete(*client.scan_iter('types:*', count=1000))");
+}
+
 async function runCommands(ui) {
   const replies = ui.page.getByRole("log");
   await ui.open("/clusters/shop/commands");
@@ -164,4 +244,13 @@ async function browseLargeData(ui) {
   python("client.delete('m:large')");
 }
 
-export const steps = [browseKeys, editKeys, restoreKey, runCommands, queryIndex, browseLargeData];
+export const steps = [
+  browseKeys,
+  editKeys,
+  restoreKey,
+  viewSeries,
+  viewOtherTypes,
+  runCommands,
+  queryIndex,
+  browseLargeData,
+];

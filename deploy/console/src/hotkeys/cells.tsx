@@ -1,5 +1,6 @@
 import { Link } from "react-router";
 import { useCluster } from "../clusters/cluster";
+import { typeLabel } from "../keys/keyTypes";
 import { keyPath } from "../keys/requests";
 import { displayBytes } from "../text/bytes";
 import { formatNumber } from "../text/format";
@@ -9,7 +10,7 @@ export function KeyCell({ ranked, type }: { ranked: RankedKey; type?: string }) 
   const path = keyPath(useCluster().Name, ranked.Name.Base64);
   const name = <code>{displayBytes(ranked.Name)}</code>;
   const details = [
-    type,
+    type && typeLabel(type),
     `shard ${ranked.Shard}`,
     ranked.Database > 0 && `database ${ranked.Database}`,
   ];

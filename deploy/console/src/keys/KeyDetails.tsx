@@ -14,10 +14,12 @@ import { excerptOf } from "./binary";
 import { AddElementDialog, ElementActions } from "./elementDialogs";
 import { DeleteKeyDialog, ExpiryDialog, type KeyListener, RenameKeyDialog } from "./keyDialogs";
 import { KeyHistory } from "./KeyHistory";
-import { JSON_TYPE, KEY_TYPES, typeLabel } from "./keyTypes";
+import { JSON_TYPE, KEY_TYPES, SERIES_TYPE, typeLabel } from "./keyTypes";
 import { JsonDocument, LongValue } from "./LongValue";
 import { keyPath, unlessMissing } from "./requests";
+import { SeriesChart } from "./SeriesChart";
 import type { KeyAddress } from "./types";
+import { ValueDetails } from "./ValueDetails";
 import { ValueTable } from "./ValueText";
 
 interface Props {
@@ -80,13 +82,13 @@ function CurrentValue({ address, onChange }: { address: KeyAddress; onChange: Ke
         If it was deleted or has expired, its history can bring it back.
       </Empty>
     );
-  const { columns, inputs } = KEY_TYPES[key.Type] ?? {};
+  const { columns, inputs, unit = columns ? "element" : "byte" } = KEY_TYPES[key.Type] ?? {};
   const subject = { address, type: key.Type };
   return (
     <>
       <div className="row">
         <Badge tone="busy">{typeLabel(key.Type)}</Badge>
-        {key.Length > 0 && <Badge>{plural(key.Length, columns ? "element" : "byte")}</Badge>}
+        {key.Length > 0 && <Badge>{plural(key.Length, unit)}</Badge>}
         <Badge>{formatBytes(key.MemoryBytes)} in memory</Badge>
         <Badge>
           {key.TtlMillis < 0 ? "no expiry" : `expires in ${formatDuration(key.TtlMillis / 1000)}`}
@@ -104,6 +106,13 @@ function CurrentValue({ address, onChange }: { address: KeyAddress; onChange: Ke
       </div>
       {key.Type === "string" && <LongValue {...subject} />}
       {key.Type === JSON_TYPE && <JsonDocument address={address} />}
+      {key.Type === SERIES_TYPE && (
+        <Boundary>
+          <SeriesChart address={address} />
+        </Boundary>
+      )}
+      <ValueDetails details={key.Details} />
+      {key.Note && <small>{key.Note}</small>}
       {columns && (
         <>
           <ValueTable

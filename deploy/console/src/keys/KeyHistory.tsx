@@ -16,7 +16,7 @@ import { Notice } from "../ui/Notice";
 import { Table } from "../ui/Table";
 import { Timestamp } from "../ui/Timestamp";
 import { toast } from "../ui/Toaster";
-import { KEY_TYPES } from "./keyTypes";
+import { KEY_TYPES, SERIES_TYPE } from "./keyTypes";
 import { ONCE } from "./requests";
 import type { KeyAddress, KeyHistoryPage, PastValue } from "./types";
 import { ValueTable, ValueText } from "./ValueText";
@@ -136,7 +136,7 @@ function PastKey(props: Props & { moment: number; onClose: () => void }) {
   });
   const first = data.Rows[0];
   if (data.Type === "none") return <Empty title="The key did not exist then" />;
-  const { columns, inputs } = KEY_TYPES[data.Type] ?? {};
+  const { columns, described } = KEY_TYPES[data.Type] ?? {};
   return (
     <Form
       submit="Restore this value"
@@ -148,9 +148,9 @@ function PastKey(props: Props & { moment: number; onClose: () => void }) {
         props.onRestored(data.Type);
       }}
     >
-      {columns && inputs ? (
+      {columns && !described ? (
         <div className="past-rows" tabIndex={0}>
-          <ValueTable columns={columns} rows={data.Rows} />
+          <ValueTable columns={columns.slice(0, first?.length)} rows={data.Rows} />
         </div>
       ) : (
         <div className="long-value">{first?.[0] && <ValueText value={first[0]} />}</div>
@@ -158,6 +158,8 @@ function PastKey(props: Props & { moment: number; onClose: () => void }) {
       <p className="muted">
         {data.Omitted > 0 && `${plural(data.Omitted, "further row")} not shown. `}
         Restoring replaces the key with this whole value. An expiry time that has passed is dropped.
+        {data.Type === SERIES_TYPE &&
+          " The series gets the rules that it had then, but their other keys stay as they are."}
       </p>
     </Form>
   );

@@ -14,6 +14,19 @@ export interface KeyPage {
   MemoryBytes: number;
   Rows: Excerpt[][];
   NextToken?: string;
+  Details: { Properties?: [Excerpt, Excerpt][]; Labels?: Excerpt[][]; Rules?: Excerpt[][] };
+  /** Says which rows no page has. */
+  Note?: string;
+}
+
+export interface SeriesPlot {
+  FromMillis: number;
+  ToMillis: number;
+  /** 0 if the points are samples. */
+  StepMillis: number;
+  HasEarlier: boolean;
+  /** NaN is no value. */
+  Points: { TimeMillis: number; Value?: number; Min?: number; Max?: number }[];
 }
 
 /** Has no members if the cluster has no archive. */
@@ -43,5 +56,6 @@ declare module "../api/types" {
     ScanKeys: { Keys: KeySummary[]; Examined: number; Total?: number };
     ReadKey: KeyPage;
     ReadValue: Excerpt;
+    PlotSeries: SeriesPlot;
   }
 }

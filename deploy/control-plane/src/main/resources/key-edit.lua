@@ -43,6 +43,13 @@ local types = {
       run('LREM', 1, marker)
     end,
   },
+  array = {
+    get = function() return run('ARGET', field) end,
+    add = function() run('ARSET', field, value) end,
+    change = function() run('ARSET', field, value) end,
+    remove = function() run('ARDEL', field) end,
+    unique = true,
+  },
   set = {
     get = function() return run('SISMEMBER', field) == 1 and field end,
     add = function() run('SADD', field) end,

@@ -42,6 +42,7 @@ final class DataActions {
             Map.entry("ExplainQuery", forAnyKey(SearchIndexes::explain)),
             Map.entry("QueryIndex", readingData(SearchIndexes::query)),
             Map.entry("ReadValue", readingData(ValueReader::read)),
+            Map.entry("PlotSeries", readingData(SeriesPlot::read)),
             Map.entry("DescribeKeyHistory", readingData(archive::history)),
             Map.entry("ReadPastKey", readingData(archive::value)),
             Map.entry("RestoreKey", changingData(archive::restore)),

@@ -5,15 +5,21 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one page of a key's value, without changing its eviction rank. */
 final class KeyReader {
   static final String JSON = "ReJSON-RL";
+  static final String ARRAY = "array";
 
   private static final String BLOOM_FILTER = "MBbloom--";
+  private static final String CUCKOO_FILTER = "MBbloomCF";
+  private static final String COUNT_MIN = "CMSk-TYPE";
+  private static final String TOP_K = "TopK-TYPE";
+  private static final String T_DIGEST = "TDIS-TYPE";
+  private static final String VECTOR_SET = "vectorset";
   private static final String SUGGESTIONS = "trietype0";
+  private static final String LAST_ARRAY_INDEX = Long.toUnsignedString(-2);
   private static final int MAX_PAGE_ELEMENTS = 100;
   private static final int TARGET_PAGE_BYTES = 1 << 20;
   private static final Map<String, String> LENGTH_COMMANDS =
@@ -30,12 +36,17 @@ final class KeyReader {
           "ZCARD",
           "stream",
           "XLEN",
+          ARRAY,
+          "ARCOUNT",
+          VECTOR_SET,
+          "VCARD",
           SUGGESTIONS,
           "FT.SUGLEN");
 
   /**
    * A page. The length counts bytes of a string and elements of a collection. A JSON document has
-   * neither length nor rows; {@link ValueReader} reads it.
+   * neither length nor rows; {@link ValueReader} reads it. The last three members are those of
+   * {@link Slice}.
    */
   record Page(
       String shard,
@@ -44,9 +55,9 @@ final class KeyReader {
       long ttlMillis,
       long memoryBytes,
       List<List<Excerpt>> rows,
-      @Nullable String nextToken) {}
-
-  private record Slice(List<List<Excerpt>> rows, @Nullable String nextToken) {}
+      @Nullable String nextToken,
+      Map<String, List<List<Excerpt>>> details,
+      @Nullable String note) {}
 
   private final NodeConnection node;
   private final ConsoleRequest request;
@@ -62,9 +73,13 @@ final class KeyReader {
     type = node.call("TYPE", key).text();
     String lengthCommand = LENGTH_COMMANDS.get(type);
     if (type.equals("none")) {
-      throw new ApiException(404, "KeyNotFound", "The key no longer exists.");
+      throw missing();
     }
-    length = lengthCommand == null ? 0 : node.call(lengthCommand, key).number();
+    if (type.equals(SeriesReader.TYPE)) {
+      length = new SeriesReader(node, key).sampleCount();
+    } else {
+      length = lengthCommand == null ? 0 : node.call(lengthCommand, key).number();
+    }
     memoryBytes = node.call("MEMORY", "USAGE", key).number();
   }
 
@@ -77,7 +92,13 @@ final class KeyReader {
     }
   }
 
+  static ApiException missing() {
+    return new ApiException(404, "KeyNotFound", "The key no longer exists.");
+  }
+
   private Page page() throws IOException {
+    // Asked first, because a long top-k list leaves the connection useless.
+    long ttlMillis = node.call("PTTL", key).number();
     Slice slice =
         switch (type) {
           case "string" -> string();
@@ -86,19 +107,27 @@ final class KeyReader {
           case "hash" -> scan("HSCAN", 2);
           case "set" -> scan("SSCAN", 1);
           case "stream" -> stream();
-          case BLOOM_FILTER -> new Slice(rows(node.call("BF.INFO", key), 2), null);
-          case SUGGESTIONS ->
-              new Slice(rows(node.call("FT.SUGGET", key, "", "MAX", pageSize()), 1), null);
+          case BLOOM_FILTER -> new Slice(node.call("BF.INFO", key).rows(2), null);
+          case CUCKOO_FILTER -> new Slice(node.call("CF.INFO", key).rows(2), null);
+          case COUNT_MIN -> new Slice(node.call("CMS.INFO", key).rows(2), null);
+          case TOP_K -> SketchReader.topK(node, key, memoryBytes);
+          case T_DIGEST -> SketchReader.tDigest(node, key);
+          case SeriesReader.TYPE -> new SeriesReader(node, key).page(request, MAX_PAGE_ELEMENTS);
+          case VECTOR_SET -> new VectorSetReader(node, key).page(request, pageSize());
+          case ARRAY -> array();
+          case SUGGESTIONS -> suggestions();
           default -> new Slice(List.of(), null);
         };
     return new Page(
         node.node().shard(),
         type,
         length,
-        node.call("PTTL", key).number(),
+        ttlMillis,
         memoryBytes,
         slice.rows(),
-        slice.nextToken());
+        slice.nextToken(),
+        slice.details(),
+        slice.note());
   }
 
   /** Requests fewer elements if they are large, because the node has to send them whole. */
@@ -127,13 +156,13 @@ final class KeyReader {
 
   private Slice sortedSet() throws IOException {
     long end = offset() + pageSize();
-    return endingAt(end, rows(node.call("ZRANGE", key, offset(), end - 1, "WITHSCORES"), 2));
+    return endingAt(end, node.call("ZRANGE", key, offset(), end - 1, "WITHSCORES").rows(2));
   }
 
   private Slice scan(String command, int columns) throws IOException {
     Reply reply = node.call(command, key, request.nextToken("\\d{1,20}", "0"), "COUNT", pageSize());
     String cursor = reply.at(0).text();
-    return new Slice(rows(reply.at(1), columns), cursor.equals("0") ? null : cursor);
+    return new Slice(reply.at(1).rows(columns), cursor.equals("0") ? null : cursor);
   }
 
   private Slice stream() throws IOException {
@@ -142,11 +171,33 @@ final class KeyReader {
     List<Reply> entries = node.call("XRANGE", key, start, "+", "COUNT", count).elements();
     List<List<Excerpt>> rows = new ArrayList<>();
     for (Reply entry : entries) {
-      for (List<Excerpt> field : rows(entry.at(1), 2)) {
+      for (List<Excerpt> field : entry.at(1).rows(2)) {
         rows.add(List.of(entry.at(0).value(), field.get(0), field.get(1)));
       }
     }
     return new Slice(rows, entries.size() < count ? null : "(" + entries.getLast().at(0).text());
+  }
+
+  private Slice array() throws IOException {
+    int count = pageSize();
+    String start = request.nextToken("\\d{1,20}", "0");
+    Reply found = node.call("ARSCAN", key, start, LAST_ARRAY_INDEX, "LIMIT", count);
+    String last =
+        found.elements().size() < count ? LAST_ARRAY_INDEX : found.at(count - 1).at(0).text();
+    return new Slice(
+        found.nestedRows(),
+        last.equals(LAST_ARRAY_INDEX)
+            ? null
+            : Long.toUnsignedString(Long.parseUnsignedLong(last) + 1),
+        List.of(
+            Slice.property("Length", node.call("ARLEN", key)),
+            Slice.property("Next insertion", node.call("ARNEXT", key))));
+  }
+
+  private Slice suggestions() throws IOException {
+    List<List<Excerpt>> best = node.call("FT.SUGGET", key, "", "MAX", pageSize()).rows(1);
+    Slice slice = new Slice(best, null);
+    return best.size() < length ? slice.noting("Only the best suggestions are shown.") : slice;
   }
 
   private long offset() {
@@ -155,9 +206,5 @@ final class KeyReader {
 
   private Slice endingAt(long end, List<List<Excerpt>> rows) {
     return new Slice(rows, end < length ? Long.toString(end) : null);
-  }
-
-  private static List<List<Excerpt>> rows(Reply array, int columns) {
-    return array.values().stream().gather(Gatherers.windowFixed(columns)).toList();
   }
 }

@@ -50,6 +50,10 @@ final class KeyRename implements DataChange {
 
   private void move(NodeConnection source) throws IOException {
     source.call("WATCH", key);
+    require(
+        !source.call("TYPE", key).text().equals(SeriesReader.TYPE)
+            || !new SeriesReader(source, key).isLinked(),
+        "The series would lose its compaction rules. Choose a name with the same hash tag.");
     long expireAtMs = source.call("PEXPIRETIME", key).number();
     byte[] payload = dump(source);
     try (NodeConnection target = application.connectToOwner(newKey)) {

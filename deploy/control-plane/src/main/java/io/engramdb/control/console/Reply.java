@@ -3,6 +3,7 @@ package io.engramdb.control.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
+import java.util.stream.Gatherers;
 
 /**
  * A RESP reply: a value or an array. Nil is the empty value.
@@ -37,5 +38,25 @@ record Reply(Kind kind, Excerpt value, List<Reply> elements, long omitted) {
 
   List<Excerpt> values() {
     return elements.stream().map(Reply::value).toList();
+  }
+
+  /** Divides a flat array into rows. */
+  List<List<Excerpt>> rows(int columns) {
+    return values().stream().gather(Gatherers.windowFixed(columns)).toList();
+  }
+
+  /** The rows of an array of arrays. */
+  List<List<Excerpt>> nestedRows() {
+    return elements.stream().map(Reply::values).toList();
+  }
+
+  /** The value that follows a name in an array of names and values. */
+  Reply field(String name) {
+    for (int i = 0; i + 1 < elements.size(); i += 2) {
+      if (at(i).text().equals(name)) {
+        return at(i + 1);
+      }
+    }
+    throw new IllegalStateException("the reply has no field " + name);
   }
 }

@@ -3,7 +3,10 @@ package io.engramdb.control.console;
 import io.engramdb.control.api.ApiException;
 import java.io.IOException;
 
-/** Reads a window of one long value: a string, a JSON document, a hash field or a list element. */
+/**
+ * Reads a window of one long value: a string, a JSON document, a hash field, or an element of a
+ * list or an array.
+ */
 final class ValueReader {
   /**
    * Two such values fit into a request of {@link KeyEdit}. The three further bytes let the browser
@@ -30,6 +33,7 @@ final class ValueReader {
                 : window(node, offset, "JSON.GET", key);
         case "hash" -> window(node, offset, "HGET", key, body.base64("Field"));
         case "list" -> window(node, offset, "LINDEX", key, body.base64("Field"));
+        case KeyReader.ARRAY -> window(node, offset, "ARGET", key, body.base64("Field"));
         default -> throw missing();
       };
     }

@@ -291,6 +291,7 @@ class DataActionsIT {
     for (String action :
         List.of(
             "ReadValue",
+            "PlotSeries",
             "QueryIndex",
             "DescribeKeyHistory",
             "ReadPastKey",
