@@ -10,6 +10,7 @@ import io.engramdb.it.harness.Command;
 import io.engramdb.testing.FreePorts;
 import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -128,6 +129,49 @@ class S3BackupsIT {
     PlaneClient.poll(
         () -> serve.call("DescribeSnapshots", "{}").get("Snapshots"), JsonNode::isEmpty);
     assertEquals(List.of(), s3.keys("data", "backups/"));
+  }
+
+  @Test
+  void anExportWithAnArrayHasVersion14AndEveryType() {
+    serve.createCluster("types", "");
+    serve.awaitCluster("types", "available");
+    try (var client = serve.connect("types")) {
+      client.eval(
+          """
+          redis.call('ARSET', '{t}array', 1000, 'element')
+          redis.call('TS.ADD', '{t}series', 7, 1.5)
+          redis.call('VADD', '{t}vectors', 'VALUES', 2, 1, 0, 'name')
+          redis.call('CF.ADD', '{t}cuckoo', 'item')
+          redis.call('CMS.INITBYDIM', '{t}counts', 20, 3)
+          redis.call('TOPK.RESERVE', '{t}top', 3)
+          redis.call('TDIGEST.CREATE', '{t}digest')
+          """,
+          1,
+          "{t}");
+    }
+    serve.call("CreateSnapshot", "{ClusterName:'types', SnapshotName:'types'}");
+    serve.awaitSnapshot("types", "available");
+    serve.call(
+        "CopySnapshot",
+        "{SourceSnapshotName:'types', TargetSnapshotName:'types', TargetBucket:'data'}");
+    serve.awaitEvent("types", "SnapshotExportComplete");
+    byte[] file =
+        s3.client.getObjectAsBytes(get -> get.bucket("data").key("types-0001.rdb")).asByteArray();
+    assertEquals("REDIS0014", new String(file, 0, 9, StandardCharsets.US_ASCII));
+
+    serve.createCluster("imported", "SnapshotArns:['arn:aws:s3:::data/types-0001.rdb']");
+    serve.awaitCluster("imported", "available");
+    try (var client = serve.connect("imported")) {
+      assertEquals(
+          List.of(7L, "element"),
+          client.eval(
+              "return {redis.call('DBSIZE'), redis.call('ARGET', KEYS[1], 1000)}", 1, "{t}array"));
+    }
+    for (String cluster : List.of("types", "imported")) {
+      serve.call("DeleteCluster", "{ClusterName:'" + cluster + "'}");
+      serve.awaitDeletion(cluster);
+    }
+    serve.call("DeleteSnapshot", "{SnapshotName:'types'}");
   }
 
   private static void exportAndRestore() {
