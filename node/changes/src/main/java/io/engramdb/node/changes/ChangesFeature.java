@@ -9,7 +9,7 @@ public final class ChangesFeature implements ServerFeature {
   @Override
   public List<CommandFamily> install(Host host) {
     ShardService service = new ShardService(host, "changes.call", null);
-    ChangesNode node = ChangesNode.install(host, service, /* prefersPrimary= */ false);
+    ChangesNode node = ChangesNode.install(host, service);
     if (!host.isSnapshotter()) {
       Retention.install(host);
     }

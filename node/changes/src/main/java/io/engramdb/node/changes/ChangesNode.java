@@ -12,14 +12,13 @@ record ChangesNode(
     ServerFeature.Host host, long cluster, ShardCalls calls, ChangesMetrics metrics) {
 
   /** Lets other nodes call the service, until the shard stops. */
-  static ChangesNode install(
-      ServerFeature.Host host, ShardService service, boolean prefersPrimary) {
+  static ChangesNode install(ServerFeature.Host host, ShardService service) {
     host.onStop(service::close);
     String digest = Sha256.hex(host.config().configuration().text("cluster-id"));
     return new ChangesNode(
         host,
         Long.parseUnsignedLong(digest, 0, 16, 16),
-        new ShardCalls(host, service, prefersPrimary),
+        new ShardCalls(host, service),
         new ChangesMetrics(
             service, host.durable()::appliedInOrder, new DrainWait(host, service.pins())));
   }

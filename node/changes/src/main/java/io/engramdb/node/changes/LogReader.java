@@ -14,8 +14,7 @@ import java.util.function.Supplier;
 
 /**
  * The change cursor for another feature, with that feature's own {@link ScanOutput}. It has its own
- * workers, so clients of CHANGES cannot delay it. It reads from primaries, which have a write
- * first.
+ * workers, so clients of CHANGES cannot delay it.
  *
  * <p>Shard thread only. A result fails with the {@link CommandError} that CHANGES would return, and
  * canceling it ends the work.
@@ -43,8 +42,7 @@ public final class LogReader {
 
   /** Registers the call with this name, by which the nodes read each other's logs. */
   public LogReader(ServerFeature.Host host, String callName, ScanOutput.Factory outputs) {
-    ShardService service = new ShardService(host, callName, outputs);
-    node = ChangesNode.install(host, service, /* prefersPrimary= */ true);
+    node = ChangesNode.install(host, new ShardService(host, callName, outputs));
   }
 
   /** Returns a cursor before the first batch at or after a log time. */

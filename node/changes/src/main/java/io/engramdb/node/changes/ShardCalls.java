@@ -36,23 +36,16 @@ final class ShardCalls {
 
   private final ServerFeature.Host host;
   private final ShardService local;
-  private final boolean prefersPrimary;
   private final Peers peers;
   private final PrimaryCall<ShardRequest, ShardReply> remote;
 
   /** Blocked readers at the same position share one call. */
   private final Map<String, CompletableFuture<ShardReply>> waits = new HashMap<>();
 
-  /**
-   * Also lets other nodes call the local service.
-   *
-   * @param prefersPrimary whether a replica first asks its primary for the log's records. That
-   *     costs the primary time, but the reader does not wait until the replica has applied them
-   */
-  ShardCalls(ServerFeature.Host host, ShardService local, boolean prefersPrimary) {
+  /** Also lets other nodes call the local service. */
+  ShardCalls(ServerFeature.Host host, ShardService local) {
     this.host = host;
     this.local = local;
-    this.prefersPrimary = prefersPrimary;
     peers = host.peers();
     remote = peers.serve(local.call(), local::handle);
   }
@@ -92,37 +85,24 @@ final class ShardCalls {
           : completedFuture(Archives.notArchived().toReply());
     }
     if (shard.equals(peers.shardId())) {
-      Peer primary = peers.primaryOf(shard);
-      if (!prefersPrimary || primary == null || host.shard().state().elected()) {
-        return askThisNode(shard, request);
-      }
-      return send(shard, primary, request)
+      return local
+          .handle(request)
           .thenCompose(
               reply ->
-                  reply.getStatus() == Status.OK
-                      ? completedFuture(reply)
-                      : askThisNode(shard, request));
+                  switch (reply.getStatus()) {
+                    case MISSING -> askOthers(shard, request, null, others(shard, null));
+                    case RETRY ->
+                        host.shard().state().elected()
+                            ? completedFuture(reply)
+                            : askPrimary(shard, request);
+                    default -> completedFuture(reply);
+                  });
     }
     if (peers.route(shard) == null) {
       Status status = mayExist(part) ? Status.NO_PRIMARY : Status.UNKNOWN_SHARD;
       return completedFuture(new Refusal(status, "this node does not know it").toReply());
     }
     return askPrimary(shard, request);
-  }
-
-  private CompletableFuture<ShardReply> askThisNode(String shard, ShardRequest request) {
-    return local
-        .handle(request)
-        .thenCompose(
-            reply ->
-                switch (reply.getStatus()) {
-                  case MISSING -> askOthers(shard, request, null, others(shard, null));
-                  case RETRY ->
-                      host.shard().state().elected()
-                          ? completedFuture(reply)
-                          : askPrimary(shard, request);
-                  default -> completedFuture(reply);
-                });
   }
 
   private boolean mayExist(Part part) {
