@@ -211,7 +211,7 @@ final class LoadLoop implements AutoCloseable {
       return;
     }
     if (options.pipeline() > 1) {
-      // Short naps take most of a CPU, which a load of pipelines must leave to the servers.
+      // Pipelines are far enough apart for the selector, which wakes less often than naps.
       selector.select(1);
       return;
     }
