@@ -36,7 +36,7 @@ final class Decay {
     }
     long left = increment;
     for (long remaining = count; remaining > 0; remaining--) {
-      left -= unitsUntilDecay(StrictMath.exp(-rate * (double) remaining), left);
+      left -= unitsUntilDecay(rate * (double) remaining, left);
       if (left < 0) {
         return remaining;
       }
@@ -45,8 +45,14 @@ final class Decay {
   }
 
   /** Draws from the geometric distribution instead of once per unit. At most {@code left + 1}. */
-  private long unitsUntilDecay(double probability, long left) {
+  private long unitsUntilDecay(double exponent, long left) {
     double draw = next();
+    // exp(x) exceeds 1 + x + x²/2, so this decides most draws as the next test would. The margin is
+    // far above any rounding error.
+    if (draw * (1 + exponent + exponent * exponent / 2) > 1.001 * (double) left) {
+      return left + 1;
+    }
+    double probability = StrictMath.exp(-exponent);
     // These two bounds decide every increment of one without a logarithm.
     if (draw >= (double) left * probability) {
       return left + 1;
