@@ -295,14 +295,17 @@ class DataTypesFaultsTest {
       Map<String, String> before = digests(client);
 
       long limit = node.number("memory", "used_memory") + 100_000;
-      check(client, "CONFIG SET maxmemory " + limit + " maxmemory-policy allkeys-lru", "+OK|");
+      check(client, "CONFIG SET maxmemory-policy allkeys-lru", "+OK|");
       survivors = before;
       for (int i = 0; survivors.size() > before.size() / 4; i++) {
         assertTrue(i < 1000, "never evicted: " + survivors.keySet());
+        check(client, "CONFIG SET maxmemory " + limit, "+OK|");
         check(client, "SET filler" + i + " " + "x".repeat(20_000), "+OK|");
+        // Otherwise a key could be evicted between two of the following reads.
+        check(client, "CONFIG SET maxmemory 0", "+OK|");
         survivors = digests(client);
         survivors.keySet().retainAll(before.keySet());
-        assertTrue(before.entrySet().containsAll(survivors.entrySet()));
+        survivors.forEach((key, digest) -> assertEquals(before.get(key), digest, key));
         assertEquals(
             survivors.keySet().stream().filter(key -> key.matches(".*}\\d?")).sorted().toList(),
             strings(client.ask("TS.QUERYINDEX all=yes")));
