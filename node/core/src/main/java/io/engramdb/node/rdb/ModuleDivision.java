@@ -2,6 +2,7 @@ package io.engramdb.node.rdb;
 
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.engine.value.ValueDivider;
 import io.engramdb.snapshot.rdb.KeyVisitor;
 import io.engramdb.snapshot.rdb.ModuleItems;
 import io.engramdb.snapshot.rdb.RdbKey;
@@ -13,16 +14,10 @@ import org.jspecify.annotations.NullMarked;
 /** Converts values of divisible types into the commands that build them at an absent key. */
 @NullMarked
 public final class ModuleDivision {
-  /** Receives the commands in their order. */
-  @FunctionalInterface
-  public interface Commands {
-    void send(byte[][] words) throws IOException;
-  }
-
   private final ModuleTypes types;
-  private final Commands commands;
+  private final ValueDivider.Sink commands;
 
-  public ModuleDivision(ModuleTypes types, Commands commands) {
+  public ModuleDivision(ModuleTypes types, ValueDivider.Sink commands) {
     this.types = types;
     this.commands = commands;
   }

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.engine.value.ValueDivider;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.example.ScrollFeature;
 import io.engramdb.node.feature.Features;
@@ -122,7 +123,7 @@ class LargeModuleValueTest {
     return expected;
   }
 
-  private KeyWriter keyWriter(ModuleDivision.Commands sink) {
+  private KeyWriter keyWriter(ValueDivider.Sink sink) {
     DatabaseMap all = new DatabaseMap(null, false);
     KeyWriter keys = new KeyWriter(new Target(sink), all, InstantSource.system(), false, 0, stop);
     keys.divideWith(TYPES);
@@ -270,7 +271,7 @@ class LargeModuleValueTest {
         () -> ValueDump.decode(ByteBuffer.wrap(payload), limits, TYPES, 2 * MIB, _ -> {}));
   }
 
-  private record Target(ModuleDivision.Commands sink) implements CommandTarget {
+  private record Target(ValueDivider.Sink sink) implements CommandTarget {
     @Override
     public void sendOfKey(byte[] key, boolean optional, int database, long offset, byte[]... words)
         throws IOException {

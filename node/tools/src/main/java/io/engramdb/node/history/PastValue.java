@@ -10,6 +10,7 @@ import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.engine.value.ValueDivider;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.rdb.ModuleDivision;
 import io.engramdb.node.rdb.ValueDump;
@@ -140,7 +141,7 @@ public final class PastValue {
   }
 
   /** Passes on the commands that build the value at an absent key. */
-  public void divide(byte[] key, ModuleDivision.Commands commands) throws IOException {
+  public void divide(byte[] key, ValueDivider.Sink commands) throws IOException {
     new ModuleDivision(Features.installed().valueTypes(), commands).divide(key, value);
   }
 
