@@ -1,1 +1,2 @@
 io.engramdb.node.hotkeys.HotKeysFeature
+io.engramdb.node.transaction.TransactionFeature

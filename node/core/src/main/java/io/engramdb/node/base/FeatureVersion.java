@@ -82,6 +82,11 @@ public enum FeatureVersion {
     return isAtLeast(CLOCK_STEPS);
   }
 
+  /** Whether shards may log the prepares and decisions of transactions across shards. */
+  public boolean supportsTransactions() {
+    return isAtLeast(CLOCK_STEPS);
+  }
+
   /** Whether a restarted node can take its endpoint and Sentinel ports back from a standby. */
   public boolean supportsStandbyPorts() {
     return isAtLeast(CLOCK_STEPS);

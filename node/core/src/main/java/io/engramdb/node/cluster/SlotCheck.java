@@ -105,6 +105,10 @@ public final class SlotCheck implements AdmissionCheck {
         : ClusterDatabases.OTHER_SHARD;
   }
 
+  boolean isUnsharded() {
+    return views.get().isUnsharded();
+  }
+
   private static boolean leavesDatabaseZero(ClientState client) {
     return client.database != 0
         || (client.transaction.selects() && client.mayUseClusterDatabases());

@@ -78,6 +78,12 @@ public final class ClientState {
   /** The client is connected to an endpoint, and sees a standalone server. */
   public boolean viaEndpoint;
 
+  /** The current request runs as a transaction across shards. */
+  public boolean spansShards;
+
+  /** The current request has waited too long for a locked key, and is refused. */
+  public boolean lockedOut;
+
   /** Its session on another shard delivers published messages. */
   public boolean ignoresPublished;
 

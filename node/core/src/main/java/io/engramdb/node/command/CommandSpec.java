@@ -44,6 +44,7 @@ public final class CommandSpec {
   private final boolean logged;
   private final boolean alwaysSync;
   private final boolean onlyReads;
+  private final boolean mayLeaveSlot;
   private final Function<Args, DeclaredEffect> declared;
   private final RowTraits traits;
   private final Restriction restriction;
@@ -111,6 +112,10 @@ public final class CommandSpec {
     this.exec = container == null && name.equals("exec");
     this.select = container == null && name.equals("select");
     this.touch = flags.contains(CommandFlag.ALWAYS_TOUCHES);
+    this.mayLeaveSlot =
+        !keys.isEmpty()
+            && (traits.databaseUse() != DatabaseUse.SELECTED
+                || traits.crossing().mayUseUnnamedKeys());
     KeySpec first = keys.isEmpty() ? null : keys.get(0);
     boolean plain = first != null && first.keyword() == null && first.choice() == null;
     boolean fixed = plain && first.keyCountPlace() < 0;
@@ -342,6 +347,22 @@ public final class CommandSpec {
 
   public Routing routing() {
     return traits.routing();
+  }
+
+  public Crossing crossing() {
+    return traits.crossing();
+  }
+
+  /** Whether a request may use another slot than that of the keys which it names. */
+  public boolean mayLeaveSlot() {
+    return mayLeaveSlot;
+  }
+
+  /** Whether every request names at most one key, and uses only its slot. */
+  public boolean hasOneSlot() {
+    return !mayLeaveSlot
+        && (keys.isEmpty()
+            || (keys.size() == 1 && firstKeyPlace > 0 && keys.getFirst().last() == 0));
   }
 
   public KeyEvents events() {

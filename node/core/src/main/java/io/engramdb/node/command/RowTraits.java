@@ -21,7 +21,8 @@ record RowTraits(
     Secrets secrets,
     @Nullable Restriction restriction,
     @Nullable RegionRule regionRule,
-    Replaces replaces) {
+    Replaces replaces,
+    Crossing crossing) {
 
   /**
    * Selects the last stated value of each column.
@@ -31,6 +32,7 @@ record RowTraits(
   static RowTraits of(String command, FeatureVersion version, Traits stated) {
     List<CommandTrait> all = new ArrayList<>();
     flatten(stated, all);
+    boolean splits = required(command, all, Routing.class).policy() == Policy.MULTI_KEY;
     return new RowTraits(
         version,
         required(command, all, MemoryCost.class),
@@ -42,7 +44,8 @@ record RowTraits(
         last(all, Secrets.class).orElse(Secrets.NONE),
         last(all, Restriction.class).orElse(null),
         last(all, RegionRule.class).orElse(null),
-        last(all, Replaces.class).orElse(Replaces.UNSTATED));
+        last(all, Replaces.class).orElse(Replaces.UNSTATED),
+        last(all, Crossing.class).orElse(splits ? Crossing.SPLIT : Crossing.GATHER));
   }
 
   private static void flatten(CommandTrait trait, List<CommandTrait> into) {

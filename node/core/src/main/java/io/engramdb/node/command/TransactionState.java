@@ -28,6 +28,12 @@ public final class TransactionState {
   /** A watched key has changed (or leadership was lost): EXEC must answer null. */
   public boolean broken;
 
+  /** The endpoint has found several slots in the transaction, including its watched keys. */
+  public boolean spansSlots;
+
+  /** With {@link #spansSlots}, the keys that the client watches on any shard. Set before EXEC. */
+  public List<WatchedKey> watchedAnywhere = List.of();
+
   private List<Queued> queue = new ArrayList<>();
   private final Set<WatchedKey> watched = new LinkedHashSet<>(0);
   private long queuedBytes;
@@ -57,6 +63,8 @@ public final class TransactionState {
   public void unwatchAll() {
     watched.clear();
     watchedBytes = 0;
+    spansSlots = false;
+    watchedAnywhere = List.of();
   }
 
   /** The heap that the queue and the watched keys take. */

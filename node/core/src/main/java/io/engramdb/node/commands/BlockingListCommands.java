@@ -18,6 +18,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.Crossing;
 import io.engramdb.node.command.EffectRecorder;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents.Shape;
@@ -52,26 +53,30 @@ final class BlockingListCommands implements CommandFamily {
     table
         .write("blpop", "2.0.0", -3, keys, EFFECTS, this::blPop)
         .flags(BLOCKING)
-        .add(CHANGES, MemoryCost.WAITING, events(LIST, "lpop"));
+        .add(CHANGES, MemoryCost.WAITING, events(LIST, "lpop"), Crossing.FIRST_FOUND);
     table
         .write("brpop", "2.0.0", -3, keys, EFFECTS, this::brPop)
         .flags(BLOCKING)
-        .add(CHANGES, MemoryCost.WAITING, events(LIST, "rpop"));
+        .add(CHANGES, MemoryCost.WAITING, events(LIST, "rpop"), Crossing.FIRST_FOUND);
     List<KeySpec> move =
         List.of(KeySpec.key(1).with(RW, ACCESS, DELETE), KeySpec.key(2).with(RW, INSERT));
     table
         .write("blmove", "6.2.0", 6, move, EFFECTS, this::blMove)
         .flags(DENYOOM, BLOCKING)
-        .add(STORES, MemoryCost.WAITING.growing(), ListCommands.MOVE_EVENTS);
+        .add(STORES, MemoryCost.WAITING.growing(), ListCommands.MOVE_EVENTS, Crossing.LIST_MOVE);
     table
         .write("brpoplpush", "2.2.0", 4, move, EFFECTS, this::brPopLPush)
         .flags(DENYOOM, BLOCKING)
-        .add(STORES, MemoryCost.WAITING.growing(), events(Shape.IN_AND_OUT, LIST, "rpop"));
+        .add(
+            STORES,
+            MemoryCost.WAITING.growing(),
+            events(Shape.IN_AND_OUT, LIST, "rpop"),
+            Crossing.LIST_MOVE);
     List<KeySpec> counted = List.of(KeySpec.countedAt(2).with(RW, ACCESS, DELETE));
     table
         .write("blmpop", "7.0.0", -5, counted, EFFECTS, this::blMPop)
         .flags(BLOCKING, MOVABLE_KEYS)
-        .add(CHANGES, MemoryCost.WAITING, ListCommands.popEvents(2));
+        .add(CHANGES, MemoryCost.WAITING, ListCommands.popEvents(2), Crossing.FIRST_FOUND);
   }
 
   /**

@@ -24,6 +24,7 @@ import io.engramdb.node.command.CommandHandler;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.CommandTable.Builder.Row;
 import io.engramdb.node.command.ConnectedClient;
+import io.engramdb.node.command.Crossing;
 import io.engramdb.node.command.Durability;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.MemoryCost;
@@ -137,7 +138,11 @@ public final class ClientCommands implements CommandFamily {
     plain(table, "no-touch", "7.2.0", 3, ClientCommands::noTouch)
         .add(KEYLESS, Routing.of(Policy.SETTING));
     admin(table, "pause", "2.9.50", -3, this::pause)
-        .add(KEYLESS, Routing.allShards(FIRST), Restriction.NONE);
+        .add(
+            KEYLESS,
+            Routing.allShards(FIRST),
+            Restriction.NONE,
+            Crossing.withUnnamedKeysIf(_ -> true));
     plain(table, "reply", "3.2.0", 3, ClientCommands::reply)
         .add(KEYLESS, Routing.of(Policy.REPLY_MODE));
     plain(table, "setinfo", "7.2.0", 4, ClientCommands::setInfo)

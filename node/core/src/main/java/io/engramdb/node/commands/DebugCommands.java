@@ -13,6 +13,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.Crossing;
 import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.GlobPattern;
@@ -145,7 +146,9 @@ final class DebugCommands implements CommandFamily {
     table
         .other("debug", "1.0.0", -2, this::debug)
         .flags(ADMIN, NOSCRIPT, LOADING, STALE)
-        .add(ON_ANCHOR);
+        .add(
+            ON_ANCHOR,
+            Crossing.withUnnamedKeysIf(args -> args.is(1, "POPULATE") || args.is(1, "RELOAD")));
   }
 
   /** {@code DEBUG subcommand …}; refused unless {@code enable-debug-command} allows it. */

@@ -26,6 +26,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.Crossing;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyEvents.Shape;
@@ -139,16 +140,16 @@ final class ListCommands implements CommandFamily {
     table
         .write("lmove", "6.2.0", 5, move, VERBATIM, this::lMove)
         .flags(DENYOOM)
-        .add(STORES, MOVE_EVENTS);
+        .add(STORES, MOVE_EVENTS, Crossing.LIST_MOVE);
     table
         .write("rpoplpush", "1.2.0", 3, move, VERBATIM, this::rPopLPush)
         .flags(DENYOOM)
-        .add(STORES, events(Shape.IN_AND_OUT, LIST, "rpop"));
+        .add(STORES, events(Shape.IN_AND_OUT, LIST, "rpop"), Crossing.LIST_MOVE);
     List<KeySpec> counted = List.of(KeySpec.countedAt(1).with(RW, ACCESS, DELETE));
     table
         .write("lmpop", "7.0.0", -4, counted, EFFECTS, this::lMPop)
         .flags(MOVABLE_KEYS)
-        .add(CHANGES, popEvents(1));
+        .add(CHANGES, popEvents(1), Crossing.FIRST_FOUND);
   }
 
   // --- reading

@@ -21,6 +21,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.Crossing;
 import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
@@ -125,7 +126,11 @@ public final class MigrateCommands implements CommandFamily {
             this::migrate)
         .flags(MOVABLE_KEYS, NOT_QUEUED, ALWAYS_SYNC)
         .categories(DANGEROUS)
-        .add(CHANGES, KeyEvents.NONE, Secrets.ofOptions(5, Map.of("AUTH", 1, "AUTH2", 2)));
+        .add(
+            CHANGES,
+            KeyEvents.NONE,
+            Secrets.ofOptions(5, Map.of("AUTH", 1, "AUTH2", 2)),
+            Crossing.NONE);
   }
 
   /** Options of a request. */

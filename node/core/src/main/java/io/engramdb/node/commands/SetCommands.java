@@ -26,6 +26,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.Crossing;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyEvents.Shape;
@@ -105,7 +106,7 @@ final class SetCommands implements CommandFamily {
     table
         .write("smove", "1.0.0", 4, move, VERBATIM, this::sMove)
         .flags(FAST)
-        .add(STORES, KeyEvents.withoutName(Shape.OUT_AND_IN));
+        .add(STORES, KeyEvents.withoutName(Shape.OUT_AND_IN), Crossing.SET_MOVE);
     registerAlgebra(table);
   }
 

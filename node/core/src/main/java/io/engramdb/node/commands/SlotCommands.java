@@ -12,6 +12,7 @@ import io.engramdb.node.cluster.SlotImportCheck;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.Crossing;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.command.ReplyWriter;
@@ -56,7 +57,10 @@ public final class SlotCommands {
         .other("migration", "8.4.0", -4, this::migrate)
         .flags(ADMIN, NOSCRIPT, NO_MULTI)
         .logged()
-        .add(ON_ANCHOR, Restriction.managerOnlyExcept(2, "STATUS"));
+        .add(
+            ON_ANCHOR,
+            Restriction.managerOnlyExcept(2, "STATUS"),
+            Crossing.withUnnamedKeysIf(args -> args.is(2, "RELEASE")));
   }
 
   private void migrate(ExecutionContext context, Args args, ReplyWriter reply) {

@@ -23,6 +23,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.Crossing;
 import io.engramdb.node.command.EventClass;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents.Shape;
@@ -73,6 +74,7 @@ final class SortCommands implements CommandFamily {
   @Override
   public void register(CommandTable.Builder table) {
     table.group(CommandGroup.GENERIC, FeatureVersion.INITIAL);
+    Crossing patterns = Crossing.withUnnamedKeysIf(SortCommands::hasPatterns);
     KeySpec source = KeySpec.key(1).with(RO, ACCESS);
     KeySpec stored =
         KeySpec.afterLastKeyword("STORE", 2, Map.of("BY", 1, "GET", 1, "LIMIT", 2))
@@ -82,13 +84,22 @@ final class SortCommands implements CommandFamily {
         .flags(DENYOOM, MOVABLE_KEYS)
         .withoutGroupCategory()
         .categories(SET, SORTEDSET, LIST, DANGEROUS)
-        .add(STORES, events(Shape.STORE, EventClass.LIST, "sortstore"));
+        .add(STORES, events(Shape.STORE, EventClass.LIST, "sortstore"), patterns);
     table
         .read("sort_ro", "7.0.0", -2, List.of(source), this::sortReadOnly)
         .flags(MOVABLE_KEYS)
         .withoutGroupCategory()
         .categories(SET, SORTEDSET, LIST, DANGEROUS)
-        .add(READS);
+        .add(READS, patterns);
+  }
+
+  private static boolean hasPatterns(Args args) {
+    for (int i = 2; i + 1 < args.count(); i++) {
+      if (args.is(i, "GET") || (args.is(i, "BY") && new SortPattern(args.copy(i + 1)).hasStar())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Options of a request. */

@@ -24,6 +24,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.Crossing;
 import io.engramdb.node.command.Doubles;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
@@ -125,21 +126,21 @@ final class SortedSetCommands implements CommandFamily {
     table
         .write("zmpop", "7.0.0", -4, counted, EFFECTS, SortedSetCommands::zMPop)
         .flags(MOVABLE_KEYS)
-        .add(CHANGES, popEvents(1));
+        .add(CHANGES, popEvents(1), Crossing.FIRST_FOUND);
     List<KeySpec> keys = List.of(KeySpec.keys(1, -2, 1).with(RW, ACCESS, DELETE));
     table
         .write("bzpopmin", "5.0.0", -3, keys, EFFECTS, SortedSetCommands::bzPopMin)
         .flags(BLOCKING, FAST)
-        .add(CHANGES, MemoryCost.WAITING, events(SORTED_SET, "zpopmin"));
+        .add(CHANGES, MemoryCost.WAITING, events(SORTED_SET, "zpopmin"), Crossing.FIRST_FOUND);
     table
         .write("bzpopmax", "5.0.0", -3, keys, EFFECTS, SortedSetCommands::bzPopMax)
         .flags(BLOCKING, FAST)
-        .add(CHANGES, MemoryCost.WAITING, events(SORTED_SET, "zpopmax"));
+        .add(CHANGES, MemoryCost.WAITING, events(SORTED_SET, "zpopmax"), Crossing.FIRST_FOUND);
     List<KeySpec> behindTime = List.of(KeySpec.countedAt(2).with(RW, ACCESS, DELETE));
     table
         .write("bzmpop", "7.0.0", -5, behindTime, EFFECTS, SortedSetCommands::bzMPop)
         .flags(BLOCKING, MOVABLE_KEYS)
-        .add(CHANGES, MemoryCost.WAITING, popEvents(2));
+        .add(CHANGES, MemoryCost.WAITING, popEvents(2), Crossing.FIRST_FOUND);
   }
 
   // --- reading

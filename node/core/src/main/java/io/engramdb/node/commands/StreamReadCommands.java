@@ -16,6 +16,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.Crossing;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
@@ -91,7 +92,7 @@ final class StreamReadCommands implements CommandFamily {
             List.of(read),
             (cx, args, reply) -> new Read().run(cx, args, reply))
         .flags(BLOCKING, MOVABLE_KEYS)
-        .add(READS, MemoryCost.WAITING);
+        .add(READS, MemoryCost.WAITING, Crossing.STREAMS);
     KeySpec group = KeySpec.afterKeyword("STREAMS", 4, -1, 1, 2).with(RO, ACCESS);
     table
         .write(
@@ -102,7 +103,7 @@ final class StreamReadCommands implements CommandFamily {
             EFFECTS,
             (cx, args, reply) -> new GroupRead().run(cx, args, reply))
         .flags(BLOCKING, MOVABLE_KEYS)
-        .add(STORES, MemoryCost.WAITING.growing(), KeyEvents.announced(STREAM));
+        .add(STORES, MemoryCost.WAITING.growing(), KeyEvents.announced(STREAM), Crossing.STREAMS);
   }
 
   /**

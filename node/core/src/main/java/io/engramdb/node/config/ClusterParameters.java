@@ -18,6 +18,7 @@ public final class ClusterParameters {
           "acl-pubsub-default",
           "async-max-lag-ms",
           "async-users",
+          "atomic-multi-key",
           "bf-error-rate",
           "bf-expansion-factor",
           "bf-initial-size",

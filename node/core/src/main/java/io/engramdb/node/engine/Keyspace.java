@@ -233,7 +233,9 @@ public final class Keyspace {
       return hash.isAllDue(owner.nowMs()) ? null : entry;
     }
     hash.showAll();
-    if (owner.expiryMode() == ExpiryMode.PRIMARY && hash.nextExpiryMs() <= owner.nowMs()) {
+    if (owner.expiryMode() == ExpiryMode.PRIMARY
+        && hash.nextExpiryMs() <= owner.nowMs()
+        && !owner.isPinned(index, entry)) {
       // All at once: what follows must neither see them nor leave them to a replica.
       return expireFields(entry, Integer.MAX_VALUE) ? entry : null;
     }
@@ -318,11 +320,14 @@ public final class Keyspace {
   private boolean hasOnlyPastFields(Entry entry) {
     return entry.fieldsExpire()
         && owner.expiryMode() != ExpiryMode.REPLAY
-        && entry.allFieldsAreDue(owner.nowMs());
+        && entry.allFieldsAreDue(owner.nowMs())
+        && !owner.isPinned(index, entry);
   }
 
   private boolean isPast(Entry entry) {
-    return owner.expiryMode() != ExpiryMode.REPLAY && owner.nowMs() >= expireAtMs(entry);
+    return owner.expiryMode() != ExpiryMode.REPLAY
+        && owner.nowMs() >= expireAtMs(entry)
+        && !owner.isPinned(index, entry);
   }
 
   /** Deals with an entry whose time has passed: never visible to the caller. */
@@ -630,6 +635,15 @@ public final class Keyspace {
     requestEndOfCommand();
   }
 
+  /**
+   * Takes a resident value out of the memory account for a {@code MemberLoan}, which may change its
+   * size. Run the result when the loan has ended, before the end of the command.
+   */
+  public Runnable lend(Entry entry) {
+    keys.discharge(entry);
+    return () -> keys.charge(entry);
+  }
+
   /** Announces that a command has written what was there already; nothing changes. */
   public void rewrite(Entry entry) {
     owner.observer().rewritten(index, entry);
@@ -829,7 +843,8 @@ public final class Keyspace {
 
   /**
    * Removes keys and fields whose time has passed, the longest overdue first; on a primary only.
-   * Stops at a key that is being imported, because its source may have extended its life.
+   * Stops at a key that is pinned, or is being imported, because its source may have extended its
+   * life.
    *
    * @return how many were removed, at most {@code limit}
    */
@@ -840,7 +855,7 @@ public final class Keyspace {
     while (removed < limit
         && entry != null
         && owner.nowMs() >= keys.expiries.firstMs()
-        && !isImporting(entry)) {
+        && !mustStay(entry)) {
       expire(entry);
       removed++;
       entry = keys.soonestToExpire();
@@ -850,7 +865,7 @@ public final class Keyspace {
     while (removed < limit
         && entry != null
         && owner.nowMs() >= keys.fieldExpiries.firstMs()
-        && !isImporting(entry)) {
+        && !mustStay(entry)) {
       long before = owner.stats().expiredFields;
       // A hash that goes as a whole is one removal.
       boolean isLeft = expireFields(entry, limit - removed);
@@ -982,6 +997,10 @@ public final class Keyspace {
 
   private long hidden(SlotCounter counter) {
     return counter.outside(owner.slots().visible());
+  }
+
+  private boolean mustStay(Entry entry) {
+    return isImporting(entry) || owner.isPinned(index, entry);
   }
 
   private boolean isImporting(Entry entry) {

@@ -77,6 +77,9 @@ public final class Keyspaces {
   private @Nullable AccessListener accessListener;
   private @Nullable DenseHeap denseHeap;
 
+  /** Keys that neither expire nor are evicted; null if there are none. */
+  private @Nullable SparedKeys pinned;
+
   /** How often keys went that nobody had named: database 0 was emptied, a key evicted. */
   long losses;
 
@@ -438,7 +441,24 @@ public final class Keyspaces {
   /** As {@link #evictOne}, but none of these keys. */
   public boolean evictOneExcept(SparedKeys spared) {
     Invariant.check(expiryMode == ExpiryMode.PRIMARY, "eviction off the primary");
-    return mayEvict.getAsBoolean() && eviction.evictOne(nowMs, spared);
+    SparedKeys all =
+        pinned == null
+            ? spared
+            : (database, entry) -> isPinned(database, entry) || spared.contains(database, entry);
+    return mayEvict.getAsBoolean() && eviction.evictOne(nowMs, all);
+  }
+
+  /** Keeps these keys from expiring and from being evicted; null ends that. */
+  public void pin(@Nullable SparedKeys keys) {
+    pinned = keys;
+  }
+
+  public boolean hasPins() {
+    return pinned != null;
+  }
+
+  public boolean isPinned(int database, Entry entry) {
+    return pinned != null && pinned.contains(database, entry);
   }
 
   /** Suspends eviction while the condition is false. */

@@ -23,6 +23,7 @@ import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandHandler;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.CommandTable.Builder.Row;
+import io.engramdb.node.command.Crossing;
 import io.engramdb.node.command.EventClass;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyFlag;
@@ -111,7 +112,11 @@ final class JsonCommands implements CommandFamily {
     table
         .write("json.mset", "2.6.0", -4, keys, VERBATIM, run("json.mset", WriteCommands::multiSet))
         .flags(DENYOOM)
-        .add(STORES, Routing.bySlot(ReplyMerge.FIRST), event("json.mset"));
+        .add(
+            STORES,
+            Routing.bySlot(ReplyMerge.FIRST),
+            event("json.mset"),
+            Crossing.SPLIT_AFTER_TRIAL);
     table
         .write(
             "json.merge",

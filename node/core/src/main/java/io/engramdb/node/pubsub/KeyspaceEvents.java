@@ -54,6 +54,9 @@ final class KeyspaceEvents implements KeyChangeListener {
   /** Publishes to the listeners of this node. */
   interface Publisher {
     void publish(Bytes channel, byte[] payload);
+
+    /** Names the key of the messages that follow. */
+    default void concerns(int database, byte[] key) {}
   }
 
   private final Publisher publisher;
@@ -137,7 +140,7 @@ final class KeyspaceEvents implements KeyChangeListener {
     }
   }
 
-  private boolean reportsOverwrites() {
+  boolean reportsOverwrites() {
     return (classes & (EventClass.OVERWRITTEN.bit() | EventClass.TYPE_CHANGED.bit())) != 0;
   }
 
@@ -411,6 +414,7 @@ final class KeyspaceEvents implements KeyChangeListener {
         || loading.getAsBoolean()) {
       return;
     }
+    publisher.concerns(database, key);
     byte[] word = event.getBytes(StandardCharsets.US_ASCII);
     if (byKey) {
       publisher.publish(channel("__keyspace@", database, key), word);

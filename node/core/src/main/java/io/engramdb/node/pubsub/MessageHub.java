@@ -9,8 +9,10 @@ import io.engramdb.node.command.Secrets;
 import io.engramdb.node.command.Subscriptions.Kind;
 import io.engramdb.node.command.TrackingState;
 import io.engramdb.node.engine.KeyPredicate;
+import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.metrics.NodeMetrics;
 import io.engramdb.node.pubsub.PatternIndex.Listened;
+import io.engramdb.node.shard.KeyChangeListener;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
 import java.time.Instant;
@@ -18,6 +20,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +42,8 @@ public final class MessageHub {
   private final NodeMetrics metrics;
   private final KeyspaceEvents events;
   private final TrackingTable tracking;
+  private String eventLetters = "";
+  private boolean eventsReplaced;
 
   /**
    * @param clients the connection of a number, or null
@@ -55,7 +61,7 @@ public final class MessageHub {
         new KeyspaceEvents(
             (channel, payload) -> deliver(false, channel, payload, false),
             shard.keyspaces(),
-            () -> shard.state() == ShardState.LOADING);
+            () -> eventsReplaced || shard.state() == ShardState.LOADING);
     tracking =
         new TrackingTable(
             outbox, clients, metrics, shard.memory().budget(), shard.keyspaces()::isHidden);
@@ -211,12 +217,38 @@ public final class MessageHub {
 
   /** Which events of keys are published: the letters of {@code notify-keyspace-events}. */
   public void configureEvents(String letters) {
+    eventLetters = letters;
     events.configure(letters);
     if (events.isOn()) {
       shard.changes().subscribe(events);
     } else {
       shard.changes().unsubscribe(events);
     }
+  }
+
+  /** Returns a listener that collects the events of scratch databases; null if events are off. */
+  public @Nullable KeyChangeListener collectEvents(Keyspaces scratch, Consumer<KeyEvent> sink) {
+    return events.isOn() ? KeyEvent.collector(scratch, eventLetters, sink) : null;
+  }
+
+  /** Whether an event depends on the type of a value that is overwritten. */
+  public boolean reportsOverwrites() {
+    return events.reportsOverwrites();
+  }
+
+  /** Makes changes without their own keyspace events, because others were collected for them. */
+  public boolean withoutEvents(BooleanSupplier changes) {
+    eventsReplaced = true;
+    try {
+      return changes.getAsBoolean();
+    } finally {
+      eventsReplaced = false;
+    }
+  }
+
+  /** Publishes a collected event, on this node alone. */
+  public void publishEvent(Bytes channel, byte[] payload) {
+    deliver(false, channel, payload, false);
   }
 
   // --- MONITOR

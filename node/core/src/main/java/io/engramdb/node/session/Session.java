@@ -11,6 +11,7 @@ import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.PushMessage;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.SpanningReply;
 import io.engramdb.node.shard.ClientPrefetch;
 import io.engramdb.node.shard.CommandExecutor;
 import io.engramdb.node.shard.Outcome;
@@ -637,13 +638,46 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
   }
 
   private void defer(DeferredReply deferred) {
-    if (deferred instanceof AsyncReply async) {
+    if (deferred instanceof SpanningReply spanning) {
+      pending = PendingCommand.ofAsync(spanning);
+      spanning.onBlocking(wait -> relay == null ? wait : relay.blocking(wait));
+      shard.deferrals().addAsync(this, spanning, () -> finishSpanning(spanning));
+    } else if (deferred instanceof AsyncReply async) {
       pending = PendingCommand.ofAsync(async);
       shard.deferrals().addAsync(this, async, () -> finish(async));
     } else {
       pending = PendingCommand.of(deferred);
       shard.deferrals().add(this, client, deferred, expired -> attempt(deferred, expired));
     }
+  }
+
+  /** Whether a request runs as a transaction across shards, and has not been answered. */
+  public boolean awaitsOtherShards() {
+    return pending != null && pending.spansShards() && !hasEnded();
+  }
+
+  private void finishSpanning(SpanningReply result) {
+    if (result.end() == SpanningReply.End.UNKNOWN) {
+      kill();
+    }
+    if (hasEnded()) {
+      return;
+    }
+    beginActivity();
+    pending = null;
+    long start = replies.endPosition();
+    ReplyWriter writer = writers.writer(client.protocol, replies.buffer());
+    int mark = writer.mark();
+    if (result.end() == SpanningReply.End.NOT_RUN) {
+      writer.error(CommandError.CLUSTER_DOWN);
+      frameReply(start, replies.endPosition() - start, CommandError.CLUSTER_DOWN);
+      replies.close(start, 0, 0);
+      return;
+    }
+    executing = true;
+    executor.finishSpanning(result, client, writer);
+    executing = false;
+    close(start, writer, mark);
   }
 
   private void finish(AsyncReply result) {

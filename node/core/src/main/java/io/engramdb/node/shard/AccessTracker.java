@@ -40,6 +40,11 @@ final class AccessTracker implements KeyspaceObserver {
     this.watched = watched;
   }
 
+  /** One for other databases, which only passes their changes on to subscribers of its own. */
+  AccessTracker forScratch(Keyspaces scratch) {
+    return new AccessTracker(scratch, dirty, new WatchedKeys(), blocked.emptyFor(scratch));
+  }
+
   KeyChanges changes() {
     return changes;
   }

@@ -4,8 +4,10 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.ExpiryMode;
+import io.engramdb.node.engine.KeyInspector;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Deletes expired keys on the primary, in slices and as logged effects. Shard thread only. */
@@ -67,10 +69,7 @@ final class ActiveExpiry {
     try {
       for (Bytes key : keys) {
         keyspaces.beginCommand(shard.nowMs(), ExpiryMode.PRIMARY, false);
-        Entry entry = keyspaces.database(database).find(key.array());
-        if (entry != null) {
-          entry.expireColdFields();
-        }
+        expire(keyspaces.database(database), key.array());
         keyspaces.endCommand();
       }
     } finally {
@@ -107,19 +106,47 @@ final class ActiveExpiry {
     for (int i = 0; i < keyspaces.count(); i++) {
       Keyspace database = keyspaces.database(i);
       if (database.nextExpiryMs() <= nowMs) {
-        more |= expireDatabase(database, nowMs);
+        more |= expireDatabase(keyspaces, database, nowMs);
       }
     }
     keyspaces.endCommand();
     return more;
   }
 
-  private static boolean expireDatabase(Keyspace database, long nowMs) {
+  private static boolean expireDatabase(Keyspaces keyspaces, Keyspace database, long nowMs) {
     try {
-      return database.expireDue(KEYS_PER_SLICE) > 0 && database.nextExpiryMs() <= nowMs;
+      boolean any = database.expireDue(KEYS_PER_SLICE) > 0;
+      return database.nextExpiryMs() <= nowMs
+          && (any || expireBesidePins(keyspaces, database, nowMs));
     } catch (ColdReadException unreadable) {
       // The hash is unchanged, and the store has requested a rebuild.
       return false;
+    }
+  }
+
+  /** A pinned key may be overdue for long, and must not keep later keys from expiring. */
+  private static boolean expireBesidePins(Keyspaces keyspaces, Keyspace database, long nowMs) {
+    if (!keyspaces.hasPins()) {
+      return false;
+    }
+    List<byte[]> due = new ArrayList<>();
+    new KeyInspector(database)
+        .forEachDue(
+            nowMs,
+            entry -> {
+              if (!keyspaces.isPinned(database.index(), entry) && !database.isHidden(entry.key())) {
+                due.add(entry.key());
+              }
+              return due.size() < KEYS_PER_SLICE;
+            });
+    due.forEach(key -> expire(database, key));
+    return due.size() == KEYS_PER_SLICE;
+  }
+
+  private static void expire(Keyspace database, byte[] key) {
+    Entry entry = database.find(key);
+    if (entry != null) {
+      entry.expireColdFields();
     }
   }
 }

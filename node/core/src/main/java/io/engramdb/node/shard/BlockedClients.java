@@ -9,8 +9,10 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ValueType;
 import java.util.ArrayList;
@@ -97,6 +99,10 @@ public final class BlockedClients {
           Comparator.comparingLong(Waiter::nextMs).thenComparingLong(waiter -> waiter.number));
 
   private final LinkedHashSet<Place> ready = new LinkedHashSet<>();
+
+  /** Ready keys whose next waiter needs a key that a transaction has locked. */
+  private final LinkedHashSet<Place> locked = new LinkedHashSet<>();
+
   private long nextNumber;
 
   /** Where serving the first ready key goes on after a pause: behind this waiter. */
@@ -114,6 +120,8 @@ public final class BlockedClients {
 
     /** Lets clients execute their commands again, in a turn of their own. */
     void serveSoon();
+
+    boolean isLocked(CommandSpec spec, Args request, int database);
   }
 
   BlockedClients(Keyspaces keyspaces, ShardScheduler scheduler, Host host, MemoryBudget budget) {
@@ -121,6 +129,11 @@ public final class BlockedClients {
     this.keyspaces = keyspaces;
     this.scheduler = scheduler;
     this.host = host;
+  }
+
+  /** Another one, for databases in which nobody waits. */
+  BlockedClients emptyFor(Keyspaces scratch) {
+    return new BlockedClients(scratch, scheduler, host, budget);
   }
 
   /** Number of clients that wait. */
@@ -219,13 +232,27 @@ public final class BlockedClients {
   /** Those who wait for keys of these slots ask again, and hear who has them now. */
   public void askAgain(SlotSet slots) {
     for (Waiter waiter : List.copyOf(byClient.values())) {
-      Place first = waiter.places[0];
-      byte[] key = first.key.array();
-      if (slots.contains(keyspaces.database(first.database).slotOf(key, 0, key.length))
-          && waiter.client.executeAgain(waiter.spec, waiter.wait.request())) {
+      boolean moved = false;
+      int database = waiter.places[0].database;
+      for (KeySpec keys : waiter.spec.keys()) {
+        moved |= namesSlotOf(slots, keys, waiter.wait.request(), database);
+      }
+      if (moved && waiter.client.executeAgain(waiter.spec, waiter.wait.request())) {
         forget(waiter.client);
       }
     }
+  }
+
+  private boolean namesSlotOf(SlotSet slots, KeySpec keys, Args request, int database) {
+    boolean[] found = {false};
+    Keyspace keyspace = keyspaces.database(database);
+    keys.visit(
+        request,
+        word ->
+            found[0] |=
+                slots.contains(
+                    keyspace.slotOf(request.array(), request.offset(word), request.length(word))));
+    return found[0];
   }
 
   /** Ends a client's wait with an error. */
@@ -249,6 +276,7 @@ public final class BlockedClients {
     List<ShardClient> all = new ArrayList<>(byClient.keySet());
     all.forEach(this::forget);
     ready.clear();
+    locked.clear();
     servedUpTo = -1;
     all.forEach(ShardClient::unblockedByDemotion);
   }
@@ -285,6 +313,15 @@ public final class BlockedClients {
     }
   }
 
+  /** Locks were released: serves the keys again that they have held up. */
+  public void retryLocked() {
+    if (!locked.isEmpty()) {
+      ready.addAll(locked);
+      locked.clear();
+      host.serveSoon();
+    }
+  }
+
   /** Whether a key was signalled since all were served. */
   public boolean hasReady() {
     return !ready.isEmpty();
@@ -312,6 +349,11 @@ public final class BlockedClients {
         Waiter waiter = next.getValue();
         servedUpTo = waiter.number;
         if (type == waiter.wait.type() || waiter.wait.alsoWhenGone()) {
+          if (host.isLocked(waiter.spec, waiter.wait.request(), place.database)) {
+            locked.add(place);
+            next = null;
+            break;
+          }
           left--;
           if (waiter.client.executeAgain(waiter.spec, waiter.wait.request())) {
             forget(waiter.client);

@@ -19,6 +19,7 @@ import io.engramdb.node.command.EffectRecorder;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.ScriptPort;
+import io.engramdb.node.command.SpanningReply;
 import io.engramdb.node.command.TransactionPort;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.engine.Entry;
@@ -211,7 +212,11 @@ public final class CommandExecutor implements TransactionPort {
       return;
     }
     client.lastCommand = spec;
-    if (!client.transaction.open || !TransactionState.queues(spec)) {
+    if (client.spansShards) {
+      outcome.alwaysSync = true;
+      outcome.deferred =
+          Objects.requireNonNull(stateCheck.limits().spanning).begin(spec, args, client);
+    } else if (!client.transaction.open || !TransactionState.queues(spec)) {
       if (spec.keyStep() > 0) {
         preview.lookAtKeys(spec, args, client.database);
       }
@@ -279,6 +284,9 @@ public final class CommandExecutor implements TransactionPort {
     CommandError refusal = refuseByChecks(spec, args, client);
     if (refusal == null && stateCheck.state() == ShardState.ROLLING_BACK) {
       refusal = CommandError.LOADING;
+    } else if (refusal == null && client.spansShards) {
+      // One of its slots is moving. The endpoint repeats the request.
+      refusal = CommandError.CLUSTER_DOWN;
     }
     if (refusal != null) {
       listener.rejected(spec, refusal);
@@ -307,6 +315,37 @@ public final class CommandExecutor implements TransactionPort {
     runTopLevel(finisher, result.request(), client, reply);
     resuming = false;
     finishing = null;
+  }
+
+  /** Writes the reply of a transaction across shards. No limit applies: it has committed. */
+  public void finishSpanning(SpanningReply result, ClientState client, ReplyWriter reply) {
+    outcome.clear();
+    tracker.beginCommand();
+    resuming = true;
+    result.write(reply);
+    resuming = false;
+    client.spansShards = false;
+    outcome.alwaysSync = true;
+  }
+
+  /** During {@link #finishSpanning}, runs one of the transaction's commands that use no data. */
+  public void runWithoutData(CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {
+    listener.dispatched(spec, args, client);
+    runTopLevel(spec, args, client, reply);
+  }
+
+  /** Counts a command that has run in a transaction across shards, and shows it to monitors. */
+  public void ranAcrossShards(
+      CommandSpec spec, Args args, ClientState client, long nanos, @Nullable CommandError error) {
+    commandCount++;
+    listener.dispatched(spec, args, client);
+    listener.executed(spec, args, client, nanos, error);
+  }
+
+  /** Why the shard's version, memory, disk or role forbids a command now, or null. */
+  public @Nullable CommandError refuseByState(CommandSpec spec, ClientState client) {
+    CommandError refusal = spec.refuseUnder(keyspaces.features().current());
+    return refusal != null ? refusal : stateCheck.refuse(spec, client);
   }
 
   /** Accounts for a request that was refused before it was decoded. */
@@ -359,6 +398,10 @@ public final class CommandExecutor implements TransactionPort {
   }
 
   private @Nullable CommandError refuse(CommandSpec spec, Args args, ClientState client) {
+    if (client.lockedOut) {
+      client.lockedOut = false;
+      return KeyLocks.LOCKED;
+    }
     if (spec.lacksSubcommand(args)) {
       return UnknownCommand.subcommand(spec, args);
     }
@@ -656,14 +699,21 @@ public final class CommandExecutor implements TransactionPort {
     }
   }
 
-  private void runQueued(CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {
-    // Rights may have changed since the command was queued.
+  /** Checks a queued command again, because rights may have changed, and counts a refusal. */
+  public @Nullable CommandError refuseQueued(CommandSpec spec, Args args, ClientState client) {
     CommandError refusal = null;
     for (int i = 0; i < checks.size() && refusal == null; i++) {
       refusal = checks.get(i).refuseQueued(spec, args, client);
     }
     if (refusal != null) {
       listener.rejected(spec, refusal);
+    }
+    return refusal;
+  }
+
+  private void runQueued(CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {
+    CommandError refusal = refuseQueued(spec, args, client);
+    if (refusal != null) {
       reply.error(refusal);
     } else {
       runMetered(spec, args, client, reply);

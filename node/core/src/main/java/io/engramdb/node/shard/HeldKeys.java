@@ -36,6 +36,7 @@ public final class HeldKeys {
   private record Place(int database, Bytes key) {}
 
   private final Keyspaces keyspaces;
+  private final ShardLimits limits;
   private final Map<Place, Integer> held = new HashMap<>();
   private SlotSet heldSlots = SlotSet.NONE;
   private final List<Throttle> throttles = new ArrayList<>();
@@ -51,7 +52,8 @@ public final class HeldKeys {
   private final KeySpec.PlaceVisitor visitor = this::visitKey;
   private final KeySpec.PlaceVisitor slotVisitor = this::visitSlot;
 
-  HeldKeys(Keyspaces keyspaces) {
+  HeldKeys(Keyspaces keyspaces, ShardLimits limits) {
+    this.limits = limits;
     this.keyspaces = keyspaces;
   }
 
@@ -103,7 +105,7 @@ public final class HeldKeys {
   }
 
   /** How many wait. */
-  int waitingCount() {
+  public int waitingCount() {
     return waiting.size();
   }
 
@@ -116,6 +118,10 @@ public final class HeldKeys {
 
   /** Whether this request may change a key, or asks for a slot, that is held: its client waits. */
   public boolean holdBack(@Nullable CommandSpec spec, Args args, ClientState client) {
+    KeyLocks locks = limits.locks;
+    if (locks != null && spec != null && locks.holdsBack(spec, args, client)) {
+      return true;
+    }
     if ((held.isEmpty() && heldSlots.isEmpty() && throttles.isEmpty()) || spec == null) {
       return false;
     }
@@ -133,6 +139,22 @@ public final class HeldKeys {
       }
     }
     return false;
+  }
+
+  /** Whether a key is on its way to another server. */
+  public boolean holds(int ofDatabase, Bytes key) {
+    return !held.isEmpty() && held.containsKey(new Place(ofDatabase, key));
+  }
+
+  /** Whether a write of a transaction across shards must wait for a lagging subscriber. */
+  public boolean throttles(CommandSpec spec, Args args, int ofDatabase) {
+    database = ofDatabase;
+    return isThrottled() && mayChange(spec, args);
+  }
+
+  /** Whether a command that no session submits must wait for a transaction across shards. */
+  public boolean isLocked(CommandSpec spec, Args args, int ofDatabase) {
+    return limits.locks instanceof KeyLocks locks && locks.conflicts(spec, args, ofDatabase);
   }
 
   private boolean isHeld(CommandSpec spec, Args args) {

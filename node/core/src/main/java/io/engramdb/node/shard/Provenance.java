@@ -57,6 +57,11 @@ public record Provenance(Cause cause, String origin) {
     return new Provenance(Cause.SLOT_MOVE, sourceShard);
   }
 
+  /** One shard's part of the transaction across shards that has this id. */
+  public static Provenance transaction(String id) {
+    return new Provenance(Cause.CLIENT, "transaction:" + id);
+  }
+
   /** Effects that REPLICAOF copies from this server. */
   static Provenance replication(String host, long port) {
     return new Provenance(Cause.REPLICATION, host + ":" + port);

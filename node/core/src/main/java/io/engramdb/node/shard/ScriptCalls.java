@@ -106,6 +106,12 @@ final class ScriptCalls implements ScriptPort {
 
   @Override
   public void call(CommandSpec spec, Args args, ReplyWriter reply) {
+    if (stateCheck.limits().locks instanceof KeyLocks locks
+        && locks.stopsScript(spec, args, client.get())) {
+      batch.abort(KeyLocks.LOCKED);
+      reply.error(KeyLocks.LOCKED);
+      return;
+    }
     nested.run(spec, table.underOwnName(spec, args), reply);
   }
 

@@ -73,6 +73,7 @@ public final class Shard {
   }
 
   private final ShardScheduler scheduler;
+  private final RandomGenerator random;
   private final ShardClock clock;
   private final ShardTime time;
   private final Keyspaces keyspaces;
@@ -120,6 +121,7 @@ public final class Shard {
 
   public Shard(Parts parts) {
     scheduler = parts.scheduler();
+    random = parts.random();
     metrics = parts.metrics();
     clock = new ShardClock(scheduler);
     time = new ShardTime(this, clock);
@@ -149,7 +151,7 @@ public final class Shard {
     expiry = new ActiveExpiry(this, scheduler);
     rollback = new Rollback(this);
     executor = executor(parts, tracker, memory);
-    heldKeys = new HeldKeys(keyspaces);
+    heldKeys = new HeldKeys(keyspaces, limits);
     upkeep = new Upkeep(keyspaces, scheduler, () -> !stopped && !limits.backgroundPaused);
     parts.budget().roomMaker(new DataShrinker(this, scheduler));
     tier = keyspaces.tier() instanceof ColdTier cold ? new ShardTier(this, scheduler, cold) : null;
@@ -251,6 +253,19 @@ public final class Shard {
 
   ShardScheduler scheduler() {
     return scheduler;
+  }
+
+  RandomGenerator random() {
+    return random;
+  }
+
+  AccessTracker tracker() {
+    return tracker;
+  }
+
+  /** Whether a feature records the clients' writes. */
+  public boolean recordsOperations() {
+    return replicated.writeRecorder != null;
   }
 
   boolean isStopped() {
@@ -896,6 +911,11 @@ public final class Shard {
     @Override
     public void serveSoon() {
       scheduler.execute(Shard.this::serveBlocked);
+    }
+
+    @Override
+    public boolean isLocked(CommandSpec spec, Args request, int database) {
+      return heldKeys.isLocked(spec, request, database);
     }
   }
 

@@ -2,6 +2,7 @@ package io.engramdb.node.shard;
 
 import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.EndpointScope;
+import io.engramdb.node.command.SpanningPort;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,12 @@ public final class ShardLimits {
 
   /** Null if the shard serves no endpoints. Set before the shard starts. */
   public @Nullable EndpointScope endpointScope;
+
+  /** Null without cluster mode. Set before the shard starts. */
+  public @Nullable SpanningPort spanning;
+
+  /** Null while no transaction across shards has locked a key. */
+  public @Nullable KeyLocks locks;
 
   /**
    * Bytes of data above which keys are given up, or commands that grow it are refused; with 0 they

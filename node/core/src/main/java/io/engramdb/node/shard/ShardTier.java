@@ -4,7 +4,9 @@ import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.ColdRecord;
 import io.engramdb.node.engine.ColdTier;
+import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.value.Value;
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +83,18 @@ public final class ShardTier implements ColdTier.Host {
   boolean awaitsDueHashes(Runnable resume) {
     needed.clear();
     cold.forEachDueHash(shard.nowMs(), needed::add);
+    return prefetcher.await(needed.records(), resume);
+  }
+
+  /** Returns true if some of these keys are cold. They are then read, and the task runs. */
+  public boolean awaitsValues(Collection<DatabaseKey> keys, Runnable resume) {
+    needed.clear();
+    for (DatabaseKey key : keys) {
+      ColdRecord record = cold.findCold(key.database(), key.name().array(), 0, key.name().length());
+      if (record != null) {
+        needed.add(record);
+      }
+    }
     return prefetcher.await(needed.records(), resume);
   }
 

@@ -25,6 +25,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.Crossing;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
@@ -106,11 +107,11 @@ record SeriesCommands(ValueLimits limits) implements CommandFamily {
     table
         .write("ts.createrule", "1.0.0", -6, linked, VERBATIM, SeriesCommands::createRule)
         .flags(DENYOOM, FAST)
-        .add(STORES, announced(MODULE));
+        .add(STORES, announced(MODULE), Crossing.NONE);
     table
         .write("ts.deleterule", "1.0.0", 3, unlinked, VERBATIM, SeriesCommands::deleteRule)
         .flags(FAST)
-        .add(CHANGES, announced(MODULE));
+        .add(CHANGES, announced(MODULE), Crossing.NONE);
   }
 
   /** The entry of a key that must hold a series. */

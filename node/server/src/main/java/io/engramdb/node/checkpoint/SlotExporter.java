@@ -6,6 +6,8 @@ import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,9 @@ public final class SlotExporter {
   /** The first is the one being written. */
   private final ArrayDeque<SlotExport> pending = new ArrayDeque<>();
 
+  /** Exports whose importers may still follow the log. */
+  private final List<SlotExport> followed = new ArrayList<>();
+
   private @Nullable SnapshotRun run;
   private long epoch;
   private boolean walked;
@@ -65,11 +70,19 @@ public final class SlotExporter {
   public SlotExport request(SlotSet slots) {
     SlotExport export = new SlotExport(slots);
     pins.add(export.pin());
+    followed.removeIf(SlotExport::isClosed);
+    followed.add(export);
     pending.add(export);
     if (pending.size() == 1) {
       scheduler.execute(this::advance);
     }
     return export;
+  }
+
+  /** Whether another shard is copying slots, or following their changes. */
+  public boolean isFollowed() {
+    followed.removeIf(SlotExport::isClosed);
+    return !followed.isEmpty();
   }
 
   /** Whether snapshots must wait. */

@@ -328,6 +328,11 @@ public final class DurableShard {
     return Objects.requireNonNull(snapshotter, NO_SNAPSHOTS).exporter().request(slots);
   }
 
+  /** Whether another shard is importing some of this one's slots. */
+  public boolean exportsSlots() {
+    return snapshotter != null && snapshotter.exporter().isFollowed();
+  }
+
   /** Begins a snapshot; null, or why it can't. */
   public @Nullable String startSnapshot() {
     return snapshotter == null ? NO_SNAPSHOTS : snapshotter.start();

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.net.Link;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -121,6 +122,9 @@ final class Backend implements Link.Listener, FrameReader.Handler {
     }
     if (request.exact) {
       link.send(Control.EXPECT.with(Words.of(requireNonNull(request.planned).fingerprint())));
+    }
+    if (operation.policy == Policy.WAIT && dispatcher.hasCrossedShards()) {
+      link.send(Control.WRITTEN.with());
     }
     if (operation.deadlineMs != 0) {
       link.send(Control.DEADLINE.with(Words.of(operation.deadlineMs)));

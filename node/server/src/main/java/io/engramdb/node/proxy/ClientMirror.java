@@ -27,6 +27,9 @@ final class ClientMirror {
   /** Null until the first primary has greeted the client. */
   private byte @Nullable [] settings;
 
+  /** Whether a request may have written to shards on which the client has not run it. */
+  boolean crossedShards;
+
   ClientMirror(ClientState state) {
     this.state = state;
   }

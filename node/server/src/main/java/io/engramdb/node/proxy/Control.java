@@ -34,7 +34,11 @@ enum Control {
   /** Refuses the next request unless the shard has this {@link Route#fingerprint}. */
   EXPECT,
   /** Gives the next request the deadline of its first attempt to block. */
-  DEADLINE;
+  DEADLINE,
+  /** The transaction spans slots. Before EXEC, a database and a key follow for each watch. */
+  SPANS,
+  /** Makes WAIT cover the writes of the client's transactions across shards. */
+  WRITTEN;
 
   /** Index of the first argument. */
   static final int FIRST = 2;

@@ -67,6 +67,10 @@ final class Dispatcher {
     backends = new Backends(this, endpoint, mirror, connection);
   }
 
+  boolean hasCrossedShards() {
+    return mirror.crossedShards;
+  }
+
   boolean hasUnsent() {
     return hasUnsent;
   }
@@ -216,6 +220,13 @@ final class Dispatcher {
     boolean alone = operation.plan != null && operation.barrier;
     if (!alone && (operation.ordered || orderedInFlight > 0) && usesOthersThan(backend)) {
       return false;
+    }
+    if (operation.spans) {
+      mirror.crossedShards = true;
+      if (!operation.blocking) {
+        // An invalidation from another shard must not overtake the value that it invalidates.
+        backends.all.forEach(each -> each.follow(operation));
+      }
     }
     inFlight++;
     orderedInFlight += operation.ordered ? 1 : 0;

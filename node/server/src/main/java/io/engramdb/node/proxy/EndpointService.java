@@ -8,6 +8,7 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ReplyPages;
 import io.engramdb.node.command.Routing.Policy;
+import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.net.LinkDialer;
 import io.engramdb.node.net.SessionFactory;
 import io.engramdb.node.security.AclCheck;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -51,6 +53,7 @@ public final class EndpointService implements SessionFactory {
   private final AclCheck acl;
   private final boolean clusterMode;
   private final LongSupplier timeoutMs;
+  private final BooleanSupplier atomicMultiKey;
   private final Predicate<Args> configuresAllShards;
   private final Set<EndpointClient> clients = new LinkedHashSet<>();
   private final Set<EndpointClient> retrying = new LinkedHashSet<>();
@@ -72,7 +75,9 @@ public final class EndpointService implements SessionFactory {
       Consumer<byte[]> broadcast,
       Predicate<Args> configuresAllShards,
       boolean clusterMode,
-      LongSupplier timeoutMs) {
+      LongSupplier timeoutMs,
+      BooleanSupplier atomicMultiKey) {
+    this.atomicMultiKey = atomicMultiKey;
     parts = host.parts;
     this.clusterMode = clusterMode;
     this.timeoutMs = timeoutMs;
@@ -168,6 +173,18 @@ public final class EndpointService implements SessionFactory {
 
   long timeoutMs() {
     return timeoutMs.getAsLong();
+  }
+
+  /** Whether there are several shards, and a request may span them. */
+  boolean crossesShards() {
+    return routes.all.size() > 1
+        && parts.shard().limits().spanning instanceof SpanningPort port
+        && port.isAvailable();
+  }
+
+  /** Whether MGET, MSET and their kin run as transactions instead of being split. */
+  boolean hasAtomicMultiKey() {
+    return atomicMultiKey.getAsBoolean() && crossesShards();
   }
 
   boolean clusterMode() {

@@ -36,6 +36,7 @@ final class LocalReads {
         && spec.usesData()
         && !ScriptTexts.concerns(spec)
         && !spec.runsScript()
+        && !spec.mayLeaveSlot()
         && Policies.of(spec, args) == Policy.KEYED;
   }
 

@@ -6,6 +6,7 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.KeyGroups;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -67,7 +68,7 @@ final class MultiKeyPlan implements Plan {
     List<Request> parts = new ArrayList<>();
     for (int key = 0; key < partOfKey.length; key++) {
       int first = groups.first() + key * groups.step();
-      int slot = SlotHash.slotOf(args, first);
+      int slot = SlotHash.slotOf(operation.database, args, first);
       partOfKey[key] = partOfSlot.computeIfAbsent(slot, _ -> parts.size());
       if (partOfKey[key] == parts.size()) {
         Request part = new Request(operation, slot);

@@ -46,6 +46,10 @@ final class Operation {
   boolean barrier;
 
   boolean blocking;
+
+  /** May run as a transaction across shards. */
+  boolean spans;
+
   boolean caching;
   boolean silent;
 

@@ -1,14 +1,19 @@
 package io.engramdb.node.proxy;
 
+import static java.util.Objects.requireNonNull;
+
 import io.engramdb.node.base.DatabaseSlots;
+import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.command.ClusterDatabases;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.EndpointScope;
+import io.engramdb.node.command.KeyGroups;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.commands.ScanCursor;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Decides, in request order, where the commands of one client go. */
@@ -60,6 +65,16 @@ final class Planner {
                 && !endpoint.routes().unsharded
                 && endpoint.scripts.isNew(spec, operation.args));
     operation.ordered = operation.barrier || spec.keys().isEmpty() || !spec.usesData();
+    if (!spec.hasOneSlot() && endpoint.crossesShards()) {
+      List<RequestKeys.Use> keys = RequestKeys.of(spec, operation.args, operation.database);
+      if (RequestKeys.spanSlots(keys)
+          || (!keys.isEmpty()
+              && RequestKeys.reachesAnySlot(spec, operation.args, operation.database))) {
+        operation.sendTo(keys.getFirst().slot());
+        operation.spans = true;
+        operation.ordered = true;
+      }
+    }
   }
 
   private void planSpecial(Operation operation, CommandSpec spec) {
@@ -75,10 +90,7 @@ final class Planner {
         changeConnection(operation, Request.NEAREST, false);
       }
       case MULTI -> begin(operation);
-      case WATCH -> {
-        int slot = commonSlot(operation);
-        join(operation).slot = slot;
-      }
+      case WATCH -> planWatch(operation, spec);
       case UNWATCH -> end(operation, join(operation));
       case MULTI_KEY -> planMultiKey(operation, spec);
       case SCAN, ALL_SLOTS, ALL_SHARDS, WAIT, INFO, REPLICATE -> planClusterWide(operation, spec);
@@ -88,6 +100,22 @@ final class Planner {
         operation.barrier |= operation.blocking;
       }
     }
+  }
+
+  /** Each key is watched by the client's session on its own shard. */
+  private void planWatch(Operation operation, CommandSpec spec) {
+    int slot = commonSlot(operation);
+    Transaction joined = join(operation);
+    joined.slot = slot;
+    if (joined.spans) {
+      operation.plan = bySlot(spec);
+      operation.barrier = true;
+      operation.costBytes += MultiKeyPlan.heapBytes(spec, operation.args);
+    }
+  }
+
+  private MultiKeyPlan bySlot(CommandSpec spec) {
+    return new MultiKeyPlan(spec, whole -> endpoint.permits(mirror.state, spec, whole.args));
   }
 
   /** In a further database, the transaction's shard is known before its first key. */
@@ -112,8 +140,12 @@ final class Planner {
     } else if (!KeyGroups.of(spec, operation.args).isComplete()) {
       throw CommandError.arity(spec.fullName());
     } else {
-      operation.plan =
-          new MultiKeyPlan(spec, whole -> endpoint.permits(mirror.state, spec, whole.args));
+      operation.plan = bySlot(spec);
+      if (endpoint.hasAtomicMultiKey()) {
+        operation.plan = new AtomicPlan(Request.firstSlotOf(spec, operation.args), bySlot(spec));
+        operation.spans = true;
+        operation.barrier = true;
+      }
       operation.costBytes += splitBytes(operation);
     }
   }
@@ -171,6 +203,7 @@ final class Planner {
     if (queues) {
       open.append(operation);
     } else if (operation.policy == Policy.EXEC || operation.policy == Policy.DISCARD) {
+      operation.spans = open.spans;
       end(operation, open);
       if (open.changesConnection) {
         changeConnection(operation, Request.BY_TRANSACTION, open.startsListening);
@@ -188,6 +221,13 @@ final class Planner {
     int slot = Request.combine(before, own);
     if (slot != Request.SEVERAL_SLOTS || endpoint.routes().all.size() <= 1) {
       return slot;
+    }
+    if (endpoint.crossesShards() && before != Request.SEVERAL_SLOTS) {
+      transaction = transaction == null ? new Transaction() : transaction;
+      transaction.spans = true;
+      return before >= 0
+          ? before
+          : Request.firstSlotOf(requireNonNull(operation.spec), operation.args);
     }
     boolean crossesDatabases =
         operation.database != 0 || (transaction != null && transaction.usesFurtherDatabase);

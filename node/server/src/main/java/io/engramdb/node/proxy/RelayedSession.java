@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * first request that belongs elsewhere, so that no later request overtakes that one.
  */
 final class RelayedSession implements Relay {
+  private static final long ANSWER_POLL_MS = 5;
   private static final Set<String> REDIRECTS = Set.of("MOVED", "CLUSTERDOWN");
 
   final Session session;
@@ -146,6 +147,14 @@ final class RelayedSession implements Relay {
       case CACHING -> setCaching(true);
       case EXPECT -> expectedFingerprint = args.longAt(Control.FIRST);
       case DEADLINE -> deadlineMs = args.longAt(Control.FIRST);
+      case SPANS -> {
+        client.transaction.spansSlots = true;
+        client.transaction.watchedAnywhere = Transaction.watchesOf(args);
+      }
+      case WRITTEN -> {
+        client.lastWriteSequence = shard.position().sequence();
+        client.lastWriteEpoch = shard.epoch();
+      }
     }
   }
 
@@ -258,7 +267,16 @@ final class RelayedSession implements Relay {
   public void leadershipLost() {
     demoted = true;
     // Afterwards, because the demotion still answers deferred commands.
-    host.parts.scheduler().execute(() -> end(Frame.NOT_PRIMARY));
+    host.parts.scheduler().execute(this::endWhenAnswered);
+  }
+
+  /** A transaction across shards may commit after the demotion, and must then not be repeated. */
+  private void endWhenAnswered() {
+    if (session.awaitsOtherShards()) {
+      host.parts.scheduler().schedule(this::endWhenAnswered, ANSWER_POLL_MS);
+    } else {
+      end(Frame.NOT_PRIMARY);
+    }
   }
 
   private void end(Frame reason) {

@@ -104,6 +104,15 @@ final class Request {
     return common[0];
   }
 
+  /** Returns the slot of the first key of a request in database 0 that has keys. */
+  static int firstSlotOf(CommandSpec spec, Args args) {
+    int[] first = {NO_SLOT};
+    for (KeySpec keys : spec.keys()) {
+      keys.visit(args, place -> first[0] = first[0] < 0 ? SlotHash.slotOf(args, place) : first[0]);
+    }
+    return first[0];
+  }
+
   static int combine(int slot, int other) {
     if (slot == NO_SLOT || slot == other) {
       return other;

@@ -2,10 +2,15 @@ package io.engramdb.node.proxy;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.TransactionState;
+import io.engramdb.node.command.TransactionState.WatchedKey;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,13 +32,20 @@ final class Transaction {
   /** Whether it uses a database other than 0, and may then combine the slots of one shard. */
   boolean usesFurtherDatabase;
 
+  /** Whether it has several slots, of which {@link #slot} is the first. */
+  boolean spans;
+
+  /** The keys that primaries have confirmed as watched. */
+  private final Set<WatchedKey> watched = new LinkedHashSet<>(0);
+
   boolean failed;
   boolean repeatable = true;
   boolean changesConnection;
   boolean startsListening;
 
   private @Nullable Object watchedIn;
-  private boolean watchLost;
+  private boolean watchFailed;
+  private boolean watchedInSeveral;
 
   boolean isOpen() {
     return !journal.isEmpty();
@@ -54,13 +66,37 @@ final class Transaction {
     Operation operation = request.operation;
     failed |= request.failed && operation.journaled;
     if (operation.policy == Policy.WATCH && operation.position == 0) {
-      watchLost |= request.generation == null || isBrokenIn(request.generation);
+      watchFailed |= request.generation == null;
+      watchedInSeveral |= watchedIn != null && !watchedIn.equals(request.generation);
       watchedIn = request.generation;
+      for (int i = 1; !request.failed && i < request.args().count(); i++) {
+        if (watched.add(new WatchedKey(operation.database, request.args().bytes(i)))) {
+          heapBytes += ConnectedClient.nameBytes(request.args().bytes(i));
+        }
+      }
     }
   }
 
   /** Whether a session lacks some of the watches. */
   boolean isBrokenIn(Object generation) {
-    return watchLost || (watchedIn != null && !watchedIn.equals(generation));
+    // The shards of a transaction that spans slots check their sessions against the list.
+    return watchFailed
+        || (!spans && (watchedInSeveral || (watchedIn != null && !watchedIn.equals(generation))));
+  }
+
+  /** The {@link Control#SPANS} that precedes EXEC. */
+  Args watchList() {
+    return Control.SPANS.with(
+        watched.stream()
+            .flatMap(key -> Stream.of(Words.of(key.database()), key.key().array()))
+            .toArray(byte[][]::new));
+  }
+
+  static List<WatchedKey> watchesOf(Args control) {
+    List<WatchedKey> keys = new ArrayList<>();
+    for (int i = Control.FIRST; i < control.count(); i += 2) {
+      keys.add(new WatchedKey((int) control.longAt(i), control.bytes(i + 1)));
+    }
+    return keys;
   }
 }

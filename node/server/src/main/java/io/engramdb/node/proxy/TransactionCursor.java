@@ -14,6 +14,7 @@ final class TransactionCursor {
   private final Consumer<Transaction.Entry> replay;
   private @Nullable Transaction current;
   private int position;
+  private boolean knowsSpan;
 
   TransactionCursor(Consumer<Args> control, Consumer<Transaction.Entry> replay) {
     this.control = control;
@@ -32,6 +33,10 @@ final class TransactionCursor {
       return;
     }
     current = wanted;
+    if (wanted.spans && !knowsSpan) {
+      knowsSpan = true;
+      control.accept(Control.SPANS.with());
+    }
     wanted.journal.subList(position, operation.position).forEach(replay);
     position = operation.position + (operation.journaled ? 1 : 0);
     if (operation.policy == Policy.EXEC) {
@@ -39,6 +44,8 @@ final class TransactionCursor {
         control.accept(Control.FAIL_TRANSACTION.with());
       } else if (wanted.isBrokenIn(generation)) {
         control.accept(Control.BREAK_WATCH.with());
+      } else if (wanted.spans) {
+        control.accept(wanted.watchList());
       }
       reset();
     }
@@ -52,6 +59,7 @@ final class TransactionCursor {
   void reset() {
     current = null;
     position = 0;
+    knowsSpan = false;
     generation = new Object();
   }
 }

@@ -1,6 +1,5 @@
 package io.engramdb.node.server;
 
-import io.engramdb.node.cluster.SlotCheck;
 import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandTable;
@@ -75,7 +74,8 @@ record CommandAssembly(ShardServices services, CommandSet commands) {
     MeasuredExecution listener =
         new MeasuredExecution(context.metrics(), shard::nowMs, clients.hub(), clients.scripts());
     return new CommandAssembly(
-        services, new CommandSet(table, checks(context, shard, clients, status), listener));
+        services,
+        new CommandSet(table, checks(context, storage, peers, clients, status), listener));
   }
 
   private static void publishEvents(
@@ -106,14 +106,20 @@ record CommandAssembly(ShardServices services, CommandSet commands) {
   }
 
   private static List<AdmissionCheck> checks(
-      ShardContext context, Shard shard, ClientAssembly clients, ShardPicture status) {
+      ShardContext context,
+      StorageAssembly storage,
+      PeerAssembly peers,
+      ClientAssembly clients,
+      ShardPicture status)
+      throws ConfigException {
+    Shard shard = storage.shard();
     UserRegistry users = clients.users();
     List<AdmissionCheck> checks = new ArrayList<>();
     checks.add(new AuthCheck(users));
     checks.add(new ManagementCheck(users));
     checks.add(replayGuard(context, shard, clients));
     if (context.clusterEnabled()) {
-      checks.add(new SlotCheck(status::view, status::serves));
+      checks.add(TransactionAssembly.install(context, storage, peers, clients, status).check());
     } else {
       checks.add(new RedirectCheck(status, () -> shard.keyspaces().source()));
     }

@@ -69,7 +69,8 @@ final class EndpointAssembly {
                     message -> broadcast(storage, peers, message),
                     new SharedParameters(configuration)::includes,
                     context.clusterEnabled(),
-                    () -> configuration.number("endpoint-timeout-ms")),
+                    () -> configuration.number("endpoint-timeout-ms"),
+                    () -> configuration.flag("atomic-multi-key")),
             loop)
         .join();
   }

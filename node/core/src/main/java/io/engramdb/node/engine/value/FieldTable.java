@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class FieldTable {
 
   /** This object and its dictionary without buckets, bytes. */
-  private static final int OWN_BYTES = 32 + Dictionary.OBJECT_BYTES;
+  private static final int OWN_BYTES = 40 + Dictionary.OBJECT_BYTES;
 
   final Dictionary<HashField> fields = new Dictionary<>();
 
@@ -33,6 +33,8 @@ final class FieldTable {
   /** Whether it would be packed if no field had ever expired. */
   boolean small;
 
+  @Nullable MemberLoan loan;
+
   FieldTable(int expectedFields) {
     fields.reserve(expectedFields);
   }
@@ -40,6 +42,13 @@ final class FieldTable {
   @Nullable HashField find(ByteRange name) {
     int hash = ByteHash.of(name.array(), name.offset(), name.length());
     return fields.find(hash, name.array(), name.offset(), name.length());
+  }
+
+  /** To be called before a field is set or removed, or its expiry changes. */
+  void changing(ByteRange name) {
+    if (loan != null) {
+      loan.changing(name);
+    }
   }
 
   /** Adds a field whose name is not there. */

@@ -115,6 +115,7 @@ public final class HashValue extends Value {
       unpack(packed);
     }
     FieldTable table = table();
+    table.changing(name);
     HashField field = table.find(name);
     if (field == null) {
       table.add(name, value);
@@ -167,6 +168,7 @@ public final class HashValue extends Value {
       if (field == null) {
         return false;
       }
+      table().changing(name);
       table().remove(field);
     }
     count--;
@@ -218,6 +220,10 @@ public final class HashValue extends Value {
     return false;
   }
 
+  void lend(@Nullable MemberLoan loan) {
+    table().loan = loan;
+  }
+
   // --- expiry of fields
 
   private @Nullable FieldExpiries expiries() {
@@ -255,6 +261,7 @@ public final class HashValue extends Value {
     if (field == null) {
       throw new IllegalStateException("an expiry for a field that is not there");
     }
+    table().changing(name);
     table().expireAt(field, expireAtMs);
   }
 
@@ -264,6 +271,7 @@ public final class HashValue extends Value {
       return false;
     }
     HashField field = table().find(name);
+    table().changing(name);
     return field != null && table().persist(field);
   }
 

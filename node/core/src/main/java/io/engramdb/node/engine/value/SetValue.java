@@ -34,6 +34,8 @@ public final class SetValue extends Value {
   /** Bytes of the table's members. */
   private long tableBytes;
 
+  @Nullable MemberLoan loan;
+
   public SetValue() {
     this(new IntegerSet(), null);
   }
@@ -304,6 +306,9 @@ public final class SetValue extends Value {
     if (contains(array, offset, length)) {
       return false;
     }
+    if (loan != null) {
+      loan.changing(new ByteRange(array, offset, length));
+    }
     insert(new ByteRange(array, offset, length).copy());
     return true;
   }
@@ -323,6 +328,9 @@ public final class SetValue extends Value {
       SetMember found = table.find(ByteHash.of(array, offset, length), array, offset, length);
       if (found == null) {
         return false;
+      }
+      if (loan != null) {
+        loan.changing(member);
       }
       table.remove(found);
       tableBytes -= sizeOf(found);

@@ -36,6 +36,8 @@ public final class SortedSetValue extends Value {
   /** Bytes of the table's entries. */
   private long tableBytes;
 
+  @Nullable MemberLoan loan;
+
   public int size() {
     return packed != null ? packed.count() : tree().size();
   }
@@ -189,7 +191,14 @@ public final class SortedSetValue extends Value {
         && small.usedBytes() + (long) length + 16 <= PackedScores.MAX_BYTES;
   }
 
+  private void changing(SortedEntry entry) {
+    if (loan != null) {
+      loan.changing(ByteRange.of(entry.key));
+    }
+  }
+
   private void insert(SortedEntry entry) {
+    changing(entry);
     table().add(entry);
     tree().insert(entry);
     tableBytes += sizeOf(entry);
@@ -204,6 +213,7 @@ public final class SortedSetValue extends Value {
     }
     SortedEntry entry = find(array, offset, length);
     if (entry != null) {
+      changing(entry);
       tree().remove(entry);
       entry.score = score;
       tree().insert(entry);
@@ -247,6 +257,7 @@ public final class SortedSetValue extends Value {
   }
 
   private void remove(SortedEntry entry) {
+    changing(entry);
     tree().remove(entry);
     table().remove(entry);
     tableBytes -= sizeOf(entry);

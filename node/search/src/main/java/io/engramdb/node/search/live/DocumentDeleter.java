@@ -1,6 +1,9 @@
 package io.engramdb.node.search.live;
 
+import static java.util.Objects.requireNonNull;
+
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.engine.Entry;
@@ -112,7 +115,7 @@ final class DocumentDeleter {
     } else if (from == hits.size()) {
       budget.close();
       finishRound(more);
-    } else if (!shard.hasBudget() || shard.limits().dataStill) {
+    } else if (!shard.hasBudget() || shard.limits().dataStill || isLocked(hits, from)) {
       context.scheduler().schedule(() -> deleteSlice(hits, from, more, budget), PAUSE_MS);
     } else {
       int to = Math.min(from + SLICE_KEYS, hits.size());
@@ -123,6 +126,18 @@ final class DocumentDeleter {
         context.scheduler().schedule(() -> deleteSlice(hits, to, more, budget), 0);
       }
     }
+  }
+
+  /** Whether a transaction across shards holds a key of the next slice. */
+  private boolean isLocked(List<Hit> hits, int from) {
+    Shard shard = context.shard();
+    for (Hit hit : hits.subList(from, Math.min(from + SLICE_KEYS, hits.size()))) {
+      Args del = Args.of(DEL, hit.key().array());
+      if (shard.heldKeys().isLocked(requireNonNull(shard.commandTable().resolve(del)), del, 0)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private @Nullable RuntimeException refusal() {

@@ -1,8 +1,5 @@
-package io.engramdb.node.proxy;
+package io.engramdb.node.command;
 
-import io.engramdb.node.command.Args;
-import io.engramdb.node.command.CommandSpec;
-import io.engramdb.node.command.KeySpec;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -14,20 +11,20 @@ import org.jspecify.annotations.NullMarked;
  * @param end the index after the last group
  */
 @NullMarked
-record KeyGroups(int first, int step, int end) {
-  static KeyGroups of(CommandSpec spec, Args args) {
+public record KeyGroups(int first, int step, int end) {
+  public static KeyGroups of(CommandSpec spec, Args args) {
     KeySpec keys = spec.keys().getFirst();
     // A range ends at its last key or within that key's group.
     int trailing = Math.max(0, -keys.last() - keys.step());
     return new KeyGroups(keys.begin(), keys.step(), args.count() - trailing);
   }
 
-  int count() {
+  public int count() {
     return (end - first) / step;
   }
 
   /** Whether no group lacks an argument. */
-  boolean isComplete() {
+  public boolean isComplete() {
     return (end - first) % step == 0;
   }
 }

@@ -1,0 +1,163 @@
+package io.engramdb.node.cluster;
+
+import io.engramdb.node.base.DatabaseSlots;
+import io.engramdb.node.cluster.RequestKeys.Use;
+import io.engramdb.node.command.AdmissionCheck;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.ClusterDatabases;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandFlag;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.Crossing;
+import io.engramdb.node.command.TransactionState;
+import io.engramdb.node.command.TransactionState.Queued;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link SlotCheck}, extended for clients of the endpoint, whose requests may span slots. Such
+ * a request runs in place if this shard has all its keys. Otherwise the check sets {@link
+ * ClientState#spansShards}, and the request runs as a transaction across shards.
+ */
+@NullMarked
+public final class SpanCheck implements AdmissionCheck {
+  /** What the check needs to know of the shard. */
+  public record Parts(
+      SlotCheck slots,
+      IntPredicate serves,
+      BooleanSupplier isAvailable,
+      BooleanSupplier exportsSlots) {}
+
+  private final Parts parts;
+  private final SlotCheck slots;
+
+  public SpanCheck(Parts parts) {
+    this.parts = parts;
+    slots = parts.slots();
+  }
+
+  @Override
+  public @Nullable CommandError refuse(CommandSpec spec, Args args, ClientState client) {
+    CommandError refusal = slots.refuse(spec, args, client);
+    client.spansShards = false;
+    if (!client.viaEndpoint) {
+      return refusal;
+    }
+    if (client.transaction.open) {
+      return refuseInTransaction(spec, args, client, refusal);
+    }
+    boolean spans = refusal == null ? spec.mayLeaveSlot() : isCrossSlot(refusal);
+    if (!spans || !spec.usesData() || !mayCross(spec, args, client.database) || !isActive()) {
+      return refusal;
+    }
+    client.spansShards = needsCoordinator(spec, args, client.database);
+    return null;
+  }
+
+  /** Whether the client's next request will run as a transaction across shards. */
+  public boolean spansShards(CommandSpec spec, Args args, ClientState client) {
+    return client.viaEndpoint && refuse(spec, args, client) == null && client.spansShards;
+  }
+
+  private boolean isActive() {
+    return parts.isAvailable().getAsBoolean() && !slots.isUnsharded();
+  }
+
+  private static boolean isCrossSlot(CommandError refusal) {
+    return refusal.code().equals(CommandError.CROSS_SLOT.code());
+  }
+
+  private @Nullable CommandError refuseInTransaction(
+      CommandSpec spec, Args args, ClientState client, @Nullable CommandError refusal) {
+    TransactionState transaction = client.transaction;
+    // Without that flag, all keys are in one slot, and the endpoint follows a redirection.
+    if (!transaction.spansSlots
+        && (refusal != null || !spec.isExec() || !mayLeaveSlot(transaction))) {
+      return refusal;
+    }
+    if (!isActive()) {
+      transaction.broken |= !hasAllWatches(transaction);
+      return refusal != null && refusal.isRedirect() ? CommandError.CROSS_SLOT : refusal;
+    }
+    if (!spec.isExec()) {
+      return mayCross(spec, args, client.database) ? null : CommandError.CROSS_SLOT;
+    }
+    return transaction.failed || transaction.broken ? null : judgeQueue(client);
+  }
+
+  private static boolean hasAllWatches(TransactionState transaction) {
+    return transaction.watched().containsAll(transaction.watchedAnywhere);
+  }
+
+  private static boolean mayLeaveSlot(TransactionState transaction) {
+    return transaction.queue().stream().anyMatch(queued -> queued.spec().mayLeaveSlot());
+  }
+
+  private @Nullable CommandError judgeQueue(ClientState client) {
+    TransactionState transaction = client.transaction;
+    boolean spans = !hasAllWatches(transaction);
+    int database = client.database;
+    for (Queued queued : transaction.queue()) {
+      CommandSpec spec = queued.spec();
+      database = ClusterDatabases.selectedAfter(spec, queued.args(), database);
+      if (!mayCross(spec, queued.args(), database)
+          || (database == 0 && namesForeignChannel(spec, queued.args()))) {
+        return CommandError.CROSS_SLOT;
+      }
+      spans |= needsCoordinator(spec, queued.args(), database);
+    }
+    client.spansShards = spans;
+    return null;
+  }
+
+  /** The subscribers on another shard's cluster ports would miss the message. */
+  private boolean namesForeignChannel(CommandSpec spec, Args args) {
+    return spec.has(CommandFlag.PUBLISHES)
+        && !spec.keys().isEmpty()
+        && !parts.serves().test(SlotHash.slotOf(args, 1));
+  }
+
+  private static boolean mayCross(CommandSpec spec, Args args, int database) {
+    return spec.crossing().way() != Crossing.Way.NONE
+        || !RequestKeys.spanSlots(RequestKeys.of(spec, args, database));
+  }
+
+  private boolean needsCoordinator(CommandSpec spec, Args args, int database) {
+    if (database != 0 && spec.usesDatabase() && !parts.serves().test(DatabaseSlots.of(database))) {
+      return true;
+    }
+    List<Use> keys = RequestKeys.of(spec, args, database);
+    if (RequestKeys.reachesAnySlot(spec, args, database)
+        || !keys.stream().allMatch(use -> parts.serves().test(use.slot()))) {
+      return true;
+    }
+    // A slot move cannot follow an effect that has keys in several slots.
+    return RequestKeys.spanSlots(keys)
+        && (spec.runsScript() || (spec.isWrite() && parts.exportsSlots().getAsBoolean()));
+  }
+
+  @Override
+  public @Nullable CommandError refuseQueued(CommandSpec spec, Args args, ClientState client) {
+    if (client.spansShards && spec.usesDatabase()) {
+      return null;
+    }
+    CommandError refusal = slots.refuseQueued(spec, args, client);
+    boolean isLocal =
+        refusal != null
+            && client.viaEndpoint
+            && isCrossSlot(refusal)
+            && !needsCoordinator(spec, args, client.database);
+    return isLocal ? null : refusal;
+  }
+
+  @Override
+  public @Nullable CommandError refuseInScript(CommandSpec spec, Args args, ClientState client) {
+    return client.spansShards && (spec.usesDatabase() || spec.isSelect())
+        ? null
+        : slots.refuseInScript(spec, args, client);
+  }
+}

@@ -1,0 +1,26 @@
+package io.engramdb.node.command;
+
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The reply of a request that runs as a transaction across shards. Its {@link #write} must not
+ * fail, because the transaction may have committed.
+ */
+@NullMarked
+public interface SpanningReply extends AsyncReply {
+  /** What has become of the request. */
+  enum End {
+    ANSWERED,
+    /** It has written nothing, and another primary should run it. */
+    NOT_RUN,
+    /** It may have committed, so the client gets no reply and is disconnected. */
+    UNKNOWN
+  }
+
+  /** Valid after the {@link #completion}. */
+  End end();
+
+  /** Sets what to call when the request first blocks. That returns the wait to use. */
+  void onBlocking(UnaryOperator<KeyWait> listener);
+}

@@ -1,0 +1,36 @@
+package io.engramdb.node.transaction;
+
+import io.engramdb.node.command.Args;
+import io.engramdb.node.transaction.v1.Bell;
+import io.engramdb.node.transaction.v1.Result;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of a command across shards.
+ *
+ * @param reply in RESP; empty if the command is blocked
+ */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+record Answer(byte[] reply, @Nullable Blocked blocked) {
+  /**
+   * A command that has found nothing.
+   *
+   * @param again the request to repeat
+   * @param timeoutMs -1 for none
+   * @param againInMs when it may find something although no key changes; -1 for never
+   */
+  record Blocked(Args again, long timeoutMs, long againInMs, List<Bell.Line> lines) {}
+
+  static Answer of(byte[] reply) {
+    return new Answer(reply, null);
+  }
+
+  static Answer of(Result result) {
+    return of(result.getReply().toByteArray());
+  }
+
+  static Answer of(Blocked blocked) {
+    return new Answer(new byte[0], blocked);
+  }
+}

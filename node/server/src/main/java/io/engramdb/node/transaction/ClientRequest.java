@@ -1,0 +1,137 @@
+package io.engramdb.node.transaction;
+
+import io.engramdb.node.base.Failures;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.KeyWait;
+import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.SpanningReply;
+import io.engramdb.node.shard.CommandExecutor;
+import io.engramdb.node.shard.KeyLocks;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** A client's command or transaction across shards, until its reply is written. */
+final class ClientRequest implements SpanningReply {
+  /** Writes the reply, and returns it if it is an error. */
+  @FunctionalInterface
+  interface Output {
+    @Nullable CommandError writeTo(ReplyWriter reply);
+  }
+
+  private final CommandExecutor executor;
+  private final CommandSpec spec;
+  private final Args args;
+  private final ClientState client;
+  private final long startNanos = System.nanoTime();
+  private final CompletableFuture<End> completion = new CompletableFuture<>();
+  private Output output = _ -> null;
+  private UnaryOperator<KeyWait> onBlocking = UnaryOperator.identity();
+  private @Nullable BlockedCommand blocked;
+
+  ClientRequest(CommandExecutor executor, CommandSpec spec, Args args, ClientState client) {
+    this.executor = executor;
+    this.spec = spec;
+    this.args = args;
+    this.client = client;
+  }
+
+  static Output outputOf(Answer answer) {
+    return reply -> {
+      reply.encoded(answer.reply());
+      return Resp.errorOf(answer.reply());
+    };
+  }
+
+  /** Ends the request with a result, which may fail as a {@link Job}'s does. */
+  ClientRequest answeredBy(CompletableFuture<Output> result) {
+    var _ =
+        result.whenComplete(
+            (value, failure) -> {
+              if (failure == null) {
+                output = value;
+                completion.complete(End.ANSWERED);
+              } else {
+                failed(Failures.unwrap(failure));
+              }
+            });
+    return this;
+  }
+
+  private void failed(Throwable failure) {
+    if (failure instanceof CommandError error) {
+      boolean isTemporary = error.equals(KeyLocks.LOCKED) || error.code().equals("CLUSTERDOWN");
+      boolean aborts = spec.isExec() && !isTemporary && !error.code().equals("CROSSSLOT");
+      output = outputOf(Answer.of(Resp.error(aborts ? error.asExecAbort() : error)));
+      completion.complete(End.ANSWERED);
+    } else {
+      completion.complete(failure.equals(Interruption.NOT_RUN) ? End.NOT_RUN : End.UNKNOWN);
+    }
+  }
+
+  void blocksIn(BlockedCommand command) {
+    blocked = command;
+  }
+
+  KeyWait blocking(KeyWait wait) {
+    return onBlocking.apply(wait);
+  }
+
+  @Override
+  public void onBlocking(UnaryOperator<KeyWait> listener) {
+    onBlocking = listener;
+  }
+
+  @Override
+  public CompletableFuture<?> completion() {
+    return completion;
+  }
+
+  @Override
+  public End end() {
+    return completion.join();
+  }
+
+  @Override
+  public Args request() {
+    return args;
+  }
+
+  @Override
+  public long startNanos() {
+    return startNanos;
+  }
+
+  @Override
+  public void write(ReplyWriter reply) {
+    if (spec.isExec()) {
+      executor.end(client);
+    }
+    CommandError error = output.writeTo(reply);
+    // As on one shard, the time that a command is blocked does not count.
+    long nanos = blocked == null ? System.nanoTime() - startNanos : 0;
+    executor.ranAcrossShards(spec, args, client, nanos, error);
+  }
+
+  @Override
+  public boolean outlivesInput() {
+    return blocked == null;
+  }
+
+  @Override
+  public void timeOut() {
+    if (blocked != null) {
+      blocked.timeOut();
+    }
+  }
+
+  @Override
+  public void ended() {
+    if (blocked != null) {
+      blocked.cancel();
+    }
+  }
+}

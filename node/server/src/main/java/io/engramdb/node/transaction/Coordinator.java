@@ -1,0 +1,144 @@
+package io.engramdb.node.transaction;
+
+import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.transaction.v1.Age;
+import io.engramdb.node.transaction.v1.AttemptId;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/** Runs jobs as transactions. Those that wait for the same key form a group. */
+final class Coordinator {
+  private static final int MAX_GROUP_JOBS = 256;
+  private static final long MAX_GROUP_BYTES = 1 << 20;
+
+  final Decisions decisions;
+  final TransactionStats stats = new TransactionStats();
+
+  private final Host host;
+  private final Calls calls;
+  private final RandomGenerator random;
+  private final Set<Group> groups = new LinkedHashSet<>();
+
+  /** The group that last declared each key, until its decision. */
+  private final Map<DatabaseKey, Group> busy = new HashMap<>();
+
+  private final Map<Group, List<DatabaseKey>> claims = new HashMap<>();
+  private long lastNumber;
+
+  Coordinator(Host host, Calls calls, Decisions decisions, RandomGenerator random) {
+    this.host = host;
+    this.calls = calls;
+    this.decisions = decisions;
+    this.random = random;
+    host.shard().memory().budget().track(MemoryBudget.Use.REQUESTS, this::heldBytes);
+  }
+
+  private long heldBytes() {
+    long bytes = 0;
+    for (Group group : groups) {
+      bytes += group.heldBytes();
+    }
+    return bytes;
+  }
+
+  Age newAge() {
+    return Age.newBuilder()
+        .setTimeMs(host.scheduler().wallMs())
+        .setTieBreak(random.nextLong())
+        .build();
+  }
+
+  AttemptId newId() {
+    return AttemptId.newBuilder()
+        .setShard(host.shards().ownId())
+        .setEpoch(host.shard().epoch())
+        .setNumber(++lastNumber)
+        .build();
+  }
+
+  Attempt newAttempt(Age age, boolean locks) {
+    Attempt attempt = new Attempt(host, calls, newId(), age, locks);
+    decisions.begin(attempt);
+    return attempt;
+  }
+
+  /** Starts the job in a later task. */
+  void submit(Job<?> job) {
+    job.deadlineMs = host.clockMs() + host.timeoutMs().getAsLong();
+    if (job.mode != Job.Mode.WRITE) {
+      startAlone(job);
+      return;
+    }
+    for (DatabaseKey key : job.keys) {
+      Group ahead = busy.get(key);
+      if (ahead != null) {
+        ahead.followers.add(job);
+        return;
+      }
+    }
+    claim(start(List.of(job)));
+  }
+
+  void startAlone(Job<?> job) {
+    start(List.of(job));
+  }
+
+  private Group start(List<Job<?>> jobs) {
+    Group group = new Group(host, this, jobs);
+    groups.add(group);
+    host.scheduler().execute(group::start);
+    return group;
+  }
+
+  private void claim(Group group) {
+    List<DatabaseKey> keys = group.jobs.stream().flatMap(job -> job.keys.stream()).toList();
+    keys.forEach(key -> busy.put(key, group));
+    claims.put(group, keys);
+  }
+
+  /** Starts the jobs that have waited for a group. */
+  void release(Group group) {
+    List<DatabaseKey> keys = claims.remove(group);
+    if (keys == null) {
+      return;
+    }
+    keys.forEach(key -> busy.remove(key, group));
+    List<Job<?>> waiting = group.followers;
+    int count = 0;
+    for (long bytes = 0; count < Math.min(waiting.size(), MAX_GROUP_JOBS); count++) {
+      bytes += waiting.get(count).sizeBytes;
+      if (bytes > MAX_GROUP_BYTES && count > 0) {
+        break;
+      }
+    }
+    if (count > 0) {
+      Group next = start(waiting.subList(0, count));
+      next.followers.addAll(waiting.subList(count, waiting.size()));
+      claim(next);
+      waiting.clear();
+    }
+  }
+
+  void ended(Group group) {
+    release(group);
+    groups.remove(group);
+  }
+
+  boolean isIdle() {
+    return groups.isEmpty() && decisions.isIdle();
+  }
+
+  void tick() {
+    List.copyOf(groups).forEach(Group::tick);
+    decisions.tick();
+  }
+
+  void leadershipLost() {
+    List.copyOf(groups).forEach(Group::leadershipLost);
+  }
+}

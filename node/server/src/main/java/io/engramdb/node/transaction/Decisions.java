@@ -1,0 +1,276 @@
+package io.engramdb.node.transaction;
+
+import io.engramdb.node.transaction.v1.AttemptId;
+import io.engramdb.node.transaction.v1.Change;
+import io.engramdb.node.transaction.v1.Decision;
+import io.engramdb.node.transaction.v1.Reply;
+import io.engramdb.node.transaction.v1.Reply.Status;
+import io.engramdb.node.transaction.v1.Request;
+import io.engramdb.node.transaction.v1.Request.Kind;
+import io.engramdb.node.transaction.v1.Writes;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The coordinator's side of two-phase commit. Its own shard needs no prepare: the record of the
+ * decision also holds that shard's effects.
+ */
+final class Decisions {
+  private static final long CALL_TIMEOUT_MS = 3_000;
+  private static final long REPEAT_MS = 20;
+  private static final long MAX_REPEAT_MS = 200;
+  private static final int MAX_FINISHED = 512;
+
+  private final Host host;
+  private final Calls calls;
+  private final Drafts drafts;
+  private final TransactionLog log;
+  private final TransactionRecords records;
+
+  /** The attempts that may still be decided, and the decisions that are being delivered. */
+  private final Set<AttemptId> running = new HashSet<>();
+
+  /** The decisions that all participants have applied, and the indexes at which they have. */
+  private final List<AttemptId> finished = new ArrayList<>();
+
+  private final Map<String, Long> appliedAt = new TreeMap<>();
+
+  Decisions(Host host, Calls calls, Drafts drafts, TransactionLog log) {
+    this.host = host;
+    this.calls = calls;
+    this.drafts = drafts;
+    this.log = log;
+    records = host.records();
+  }
+
+  void begin(Attempt attempt) {
+    running.add(attempt.id);
+  }
+
+  /** Tells the participants of a failed attempt. One that misses this asks, or times out. */
+  void abort(Attempt attempt) {
+    running.remove(attempt.id);
+    for (Channel channel : attempt.channels()) {
+      var _ = call(channel, Kind.ABORT);
+    }
+  }
+
+  private CompletableFuture<Reply> call(Channel channel, Kind kind) {
+    return calls.call(channel.shard, channel.request(kind).build(), CALL_TIMEOUT_MS);
+  }
+
+  /**
+   * Ends an attempt whose commands have all run.
+   *
+   * @param delegates whether a single other shard may commit alone. That saves two commits, but its
+   *     failure leaves the outcome unknown
+   * @param decided runs when the attempt no longer needs locks on this shard
+   */
+  void commit(Attempt attempt, boolean delegates, Runnable decided) {
+    List<Channel> all = List.copyOf(attempt.channels());
+    List<Channel> others = all.stream().filter(channel -> !isOwn(channel)).toList();
+    if (all.stream().noneMatch(channel -> channel.wrote)) {
+      afterAll(attempt, all, Kind.CONFIRM, _ -> end(attempt, null));
+    } else if (delegates && all.size() == 1 && others.size() == 1) {
+      attempt.irrevocable = true;
+      host.after(call(others.getFirst(), Kind.COMMIT_ALONE), reply -> endAlone(attempt, reply));
+    } else {
+      Draft own = drafts.table.find(attempt.id);
+      if (own != null) {
+        own.sealed = true;
+      }
+      afterAll(attempt, others, Kind.PREPARE, votes -> decide(attempt, others, votes, decided));
+    }
+  }
+
+  private boolean isOwn(Channel channel) {
+    return channel.shard.equals(host.shards().ownId());
+  }
+
+  /** Continues if all these participants agree. */
+  private void afterAll(
+      Attempt attempt, List<Channel> channels, Kind kind, Consumer<List<Reply>> next) {
+    List<CompletableFuture<Reply>> replies =
+        channels.stream().map(channel -> call(channel, kind)).toList();
+    for (CompletableFuture<Reply> each : replies) {
+      var _ =
+          each.thenAccept(
+              reply -> {
+                if (reply.getStatus() != Status.OK) {
+                  attempt.fail(Interruption.RETRY);
+                }
+              });
+    }
+    host.after(
+        Attempt.all(replies),
+        all -> {
+          if (!attempt.isOver() && all.stream().allMatch(each -> each.getStatus() == Status.OK)) {
+            next.accept(all);
+          }
+        });
+  }
+
+  private void endAlone(Attempt attempt, Reply reply) {
+    switch (reply.getStatus()) {
+      case OK -> end(attempt, null);
+      case LOST -> end(attempt, Interruption.RETRY);
+      default -> end(attempt, Interruption.UNKNOWN);
+    }
+  }
+
+  private void end(Attempt attempt, @Nullable Interruption failure) {
+    running.remove(attempt.id);
+    if (failure == null) {
+      attempt.outcome.complete(null);
+    } else {
+      attempt.outcome.completeExceptionally(failure);
+    }
+  }
+
+  /** A shard without slots may be removed, and must then have no decision. */
+  boolean mayDecide() {
+    return host.isLeading()
+        && host.isAvailable()
+        && !host.shard().keyspaces().ownedSlots().isEmpty();
+  }
+
+  private void decide(Attempt attempt, List<Channel> others, List<Reply> votes, Runnable decided) {
+    Writes own = ownWrites(attempt);
+    Change.Builder change = others.isEmpty() ? null : decisionOf(attempt.id, others, votes);
+    if (own == null
+        || !mayDecide()
+        || host.shard().epoch() != attempt.id.getEpoch()
+        || !log.commit(change, attempt.id, own)) {
+      attempt.fail(Interruption.RETRY);
+      return;
+    }
+    attempt.irrevocable = true;
+    List<String> participants = others.stream().map(channel -> channel.shard).toList();
+    host.after(
+        log.committed().thenCompose(index -> deliver(attempt.id, participants, index)),
+        delivered -> {
+          if (delivered) {
+            attempt.outcome.complete(null);
+          } else {
+            attempt.outcome.completeExceptionally(Interruption.UNKNOWN);
+          }
+        });
+    decided.run();
+  }
+
+  /** Releases this shard's draft. Null if that is lost. */
+  private @Nullable Writes ownWrites(Attempt attempt) {
+    for (Channel channel : attempt.channels()) {
+      if (isOwn(channel)) {
+        Draft draft = drafts.take(attempt.id, channel.ticket);
+        return draft == null ? null : draft.writes.build();
+      }
+    }
+    return Writes.getDefaultInstance();
+  }
+
+  private Change.Builder decisionOf(AttemptId id, List<Channel> others, List<Reply> votes) {
+    Change.Builder change = Change.newBuilder();
+    Decision.Builder decision = Decision.newBuilder().setId(id).setTimeMs(host.shard().nowMs());
+    for (int i = 0; i < others.size(); i++) {
+      decision.addParticipants(others.get(i).shard);
+      change.addDependencies(Messages.dependency(others.get(i).shard, votes.get(i).getIndex()));
+    }
+    return change.setDecision(decision);
+  }
+
+  /** Has every participant apply a decision, if it has an index. Returns whether all have. */
+  private CompletableFuture<Boolean> deliver(AttemptId id, List<String> participants, long index) {
+    if (index == TransactionLog.UNKNOWN || participants.isEmpty()) {
+      running.remove(id);
+      return CompletableFuture.completedFuture(index != TransactionLog.UNKNOWN);
+    }
+    Request request = Messages.request(Kind.COMMIT, id).setIndex(index).build();
+    long untilMs = host.clockMs() + host.timeoutMs().getAsLong();
+    List<CompletableFuture<Boolean>> confirmations = new ArrayList<>();
+    for (String shard : participants) {
+      confirmations.add(new CompletableFuture<>());
+      insist(shard, request, untilMs, REPEAT_MS, confirmations.getLast());
+    }
+    return Attempt.all(confirmations).thenApply(all -> finish(id, !all.contains(false)));
+  }
+
+  /** A former primary goes on for a while, so that a planned failover disconnects no client. */
+  private void insist(
+      String shard, Request request, long untilMs, long pauseMs, CompletableFuture<Boolean> done) {
+    host.after(
+        calls.call(shard, request, CALL_TIMEOUT_MS),
+        reply -> {
+          if (reply.getStatus() == Status.OK) {
+            appliedAt.merge(shard, reply.getIndex(), Math::max);
+            done.complete(true);
+          } else if (host.shards().isRemoved(shard)) {
+            done.complete(true);
+          } else if (!host.shard().state().leads() && host.clockMs() > untilMs) {
+            done.complete(false);
+          } else {
+            long nextPauseMs = Math.min(2 * pauseMs, MAX_REPEAT_MS);
+            host.scheduler()
+                .schedule(() -> insist(shard, request, untilMs, nextPauseMs, done), pauseMs);
+          }
+        });
+  }
+
+  private boolean finish(AttemptId id, boolean delivered) {
+    if (!delivered) {
+      running.remove(id);
+      return false;
+    }
+    finished.add(id);
+    if (finished.size() >= MAX_FINISHED) {
+      host.scheduler().execute(this::forgetFinished);
+    }
+    return true;
+  }
+
+  private void forgetFinished() {
+    if (finished.isEmpty()) {
+      return;
+    }
+    if (host.isLeading()) {
+      Change.Builder change = Change.newBuilder().addAllForgotten(finished);
+      appliedAt.forEach((shard, at) -> change.addDependencies(Messages.dependency(shard, at)));
+      log.write(change);
+    }
+    finished.forEach(running::remove);
+    finished.clear();
+  }
+
+  /** Answers a participant: OK if the attempt has committed, and LOST if it never will. */
+  CompletableFuture<Reply> outcomeOf(AttemptId id) {
+    if (records.decisions().containsKey(id)) {
+      return log.confirmed().thenApply(Messages::confirmation);
+    }
+    boolean unknown =
+        !host.isLeading() || running.contains(id) || id.getEpoch() > host.shard().epoch();
+    return CompletableFuture.completedFuture(
+        Messages.reply(unknown ? Status.UNKNOWN : Status.LOST));
+  }
+
+  boolean isIdle() {
+    return running.isEmpty();
+  }
+
+  /** Removes finished decisions, and takes over those of earlier primaries. */
+  void tick() {
+    forgetFinished();
+    for (Decision decision : List.copyOf(records.decisions().values())) {
+      AttemptId id = decision.getId();
+      if (host.isLeading() && running.add(id)) {
+        var _ = log.confirmed().thenCompose(at -> deliver(id, decision.getParticipantsList(), at));
+      }
+    }
+  }
+}

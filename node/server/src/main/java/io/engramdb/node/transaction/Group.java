@@ -1,0 +1,152 @@
+package io.engramdb.node.transaction;
+
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.shard.KeyLocks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Jobs that run as one transaction, in their order, and share its commits. It makes attempts until
+ * one commits or its jobs fail.
+ */
+final class Group {
+  private static final Logger LOG = LoggerFactory.getLogger(Group.class);
+  private static final int READS_WITHOUT_LOCKS = 2;
+  private static final long MAX_PAUSE_MS = 50;
+
+  @SuppressWarnings("StaticAssignmentOfThrowable") // A CommandError has no stack trace.
+  private static final CommandError TIMED_OUT =
+      new CommandError("CLUSTERDOWN", "A shard of the transaction is not available");
+
+  final List<Job<?>> jobs;
+
+  /** The jobs that wait for a key of this group, and will form the next one. */
+  final List<Job<?>> followers = new ArrayList<>();
+
+  private final Host host;
+  private final Coordinator coordinator;
+  private @Nullable Attempt attempt;
+  private List<Runnable> deliveries = List.of();
+  private int failures;
+
+  Group(Host host, Coordinator coordinator, List<Job<?>> jobs) {
+    this.host = host;
+    this.coordinator = coordinator;
+    this.jobs = new ArrayList<>(jobs);
+  }
+
+  long heldBytes() {
+    return attempt == null ? 0 : attempt.heldBytes();
+  }
+
+  void start() {
+    jobs.stream()
+        .filter(this::isOverdue)
+        .forEach(job -> job.result.completeExceptionally(TIMED_OUT));
+    jobs.removeIf(job -> job.result.isDone());
+    if (jobs.isEmpty()) {
+      coordinator.ended(this);
+    } else if (coordinator.decisions.mayDecide()) {
+      run();
+    } else if (host.shard().state().leads() && !host.isLeading()) {
+      host.scheduler().schedule(this::start, MAX_PAUSE_MS);
+    } else {
+      fail(Interruption.NOT_RUN);
+    }
+  }
+
+  private boolean isOverdue(Job<?> job) {
+    return host.clockMs() > job.deadlineMs;
+  }
+
+  private void run() {
+    Job<?> first = jobs.getFirst();
+    boolean locks = first.mode != Job.Mode.READ || failures >= READS_WITHOUT_LOCKS;
+    Attempt current = coordinator.newAttempt(first.age, locks);
+    attempt = current;
+    host.after(
+        current.outcome.handle((_, failure) -> Optional.ofNullable(failure)),
+        failure -> ended(current, failure.orElse(null)));
+    List<CompletableFuture<Runnable>> results = new ArrayList<>();
+    jobs.forEach(job -> results.add(job.runIn(current)));
+    host.after(Attempt.all(results), all -> commit(current, all));
+  }
+
+  private void commit(Attempt current, List<Runnable> all) {
+    boolean takes = jobs.getFirst().mode == Job.Mode.TAKE;
+    if (takes && jobs.getFirst().result.isDone()) {
+      current.fail(Interruption.NOT_RUN);
+    }
+    if (!current.isOver()) {
+      deliveries = all;
+      coordinator.decisions.commit(current, takes, () -> coordinator.release(this));
+    }
+  }
+
+  private void ended(Attempt ended, @Nullable Throwable failure) {
+    attempt = null;
+    if (failure == null) {
+      coordinator.stats.committed(ended, jobs.size());
+      deliveries.forEach(Runnable::run);
+      coordinator.ended(this);
+      return;
+    }
+    if (!failure.equals(Interruption.UNKNOWN)) {
+      coordinator.decisions.abort(ended);
+    }
+    if (failure.equals(Interruption.RETRY) || failure.equals(TIMED_OUT)) {
+      coordinator.stats.retries++;
+      long pauseMs = Math.min(MAX_PAUSE_MS, (1L << Math.min(failures++, 10)) / 4);
+      host.scheduler().schedule(this::start, pauseMs);
+    } else if (jobs.size() > 1
+        && failure instanceof CommandError
+        && !failure.equals(KeyLocks.LOCKED)) {
+      // The error may concern one job, or only their sum.
+      coordinator.ended(this);
+      jobs.forEach(coordinator::startAlone);
+    } else {
+      fail(failure);
+    }
+  }
+
+  private void fail(Throwable failure) {
+    if (failure instanceof Error error) {
+      throw error;
+    }
+    boolean expected = failure instanceof CommandError || failure instanceof Interruption;
+    if (!expected) {
+      LOG.error("A transaction across shards failed", failure);
+    }
+    Throwable reason =
+        expected ? failure : CommandError.err("internal error, see the server's log");
+    jobs.forEach(job -> job.result.completeExceptionally(reason));
+    coordinator.ended(this);
+  }
+
+  void tick() {
+    Attempt current = attempt;
+    if (current == null) {
+      return;
+    }
+    if (current.irrevocable) {
+      jobs.stream()
+          .filter(this::isOverdue)
+          .forEach(job -> job.result.completeExceptionally(Interruption.UNKNOWN));
+    } else if (jobs.stream().anyMatch(this::isOverdue)) {
+      current.fail(TIMED_OUT);
+    } else {
+      current.channels().forEach(Channel::keepAlive);
+    }
+  }
+
+  void leadershipLost() {
+    if (attempt != null) {
+      attempt.fail(Interruption.NOT_RUN);
+    }
+  }
+}

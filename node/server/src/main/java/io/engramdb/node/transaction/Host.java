@@ -1,0 +1,61 @@
+package io.engramdb.node.transaction;
+
+import io.engramdb.node.command.ConnectedClient;
+import io.engramdb.node.pubsub.MessageHub;
+import io.engramdb.node.session.ReplyWriters;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardScheduler;
+import io.engramdb.node.shard.ShardState;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What transactions use of their node.
+ *
+ * @param clients finds the session of a client by its id
+ * @param timeoutMs how long a request may remain undecided
+ */
+public record Host(
+    Shard shard,
+    ShardScheduler scheduler,
+    Shards shards,
+    MessageHub hub,
+    LongFunction<@Nullable ConnectedClient> clients,
+    ReplyWriters writers,
+    LongSupplier timeoutMs) {
+  private static final int MAX_BYTES = 32 << 20;
+
+  /** The limit of the values that a transaction gathers, and of its effects on one shard. */
+  int limitBytes() {
+    return shard.memory().budget().queueLimitBytes(MAX_BYTES);
+  }
+
+  /** The version may rise, or a region begin, on each shard at another time. */
+  boolean isAvailable() {
+    return shard.keyspaces().features().current().supportsTransactions()
+        && !shard.recordsOperations()
+        && shards.mayCall();
+  }
+
+  boolean isLeading() {
+    return shard.state() == ShardState.LEADING;
+  }
+
+  /** Monotonic milliseconds. */
+  long clockMs() {
+    return TimeUnit.NANOSECONDS.toMillis(scheduler.nanoTime());
+  }
+
+  TransactionRecords records() {
+    return TransactionRecords.of(shard.keyspaces());
+  }
+
+  /** Runs the task when the future completes, in a task of its own, whose failure is fatal. */
+  <T> void after(CompletableFuture<T> future, Consumer<T> task) {
+    var _ = future.thenAccept(result -> scheduler.execute(() -> task.accept(result)));
+  }
+}

@@ -1,0 +1,18 @@
+package io.engramdb.node.transaction;
+
+/** Ends an attempt or a request for another reason than an error that the client gets. */
+@SuppressWarnings("StaticAssignmentOfThrowable") // It has no stack trace.
+final class Interruption extends RuntimeException {
+  /** The attempt has written nothing, and another may succeed. */
+  static final Interruption RETRY = new Interruption("retry");
+
+  /** The request has written nothing, and this node cannot coordinate it. */
+  static final Interruption NOT_RUN = new Interruption("not run");
+
+  /** The request may have committed. */
+  static final Interruption UNKNOWN = new Interruption("unknown outcome");
+
+  private Interruption(String message) {
+    super(message, null, false, false);
+  }
+}

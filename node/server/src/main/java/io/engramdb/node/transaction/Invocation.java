@@ -1,0 +1,71 @@
+package io.engramdb.node.transaction;
+
+import com.google.protobuf.ByteString;
+import io.engramdb.node.cluster.RequestKeys;
+import io.engramdb.node.cluster.RequestKeys.Use;
+import io.engramdb.node.command.Account;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.transaction.v1.Caller;
+import io.engramdb.node.transaction.v1.Command;
+import io.engramdb.node.transaction.v1.Step;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One command of a client, as the coordinator runs it. Its request must not change.
+ *
+ * @param account null for a client that needs no permissions
+ */
+record Invocation(
+    CommandSpec spec,
+    Args args,
+    int database,
+    Caller caller,
+    @Nullable Account account,
+    boolean mayBlock) {
+
+  static Caller callerOf(ClientState client) {
+    return Caller.newBuilder()
+        .setClient(client.id)
+        .setProtocol(client.protocol)
+        .setLibrary(Messages.wrap(client.libraryName.array()))
+        .setIdentity(client.identity.get().setting())
+        .setTracks(client.tracking != null && client.tracking.remembers())
+        .setNoTouch(client.noTouch)
+        .build();
+  }
+
+  List<Use> keys() {
+    return RequestKeys.of(spec, args, database);
+  }
+
+  /** The same command with other words. */
+  Invocation with(Args words, boolean blocks) {
+    return new Invocation(spec, words, database, caller, account, blocks);
+  }
+
+  /** The command, or a part of it, as a step. */
+  Step.Builder step(List<ByteString> words) {
+    return Step.newBuilder()
+        .setCaller(caller)
+        .setMayBlock(mayBlock)
+        .setCommand(Command.newBuilder().setDatabase(database).addAllWords(words));
+  }
+
+  /** A step of the coordinator's own on one key. Its reply is in RESP2. */
+  Step.Builder step(String name, DatabaseKey key, byte[]... arguments) {
+    Command.Builder command =
+        Command.newBuilder()
+            .setDatabase(key.database())
+            .addWords(ByteString.copyFromUtf8(name))
+            .addWords(Messages.wrap(key.name().array()));
+    Arrays.stream(arguments).map(Messages::wrap).forEach(command::addWords);
+    Caller own =
+        caller.toBuilder().setProtocol(2).setTracks(caller.getTracks() && spec.onlyReads()).build();
+    return Step.newBuilder().setCaller(own).setCommand(command);
+  }
+}

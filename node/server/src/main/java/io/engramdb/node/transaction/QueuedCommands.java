@@ -1,0 +1,154 @@
+package io.engramdb.node.transaction;
+
+import io.engramdb.node.cluster.RequestKeys;
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.ClusterDatabases;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.TransactionState;
+import io.engramdb.node.command.TransactionState.Queued;
+import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.shard.CommandExecutor;
+import io.engramdb.node.transaction.v1.Caller;
+import io.engramdb.node.transaction.v1.Result;
+import io.engramdb.node.transaction.v1.Step;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands of a client's transaction. Those that use data run in the attempt. The others run on
+ * the coordinator once that has committed, so messages are published after the writes.
+ */
+final class QueuedCommands {
+  /** A command, and the refusal that replaces it if the client's permissions have changed. */
+  private record Item(Invocation command, @Nullable CommandError refusal) {
+    boolean usesData() {
+      return refusal == null && (command.spec().usesData() || command.spec().usesDatabase());
+    }
+  }
+
+  private final Host host;
+  private final Crossings crossings;
+  private final ClientState client;
+  private final Caller caller;
+  private final List<Item> items = new ArrayList<>();
+  private final Set<DatabaseKey> watched = new LinkedHashSet<>();
+
+  /** Takes the commands from the client, whose watches stay until {@link #write}. */
+  QueuedCommands(Host host, Crossings crossings, ClientState client) {
+    this.host = host;
+    this.crossings = crossings;
+    this.client = client;
+    caller = Invocation.callerOf(client);
+    TransactionState transaction = client.transaction;
+    Stream.concat(transaction.watched().stream(), transaction.watchedAnywhere.stream())
+        .forEach(key -> watched.add(new DatabaseKey(key.database(), key.key())));
+    List<Queued> queue = transaction.queue();
+    transaction.close();
+    int selected = client.database;
+    for (Queued queued : queue) {
+      CommandSpec spec = queued.spec();
+      CommandError refusal = host.shard().executor().refuseQueued(spec, queued.args(), client);
+      items.add(
+          new Item(
+              new Invocation(spec, queued.args(), client.database, caller, client.account, false),
+              refusal));
+      if (refusal == null) {
+        client.database = ClusterDatabases.selectedAfter(spec, queued.args(), client.database);
+      }
+    }
+    client.database = selected;
+  }
+
+  /** Whether a command could not be atomic with the others, or would change how they reply. */
+  boolean hasUnsupported() {
+    for (Item item : items) {
+      CommandSpec spec = item.command().spec();
+      boolean changesConnection = spec.routing().policy().changesConnection() && !spec.isSelect();
+      if (spec.isLogged() || changesConnection || (spec.keys().isEmpty() && item.usesData())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Stream<Invocation> dataCommands() {
+    return items.stream().filter(Item::usesData).map(Item::command);
+  }
+
+  boolean onlyReads() {
+    return dataCommands().allMatch(command -> command.spec().onlyReads());
+  }
+
+  Set<DatabaseKey> keys() {
+    Set<DatabaseKey> keys = new LinkedHashSet<>(watched);
+    dataCommands().forEach(command -> command.keys().forEach(use -> keys.add(use.key())));
+    return keys;
+  }
+
+  long sizeBytes() {
+    return items.stream()
+        .mapToLong(item -> TransactionState.heapBytesOf(item.command().args()))
+        .sum();
+  }
+
+  /** Returns the replies of the commands that use data, or nothing if a watch is broken. */
+  CompletableFuture<Optional<List<Answer>>> run(Attempt attempt) {
+    CompletableFuture<Boolean> broken = attempt.inOrder(true, () -> checkWatches(attempt));
+    List<CompletableFuture<Answer>> answers = new ArrayList<>();
+    for (Invocation command : dataCommands().toList()) {
+      answers.add(
+          attempt.inOrder(
+              Crossings.runsInSteps(command),
+              () ->
+                  broken.join()
+                      ? CompletableFuture.completedFuture(Answer.of(new byte[0]))
+                      : crossings.run(attempt, command)));
+    }
+    return Attempt.all(answers)
+        .thenCombine(broken, (all, isBroken) -> isBroken ? Optional.empty() : Optional.of(all));
+  }
+
+  private CompletableFuture<Boolean> checkWatches(Attempt attempt) {
+    Map<String, Step.Builder> steps = new TreeMap<>();
+    for (DatabaseKey key : watched) {
+      steps
+          .computeIfAbsent(
+              attempt.ownerOf(RequestKeys.slotOf(key)), _ -> Step.newBuilder().setCaller(caller))
+          .addWatched(Messages.of(key));
+    }
+    List<CompletableFuture<Result>> results = new ArrayList<>();
+    steps.forEach((shard, step) -> results.add(attempt.run(shard, step, false)));
+    return Attempt.all(results).thenApply(all -> all.stream().anyMatch(Result::getWatchBroken));
+  }
+
+  /** Writes the reply of EXEC, and runs the remaining commands in their places. */
+  void write(List<Answer> answers, ReplyWriter reply) {
+    CommandExecutor executor = host.shard().executor();
+    Iterator<Answer> next = answers.iterator();
+    reply.array(items.size());
+    for (Item item : items) {
+      Invocation command = item.command();
+      CommandError refusal = item.refusal();
+      if (refusal != null) {
+        reply.error(refusal);
+      } else if (item.usesData()) {
+        byte[] encoded = next.next().reply();
+        executor.ranAcrossShards(command.spec(), command.args(), client, 0, Resp.errorOf(encoded));
+        reply.encoded(encoded);
+      } else {
+        executor.runWithoutData(command.spec(), command.args(), client, reply);
+      }
+    }
+  }
+}

@@ -1,0 +1,218 @@
+package io.engramdb.node.transaction;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.KeyWait;
+import io.engramdb.node.command.ReplyBuffer;
+import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.ServerIdentity;
+import io.engramdb.node.command.SpanningPort;
+import io.engramdb.node.command.TrackingState;
+import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.ExpiryMode;
+import io.engramdb.node.engine.KeyInspector;
+import io.engramdb.node.engine.Keyspace;
+import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.value.StringValue;
+import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.pubsub.KeyEvent;
+import io.engramdb.node.shard.KeyChangeListener;
+import io.engramdb.node.shard.StepRunner;
+import io.engramdb.node.transaction.v1.Caller;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Databases in which commands run on values that the caller puts there, and that record what the
+ * commands do. They are empty between two uses.
+ */
+final class Scratch implements KeyChangeListener {
+  private static final byte[] DEL = Resp.ascii("del");
+  private static final byte[] HDEL = Resp.ascii("hdel");
+
+  /** A command's reply in RESP, which is empty if it would wait. */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record Output(byte[] reply, @Nullable KeyWait waitsFor) {}
+
+  final EffectList effects = new EffectList();
+  final List<KeyEvent> events = new ArrayList<>();
+  final Set<DatabaseKey> changed = new LinkedHashSet<>();
+
+  /** The changed keys whose watches break. */
+  final Set<DatabaseKey> touched = new HashSet<>();
+
+  final Set<DatabaseKey> missed = new LinkedHashSet<>();
+
+  private final Host host;
+  private final StepRunner runner;
+  private final Set<DatabaseKey> added = new HashSet<>();
+  private @Nullable KeyChangeListener eventCollector;
+
+  Scratch(Host host) {
+    this.host = host;
+    runner = StepRunner.scratch(host.shard());
+    runner.changes().subscribe(this);
+  }
+
+  /** The stand-in for a client on another node. */
+  static ClientState clientOf(Caller caller, int database) {
+    ClientState client = new ClientState(caller.getClient(), "", "", 0);
+    client.authenticated = true;
+    client.database = database;
+    client.protocol = caller.getProtocol();
+    client.noTouch = caller.getNoTouch();
+    client.libraryName = Bytes.wrap(caller.getLibrary().toByteArray());
+    client.identity = () -> ServerIdentity.of(caller.getIdentity());
+    if (caller.getTracks()) {
+      client.tracking = new TrackingState(0, false, TrackingState.Choice.ALL, false);
+    }
+    return client;
+  }
+
+  /** Does work that uses these databases, under the memory limits of a client's command. */
+  <T> T use(Supplier<T> work) {
+    Keyspaces keyspaces = runner.keyspaces();
+    keyspaces.features().set(host.shard().keyspaces().features().current());
+    keyspaces.beginCommand(0, ExpiryMode.REPLAY, false);
+    host.shard().memory().begin(() -> false, true);
+    try {
+      return work.get();
+    } finally {
+      clear();
+      host.shard().memory().end();
+    }
+  }
+
+  /** Removes all keys, and leaves their values as they are. */
+  void clear() {
+    if (eventCollector != null) {
+      runner.changes().unsubscribe(eventCollector);
+      eventCollector = null;
+    }
+    runner.keyspaces().endCommand();
+    for (DatabaseKey key : added) {
+      Entry entry = find(key);
+      if (entry != null) {
+        database(key).remove(entry);
+      }
+    }
+    runner.keyspaces().endCommand();
+    runner.keyspaces().releaseStrings();
+    added.clear();
+    forgetHistory();
+  }
+
+  private void forgetHistory() {
+    effects.take();
+    events.clear();
+    changed.clear();
+    touched.clear();
+    missed.clear();
+  }
+
+  private Keyspace database(DatabaseKey key) {
+    return runner.keyspaces().database(key.database());
+  }
+
+  /** Adds a key. A string that is borrowed is copied before it is overwritten. */
+  void put(DatabaseKey key, Value value, long expireAtMs, boolean borrowed) {
+    if (borrowed && value instanceof StringValue string) {
+      runner.keyspaces().keepString(string.array());
+    }
+    Entry entry = database(key).add(key.name().array(), 0, key.name().length(), value);
+    if (expireAtMs != Entry.NO_EXPIRY) {
+      database(key).expireAt(entry, expireAtMs);
+    }
+    runner.keyspaces().endCommand();
+  }
+
+  @Nullable Entry find(DatabaseKey key) {
+    return new KeyInspector(database(key)).find(key.name().array());
+  }
+
+  long expireAtMs(DatabaseKey key, Entry entry) {
+    return entry.expires() ? database(key).expireAtMs(entry) : Entry.NO_EXPIRY;
+  }
+
+  /** The keys are in place: records what happens to them from now on. */
+  void beginRecording() {
+    forgetHistory();
+    eventCollector = host.hub().collectEvents(runner.keyspaces(), events::add);
+    if (eventCollector != null) {
+      runner.changes().subscribe(eventCollector);
+    }
+  }
+
+  boolean collectsEvents() {
+    return eventCollector != null;
+  }
+
+  Output run(CommandSpec spec, Args args, StepRunner.Setting setting) {
+    return runOn(runner, spec, args, setting);
+  }
+
+  /**
+   * Runs a command with this or another runner.
+   *
+   * @throws CommandError if its reply is too large
+   */
+  Output runOn(StepRunner other, CommandSpec spec, Args args, StepRunner.Setting setting) {
+    ReplyBuffer buffer = new ReplyBuffer();
+    buffer.limit(host.limitBytes());
+    KeyWait wait;
+    try {
+      ReplyWriter writer = host.writers().writer(setting.client().protocol, buffer);
+      wait = other.run(spec, args, setting, effects, writer);
+    } catch (CommandError error) {
+      throw buffer.overflowed() ? SpanningPort.TOO_LARGE : error;
+    }
+    if (buffer.overflowed()) {
+      throw SpanningPort.TOO_LARGE;
+    }
+    return new Output(Arrays.copyOfRange(buffer.array(), buffer.start(), buffer.end()), wait);
+  }
+
+  @Override
+  public void added(int database, Entry entry) {
+    added.add(DatabaseKey.of(database, entry));
+  }
+
+  @Override
+  public void changing(int database, Entry entry) {
+    DatabaseKey key = DatabaseKey.of(database, entry);
+    changed.add(key);
+    touched.add(key);
+  }
+
+  @Override
+  public void changingUnwatched(int database, Entry entry) {
+    changed.add(DatabaseKey.of(database, entry));
+  }
+
+  @Override
+  public void missed(int database, byte[] buffer, int offset, int length) {
+    missed.add(new DatabaseKey(database, Bytes.copy(buffer, offset, length)));
+  }
+
+  @Override
+  public void expired(int database, byte[] key) {
+    effects.record(database, DEL, key);
+  }
+
+  @Override
+  public void fieldsExpired(int database, byte[] key, List<byte[]> fields, boolean all) {
+    effects.begin(database, all ? DEL : HDEL, 1 + fields.size());
+    effects.argument(key);
+    fields.forEach(effects::argument);
+  }
+}

@@ -1,0 +1,162 @@
+package io.engramdb.node.transaction;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.engramdb.node.cluster.RequestKeys;
+import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.LoggedState;
+import io.engramdb.node.transaction.v1.AttemptId;
+import io.engramdb.node.transaction.v1.Change;
+import io.engramdb.node.transaction.v1.Decision;
+import io.engramdb.node.transaction.v1.Dependency;
+import io.engramdb.node.transaction.v1.Key;
+import io.engramdb.node.transaction.v1.Prepare;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The replicated state of a shard's transactions: its prepares, the decisions that some participant
+ * has yet to confirm, and how far its log depends on those of other shards.
+ */
+public final class TransactionRecords implements LoggedState {
+  public static final String NAME = "transactions";
+
+  private static final int ROW_BYTES = 256;
+  private static final int KEY_BYTES = 160;
+
+  private final Map<AttemptId, Prepare> prepares = new LinkedHashMap<>();
+  private final Map<AttemptId, Decision> decisions = new LinkedHashMap<>();
+  private final Map<String, Long> dependencies = new TreeMap<>();
+  private final Set<DatabaseKey> keys = new HashSet<>();
+  private final Map<Integer, Integer> keysBySlot = new HashMap<>();
+  private long heapBytes;
+  private Runnable listener = () -> {};
+
+  /** The instance of these databases. Unlike a command's look-up, this makes no reply wait. */
+  public static TransactionRecords of(Keyspaces keyspaces) {
+    return (TransactionRecords) Objects.requireNonNull(keyspaces.states().find(NAME));
+  }
+
+  /** Sets what runs after each change, in the middle of a batch. */
+  void listen(Runnable newListener) {
+    listener = newListener;
+  }
+
+  public Map<AttemptId, Prepare> prepares() {
+    return Collections.unmodifiableMap(prepares);
+  }
+
+  public Map<AttemptId, Decision> decisions() {
+    return Collections.unmodifiableMap(decisions);
+  }
+
+  /** For each other shard, the highest index of its log on which this shard's data depend. */
+  public Map<String, Long> dependencies() {
+    return Collections.unmodifiableMap(dependencies);
+  }
+
+  boolean isPrepared(DatabaseKey key) {
+    return keys.contains(key);
+  }
+
+  boolean hasPreparedKeysIn(int slot) {
+    return keysBySlot.containsKey(slot);
+  }
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public void apply(byte[] change) {
+    add(parse(change));
+    listener.run();
+  }
+
+  private static Change parse(byte[] change) {
+    try {
+      return Change.parseFrom(change);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("a damaged record of a transaction", e);
+    }
+  }
+
+  private void add(Change change) {
+    if (change.hasPrepare()) {
+      prepares.put(change.getPrepare().getId(), change.getPrepare());
+      count(change.getPrepare(), 1);
+    }
+    Prepare ended = change.hasResolved() ? prepares.remove(change.getResolved()) : null;
+    if (ended != null) {
+      count(ended, -1);
+    }
+    if (change.hasDecision()) {
+      decisions.put(change.getDecision().getId(), change.getDecision());
+    }
+    change.getForgottenList().forEach(decisions::remove);
+    for (Dependency each : change.getDependenciesList()) {
+      dependencies.merge(each.getShard(), each.getIndex(), Math::max);
+    }
+  }
+
+  private void count(Prepare prepare, int sign) {
+    for (Key each : prepare.getKeysList()) {
+      DatabaseKey key = Messages.keyOf(each);
+      if (sign > 0) {
+        keys.add(key);
+      } else {
+        keys.remove(key);
+      }
+      keysBySlot.merge(RequestKeys.slotOf(key), sign, (a, b) -> a + b == 0 ? null : a + b);
+    }
+    long bytes = prepare.getSerializedSize() + (long) KEY_BYTES * prepare.getKeysCount();
+    heapBytes += sign * (ROW_BYTES + bytes + prepare.getGrowthBytes());
+  }
+
+  @Override
+  public long growthBytes(byte[] change) {
+    return change.length;
+  }
+
+  @Override
+  public boolean survivesRestore() {
+    return false;
+  }
+
+  @Override
+  public List<byte[]> saveRows() {
+    List<Change.Builder> rows = new ArrayList<>();
+    prepares.values().forEach(each -> rows.add(Change.newBuilder().setPrepare(each)));
+    decisions.values().forEach(each -> rows.add(Change.newBuilder().setDecision(each)));
+    dependencies.forEach(
+        (shard, index) ->
+            rows.add(Change.newBuilder().addDependencies(Messages.dependency(shard, index))));
+    return rows.stream().map(row -> row.build().toByteArray()).toList();
+  }
+
+  @Override
+  public void loadRows(List<byte[]> rows) {
+    prepares.clear();
+    decisions.clear();
+    dependencies.clear();
+    keys.clear();
+    keysBySlot.clear();
+    heapBytes = 0;
+    rows.forEach(row -> add(parse(row)));
+    listener.run();
+  }
+
+  @Override
+  public long heapBytes() {
+    return heapBytes + (long) ROW_BYTES * decisions.size();
+  }
+}

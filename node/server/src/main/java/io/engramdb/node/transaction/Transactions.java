@@ -1,0 +1,181 @@
+package io.engramdb.node.transaction;
+
+import io.engramdb.node.cluster.SlotCheck;
+import io.engramdb.node.cluster.SpanCheck;
+import io.engramdb.node.command.AdmissionCheck;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.SpanningPort;
+import io.engramdb.node.command.SpanningReply;
+import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.engine.SparedKeys;
+import io.engramdb.node.peer.CallType;
+import io.engramdb.node.shard.CommitWaiter;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.node.transaction.v1.AttemptId;
+import io.engramdb.node.transaction.v1.Reply;
+import io.engramdb.node.transaction.v1.Reply.Status;
+import io.engramdb.node.transaction.v1.Request;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * A shard's part in transactions across shards, as coordinator and as participant. While there are
+ * none, it has no timer, and other commands meet none of its hooks.
+ */
+public final class Transactions implements SpanningPort {
+  public static final CallType<Request, Reply> CALL =
+      new CallType<>("transaction", Request.parser(), Reply.parser());
+
+  private static final long TICK_MS = 100;
+
+  private final Host host;
+  private final Shard shard;
+  private final TransactionRecords records;
+  private final SpanCheck check;
+  private final TransactionLog log;
+  private final Drafts drafts;
+  private final Participant participant;
+  private final Bells bells;
+  private final Coordinator coordinator;
+  private final Requests requests;
+  private final SparedKeys prepared;
+  private boolean active;
+
+  /**
+   * Connects to a shard that has not started.
+   *
+   * @param exportsSlots whether another shard is importing some of its slots
+   */
+  public Transactions(
+      Host host, SlotCheck slots, BooleanSupplier exportsSlots, RandomGenerator random) {
+    this.host = host;
+    shard = host.shard();
+    records = host.records();
+    check =
+        new SpanCheck(
+            new SpanCheck.Parts(slots, host.shards()::serves, host::isAvailable, exportsSlots));
+    Scratch scratch = new Scratch(host);
+    log = new TransactionLog(host);
+    drafts = new Drafts(host, scratch, check::spansShards, random);
+    participant = new Participant(host, drafts, log);
+    bells = new Bells(host, drafts.runner);
+    Calls calls = this::call;
+    coordinator = new Coordinator(host, calls, new Decisions(host, calls, drafts, log), random);
+    requests = new Requests(host, calls, coordinator, new Crossings(host, scratch), this::activate);
+    prepared = (database, entry) -> records.isPrepared(DatabaseKey.of(database, entry));
+    records.listen(this::recordsChanged);
+    shard.join(new RoleListener());
+    shard.limits().spanning = this;
+  }
+
+  /** Replaces the shard's {@link SlotCheck}. */
+  public AdmissionCheck check() {
+    return check;
+  }
+
+  @Override
+  public boolean isAvailable() {
+    return host.isAvailable();
+  }
+
+  @Override
+  public SpanningReply begin(CommandSpec spec, Args args, ClientState client) {
+    return requests.begin(spec, args, client);
+  }
+
+  private CompletableFuture<Reply> call(String target, Request request, long timeoutMs) {
+    CompletableFuture<Reply> reply =
+        target.equals(host.shards().ownId())
+            ? handle(request)
+            : host.shards().call(target, request, timeoutMs);
+    return reply.exceptionally(_ -> Messages.reply(Status.UNKNOWN));
+  }
+
+  /** Answers the request of any shard, in a task of its own, because it may change keys. */
+  public CompletableFuture<Reply> handle(Request request) {
+    CompletableFuture<Reply> reply = new CompletableFuture<>();
+    host.scheduler()
+        .execute(
+            () -> {
+              activate();
+              var _ = dispatch(request).thenAccept(reply::complete);
+            });
+    return reply;
+  }
+
+  private CompletableFuture<Reply> dispatch(Request request) {
+    AttemptId id = request.getId();
+    return switch (request.getKind()) {
+      case EXECUTE -> drafts.execute(request);
+      case KEEP -> participant.keep(id, request.getTicket());
+      case CONFIRM -> participant.confirm(id, request.getTicket());
+      case PREPARE -> participant.prepare(id, request.getTicket());
+      case COMMIT_ALONE -> participant.commitAlone(id, request.getTicket());
+      case COMMIT -> participant.commit(id, request.getIndex());
+      case ABORT -> {
+        bells.cancel(id);
+        yield participant.abort(id);
+      }
+      case ASK -> coordinator.decisions.outcomeOf(id);
+      case BELL -> bells.add(id, request.getBell());
+      case KIND_UNSPECIFIED, UNRECOGNIZED ->
+          CompletableFuture.completedFuture(Messages.reply(Status.UNKNOWN));
+    };
+  }
+
+  private void recordsChanged() {
+    shard.keyspaces().pin(records.prepares().isEmpty() ? null : prepared);
+    if (hasRecords()) {
+      activate();
+    }
+    if (active) {
+      drafts.released();
+    }
+  }
+
+  private boolean hasRecords() {
+    return !records.prepares().isEmpty() || !records.decisions().isEmpty();
+  }
+
+  private void activate() {
+    if (!active) {
+      active = true;
+      shard.limits().locks = drafts.lockedKeys;
+      host.scheduler().schedule(this::tick, TICK_MS);
+    }
+  }
+
+  private void tick() {
+    drafts.tick();
+    participant.tick();
+    bells.tick();
+    coordinator.tick();
+    active =
+        hasRecords()
+            || !drafts.table.drafts().isEmpty()
+            || bells.size() > 0
+            || !coordinator.isIdle();
+    if (active) {
+      host.scheduler().schedule(this::tick, TICK_MS);
+    } else {
+      shard.limits().locks = null;
+      drafts.table.rest();
+      drafts.lockedKeys.forgetWaits();
+    }
+  }
+
+  private final class RoleListener implements CommitWaiter {
+    @Override
+    public void recordCommitted() {}
+
+    @Override
+    public void leadershipLost() {
+      log.leadershipLost();
+      drafts.table.closeAll();
+      requests.leadershipLost();
+    }
+  }
+}
