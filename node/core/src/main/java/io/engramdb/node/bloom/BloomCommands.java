@@ -119,7 +119,7 @@ final class BloomCommands implements CommandFamily {
 
   /** {@code BF.INSERT key [option ...] [ITEMS item [item ...]]}. */
   private void insert(ExecutionContext context, Args args, ReplyWriter reply) {
-    Creation options = new Creation(context, limits).ofInsert(args);
+    Creation options = new Creation(context, limits).ofInsert(context, args);
     Insertion.run(context, args, options, memory).replyEach(reply);
   }
 

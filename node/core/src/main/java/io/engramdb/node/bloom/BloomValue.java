@@ -85,7 +85,7 @@ final class BloomValue extends ModuleValue {
     return false;
   }
 
-  /** Adds an item that the chain does not contain. It must have {@link #room}. */
+  /** Adds an item that the chain does not contain. Without {@link #room}, errors get likelier. */
   void add(long first, long second) {
     filters.getLast().add(scheme, first, second);
   }
@@ -98,6 +98,14 @@ final class BloomValue extends ModuleValue {
     return last.capacity() > Shape.MAX_CAPACITY / scheme.expansion()
         ? null
         : scheme.nextShape(last, last.capacity() * scheme.expansion(), count);
+  }
+
+  /** As {@link #successor}, but a chain that must not grow gets a filter of the same capacity. */
+  static @Nullable Shape forcedSuccessor(Scheme scheme, Shape last, int count) {
+    Shape next = successor(scheme, last, count);
+    return next != null || count >= MAX_FILTERS
+        ? next
+        : scheme.nextShape(last, last.capacity(), count);
   }
 
   @Override

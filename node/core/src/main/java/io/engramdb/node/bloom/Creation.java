@@ -36,6 +36,9 @@ final class Creation {
   private static final CommandError EXPANSION_RANGE =
       CommandError.err("expansion must be in the range [0, " + MAX_EXPANSION + "]");
 
+  /** Marks an operation whose items a full filter must take too. Release 0.3 drops them. */
+  private static final String OVERFLOW = "OVERFLOW";
+
   private final boolean hasBuiltInDefaults;
   private double error;
   private long capacity;
@@ -44,6 +47,7 @@ final class Creation {
   private double tightening = ValkeyScheme.DEFAULT_TIGHTENING;
   private ValkeyScheme.@Nullable Seed seed;
   private boolean forbidden;
+  private boolean overflows;
   private boolean reserves;
   private int firstItem = 2;
 
@@ -87,7 +91,7 @@ final class Creation {
   }
 
   /** Parses the options of {@code BF.INSERT}. */
-  Creation ofInsert(Args args) {
+  Creation ofInsert(ExecutionContext context, Args args) {
     boolean tightens = false;
     int at = 2;
     while (at < args.count() && !args.is(at, "ITEMS")) {
@@ -107,6 +111,8 @@ final class Creation {
         tightens = true;
       } else if (args.is(word, "SEED")) {
         seed = seed(args, present(args, at++));
+      } else if (args.is(word, OVERFLOW) && context.runsOperation()) {
+        overflows = true;
       } else {
         throw UNKNOWN;
       }
@@ -164,6 +170,11 @@ final class Creation {
     return forbidden;
   }
 
+  /** Whether a region has acknowledged the items, so that no chain may refuse them. */
+  boolean overflows() {
+    return overflows;
+  }
+
   /** The position of the request's first item, or its length if it has none. */
   int firstItem() {
     return firstItem;
@@ -191,19 +202,40 @@ final class Creation {
     Sketches.record(context, words(args, seed != null));
   }
 
-  /** Tells other regions the request, with all parameters if their defaults would differ. */
-  void report(ExecutionContext context, Args args) {
+  /**
+   * Tells other regions the request, with all parameters if their defaults would differ. Returns
+   * that operation, or null outside a region.
+   */
+  @Nullable Args report(ExecutionContext context, Args args) {
     OperationRecorder operations = context.operations();
     if (operations == null) {
-      return;
+      return null;
     }
-    if (hasBuiltInDefaults || forbidden) {
-      operations.report(args);
-    } else if (reserves) {
-      operations.report(Args.of(words(args, false).toArray(byte[][]::new)));
-    } else {
-      operations.report(Sketches.withItems(words(args, true), args, firstItem));
+    Args operation =
+        operation(args, firstItem < args.count() && operations.supportsExtendedOperations());
+    operations.report(operation);
+    return operation;
+  }
+
+  private Args operation(Args args, boolean mayOverflow) {
+    boolean isComplete = hasBuiltInDefaults || forbidden;
+    if (isComplete && !mayOverflow) {
+      return args;
     }
+    List<byte[]> words = isComplete ? givenWords(args) : words(args, !reserves);
+    if (mayOverflow) {
+      words.add(ascii(OVERFLOW));
+    }
+    return Sketches.withItems(words, args, firstItem);
+  }
+
+  /** A request that has items as BF.INSERT, up to the word ITEMS. */
+  private List<byte[]> givenWords(Args args) {
+    List<byte[]> words = new ArrayList<>(List.of(ascii("BF.INSERT"), args.copy(1)));
+    for (int word = 2; word < firstItem - 1; word++) {
+      words.add(args.copy(word));
+    }
+    return words;
   }
 
   private List<byte[]> words(Args args, boolean asInsert) {

@@ -41,7 +41,8 @@ final class Filter {
       long bit = Long.remainderUnsigned(scheme.position(first, second, i), modulus);
       bitmap[start + (int) (bit >>> 3)] |= (byte) (1 << (bit & 7));
     }
-    items++;
+    // The stored forms allow no more, although a region's operation may overfill a filter.
+    items += items < shape.capacity() ? 1 : 0;
   }
 
   Filter copy() {

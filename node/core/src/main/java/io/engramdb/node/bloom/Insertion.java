@@ -8,6 +8,7 @@ import io.engramdb.node.command.EffectRecorder;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
+import io.engramdb.node.sketch.Sketches;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -26,6 +27,7 @@ final class Insertion {
   private final ExecutionContext context;
   private final Args args;
   private final int firstItem;
+  private final boolean overflows;
   private final BloomValue value;
 
   /** The items that were new, by their index among the items. */
@@ -34,23 +36,30 @@ final class Insertion {
   /** The position of the first item that was not processed. */
   private int end;
 
-  private Insertion(ExecutionContext context, Args args, int firstItem, BloomValue value) {
+  /** Whether the chain has taken an item that it would refuse in a replay. */
+  private boolean hasOverflowed;
+
+  private Insertion(ExecutionContext context, Args args, Creation options, BloomValue value) {
     this.context = context;
     this.args = args;
-    this.firstItem = firstItem;
+    firstItem = options.firstItem();
+    overflows = options.overflows();
     this.value = value;
   }
 
   /** Adds items until the chain can take no more, and logs the changes. */
   static Insertion run(ExecutionContext context, Args args, Creation options, FilterMemory memory) {
-    options.report(context, args);
+    Args operation = options.report(context, args);
     Entry entry = context.db().find(args.array(), args.offset(1), args.length(1));
+    if (entry == null && options.isForbidden()) {
+      throw BloomCommands.NOT_FOUND;
+    }
     BloomValue value =
-        entry == null
-            ? create(context, args, options, memory)
-            : BloomCommands.KEYS.cast(entry.value());
-    Insertion insertion = new Insertion(context, args, options.firstItem(), value);
-    if (entry != null) {
+        entry == null ? new BloomValue(options.scheme()) : BloomCommands.KEYS.cast(entry.value());
+    Insertion insertion = new Insertion(context, args, options, value);
+    if (entry == null) {
+      insertion.begin(options.firstShape(), memory);
+    } else {
       insertion.requestGrowth(memory);
     }
     insertion.addItems(entry);
@@ -59,26 +68,23 @@ final class Insertion {
       options.record(context, args);
     }
     insertion.record();
+    if (operation != null && insertion.end < args.count()) {
+      int taken = insertion.end - options.firstItem();
+      Sketches.withdraw(
+          context, operation, args.count() - options.firstItem(), item -> item >= taken);
+    }
     return insertion;
   }
 
-  private static BloomValue create(
-      ExecutionContext context, Args args, Creation options, FilterMemory memory) {
-    if (options.isForbidden()) {
-      throw BloomCommands.NOT_FOUND;
-    }
-    BloomValue value = new BloomValue(options.scheme());
-    Shape first = options.firstShape();
-    long excess = args.count() - options.firstItem() - first.capacity();
-    List<Shape> shapes = successors(value.scheme, first, 1, excess);
+  private void begin(Shape first, FilterMemory memory) {
+    List<Shape> shapes = successors(first, 1, args.count() - firstItem - first.capacity());
     shapes.addFirst(first);
     memory.request(context, null, shapes);
     value.appendEmpty(first);
-    return value;
   }
 
   private void requestGrowth(FilterMemory memory) {
-    if (args.count() - firstItem <= value.room() || !value.scheme.scales()) {
+    if (args.count() - firstItem <= value.room() || !(value.scheme.scales() || overflows)) {
       return;
     }
     long excess = -value.room();
@@ -86,18 +92,18 @@ final class Insertion {
       excess += value.contains(args.array(), args.offset(at), args.length(at)) ? 0 : 1;
     }
     List<Filter> filters = value.filters();
-    List<Shape> shapes = successors(value.scheme, filters.getLast().shape, filters.size(), excess);
+    List<Shape> shapes = successors(filters.getLast().shape, filters.size(), excess);
     if (!shapes.isEmpty()) {
       memory.request(context, value, shapes);
     }
   }
 
   /** The filters that hold that many further items, as far as the chain can grow. */
-  private static List<Shape> successors(Scheme scheme, Shape last, int count, long items) {
+  private List<Shape> successors(Shape last, int count, long items) {
     List<Shape> shapes = new ArrayList<>();
     Shape shape = last;
     for (long left = items; left > 0; left -= shape.capacity()) {
-      Shape next = BloomValue.successor(scheme, shape, count + shapes.size());
+      Shape next = successor(shape, count + shapes.size());
       if (next == null) {
         break;
       }
@@ -105,6 +111,12 @@ final class Insertion {
       shapes.add(shape);
     }
     return shapes;
+  }
+
+  private @Nullable Shape successor(Shape last, int count) {
+    return overflows
+        ? BloomValue.forcedSuccessor(value.scheme, last, count)
+        : BloomValue.successor(value.scheme, last, count);
   }
 
   private void addItems(@Nullable Entry entry) {
@@ -117,10 +129,13 @@ final class Insertion {
       }
       Shape next = null;
       if (value.room() == 0) {
-        next =
-            BloomValue.successor(scheme, value.filters().getLast().shape, value.filters().size());
-        if (next == null) {
+        Shape last = value.filters().getLast().shape;
+        next = BloomValue.successor(scheme, last, value.filters().size());
+        if (next == null && !overflows) {
           return;
+        } else if (next == null) {
+          hasOverflowed = true;
+          next = successor(last, value.filters().size());
         }
       }
       if (entry != null && added.isEmpty()) {
@@ -136,7 +151,10 @@ final class Insertion {
 
   /** The other items changed nothing, so replay needs only the new ones. */
   private void record() {
-    if (added.isEmpty()) {
+    if (hasOverflowed) {
+      Sketches.recordWhole(context, args);
+      return;
+    } else if (added.isEmpty()) {
       return;
     }
     EffectRecorder effects = context.effects();

@@ -2,6 +2,7 @@ package io.engramdb.node.command;
 
 import io.engramdb.node.base.FeatureVersion;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Learns from a handler what other regions must do, where neither the request nor the resulting
@@ -20,6 +21,9 @@ public interface OperationRecorder {
    * @param request is kept until the command ends
    */
   void report(Args request);
+
+  /** Replaces the last report with a request that does a part of it. Null withdraws it. */
+  void amend(@Nullable Args request);
 
   /** The running command replaces or deletes this key, even if that changes nothing here. */
   void deleting(byte[] key);

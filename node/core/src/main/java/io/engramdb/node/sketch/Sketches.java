@@ -6,6 +6,7 @@ import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.Objects.requireNonNull;
 
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
@@ -14,13 +15,18 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.ModuleInfo;
+import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Traits;
 import io.engramdb.node.commands.ScoreText;
+import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.rdb.ValueDump;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 
 /** Constants and helpers for the commands of the module {@code bf}. */
@@ -56,6 +62,34 @@ public final class Sketches {
   public static void record(ExecutionContext context, List<byte[]> words) {
     byte[][] arguments = words.subList(1, words.size()).toArray(byte[][]::new);
     context.effects().record(context.client().database, words.getFirst(), arguments);
+  }
+
+  /** Logs a filter that an operation has enlarged, which no other command of the module does. */
+  public static void recordWhole(ExecutionContext context, Args args) {
+    Entry entry = requireNonNull(context.db().find(args.copy(1)));
+    byte[] deadline = Numbers.bytes(entry.expires() ? context.db().expireAtMs(entry) : 0);
+    byte[] payload = ValueDump.encode(entry.value());
+    record(
+        context,
+        List.of(
+            ascii("RESTORE"), entry.key(), deadline, payload, ascii("REPLACE"), ascii("ABSTTL")));
+  }
+
+  /**
+   * Takes the items that a full filter has refused out of a reported operation. Other regions would
+   * make room for them.
+   *
+   * @param items the number of words at its end that are items
+   */
+  public static void withdraw(
+      ExecutionContext context, Args operation, int items, IntPredicate isRefused) {
+    int first = operation.count() - items;
+    byte[][] kept =
+        IntStream.range(0, operation.count())
+            .filter(word -> word < first || !isRefused.test(word - first))
+            .mapToObj(operation::copy)
+            .toArray(byte[][]::new);
+    requireNonNull(context.operations()).amend(kept.length == first ? null : Args.of(kept));
   }
 
   /** A request of these words, followed by {@code ITEMS} and the items if there are any. */

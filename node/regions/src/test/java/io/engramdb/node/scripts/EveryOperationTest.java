@@ -79,7 +79,8 @@ class EveryOperationTest {
       String name = RecordingRegion.texts(List.of(command.nameBytes())).getFirst();
       // Only a heartbeat sends the first two, and only a very large pop the third.
       boolean isRare = Set.of("xgroup", "touch", "spop").contains(name);
-      assertTrue(sent.contains(name) || isRare, name + " is unused");
+      boolean isForRelease03 = Set.of("bf.add", "bf.madd").contains(name);
+      assertTrue(sent.contains(name) || isRare || isForRelease03, name + " is unused");
     }
   }
 

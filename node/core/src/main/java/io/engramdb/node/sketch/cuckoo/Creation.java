@@ -13,6 +13,7 @@ import io.engramdb.node.sketch.Sketches;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** The options of a request that may create a filter. A new instance holds the defaults. */
 @SuppressWarnings("StaticAssignmentOfThrowable") // A CommandError has no stack trace.
@@ -131,22 +132,30 @@ final class Creation {
     Sketches.record(context, reservation(args));
   }
 
-  /** Tells other regions the request, with all parameters if their defaults would differ. */
-  void report(ExecutionContext context, Args args, boolean unique) {
+  /**
+   * Tells other regions the request, with all parameters if their defaults would differ. Returns
+   * that operation, or null outside a region.
+   */
+  @Nullable Args report(ExecutionContext context, Args args, boolean unique) {
     OperationRecorder operations = context.operations();
     if (operations == null) {
-      return;
+      return null;
     }
+    Args operation = operation(args, unique);
+    operations.report(operation);
+    return operation;
+  }
+
+  private Args operation(Args args, boolean unique) {
     if (firstItem == args.count()) {
-      operations.report(Args.of(reservation(args).toArray(byte[][]::new)));
+      return Args.of(reservation(args).toArray(byte[][]::new));
     } else if (hasBuiltInDefaults) {
-      operations.report(args);
-    } else {
-      List<byte[]> words = new ArrayList<>();
-      words.addAll(List.of(ascii(unique ? "CF.INSERTNX" : "CF.INSERT"), args.copy(1)));
-      words.addAll(forbidden ? List.of(ascii("NOCREATE")) : withParameters(ascii("CAPACITY")));
-      operations.report(Sketches.withItems(words, args, firstItem));
+      return args;
     }
+    List<byte[]> words = new ArrayList<>();
+    words.addAll(List.of(ascii(unique ? "CF.INSERTNX" : "CF.INSERT"), args.copy(1)));
+    words.addAll(forbidden ? List.of(ascii("NOCREATE")) : withParameters(ascii("CAPACITY")));
+    return Sketches.withItems(words, args, firstItem);
   }
 
   private List<byte[]> reservation(Args args) {

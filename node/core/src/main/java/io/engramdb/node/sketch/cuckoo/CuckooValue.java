@@ -62,6 +62,17 @@ final class CuckooValue extends ModuleValue {
     return value;
   }
 
+  /** Gives an empty filter the items of one with a single table and as many buckets. */
+  void fillFrom(CuckooValue smaller) {
+    int size = smaller.shape.bucketSize();
+    for (int bucket = 0; bucket < shape.buckets(); bucket++) {
+      int to = bucket * shape.bucketSize();
+      System.arraycopy(smaller.tables.getFirst(), bucket * size, tables.getFirst(), to, size);
+    }
+    items = smaller.items;
+    deletions = smaller.deletions;
+  }
+
   static long payloadBytes(long slots, int tables) {
     return OVERHEAD_BYTES + slots + (long) tables * TABLE_BYTES;
   }

@@ -33,6 +33,7 @@ final class Draft {
   private long slots;
   private long steps;
   private int added;
+  private boolean hasRefused;
 
   Draft(ExecutionContext context, CuckooValue value, boolean isStored) {
     this.context = context;
@@ -46,6 +47,10 @@ final class Draft {
 
   int added() {
     return added;
+  }
+
+  boolean hasRefused() {
+    return hasRefused;
   }
 
   boolean contains(Item item) {
@@ -62,6 +67,7 @@ final class Draft {
   boolean add(Item item) {
     if (!placeAnywhere(item) && !displace(item)) {
       if (shape.expansion() == 0) {
+        hasRefused = true;
         return false;
       }
       grow();

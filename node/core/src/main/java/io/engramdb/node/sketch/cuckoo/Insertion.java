@@ -7,6 +7,8 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.EffectRecorder;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.engine.Entry;
+import io.engramdb.node.sketch.Sketches;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One request that adds items, and creates its key if necessary.
@@ -29,7 +31,7 @@ record Insertion(ExecutionContext context, Args args, Creation options, boolean 
    * @param maxTables a client cannot add to a filter that has this many
    */
   byte[] run(int maxTables) {
-    options.report(context, args, unique);
+    Args operation = options.report(context, args, unique);
     Entry entry = CuckooCommands.KEYS.find(context, args);
     CuckooValue value =
         entry == null ? options.allocate(context) : CuckooCommands.KEYS.cast(entry.value());
@@ -40,10 +42,13 @@ record Insertion(ExecutionContext context, Args args, Creation options, boolean 
     if (entry != null && outcomes.length == 1 && addDirectly(entry, value, outcomes)) {
       return outcomes;
     }
-    Draft draft = new Draft(context, value, entry != null);
-    for (int i = 0; i < outcomes.length; i++) {
-      Item item = Item.at(args, options.firstItem() + i);
-      outcomes[i] = unique && draft.contains(item) ? PRESENT : draft.add(item) ? ADDED : FULL;
+    Draft draft = draft(value, entry != null, outcomes);
+    if (draft.hasRefused() && context.runsOperation()) {
+      addToEnlarged(entry, value.shape, outcomes);
+      return outcomes;
+    }
+    if (draft.hasRefused() && operation != null) {
+      Sketches.withdraw(context, operation, outcomes.length, item -> outcomes[item] == FULL);
     }
     if (draft.added() > 0) {
       draft.apply(entry);
@@ -54,6 +59,37 @@ record Insertion(ExecutionContext context, Args args, Creation options, boolean 
     }
     record(outcomes, draft.added());
     return outcomes;
+  }
+
+  private Draft draft(CuckooValue value, boolean isStored, byte[] outcomes) {
+    Draft draft = new Draft(context, value, isStored);
+    for (int i = 0; i < outcomes.length; i++) {
+      Item item = Item.at(args, options.firstItem() + i);
+      outcomes[i] = unique && draft.contains(item) ? PRESENT : draft.add(item) ? ADDED : FULL;
+    }
+    return draft;
+  }
+
+  /** A region has acknowledged these items, so a filter without expansion must take them too. */
+  private void addToEnlarged(@Nullable Entry entry, Shape full, byte[] outcomes) {
+    Shape shape = full;
+    CuckooValue value;
+    Draft draft;
+    do {
+      shape = shape.enlarged();
+      value = CuckooValue.allocate(context, new Header(shape, 1, 0, 0));
+      if (entry != null) {
+        value.fillFrom(CuckooCommands.KEYS.cast(entry.value()));
+      }
+      draft = draft(value, false, outcomes);
+    } while (draft.hasRefused());
+    draft.apply(null);
+    if (entry == null) {
+      CuckooCommands.KEYS.add(context, args, value);
+    } else {
+      context.db().replace(entry, value);
+    }
+    Sketches.recordWhole(context, args);
   }
 
   /** The usual case needs no draft. Returns false if the only item finds no free slot. */

@@ -28,6 +28,13 @@ record Shape(int buckets, int bucketSize, int iterations, int expansion) {
         (int) inRange(expansion, 0, MAX_EXPANSION, "expansion"));
   }
 
+  /** For a single table that must take more. Its fingerprints cannot change their buckets. */
+  Shape enlarged() {
+    return bucketSize < MAX_BUCKET_SIZE
+        ? new Shape(buckets, Math.min(2 * bucketSize, MAX_BUCKET_SIZE), iterations, 0)
+        : new Shape(buckets, bucketSize, iterations, 1);
+  }
+
   long firstSlots() {
     return (long) buckets * bucketSize;
   }

@@ -182,6 +182,14 @@ public final class Recorder implements WriteRecorder {
     add(Objects.requireNonNull(command), request);
   }
 
+  @Override
+  public void amend(@Nullable Args request) {
+    Change reported = changes.removeLast();
+    if (request != null) {
+      changes.add(new Change(reported.command, reported.key, request));
+    }
+  }
+
   private void add(OperationCommand command, Args request) {
     if (putsResult) {
       return;
