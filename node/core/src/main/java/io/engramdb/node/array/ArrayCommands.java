@@ -70,6 +70,6 @@ final class ArrayCommands implements CommandFamily {
         .add(CHANGES, events(ARRAY, "ardel"), sent(Update.REMOVES_INDEXES));
     table
         .write("ardelrange", SINCE, -4, delete, VERBATIM, Writes::deleteRanges)
-        .add(CHANGES, events(ARRAY, "ardelrange"), sent(Update.ADJUSTS));
+        .add(CHANGES, events(ARRAY, "ardelrange"), sent(Update.REMOVES_INDEX_RANGES));
   }
 }

@@ -51,6 +51,11 @@ public record RegionRule(Predicate<Args> sendsRequest, Update update, Members me
     SETS_INDEXES,
     SETS_CONSECUTIVE_INDEXES,
     REMOVES_INDEXES,
+    REMOVES_INDEX_RANGES,
+    /** It merges, unless the word {@code LAST} follows its value. */
+    ADDS_SAMPLE,
+    REMOVES_SAMPLES,
+    SETS_SERIES_OPTIONS,
     ADDS_ENTRY,
     CREATES_FILTER,
     SETS_VECTOR,

@@ -28,6 +28,14 @@ record Additions(ValueLimits limits) {
   private static final byte[] ON_DUPLICATE = Words.ascii("ON_DUPLICATE");
   private static final byte[] TIMESTAMP = Words.ascii("TIMESTAMP");
 
+  /**
+   * Follows the value in the operation of a sample that replaces another of its timestamp. Only the
+   * search for lost writes reads it.
+   */
+  private static final byte[] LAST = Words.ascii("LAST");
+
+  private static final int LAST_WORD = 4;
+
   /** The most that a late sample copies: one block, and its path in the tree. */
   private static final int LATE_SAMPLE_BYTES = 6 << 10;
 
@@ -35,9 +43,10 @@ record Additions(ValueLimits limits) {
   void add(ExecutionContext context, Args args, ReplyWriter reply) {
     long time = timestamp(context, args, 2);
     double value = value(context, args, 3);
-    Options options = Options.parse(args, 4, Options.Form.ADD);
+    Options options = Options.parse(args, isMarked(context, args) ? 5 : 4, Options.Form.ADD);
     if (context.operations() != null) {
-      report(context, args, options, ADD, List.of(Numbers.bytes(time), args.copy(3)));
+      List<byte[]> sample = sample(time, args.copy(3), policyOf(context, args, options));
+      report(context, args, options, ADD, sample);
     }
     Entry entry = findOrCreate(context, args, options, time);
     Series series = Series.of(entry.value());
@@ -62,6 +71,28 @@ record Additions(ValueLimits limits) {
     }
     announce(context, args, 1, "ts.add");
     reply.integer(isSkipped ? series.samples.lastTime : time);
+  }
+
+  private static boolean isMarked(ExecutionContext context, Args args) {
+    return context.runsOperation() && args.count() > LAST_WORD && args.equals(LAST_WORD, LAST);
+  }
+
+  /** The words of an operation that follow its key. */
+  private static List<byte[]> sample(long time, byte[] value, DuplicatePolicy policy) {
+    return policy == DuplicatePolicy.LAST
+        ? List.of(Numbers.bytes(time), value, LAST)
+        : List.of(Numbers.bytes(time), value);
+  }
+
+  /** The policy that a TS.ADD will follow. */
+  private DuplicatePolicy policyOf(ExecutionContext context, Args args, Options options) {
+    if (options.onDuplicate != null) {
+      return options.onDuplicate;
+    }
+    Entry entry = context.db().findOne(args.array(), args.offset(1), args.length(1));
+    return entry == null
+        ? Creation.of(context, args, options, limits).settings().policy()
+        : Series.of(entry.value()).settings.policy();
   }
 
   void incrementBy(ExecutionContext context, Args args, ReplyWriter reply) {
@@ -115,7 +146,11 @@ record Additions(ValueLimits limits) {
   }
 
   /** {@code TS.MADD key timestamp value [key timestamp value ...]}. */
-  static void addMany(ExecutionContext context, Args args, ReplyWriter reply) {
+  static void addMany(ExecutionContext context, Args request, ReplyWriter reply) {
+    Args args =
+        request.count() == LAST_WORD + 1 && isMarked(context, request)
+            ? Args.of(MADD, request.copy(1), request.copy(2), request.copy(3))
+            : request;
     if (args.count() % 3 != 1) {
       throw CommandError.arity("ts.madd");
     }
@@ -173,7 +208,8 @@ record Additions(ValueLimits limits) {
       }
       OperationRecorder operations = context.operations();
       if (operations != null) {
-        operations.report(Args.of(MADD, args.copy(at), Numbers.bytes(time), args.copy(at + 2)));
+        List<byte[]> sample = sample(time, args.copy(at + 2), series.settings.policy());
+        operations.report(Args.of(Words.command("ts.madd", args.copy(at), sample)));
       }
       if (kept.isPresent()) {
         if (!series.rules.isEmpty()) {

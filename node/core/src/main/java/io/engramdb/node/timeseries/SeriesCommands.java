@@ -68,7 +68,7 @@ record SeriesCommands(ValueLimits limits) implements CommandFamily {
     List<KeySpec> several = List.of(KeySpec.keys(1, -1, 3).with(RW, UPDATE));
     List<KeySpec> deleted = List.of(KeySpec.key(1).with(RW, DELETE));
     Additions additions = new Additions(limits);
-    Traits adds = Traits.of(STORES, announced(MODULE), reported(Update.MERGES));
+    Traits adds = Traits.of(STORES, announced(MODULE), reported(Update.ADDS_SAMPLE));
     table
         .write("ts.create", "1.0.0", -2, added, EFFECTS, this::create)
         .flags(DENYOOM, FAST)
@@ -76,7 +76,7 @@ record SeriesCommands(ValueLimits limits) implements CommandFamily {
     table
         .write("ts.alter", "1.0.0", -2, updated, VERBATIM, SeriesCommands::alter)
         .flags(DENYOOM)
-        .add(STORES, events(MODULE, "ts.alter"), sent(Update.ADJUSTS_EXISTING));
+        .add(STORES, events(MODULE, "ts.alter"), sent(Update.SETS_SERIES_OPTIONS));
     table.write("ts.add", "1.0.0", -4, updated, EFFECTS, additions::add).flags(DENYOOM).add(adds);
     table
         .write("ts.madd", "1.0.0", -4, several, EFFECTS, Additions::addMany)
@@ -92,7 +92,7 @@ record SeriesCommands(ValueLimits limits) implements CommandFamily {
         .add(adds, announced(GENERIC));
     table
         .write("ts.del", "1.6.0", 4, deleted, EFFECTS, SeriesCommands::delete)
-        .add(CHANGES, announced(MODULE), sent(Update.ADJUSTS));
+        .add(CHANGES, announced(MODULE), sent(Update.REMOVES_SAMPLES));
     table
         .write("ts._load", "8.8.0", -3, updated, VERBATIM, SeriesParts::load)
         .flags(DENYOOM)

@@ -121,10 +121,10 @@ public final class Footprint {
         : HexFormat.fromHexDigitsToLong(DatasetDigest.of(value, false), 0, 2 * Long.BYTES);
   }
 
-  /** False if the operation is known to merge with whatever precedes it. This parses nothing. */
+  /** False if the operation is known to merge with whatever precedes it. This is quick. */
   public static boolean mayConflict(Operation operation) {
     OperationCommand command = operation.operationCommand();
-    return command == null || !RequestTouches.MERGING.contains(command.rule().update());
+    return command == null || !RequestTouches.merges(operation, command);
   }
 
   public Write write() {

@@ -3,11 +3,12 @@ package io.engramdb.node.region.conflict;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.conflict.Touch.Mode;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +29,7 @@ public final class LossFinder {
   private static final long DEADLINE_TOLERANCE_MS = 1000;
 
   private static final class Cell {
-    final Map<Long, Cell> parts = new HashMap<>(2);
+    final NavigableMap<Long, Cell> parts = new TreeMap<>(Long::compareUnsigned);
     final List<Claim> claims = new ArrayList<>(1);
   }
 
@@ -68,7 +69,9 @@ public final class LossFinder {
         deadlineMs = touch.mode() == Mode.ASSIGN ? touch.content() : Long.MAX_VALUE;
       }
       boolean existed = existing.contains(touch.cell());
-      if (apply(write, touch) && isLate && isWorthClaiming(operation, touch, existed)) {
+      if (touch.mode() == Mode.REMOVE_RANGE) {
+        removeRange(write, touch);
+      } else if (apply(write, touch) && isLate && isWorthClaiming(operation, touch, existed)) {
         claim(new Claim(write, touch, unseenUntil, existed, 1));
       }
     }
@@ -112,6 +115,21 @@ public final class LossFinder {
       }
       parent = cell;
     }
+  }
+
+  private void removeRange(Write write, Touch range) {
+    List<Long> path = range.cell();
+    Cell parent = key;
+    for (long step : path.subList(0, path.size() - 1)) {
+      parent = parent.parts.get(step);
+      if (parent == null) {
+        return;
+      }
+    }
+    Touch removal = new Touch(path, Mode.REMOVE, Touch.UNKNOWN);
+    Map<Long, Cell> removed = parent.parts.subMap(path.getLast(), true, range.content(), true);
+    removed.values().forEach(cell -> overwrite(cell, write, removal));
+    removed.clear();
   }
 
   private static @Nullable Claim removalOf(Cell cell) {

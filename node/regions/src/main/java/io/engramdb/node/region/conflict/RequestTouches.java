@@ -12,6 +12,7 @@ import io.engramdb.node.region.conflict.Touch.Mode;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -21,7 +22,7 @@ import java.util.function.Predicate;
  */
 final class RequestTouches {
   /** These replace nothing. */
-  static final Set<Update> MERGING =
+  private static final Set<Update> MERGING =
       EnumSet.of(Update.MERGES, Update.ADDS_TO_SKETCH, Update.CONSUMES);
 
   /** The first bytes of a SETRANGE are cells. */
@@ -50,6 +51,17 @@ final class RequestTouches {
     } else {
       parse();
     }
+  }
+
+  /** Whether an operation with this command replaces nothing. */
+  static boolean merges(Operation operation, OperationCommand command) {
+    Update update = command.rule().update();
+    return MERGING.contains(update)
+        || (update == Update.ADDS_SAMPLE && !replacesSample(operation.command()));
+  }
+
+  private static boolean replacesSample(Args request) {
+    return request.count() > 4 && request.is(4, "LAST");
   }
 
   List<Touch> touches() {
@@ -84,11 +96,16 @@ final class RequestTouches {
       case SETS_INDEXES -> indexes(Mode.ASSIGN);
       case REMOVES_INDEXES -> indexes(Mode.REMOVE);
       case SETS_CONSECUTIVE_INDEXES -> consecutiveIndexes();
+      case REMOVES_INDEX_RANGES -> indexRanges();
+      case ADDS_SAMPLE -> sample();
+      case REMOVES_SAMPLES -> removeRange('t', position(2, 0), position(3, Long.MAX_VALUE));
+      case SETS_SERIES_OPTIONS -> seriesOptions();
       case ADJUSTS_EXISTING -> touches.add(new Touch(Touch.VALUE, Mode.ADJUST, Touch.UNKNOWN, 1));
       case ADDS_ENTRY -> create(part('x', hash(3)), 4);
       case CREATES_FILTER -> create(part('f', 0), 2);
       case SETS_VECTOR -> setVector();
-      case SETS_VECTOR_ATTRIBUTES -> assign(Touch.below(part('v', hash(2)), 'a'), hash(3));
+      case SETS_VECTOR_ATTRIBUTES ->
+          touches.add(new Touch(Touch.below(part('v', hash(2)), 'a'), Mode.ASSIGN, hash(3), 2));
       case REMOVES_VECTOR -> touches.add(new Touch(part('v', hash(2)), Mode.REMOVE, Touch.UNKNOWN));
       case CONSUMES -> {}
       default -> members(Mode.ADJUST);
@@ -128,14 +145,47 @@ final class RequestTouches {
     int step = mode == Mode.ASSIGN ? 2 : 1;
     for (int word = 2; word < request.count() && !isFull(); word += step) {
       long content = mode == Mode.ASSIGN ? hash(word + 1) : Touch.UNKNOWN;
-      touches.add(new Touch(part('a', request.longOr(word, hash(word))), mode, content));
+      touches.add(new Touch(numbered('a', position(word, 0)), mode, content));
     }
   }
 
   private void consecutiveIndexes() {
-    long first = request.longOr(2, hash(2));
+    long first = position(2, 0);
     for (int word = 3; word < request.count() && !isFull(); word++) {
-      assign(part('a', first + word - 3), hash(word));
+      assign(numbered('a', first + word - 3), hash(word));
+    }
+  }
+
+  private void indexRanges() {
+    for (int word = 2; word + 1 < request.count() && !isFull(); word += 2) {
+      long start = position(word, 0);
+      long end = position(word + 1, 0);
+      boolean descends = Long.compareUnsigned(start, end) > 0;
+      removeRange('a', descends ? end : start, descends ? start : end);
+    }
+  }
+
+  private void removeRange(int kind, long first, long last) {
+    if (Long.compareUnsigned(first, last) <= 0) {
+      touches.add(new Touch(numbered(kind, first), Mode.REMOVE_RANGE, last));
+    }
+  }
+
+  private void sample() {
+    boolean isIncrement = request.count() > 4 && request.is(3, "TIMESTAMP");
+    Mode mode = replacesSample(request) ? Mode.ASSIGN : Mode.ADJUST;
+    touches.add(new Touch(numbered('t', position(isIncrement ? 4 : 2, 0)), mode, hash(3)));
+  }
+
+  /** Each option of TS.ALTER is a cell. */
+  private void seriesOptions() {
+    int word = 2;
+    while (word < request.count() && !isFull()) {
+      int option = word;
+      boolean isLabels = request.is(option, "LABELS");
+      word = isLabels ? request.count() : word + (request.is(option, "IGNORE") ? 3 : 2);
+      long name = hash(request.text(option).toUpperCase(Locale.ROOT));
+      assign(part('o', name), PRESENT + hash(request, option + 1, word));
     }
   }
 
@@ -238,6 +288,20 @@ final class RequestTouches {
   /** The kind keeps the parts of different types apart. */
   private static List<Long> part(int kind, long name) {
     return Touch.below(Touch.VALUE, name * MULTIPLIER + kind);
+  }
+
+  /** A part that a range may contain. */
+  private static List<Long> numbered(int kind, long position) {
+    return Touch.below(part(kind, 0), position);
+  }
+
+  /** An index or a timestamp, which is unsigned. */
+  private long position(int word, long otherwise) {
+    try {
+      return word < request.count() ? Long.parseUnsignedLong(request.text(word)) : otherwise;
+    } catch (NumberFormatException _) {
+      return otherwise;
+    }
   }
 
   private boolean has(String option, int fromWord, int toWord) {

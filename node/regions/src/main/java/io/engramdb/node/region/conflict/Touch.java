@@ -8,7 +8,7 @@ import java.util.List;
  * value such as a field or a JSON path.
  *
  * @param cell a path of hashes. A cell contains those whose path begins with its own
- * @param content a hash of what the cell gets, or the deadline
+ * @param content a hash of what the cell gets, the deadline, or the end of a range
  * @param requiredDepth the operation does nothing unless this many levels of the path exist
  */
 record Touch(List<Long> cell, Mode mode, long content, int requiredDepth) {
@@ -24,6 +24,8 @@ record Touch(List<Long> cell, Mode mode, long content, int requiredDepth) {
   enum Mode {
     ASSIGN,
     REMOVE,
+    /** Removes the cell and its siblings up to the one that the content names, as unsigned. */
+    REMOVE_RANGE,
     /** Assigns only if the cell is absent. */
     CREATE,
     /** Builds on what the cell holds. */

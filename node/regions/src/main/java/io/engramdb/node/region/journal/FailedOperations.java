@@ -1,6 +1,7 @@
 package io.engramdb.node.region.journal;
 
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
@@ -10,6 +11,7 @@ import io.engramdb.node.region.conflict.Write;
 import io.engramdb.node.shard.Shard;
 import java.util.LinkedHashMap;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports own operations that fail when a journal is folded. Each one succeeded when its client
@@ -35,7 +37,8 @@ final class FailedOperations implements Scratch.FailureListener {
   }
 
   @Override
-  public void failed(List<Operation> operations, int index, CommandError error) {
+  public void failed(
+      List<Operation> operations, int index, CommandError error, @Nullable Operation creator) {
     Operation operation = operations.get(index);
     if (operation.stamp().region() != state.ownId || !shard.state().leads()) {
       return;
@@ -52,9 +55,17 @@ final class FailedOperations implements Scratch.FailureListener {
     }
     ModuleTypes types = state.keyspaces.modules().types();
     Footprint lost = Footprint.of(operation, types);
-    if (!failure.followsEviction && (error.code().equals("WRONGTYPE") || !lost.isRepeatable())) {
+    boolean isRepeated = lost.isRepeatable() && !isPreempted(operation, creator);
+    if (!failure.followsEviction && (error.code().equals("WRONGTYPE") || !isRepeated)) {
       log.of(operation.database(), operation.key()).lost(lost.write(), failure.cause, 1);
     }
+  }
+
+  /** Whether a creation has lost its parameters to another kind of write that made the key. */
+  private static boolean isPreempted(Operation operation, @Nullable Operation creator) {
+    return operation.does(Update.CREATES_FILTER)
+        && creator != null
+        && !creator.does(Update.CREATES_FILTER);
   }
 
   /** Blames the nearest write of another region. */

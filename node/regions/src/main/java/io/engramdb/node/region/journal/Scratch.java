@@ -20,7 +20,9 @@ final class Scratch {
 
   /** Learns which of the operations has failed. It must not run any. */
   interface FailureListener {
-    void failed(List<Operation> operations, int index, CommandError error);
+    /** The creator is the last of them that found the key absent; null if none did. */
+    void failed(
+        List<Operation> operations, int index, CommandError error, @Nullable Operation creator);
   }
 
   @Nullable FailureListener onFailure;
@@ -53,11 +55,13 @@ final class Scratch {
       }
       keyspaces.endCommand();
     }
+    Operation creator = null;
     for (int i = 0; i < operations.size(); i++) {
       Operation operation = operations.get(i);
+      creator = database.size() == 0 ? operation : creator;
       CommandError error = runner.run(0, operation.command(), operation.timeMs());
       if (error != null && onFailure != null) {
-        onFailure.failed(operations, i, error);
+        onFailure.failed(operations, i, error, creator);
       }
     }
     return take(database, key);

@@ -30,6 +30,7 @@ class RegionVectorSetsTest {
     "VADD k VALUES 1 2 e, VADD k VALUES 1 3 e, VEMB k e, 3, 1",
     "VSETATTR k e new, VADD k VALUES 1 3 e, VGETATTR k e, new, 0",
     "VSETATTR k e lost, VADD k VALUES 1 3 e SETATTR new, VGETATTR k e, new, 1",
+    "VREM k e, VSETATTR k e lost, EXISTS k, :0, 1",
     "VADD k VALUES 1 2 e, VREM k e, EXISTS k, :0, 1",
     "VADD n VALUES 1 1 x BIN, VADD n VALUES 2 1 1 y, VRANGE n - +, x, 1"
   })
