@@ -22,6 +22,14 @@ public interface ExecutionContext {
 
   ClientState client();
 
+  /** Keeps the client from caching the reply to this read, whose key is the first argument. */
+  default void preventCaching(Args args) {
+    TrackingState tracking = client().tracking;
+    if (tracking != null) {
+      tracking.untrackable = args.bytes(1);
+    }
+  }
+
   /** Whether cluster mode restricts which keys the client's command may reach. */
   default boolean hasClusterLimits() {
     return client().database == 0 && seesOneShard();

@@ -3,6 +3,7 @@ package io.engramdb.node.command;
 import io.engramdb.node.base.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** How one client wants to hear of keys that it has cached (CLIENT TRACKING); plain data. */
 public final class TrackingState {
@@ -39,6 +40,9 @@ public final class TrackingState {
 
   /** The client that invalidations should go to has gone. */
   public boolean brokenRedirect;
+
+  /** The key of the running read, if no later invalidation would say that its reply is stale. */
+  public @Nullable Bytes untrackable;
 
   public TrackingState(long redirect, boolean broadcast, Choice choice, boolean noLoop) {
     this.redirect = redirect;

@@ -179,7 +179,12 @@ final class SortCommands implements CommandFamily {
 
   /** {@code SORT_RO key ...} / as SORT without STORE / no effects / O(n log n). */
   private void sortReadOnly(ExecutionContext cx, Args args, ReplyWriter reply) {
-    sort(cx, args, reply, new Query(cx, args, true));
+    Query query = new Query(cx, args, true);
+    if ((query.by != null && query.by.hasStar())
+        || query.gets.stream().anyMatch(SortPattern::hasStar)) {
+      cx.preventCaching(args);
+    }
+    sort(cx, args, reply, query);
   }
 
   private void sort(ExecutionContext cx, Args args, ReplyWriter reply, Query query) {

@@ -280,6 +280,11 @@ public final class Keyspace {
     return keys.valueIndexes.find(typeName);
   }
 
+  /** The keys whose reads may show something of this entry; see {@link LinkedValue}. */
+  public List<byte[]> linkedKeys(Entry entry) {
+    return keys.valueIndexes.linkedKeys(entry);
+  }
+
   /** Says why the keys of these slots cannot leave the shard without the others, or null. */
   public @Nullable String refuseMove(SlotSet slots) {
     return keys.valueIndexes.refuseMove(key -> slots.contains(slotOf(key, 0, key.length)));

@@ -1,6 +1,7 @@
 package io.engramdb.node.engine;
 
 import io.engramdb.node.engine.value.ByteRange;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,9 @@ public interface ValueIndex {
 
   /** A key of the index loses its value. */
   void remove(ByteRange key);
+
+  /** The keys that a key of the index refers to, and that refer to it. */
+  List<byte[]> linkedKeys(ByteRange key);
 
   /** Says why the keys that pass the test cannot leave the shard without the others, or null. */
   @Nullable String refuseMove(Predicate<byte[]> moves);

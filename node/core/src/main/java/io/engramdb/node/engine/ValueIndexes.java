@@ -4,6 +4,7 @@ import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.Value;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -42,10 +43,19 @@ final class ValueIndexes {
     }
   }
 
+  List<byte[]> linkedKeys(Entry entry) {
+    ValueIndex index = indexOf(entry);
+    return index == null ? List.of() : index.linkedKeys(entry.keyRange());
+  }
+
+  private @Nullable ValueIndex indexOf(Entry entry) {
+    ModuleType type = byType.isEmpty() ? null : entry.moduleType();
+    return type == null ? null : byType.get(type.name());
+  }
+
   /** Call it before a key of any type loses its value, or a cold one its record. */
   void remove(Entry entry) {
-    ModuleType type = byType.isEmpty() ? null : entry.moduleType();
-    ValueIndex index = type == null ? null : byType.get(type.name());
+    ValueIndex index = indexOf(entry);
     if (index != null) {
       sizeBytes -= index.sizeBytes();
       index.remove(entry.keyRange());

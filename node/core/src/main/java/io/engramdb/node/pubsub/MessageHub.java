@@ -63,8 +63,7 @@ public final class MessageHub {
             shard.keyspaces(),
             () -> eventsReplaced || shard.state() == ShardState.LOADING);
     tracking =
-        new TrackingTable(
-            outbox, clients, metrics, shard.memory().budget(), shard.keyspaces()::isHidden);
+        new TrackingTable(outbox, clients, metrics, shard.memory().budget(), shard.keyspaces());
     // Whoever leads next may change what is cached before this node hears of it.
     outbox.attach(tracking::broadcast, tracking::invalidateAll);
   }

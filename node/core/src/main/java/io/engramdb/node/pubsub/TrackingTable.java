@@ -11,6 +11,7 @@ import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.TrackingState;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.KeyPredicate;
+import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.metrics.NodeMetrics;
 import io.engramdb.node.shard.KeyChangeListener;
 import java.util.ArrayList;
@@ -52,8 +53,7 @@ final class TrackingTable implements KeyChangeListener {
   private final LongFunction<@Nullable ConnectedClient> clients;
   private final NodeMetrics metrics;
 
-  /** Keys that a slot move copies or cleans up; no client has cached them. */
-  private final KeyPredicate hidden;
+  private final Keyspaces keyspaces;
 
   /** Numbers of clients by key, the longest remembered first. Numbers may be of the departed. */
   private final Map<Bytes, Set<Long>> readers = new ShrinkingMap<>(LinkedHashMap::new);
@@ -84,8 +84,8 @@ final class TrackingTable implements KeyChangeListener {
       LongFunction<@Nullable ConnectedClient> clients,
       NodeMetrics metrics,
       MemoryBudget budget,
-      KeyPredicate hidden) {
-    this.hidden = hidden;
+      Keyspaces keyspaces) {
+    this.keyspaces = keyspaces;
     maxBytes = budget.heapBytes() / HEAP_SHARE;
     budget.track(MemoryBudget.Use.CLIENTS, this::heapBytes);
     this.outbox = outbox;
@@ -176,6 +176,11 @@ final class TrackingTable implements KeyChangeListener {
     inCommand = false;
     currentId = 0;
     TrackingState state = client.tracking;
+    if (state != null && state.untrackable != null) {
+      invalidateReply(client.id, state, state.untrackable);
+      state.untrackable = null;
+      return;
+    }
     if (state == null || !state.remembers()) {
       return;
     }
@@ -191,6 +196,14 @@ final class TrackingTable implements KeyChangeListener {
     }
     evict();
     count();
+  }
+
+  /** The message follows the reply, so the client does not keep that. */
+  private void invalidateReply(long id, TrackingState state, Bytes key) {
+    ConnectedClient reader = clients.apply(id);
+    if (reader != null) {
+      send(reader, state, new Invalidation(List.of(key)));
+    }
   }
 
   /** Receives the places of the keys of a request. */
@@ -236,9 +249,15 @@ final class TrackingTable implements KeyChangeListener {
   @Override
   public void changing(int database, Entry entry) {
     byte[] key = entry.key();
-    if (hidden.test(database, key)) {
+    // No client has cached a key that a slot move copies or cleans up.
+    if (keyspaces.isHidden(database, key)) {
       return;
     }
+    invalidate(key);
+    keyspaces.database(database).linkedKeys(entry).forEach(this::invalidate);
+  }
+
+  private void invalidate(byte[] key) {
     Bytes name = Bytes.wrap(key);
     invalidateReaders(name, true);
     if (!broadcasts.isEmpty()) {

@@ -124,7 +124,7 @@ final class AccessTracker implements KeyspaceObserver {
   @Override
   public void changing(int database, Entry entry) {
     markDirty(database, entry.hash());
-    watched.changed(database, entry);
+    watched.changed(keyspaces, database, entry);
     changes.changing(database, entry);
   }
 
@@ -166,7 +166,7 @@ final class AccessTracker implements KeyspaceObserver {
 
   @Override
   public void rewritten(int database, Entry entry) {
-    watched.changed(database, entry);
+    watched.changed(keyspaces, database, entry);
     changes.changing(database, entry);
   }
 

@@ -50,12 +50,17 @@ public final class WatchedKeys {
     all.remove(transaction);
   }
 
-  /** A key changes. */
-  void changed(int database, Entry entry) {
+  /** A key changes, and with it what its linked keys show. */
+  void changed(Keyspaces keyspaces, int database, Entry entry) {
     if (watchers.isEmpty()) {
       return;
     }
-    List<TransactionState> list = watchers.get(new WatchedKey(database, Bytes.wrap(entry.key())));
+    changed(database, entry.key());
+    keyspaces.database(database).linkedKeys(entry).forEach(key -> changed(database, key));
+  }
+
+  private void changed(int database, byte[] key) {
+    List<TransactionState> list = watchers.get(new WatchedKey(database, Bytes.wrap(key)));
     if (list != null) {
       for (TransactionState transaction : list) {
         transaction.broken = true;

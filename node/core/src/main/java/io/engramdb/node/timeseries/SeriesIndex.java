@@ -234,6 +234,14 @@ final class SeriesIndex implements ValueIndex {
   }
 
   @Override
+  public List<byte[]> linkedKeys(ByteRange key) {
+    Member member = find(members, key);
+    return member == null || member.linkedKeys.isEmpty()
+        ? List.of()
+        : member.linkedKeys.stream().filter(other -> namesKey(other, member.key)).toList();
+  }
+
+  @Override
   public @Nullable String refuseMove(Predicate<byte[]> moves) {
     List<String> reasons = new ArrayList<>(1);
     members.forEachWhile(

@@ -56,10 +56,13 @@ class SeriesKeysTest {
   }
 
   @Test
-  void aWatchedDestinationChangesWhenItsBucketCloses() {
+  void aWatchedDestinationChangesWithItsSource() {
     series.run("TS.CREATE a; TS.CREATE b; TS.CREATERULE a b AGGREGATION sum 10");
-    assertEquals("+OK|:1|+OK|*0|", series.ask("WATCH b; TS.ADD a 1 1; MULTI; EXEC"));
+    assertEquals("+OK|:1|+OK|*-1|", series.ask("WATCH b; TS.ADD a 1 1; MULTI; EXEC"));
     assertEquals("+OK|:10|+OK|*-1|", series.ask("WATCH b; TS.ADD a 10 1; MULTI; EXEC"));
+    assertEquals("+OK|:1|+OK|*-1|", series.ask("WATCH b; DEL a; MULTI; EXEC"));
+    series.run("TS.CREATE a");
+    assertEquals("+OK|:1|+OK|*0|", series.ask("WATCH b; TS.ADD a 1 1; MULTI; EXEC"));
   }
 
   @Test

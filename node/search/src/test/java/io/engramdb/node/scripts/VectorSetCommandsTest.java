@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.MemoryBudget.Use;
 import io.engramdb.node.command.Args;
@@ -151,11 +152,14 @@ class VectorSetCommandsTest {
     load(1000, 8, 4);
     long clientBytes = set.shard.budget().usedBytes(Use.CLIENTS);
     String filter = ".n\tin[" + "-1,".repeat(1600) + "777]";
+    TrackingState tracking = new TrackingState(0, false, TrackingState.Choice.ALL, false);
+    set.shard.client().tracking = tracking;
     Reply reply =
         await(
             "VSIM k ELE e0 FILTER " + filter,
             () -> assertNull(set.shard.replicate("VREM", "k", "e777")));
     assertEquals("[\"e777\"]", reply.toString());
+    assertEquals(Bytes.utf8("k"), tracking.untrackable);
     assertEquals("0", set.run("VISMEMBER k e777").text());
     assertEquals(clientBytes, set.shard.budget().usedBytes(Use.CLIENTS));
   }
@@ -169,9 +173,6 @@ class VectorSetCommandsTest {
     set.run("MULTI");
     set.run(request);
     assertTrue(set.run("EXEC").toString().contains("would block the shard for too long"));
-    set.shard.client().tracking = new TrackingState(0, false, TrackingState.Choice.ALL, false);
-    assertTrue(set.run(request).toString().contains("would block the shard for too long"));
-    set.shard.client().tracking = null;
     assertEquals("", set.shard.run(VectorShard.args(request)));
   }
 

@@ -8,6 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Clients that cache hear of changes; with {@code -Doracle=PORT} what both can show is asked of the
@@ -148,6 +150,46 @@ class TrackingTest extends ServerClients {
             + " must not overlap.|");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "ts.get k latest, ts.add source 2 1",
+    "ts.range k - + latest, ts.del source 1 1",
+    "ts.get k latest, set source x",
+    "ts.get k latest, pexpire source 1",
+    "ts.info k, del source"
+  })
+  void aRulesSourceInvalidatesItsDestination(String read, String write) throws Exception {
+    assumeFalse(oracle, "needs time series");
+    RespSocket reader = client3();
+    RespSocket listener = client3();
+    RespSocket writer = clientWithRule();
+    expect(listener, "client tracking on bcast prefix k", "+OK|");
+    expect(reader, "client tracking on", "+OK|");
+    reader.ask(read);
+    writer.ask(write);
+    expectMore(reader, INVALID_K);
+    expectMore(listener, INVALID_K);
+  }
+
+  private RespSocket clientWithRule() throws Exception {
+    RespSocket client = client();
+    expect(client, "ts.create source", "+OK|", "ts.create k", "+OK|");
+    expect(client, "ts.createrule source k aggregation sum 10", "+OK|", "ts.add source 1 1", ":1|");
+    return client;
+  }
+
+  @Test
+  void aSortByOtherKeysIsInvalidatedAtOnce() throws Exception {
+    assumeFalse(oracle, "Redis leaves it cached");
+    RespSocket reader = client3();
+    expect(reader, "rpush k 1", ":1|", "client tracking on", "+OK|");
+    expect(reader, "sort_ro k by w*", "*1|$1|1|");
+    expectMore(reader, INVALID_K);
+    expect(reader, "sort_ro k get v*", "*1|_|");
+    expectMore(reader, INVALID_K);
+    expect(reader, "sort_ro k by nosort get #", "*1|$1|1|", "ping", "+PONG|");
+  }
+
   @Test
   void aFlushInvalidatesEverything() throws Exception {
     RespSocket reader = client3();
@@ -261,6 +303,21 @@ class TrackingTest extends ServerClients {
     while (local.onLoop(() -> local.keyCount()) != count) {
       Eventually.pause();
     }
+  }
+
+  @Test
+  void aReadOfAnOpenBucketWaitsForItsSource() throws Exception {
+    assumeFalse(oracle, "needs a server in this process");
+    RespSocket reader = client();
+    RespSocket writer = clientWithRule();
+    stopLog(true);
+    writer.send("ts.add source 2 5\r\nset marker 1\r\n");
+    awaitKeys(3);
+    reader.send("ts.get k latest\r\n");
+    local.roundTrip();
+    assertEquals(0, reader.in().available(), "a sample that is not committed was shown");
+    stopLog(false);
+    expectMore(reader, "*2|:0|+6|");
   }
 
   @Test

@@ -35,6 +35,8 @@ final class SimilarityCommand implements CommandFamily {
     if (resumed != null) {
       // The lookup holds the reply until the changes that the search has seen are committed.
       var _ = context.db().find(args.array(), args.offset(1), args.length(1));
+      // An invalidation during the pause has preceded the reply.
+      context.preventCaching(args);
       resumed.write(reply);
       return;
     }
@@ -50,8 +52,7 @@ final class SimilarityCommand implements CommandFamily {
     var search = new SimilaritySearch(set, new SimilarityRequest(args, set, memory));
     memory.reserve(search.heapBytes());
     search.begin(set);
-    // An invalidation during a pause would precede the reply, which the client would then cache.
-    boolean mayPause = context.mayDefer() && context.client().tracking == null;
+    boolean mayPause = context.mayDefer();
     if (search.scan(mayPause ? FIRST_SLICE_WORK : Work.LIMIT)) {
       search.write(reply);
     } else if (mayPause) {
