@@ -26,6 +26,9 @@ public final class OperationCommand {
   private static final List<String> OPTIONS = List.of("NX", "XX", "GT", "LT", "CH", "INCR");
   private static final int MAX_NAME_BYTES = 32;
 
+  /** The commands on data, for tools and snapshot loads, which have no shard. */
+  public static final CommandTable TABLE = dataTable();
+
   private static final Map<Bytes, OperationCommand> BY_NAME = fromTable();
 
   public static final OperationCommand PEXPIREAT = named("pexpireat");
@@ -45,12 +48,15 @@ public final class OperationCommand {
     this.rule = rule;
   }
 
-  /** Uses a table of its own, because tools decode operations without a shard. */
-  private static Map<Bytes, OperationCommand> fromTable() {
+  private static CommandTable dataTable() {
     CommandTable.Builder table = new CommandTable.Builder();
     AllCommands.dataFamilies(new ValueLimits()).forEach(table::include);
+    return table.build();
+  }
+
+  private static Map<Bytes, OperationCommand> fromTable() {
     Map<Bytes, OperationCommand> commands = new HashMap<>();
-    for (CommandSpec spec : table.build().all()) {
+    for (CommandSpec spec : TABLE.all()) {
       RegionRule rule = spec.regionRule();
       if (rule != null) {
         commands.put(Bytes.wrap(spec.nameBytes()), new OperationCommand(spec, rule));

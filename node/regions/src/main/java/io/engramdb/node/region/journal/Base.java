@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,6 +153,11 @@ final class Base {
     } else {
       ValuePieces.join(value, piece);
     }
+  }
+
+  /** As {@link #addPiece}, for a step that gets the value so far. */
+  void extend(Function<@Nullable Value, Value> step) {
+    value = step.apply(value);
   }
 
   void addNames(Map<Bytes, Stamp> members) {

@@ -40,6 +40,9 @@ final class Difference {
   /** A smaller patch is not compared with a replacement. */
   private static final int SMALL_PATCH_BYTES = 1024;
 
+  /** A larger module value is replaced if little of it remains. */
+  private static final int MAX_COMPARED_BYTES = 1 << 20;
+
   /** Each takes a comparison of the lists. */
   private static final int MAX_TRIED_REMOVALS = 8;
 
@@ -204,6 +207,10 @@ final class Difference {
   }
 
   private boolean patchModuleValue(ModuleValue live, ModuleValue value) {
+    // Comparing could take a copy of a divisible value that fills the shard.
+    if (live.sizeBytes() > Math.max(MAX_COMPARED_BYTES, 4 * value.sizeBytes())) {
+      return false;
+    }
     List<byte[][]> changes = value.commandsFrom(key, live);
     if (changes == null) {
       return Arrays.equals(ValueDump.encode(live), ValueDump.encode(value));

@@ -162,8 +162,7 @@ final class JournalPager {
 
   /** The next operation on the key reads the journal again, however full memory is then. */
   private boolean fitsBack(Journal journal, MemoryBudget budget) {
-    return journal.chargedBytes <= budget.capacityBytes() - budget.dataLimitBytes()
-        && !journals.isTooLargeToSave(journal);
+    return journal.chargedBytes <= budget.capacityBytes() - budget.dataLimitBytes();
   }
 
   private boolean isIdle(Journal journal) {

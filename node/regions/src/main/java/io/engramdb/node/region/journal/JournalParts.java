@@ -1,8 +1,7 @@
 package io.engramdb.node.region.journal;
 
-import static java.util.Objects.requireNonNull;
-
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.rdb.ValueDump;
@@ -11,6 +10,7 @@ import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.journal.JournalRows.Writer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * value       1, or 3 for the anchor: the DUMP payload of the next of its {@link ValuePieces}
  * names       2, or 4 for the anchor: for each named member: member, stamp
  * operations  5: their bodies
+ * command     6, or 7 for the anchor: the words of the next command that builds a divisible value
  * </pre>
  */
 final class JournalParts {
@@ -38,30 +39,34 @@ final class JournalParts {
   private static final int ANCHOR_VALUE = 3;
   private static final int ANCHOR_NAMES = 4;
   private static final int OPERATIONS = 5;
+  private static final int BASE_COMMAND = 6;
+  private static final int ANCHOR_COMMAND = 7;
 
   /** A PART row that has been read. */
   record Part(int database, Bytes key, Consumer<Journal> addition) {}
 
   private final Journal journal;
   private final int partBytes;
+  private final ModuleTypes types;
   private final Consumer<byte[]> rows;
 
-  private JournalParts(Journal journal, int partBytes, Consumer<byte[]> rows) {
+  private JournalParts(Journal journal, int partBytes, ModuleTypes types, Consumer<byte[]> rows) {
     this.journal = journal;
     this.partBytes = partBytes;
+    this.types = types;
     this.rows = rows;
   }
 
   /** Emits the rows of a journal of any size. */
-  static void write(Journal journal, int partBytes, Consumer<byte[]> rows) {
+  static void write(Journal journal, int partBytes, ModuleTypes types, Consumer<byte[]> rows) {
     if (journal.sizeBytes() <= partBytes) {
       rows.accept(JournalRows.ofJournal(journal));
       return;
     }
     rows.accept(JournalRows.ofJournal(journal.outline(Base::outline)));
-    JournalParts parts = new JournalParts(journal, partBytes, rows);
-    parts.writeBase(journal.base, BASE_VALUE, BASE_NAMES);
-    parts.writeBase(anchorOf(journal), ANCHOR_VALUE, ANCHOR_NAMES);
+    JournalParts parts = new JournalParts(journal, partBytes, types, rows);
+    parts.writeBase(journal.base, BASE_VALUE, BASE_COMMAND, BASE_NAMES);
+    parts.writeBase(anchorOf(journal), ANCHOR_VALUE, ANCHOR_COMMAND, ANCHOR_NAMES);
     parts.writeAll(OPERATIONS, journal.operations(), (out, each) -> out.bytes(each.body()));
   }
 
@@ -69,13 +74,16 @@ final class JournalParts {
     return journal.spill == null ? null : journal.spill.anchor;
   }
 
-  private void writeBase(@Nullable Base base, int valueKind, int namesKind) {
+  private void writeBase(@Nullable Base base, int valueKind, int commandKind, int namesKind) {
     if (base == null) {
       return;
     }
-    if (!base.isEmpty()) {
+    Value value = base.value();
+    if (value != null && types.isDivisible(value) && value.sizeBytes() > partBytes) {
+      DividedValues.divide(journal.key, value, types, words -> writeCommand(commandKind, words));
+    } else if (value != null && !base.isEmpty()) {
       ValuePieces.split(
-          requireNonNull(base.value()),
+          value,
           partBytes,
           piece -> rows.accept(begin(valueKind).bytes(ValueDump.encode(piece)).toArray()));
     }
@@ -86,6 +94,12 @@ final class JournalParts {
           named.entrySet(),
           (out, name) -> out.bytes(name.getKey().array()).stamp(name.getValue()));
     }
+  }
+
+  private void writeCommand(int kind, byte[][] words) {
+    Writer out = begin(kind);
+    Arrays.stream(words).forEach(out::bytes);
+    rows.accept(out.toArray());
   }
 
   private <T> void writeAll(int kind, Iterable<T> items, BiConsumer<Writer, T> encoder) {
@@ -115,6 +129,16 @@ final class JournalParts {
             Value piece = JournalRows.decode(JournalRows.bytes(in), types);
             yield journal -> baseOf(journal, kind).addPiece(piece);
           }
+          case BASE_COMMAND, ANCHOR_COMMAND -> {
+            List<byte[]> words = new ArrayList<>();
+            do {
+              words.add(JournalRows.bytes(in));
+            } while (in.hasRemaining());
+            Args command = Args.of(words.toArray(byte[][]::new));
+            yield journal ->
+                baseOf(journal, kind)
+                    .extend(begun -> DividedValues.extend(key, begun, command, types));
+          }
           case BASE_NAMES, ANCHOR_NAMES -> {
             Map<Bytes, Stamp> names = new HashMap<>();
             while (in.hasRemaining()) {
@@ -134,7 +158,7 @@ final class JournalParts {
   }
 
   private static Base baseOf(Journal journal, int kind) {
-    Base base = kind < ANCHOR_VALUE ? journal.base : anchorOf(journal);
+    Base base = kind < ANCHOR_VALUE || kind == BASE_COMMAND ? journal.base : anchorOf(journal);
     if (base == null) {
       throw new IllegalArgumentException("a part of a base that the journal lacks");
     }

@@ -401,7 +401,8 @@ final class JournalState implements KeyedState {
       if (!peerVersions.isEmpty()) {
         rows.add(JournalRows.ofVersions(peerVersions));
       }
-      journals.forEachInMemory(each -> JournalParts.write(each, journals.partBytes, rows::add));
+      journals.forEachInMemory(
+          each -> JournalParts.write(each, journals.partBytes, journals.types(), rows::add));
       PagedJournals paged = journals.paged();
       if (paged != null) {
         try (PagedJournals.Rows onDisk = paged.rows(SlotSet.ALL)) {

@@ -1,13 +1,12 @@
 package io.engramdb.node.region.journal;
 
-import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.OverflowStore;
 import io.engramdb.node.engine.dict.ByteHash;
 import io.engramdb.node.engine.dict.Dictionary;
-import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.region.Stamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,18 +64,8 @@ final class JournalTable {
     this.logTime = logTime;
   }
 
-  /**
-   * Whether the base is a divisible value that the heap has no room to encode as one payload. Local
-   * writes cannot create such a base, but an expiry can.
-   */
-  boolean isTooLargeToSave(Journal journal) {
-    Value value = journal.base == null ? null : journal.base.value();
-    if (value == null || !keyspaces.modules().types().isDivisible(value)) {
-      return false;
-    }
-    OverflowStore store = keyspaces.overflow();
-    MemoryBudget budget = store == null ? MemoryBudget.ofHeap() : store.budget();
-    return value.sizeBytes() > budget.valueLimitBytes();
+  ModuleTypes types() {
+    return keyspaces.modules().types();
   }
 
   /** The journals in memory and on disk. */
@@ -177,8 +166,7 @@ final class JournalTable {
 
   private @Nullable Journal pageIn(int database, byte[] key, @Nullable Stamp obsoleteAt) {
     PagedJournals disk = paged();
-    PagedJournals.Taken taken =
-        disk == null ? null : disk.take(database, key, obsoleteAt, keyspaces.modules().types());
+    PagedJournals.Taken taken = disk == null ? null : disk.take(database, key, obsoleteAt, types());
     if (disk == null || taken == null) {
       return null;
     }
@@ -201,7 +189,8 @@ final class JournalTable {
       paged = new PagedJournals(store.newTable());
     }
     JournalWalk saving = walk != null && walk.claim(journal) ? walk : null;
-    JournalSummary summary = paged.add(journal, partBytes, saving == null ? _ -> {} : saving::add);
+    JournalSummary summary =
+        paged.add(journal, partBytes, types(), saving == null ? _ -> {} : saving::add);
     remove(journal);
     SettleQueue.remove(journal);
     journal.discard();

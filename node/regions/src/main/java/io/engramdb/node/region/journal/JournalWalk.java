@@ -2,9 +2,8 @@ package io.engramdb.node.region.journal;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.KeyedState;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.function.Consumer;
+import io.engramdb.node.engine.value.ModuleTypes;
+import io.engramdb.node.engine.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,21 +52,23 @@ final class JournalWalk implements KeyedState.Walk {
       return;
     }
     int partBytes = table.partBytes;
-    if (table.isTooLargeToSave(journal)) {
-      sink.addLater(JournalWalk::refuse, 0);
-    } else if (journal.chargedBytes > JournalTable.LARGE_BYTES) {
+    ModuleTypes types = table.types();
+    if (journal.chargedBytes > JournalTable.LARGE_BYTES) {
       Journal copy = journal.copy();
-      sink.addLater(rows -> JournalParts.write(copy, partBytes, rows), journal.chargedBytes);
+      long heldBytes =
+          journal.chargedBytes
+              - sharedBytes(journal.base, types)
+              - sharedBytes(journal.spill == null ? null : journal.spill.anchor, types);
+      sink.addLater(rows -> JournalParts.write(copy, partBytes, types, rows), heldBytes);
     } else {
-      JournalParts.write(journal, partBytes, sink::add);
+      JournalParts.write(journal, partBytes, types, sink::add);
     }
   }
 
-  /** Fails this snapshot instead of the process. A later one finds the journal closed. */
-  private static void refuse(Consumer<byte[]> rows) {
-    throw new UncheckedIOException(
-        new IOException(
-            "a journal holds a value that is too large to be saved until it is stable"));
+  /** The copy of a divisible value takes no memory of its own. */
+  private static long sharedBytes(@Nullable Base base, ModuleTypes types) {
+    Value value = base == null ? null : base.value();
+    return value != null && types.isDivisible(value) ? value.sizeBytes() : 0;
   }
 
   @Override

@@ -81,13 +81,14 @@ final class PagedJournals {
   }
 
   /** Writes a journal, and also passes each row to {@code copies}, in their order. */
-  JournalSummary add(Journal journal, int partBytes, Consumer<byte[]> copies) {
+  JournalSummary add(Journal journal, int partBytes, ModuleTypes types, Consumer<byte[]> copies) {
     byte[] id = idOf(journal.database, journal.key);
     byte[][] first = {NOTHING};
     int[] rows = {0};
     JournalParts.write(
         journal,
         partBytes,
+        types,
         row -> {
           copies.accept(row);
           if (rows[0] == 0) {

@@ -11,8 +11,9 @@ import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspaces;
 
 /**
- * Refuses writes that name a very large value of a divisible type. A PUT and a saved journal hold
- * such a value as one payload, which no other region could refuse. Deleting it needs neither.
+ * Refuses writes that name a very large value of a divisible type. A PUT holds such a value as one
+ * payload, and a snapshot stores it twice while it has a base. No other region could refuse that.
+ * Deleting or overwriting it needs neither.
  */
 record OversizedKeys(Keyspaces keyspaces, MemoryBudget budget) {
   /** Leaves room for a payload that is larger than the value, and for other regions' additions. */
@@ -26,11 +27,11 @@ record OversizedKeys(Keyspaces keyspaces, MemoryBudget budget) {
   void check(CommandSpec spec, Args args, int database) {
     long growingBytes = Math.min(budget.heapBytes() / HEAP_DIVISOR, MAX_GROWING_BYTES);
     long limitBytes = (spec.has(CommandFlag.DENYOOM) ? 1 : SHRINKING_FACTOR) * growingBytes;
-    if (keyspaces.largest().divisibleBytes() <= limitBytes) {
+    if (keyspaces.largest().divisibleBytes() <= limitBytes || Replacements.isPlainSet(spec, args)) {
       return;
     }
     for (KeySpec keys : spec.keys()) {
-      if (!keys.flags().contains(KeyFlag.RM)) {
+      if (!keys.flags().contains(KeyFlag.RM) && !keys.flags().contains(KeyFlag.OW)) {
         keys.visit(args, place -> check(database, args, place, limitBytes));
       }
     }

@@ -40,6 +40,14 @@ final class Replacements {
     };
   }
 
+  /** Whether it is a SET with at most a deadline. */
+  static boolean isPlainSet(CommandSpec spec, Args request) {
+    return spec.replaces() == Replaces.WITH_SET_OPTIONS
+        && (request.count() == SET_OPTIONS_WORD
+            || (request.count() == SET_OPTIONS_WORD + 2
+                && isOneOf(request, SET_OPTIONS_WORD, TIMES)));
+  }
+
   /** The operations of a conditional write, which may be malformed. Empty for any other. */
   static List<Args> operations(CommandSpec spec, Args request, Keyspace keys, long nowMs) {
     return switch (spec.replaces()) {

@@ -11,10 +11,12 @@ import io.engramdb.node.region.Operation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** No row grows with its journal. */
 class JournalPartsTest {
@@ -69,6 +71,24 @@ class JournalPartsTest {
     List<Operation> all = RegionPair.ownOperations(a);
     all.addAll(RegionPair.ownOperations(pair.b));
     assertEquals(Data.ofOneServer(all, a.primary.nowMs()), Data.of(a.replica));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"ARINSERT k %", "TS.ADD k # #.7 RETENTION 200 ENCODING UNCOMPRESSED LABELS l v"})
+  void anExpiredDivisibleValueIsStoredAsCommands(String request) {
+    repeat(1, request);
+    a.run("PEXPIRE k 1000");
+    pair.converge();
+    pair.b.run("PERSIST k");
+    Map<String, String> extended = Data.of(pair.b.primary.keyspaces());
+    pair.advance(2000);
+    assertEquals(":0", a.run("EXISTS k"));
+    a.commit();
+    RegionShard.stateOf(a.replica).journals.partBytes = PART_BYTES;
+    a.failOver(a.primary.nowMs());
+    pair.converge();
+    assertEquals(extended, Data.of(a.replica));
   }
 
   @Test

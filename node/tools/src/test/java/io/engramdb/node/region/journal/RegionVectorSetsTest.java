@@ -43,6 +43,21 @@ class RegionVectorSetsTest {
   }
 
   @Test
+  void aBaseIsStoredAsCommands() {
+    pair.converge();
+    pair.a.run("VADD k REDUCE 2 VALUES 3 1 7 1 e SETATTR a");
+    pair.converge();
+    pair.b.run("VADD k REDUCE 2 VALUES 3 4 5 6 late");
+    pair.advance(5);
+    pair.a.run("VADD k REDUCE 2 VALUES 3 1 2 3 own");
+    pair.a.commit();
+    RegionShard.stateOf(pair.a.replica).journals.partBytes = 1;
+    pair.a.failOver(pair.a.primary.nowMs());
+    pair.converge();
+    assertEquals("e late own", pair.a.run("VRANGE k - +"));
+  }
+
+  @Test
   void aConflictDoesNotLogTheSet() {
     pair.converge();
     for (int i = 0; i < 200; i++) {
