@@ -2,9 +2,14 @@ package io.engramdb.node.region.journal;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.StreamGroup;
+import io.engramdb.node.engine.value.StreamId;
+import io.engramdb.node.engine.value.StreamValue;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.shard.ReplayExecutor;
@@ -75,6 +80,31 @@ class JournalFormatTest {
     assertEquals(START_MS + 20, journal(state, "expired").operations().getLast().timeMs());
     assertEquals(2, state.journals.size());
     assertEquals(0, replayed.keyCount());
+  }
+
+  /** The log has {@code XADD s UNREAD 1-1 f late}, after a group was created at 5-1. */
+  @Test
+  void anUnreadEntryReplaysAsUndelivered() throws IOException {
+    Keyspaces replayed = Features.installed().attach(new Keyspaces(1, null));
+    ReplayExecutor replay = new ReplayExecutor(RegionShard.TABLE, replayed);
+    stored("unread-log-3.hex").forEach(record -> replay.apply(1, record));
+
+    StreamValue stream = (StreamValue) replayed.database(0).inspect(new byte[] {'s'}).peekValue();
+    assertEquals(2, stream.length());
+    StreamGroup group = stream.group(Bytes.utf8("g"));
+    assertEquals(1, group.pendingCount());
+    assertTrue(group.pending(new StreamId(1, 1)).isUndelivered());
+  }
+
+  /** The rows have the base of an expired array as the commands of its divider. */
+  @Test
+  void theStoredCommandsBuildTheirBase() throws IOException {
+    JournalState state = RegionShard.stateOf(Features.installed().attach(new Keyspaces(1, null)));
+    state.loadRows(new ArrayList<>(stored("journal-commands-3.hex")));
+
+    assertEquals(
+        "{\"next\":\"1\",\"elements\":[[\"0\",\"YQ==\"]]}",
+        new String(((ModuleValue) journal(state, "k").base.value()).describe(), US_ASCII));
   }
 
   private static Journal journal(JournalState state, String key) {
