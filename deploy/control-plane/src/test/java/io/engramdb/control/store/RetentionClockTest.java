@@ -1,9 +1,16 @@
 package io.engramdb.control.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
@@ -70,6 +77,23 @@ class RetentionClockTest {
   void followsAClockThatIsSetBack() {
     error = YEARS.negated();
     assertEquals(after(HOUR), trueTime.minus(YEARS));
+  }
+
+  /** The file has the row as the first release with this clock stored it. Never regenerate it. */
+  @Test
+  void continuesFromAStoredReading() throws IOException, SQLException {
+    stop();
+    directory = Files.createDirectory(directory.resolve("stored"));
+    try (InputStream fixture = getClass().getResourceAsStream("/store-v2-clock.sql");
+        Connection database =
+            DriverManager.getConnection("jdbc:sqlite:" + directory.resolve("control.db"));
+        Statement statement = database.createStatement()) {
+      statement.executeUpdate(new String(fixture.readAllBytes(), UTF_8));
+    }
+    error = YEARS;
+    start();
+    assertEquals(after(HOUR), trueTime);
+    assertEquals(after(HOUR), trueTime.plus(YEARS));
   }
 
   private Instant after(Duration time) {
