@@ -1,6 +1,6 @@
 package io.engramdb.node.search.suggest;
 
-import java.util.ArrayList;
+import io.engramdb.node.search.model.Branches;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * snapshots share all other nodes.
  */
 final class Node extends Subtree {
-  private static final int FANOUT = 32;
+  private static final Branches<Subtree> TREE =
+      new Branches<>(Subtree[]::new, Node::new, branch -> ((Node) branch).children);
   private static final int MAX_LENGTHS = 64;
 
   final Subtree[] children;
@@ -61,15 +62,7 @@ final class Node extends Subtree {
 
   /** Builds a tree from distinct entries in their order. */
   static @Nullable Node of(List<? extends Subtree> level) {
-    if (level.isEmpty()) {
-      return null;
-    }
-    List<Node> parents = new ArrayList<>(level.size() / FANOUT + 1);
-    for (int from = 0; from < level.size(); from += FANOUT) {
-      int to = Math.min(level.size(), from + FANOUT);
-      parents.add(new Node(level.subList(from, to).toArray(Subtree[]::new)));
-    }
-    return parents.size() == 1 ? parents.getFirst() : of(parents);
+    return level.isEmpty() ? null : (Node) TREE.build(level);
   }
 
   /** Returns the first entry that passes a test, which all later entries must pass too. */
@@ -111,10 +104,10 @@ final class Node extends Subtree {
     if (height == 1) {
       boolean replaces =
           index < children.length && Suggestion.compare(children[index].first(), entry) == 0;
-      return split(splice(children, index, replaces ? 1 : 0, entry));
+      return TREE.split(TREE.splice(children, index, replaces ? 1 : 0, entry));
     }
     index = Math.min(index, children.length - 1);
-    return split(splice(children, index, 1, ((Node) children[index]).put(entry)));
+    return TREE.split(TREE.splice(children, index, 1, ((Node) children[index]).put(entry)));
   }
 
   /** Returns the root of a tree without one of this tree's entries; null if that is empty. */
@@ -126,39 +119,13 @@ final class Node extends Subtree {
     return rest.length == 1 && rest[0] instanceof Node only ? only : new Node(rest);
   }
 
-  /** Returns the remaining children. A child that gets small joins a neighbor. */
+  /** Returns the remaining children. */
   private Subtree[] remove(Suggestion entry) {
     int index = indexFor(entry);
     if (height == 1) {
-      return splice(children, index, 1);
+      return TREE.splice(children, index, 1);
     }
-    Subtree[] rest = ((Node) children[index]).remove(entry);
-    if (rest.length >= FANOUT / 4 || children.length == 1) {
-      return splice(children, index, 1, split(rest));
-    }
-    Subtree[] neighbor = ((Node) children[index == 0 ? 1 : index - 1]).children;
-    Subtree[] joined = splice(neighbor, index == 0 ? 0 : neighbor.length, 0, rest);
-    return splice(children, Math.max(0, index - 1), 2, split(joined));
-  }
-
-  /** Distributes subtrees over at most two nodes. */
-  private static Subtree[] split(Subtree[] items) {
-    if (items.length <= FANOUT) {
-      return items.length == 0 ? items : new Subtree[] {new Node(items)};
-    }
-    int half = items.length / 2;
-    return new Subtree[] {
-      new Node(Arrays.copyOf(items, half)), new Node(Arrays.copyOfRange(items, half, items.length))
-    };
-  }
-
-  private static Subtree[] splice(Subtree[] items, int index, int removed, Subtree... added) {
-    Subtree[] result = new Subtree[items.length - removed + added.length];
-    System.arraycopy(items, 0, result, 0, index);
-    System.arraycopy(added, 0, result, index, added.length);
-    int tail = index + removed;
-    System.arraycopy(items, tail, result, index + added.length, items.length - tail);
-    return result;
+    return TREE.shrink(children, index, ((Node) children[index]).remove(entry));
   }
 
   void forEach(Consumer<Suggestion> action) {

@@ -1,7 +1,6 @@
 package io.engramdb.node.search.vectorset;
 
-import java.util.ArrayList;
-import java.util.Arrays;
+import io.engramdb.node.search.model.Branches;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * child. A change copies one path, so copies and snapshots share all other branches.
  */
 final class Branch extends Subtree {
-  private static final int FANOUT = 32;
+  private static final Branches<Subtree> TREE =
+      new Branches<>(Subtree[]::new, Branch::new, branch -> ((Branch) branch).children);
 
   final Subtree[] children;
   private final Element last;
@@ -30,12 +30,7 @@ final class Branch extends Subtree {
 
   /** Builds a tree from at least one element. They are distinct and sorted. */
   static Branch of(List<? extends Subtree> level) {
-    List<Branch> parents = new ArrayList<>(level.size() / FANOUT + 1);
-    for (int from = 0; from < level.size(); from += FANOUT) {
-      int to = Math.min(level.size(), from + FANOUT);
-      parents.add(new Branch(level.subList(from, to).toArray(Subtree[]::new)));
-    }
-    return parents.size() == 1 ? parents.getFirst() : of(parents);
+    return (Branch) TREE.build(level);
   }
 
   /** The first child that does not end before the name, or else the last child. */
@@ -79,10 +74,11 @@ final class Branch extends Subtree {
   private Subtree[] put(Element element) {
     int index = indexFor(element.name);
     if (children[index] instanceof Branch branch) {
-      return divide(splice(children, index, 1, branch.put(element)));
+      return TREE.split(TREE.splice(children, index, 1, branch.put(element)));
     }
     int order = Element.compare(children[index].last(), element);
-    return divide(splice(children, order < 0 ? index + 1 : index, order == 0 ? 1 : 0, element));
+    return TREE.split(
+        TREE.splice(children, order < 0 ? index + 1 : index, order == 0 ? 1 : 0, element));
   }
 
   /** Returns a tree without one of this tree's elements, which must not be its only one. */
@@ -91,40 +87,13 @@ final class Branch extends Subtree {
     return rest.length == 1 && rest[0] instanceof Branch only ? only : new Branch(rest);
   }
 
-  /** Returns the remaining children. A child that gets small joins its neighbour. */
+  /** Returns the remaining children. */
   private Subtree[] remove(Element element) {
     int index = indexFor(element.name);
     if (!(children[index] instanceof Branch branch)) {
-      return splice(children, index, 1);
+      return TREE.splice(children, index, 1);
     }
-    Subtree[] rest = branch.remove(element);
-    if (rest.length >= FANOUT / 4 || children.length == 1) {
-      return splice(children, index, 1, divide(rest));
-    }
-    Subtree[] neighbour = ((Branch) children[index == 0 ? 1 : index - 1]).children;
-    Subtree[] joined = splice(neighbour, index == 0 ? 0 : neighbour.length, 0, rest);
-    return splice(children, Math.max(0, index - 1), 2, divide(joined));
-  }
-
-  /** Distributes subtrees over at most two branches. */
-  private static Subtree[] divide(Subtree[] items) {
-    if (items.length <= FANOUT) {
-      return items.length == 0 ? items : new Subtree[] {new Branch(items)};
-    }
-    int half = items.length / 2;
-    return new Subtree[] {
-      new Branch(Arrays.copyOf(items, half)),
-      new Branch(Arrays.copyOfRange(items, half, items.length))
-    };
-  }
-
-  private static Subtree[] splice(Subtree[] items, int index, int removed, Subtree... added) {
-    Subtree[] result = new Subtree[items.length - removed + added.length];
-    System.arraycopy(items, 0, result, 0, index);
-    System.arraycopy(added, 0, result, index, added.length);
-    int tail = index + removed;
-    System.arraycopy(items, tail, result, index + added.length, items.length - tail);
-    return result;
+    return TREE.shrink(children, index, branch.remove(element));
   }
 
   @Override
