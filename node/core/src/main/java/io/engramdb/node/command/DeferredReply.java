@@ -60,6 +60,27 @@ public interface DeferredReply {
   /** The wait is over, whatever the reason; told once. */
   default void ended() {}
 
+  /** Works in the background of a command that does not block, which then runs again. */
+  interface Resumed extends DeferredReply {
+    @Override
+    Args executedAgain();
+
+    @Override
+    default boolean tryComplete(ReplyWriter reply, boolean expired) {
+      throw new IllegalStateException("the request is executed again");
+    }
+
+    @Override
+    default long deadlineMs() {
+      return Long.MAX_VALUE;
+    }
+
+    @Override
+    default boolean outlivesInput() {
+      return true;
+    }
+  }
+
   /** Waits without a deadline, also through a change of role. */
   interface Untimed extends DeferredReply {
     @Override

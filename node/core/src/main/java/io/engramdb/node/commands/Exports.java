@@ -4,7 +4,6 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.ExecutionContext;
-import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.LinkedValue;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.Value;
@@ -48,25 +47,10 @@ final class Exports {
   }
 
   /** Does the work itself, because the shard stops its own once the key has another value. */
-  private record Wait(Args executedAgain, ModuleValue value) implements DeferredReply {
+  private record Wait(Args executedAgain, ModuleValue value) implements DeferredReply.Resumed {
     @Override
     public boolean isReady(boolean expired) {
       return expired || complete(value, STEPS_PER_POLL);
-    }
-
-    @Override
-    public boolean tryComplete(ReplyWriter reply, boolean expired) {
-      return false;
-    }
-
-    @Override
-    public long deadlineMs() {
-      return Long.MAX_VALUE;
-    }
-
-    @Override
-    public boolean outlivesInput() {
-      return true;
     }
   }
 }

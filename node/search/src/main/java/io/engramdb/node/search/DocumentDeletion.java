@@ -4,7 +4,6 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.ExecutionContext;
-import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.search.definitions.DropCommands;
 import io.engramdb.node.search.fanout.v1.PartRequest.Kind;
 import io.engramdb.node.search.model.IndexDefinition;
@@ -50,7 +49,7 @@ final class DocumentDeletion implements DropCommands.DocumentDeletion {
     return false;
   }
 
-  private final class Wait implements DeferredReply {
+  private final class Wait implements DeferredReply.Resumed {
     private final long client;
     private final Coordination deletion;
     private final boolean usesCatalog;
@@ -83,21 +82,6 @@ final class DocumentDeletion implements DropCommands.DocumentDeletion {
     @Override
     public boolean outlivesRole() {
       return usesCatalog;
-    }
-
-    @Override
-    public boolean outlivesInput() {
-      return true;
-    }
-
-    @Override
-    public long deadlineMs() {
-      return Long.MAX_VALUE;
-    }
-
-    @Override
-    public boolean tryComplete(ReplyWriter reply, boolean expired) {
-      throw new IllegalStateException("the request is executed again");
     }
 
     @Override

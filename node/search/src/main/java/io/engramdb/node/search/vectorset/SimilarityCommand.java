@@ -62,7 +62,7 @@ final class SimilarityCommand implements CommandFamily {
     }
   }
 
-  private final class PausedSearch implements DeferredReply {
+  private final class PausedSearch implements DeferredReply.Resumed {
     private final long client;
     private final Args request;
     private final SimilaritySearch search;
@@ -104,21 +104,6 @@ final class SimilarityCommand implements CommandFamily {
     @Override
     public Args executedAgain() {
       return request;
-    }
-
-    @Override
-    public boolean tryComplete(ReplyWriter reply, boolean expired) {
-      return false;
-    }
-
-    @Override
-    public long deadlineMs() {
-      return Long.MAX_VALUE;
-    }
-
-    @Override
-    public boolean outlivesInput() {
-      return true;
     }
 
     @Override
