@@ -1,11 +1,13 @@
 package io.engramdb.control;
 
+import io.engramdb.control.cluster.ClusterAccess;
 import io.engramdb.control.http.HttpServer;
 import io.engramdb.it.harness.Settings;
 import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import redis.clients.jedis.Jedis;
 
 /** A control plane in the test's JVM. Closing it stops its clusters too. */
 public record TestPlane(Path directory, ControlPlane plane, HttpServer server)
@@ -34,6 +36,15 @@ public record TestPlane(Path directory, ControlPlane plane, HttpServer server)
     ControlPlane plane = ControlPlane.open(settings, Clock.systemUTC());
     return new TestPlane(
         directory, plane, new HttpServer(plane, new HttpServer.Listener("127.0.0.1", 0, null)));
+  }
+
+  /** Connects to a cluster's first node as the control plane's own user. */
+  public Jedis manager(String cluster) {
+    ClusterAccess access = plane.locator().locate(cluster);
+    ClusterAccess.Node node = access.nodes().getFirst();
+    Jedis manager = new Jedis(node.host(), node.port(), 30_000);
+    manager.auth(access.user(), access.password());
+    return manager;
   }
 
   @Override

@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.engramdb.control.PlaneClient;
 import io.engramdb.control.TestPlane;
 import io.engramdb.control.api.Json;
-import io.engramdb.control.cluster.ClusterAccess;
 import io.engramdb.testing.SharedFixture;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -208,10 +207,7 @@ class DataActionsIT {
   @Test
   void policyKeepsOnlyTheIntactConsoleUser() throws Exception {
     run("PING");
-    ClusterAccess access = plane.plane().locator().locate("shop");
-    ClusterAccess.Node node = access.nodes().getFirst();
-    try (Jedis manager = new Jedis(node.host(), node.port(), 30_000)) {
-      manager.auth(access.user(), access.password());
+    try (Jedis manager = plane.manager("shop")) {
       manager.aclSetUser("stranger");
       PlaneClient.poll(manager::aclUsers, users -> !users.contains("stranger"));
       assertTrue(manager.aclUsers().contains("engram_console"));

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.engramdb.control.TestPlane;
-import io.engramdb.control.cluster.ClusterAccess;
 import io.engramdb.it.harness.Await;
 import io.engramdb.testing.SharedFixture;
 import java.nio.file.Path;
@@ -42,9 +41,7 @@ class KeyTypesIT {
     console = new ConsoleClient(plane).signedIn(plane.keyId(), plane.secret());
     plane.createCluster("shop", "SnapshotRetentionLimit:1");
     plane.awaitCluster("shop", "available");
-    ClusterAccess access = plane.plane().locator().locate("shop");
-    redis = new Jedis(access.nodes().getFirst().host(), access.nodes().getFirst().port(), 30_000);
-    redis.auth(access.user(), access.password());
+    redis = plane.manager("shop");
   }
 
   @AfterAll

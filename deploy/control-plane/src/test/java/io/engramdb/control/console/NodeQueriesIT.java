@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.engramdb.control.TestPlane;
-import io.engramdb.control.cluster.ClusterAccess;
 import io.engramdb.testing.SharedFixture;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,9 +40,7 @@ class NodeQueriesIT {
     console = new ConsoleClient(plane).signedIn(plane.keyId(), plane.secret());
     plane.createCluster("shop", "");
     plane.awaitCluster("shop", "available");
-    ClusterAccess access = plane.plane().locator().locate("shop");
-    redis = new Jedis(access.nodes().getFirst().host(), access.nodes().getFirst().port(), 30_000);
-    redis.auth(access.user(), access.password());
+    redis = plane.manager("shop");
   }
 
   @AfterAll

@@ -44,29 +44,10 @@ class BloomFilterTest {
   private static final String REDIS = "MBbloom--";
   private static final String VALKEY = "bloomfltr";
   private static final double BITS_PER_ITEM = -Math.log(0.01) / 0.480453013918201;
-  private static final long[] NUMBERS = {
-    0,
-    1,
-    2,
-    7,
-    8,
-    63,
-    64,
-    65,
-    1000,
-    1L << 31,
-    1L << 32,
-    1L << 48,
-    Long.MAX_VALUE,
-    Long.MIN_VALUE,
-    -1
-  };
-  private static final double[] RATES = {
-    0, 1, -0.5, 0.5, 0.999999, Double.MIN_VALUE, 1e-300, 1e300, Double.NaN
-  };
 
   private final TestShard shard = newShard();
   private final Random random = new Random(SEED);
+  private final Damage damage = new Damage(random);
 
   private static TestShard newShard() {
     TestShard shard = new TestShard(2, 1_000_000, 1);
@@ -219,42 +200,10 @@ class BloomFilterTest {
           valkey
               ? items(2, 2, 0.01, 0.5, 1, 10, valkeyBitmap(), 10, 9, valkeyBitmap())
               : items(10, 1, 5, 2, 10, 0.01, 7, BITS_PER_ITEM, 128, 0, new byte[16], 10);
-      do {
-        forge(items, random.nextInt(items.size()));
-      } while (random.nextInt(3) == 0 && !items.isEmpty());
-      accepted += checkOutcome(restore(valkey ? VALKEY : REDIS, valkey ? 1 : 4, items));
+      accepted += checkOutcome(restore(valkey ? VALKEY : REDIS, valkey ? 1 : 4, damage.of(items)));
     }
     assertTrue(accepted > ROUNDS / 50 && accepted < ROUNDS / 2, "accepted " + accepted);
     assertReplicaAgrees();
-  }
-
-  private void forge(List<Item> items, int at) {
-    if (random.nextInt(10) == 0) {
-      items.remove(at);
-      return;
-    }
-    items.set(
-        at,
-        switch (items.get(at)) {
-          case Float64 _ -> new Float64(RATES[random.nextInt(RATES.length)]);
-          case Blob blob -> new Blob(forge(blob.bytes()));
-          default -> new Int64(NUMBERS[random.nextInt(NUMBERS.length)]);
-        });
-  }
-
-  private byte[] forge(byte[] original) {
-    if (original.length < Long.BYTES || random.nextInt(5) == 0) {
-      return Arrays.copyOf(original, random.nextInt(original.length + 9));
-    }
-    byte[] bytes = original.clone();
-    if (random.nextBoolean()) {
-      bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
-    } else {
-      ByteBuffer.wrap(bytes)
-          .order(ByteOrder.LITTLE_ENDIAN)
-          .putLong(random.nextInt(bytes.length - 7), NUMBERS[random.nextInt(NUMBERS.length)]);
-    }
-    return bytes;
   }
 
   /** Returns 1 if the key was created. It must then take items, and load again. */
@@ -292,10 +241,10 @@ class BloomFilterTest {
     for (int round = 0; round < ROUNDS; round++) {
       run("DEL", "k");
       shard.commit();
-      if (checkOutcome(run("BF.LOADCHUNK", "k", "1", new String(forge(header), ISO_8859_1))) == 1) {
+      if (checkOutcome(run("BF.LOADCHUNK", "k", "1", new String(damage.of(header), ISO_8859_1)))
+          == 1) {
         accepted++;
-        long cursor =
-            random.nextBoolean() ? random.nextInt(80) : NUMBERS[random.nextInt(NUMBERS.length)];
+        long cursor = random.nextBoolean() ? random.nextInt(80) : damage.number();
         checkOutcome(run("BF.LOADCHUNK", "k", "" + cursor, "x".repeat(random.nextInt(20))));
       }
     }

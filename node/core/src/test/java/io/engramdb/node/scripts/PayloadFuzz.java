@@ -9,20 +9,13 @@ import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.snapshot.rdb.DumpPayload;
 import io.engramdb.snapshot.rdb.KeyVisitor;
 import io.engramdb.snapshot.rdb.ModuleData;
-import io.engramdb.snapshot.rdb.ModuleData.Blob;
-import io.engramdb.snapshot.rdb.ModuleData.Float32;
-import io.engramdb.snapshot.rdb.ModuleData.Float64;
-import io.engramdb.snapshot.rdb.ModuleData.Int64;
-import io.engramdb.snapshot.rdb.ModuleData.Item;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbVersion;
 import io.engramdb.snapshot.rdb.ReadMemory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
@@ -35,12 +28,6 @@ import java.util.Random;
 final class PayloadFuzz {
   private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 1500);
   private static final int ROUNDS_PER_SHARD = 500;
-  private static final long[] NUMBERS = {
-    0, 1, 2, 7, 8, 64, 255, 65_536, 1L << 31, 1L << 32, Long.MAX_VALUE, Long.MIN_VALUE, -1
-  };
-  private static final double[] REALS = {
-    0, 1, -1, 0.5, Double.MIN_VALUE, 1e300, Double.NaN, Double.POSITIVE_INFINITY
-  };
 
   private final Random random = new Random(Long.getLong("seed", 1));
   private final List<ModuleData> originals = new ArrayList<>();
@@ -101,7 +88,12 @@ final class PayloadFuzz {
   void check(String... requests) throws IOException {
     int accepted = 0;
     for (int round = 1; round <= ROUNDS; round++) {
-      ModuleData damaged = damage(originals.get(random.nextInt(originals.size())));
+      ModuleData original = originals.get(random.nextInt(originals.size()));
+      ModuleData damaged =
+          new ModuleData(
+              original.module(),
+              original.encodingVersion(),
+              new Damage(random).of(original.items()));
       byte[] payload = DumpPayload.encode(11, false, to -> to.module(new RdbKey(), damaged));
       if (restore("k", new String(payload, ISO_8859_1)).type() == '-') {
         assertEquals(List.of(), shard.commit(), "round " + round);
@@ -141,47 +133,5 @@ final class PayloadFuzz {
     Reply reply = shard.execute(TestShard.args(words));
     assertFalse(reply.text().contains("internal error"), () -> words.getFirst() + ": " + reply);
     return reply;
-  }
-
-  private ModuleData damage(ModuleData original) {
-    List<Item> items = new ArrayList<>(original.items());
-    do {
-      int at = random.nextInt(items.size());
-      if (random.nextInt(12) == 0) {
-        items.remove(at);
-      } else {
-        items.set(at, damage(items.get(at)));
-      }
-    } while (random.nextInt(3) == 0 && !items.isEmpty());
-    return new ModuleData(original.module(), original.encodingVersion(), items);
-  }
-
-  private Item damage(Item item) {
-    return switch (item) {
-      case Float32 _ -> new Float32((float) REALS[random.nextInt(REALS.length)]);
-      case Float64 _ -> new Float64(REALS[random.nextInt(REALS.length)]);
-      case Blob blob -> new Blob(damage(blob.bytes()));
-      case Int64 number ->
-          new Int64(random.nextBoolean() ? number() : number.value() + random.nextInt(-2, 3));
-    };
-  }
-
-  private byte[] damage(byte[] original) {
-    if (original.length < Long.BYTES || random.nextInt(5) == 0) {
-      return Arrays.copyOf(original, random.nextInt(original.length + 9));
-    }
-    byte[] bytes = original.clone();
-    if (random.nextBoolean()) {
-      bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
-    } else {
-      ByteBuffer.wrap(bytes)
-          .order(ByteOrder.LITTLE_ENDIAN)
-          .putLong(random.nextInt(bytes.length - 7), number());
-    }
-    return bytes;
-  }
-
-  private long number() {
-    return NUMBERS[random.nextInt(NUMBERS.length)];
   }
 }
