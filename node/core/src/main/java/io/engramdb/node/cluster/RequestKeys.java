@@ -68,6 +68,6 @@ public final class RequestKeys {
 
   /** Whether a request that names keys may reach others in any slot, as SORT's patterns do. */
   public static boolean reachesAnySlot(CommandSpec spec, Args args, int database) {
-    return database == 0 && !spec.keys().isEmpty() && spec.crossing().unnamedKeys().test(args);
+    return database == 0 && !spec.keys().isEmpty() && spec.crossing().usesUnnamedKeys(args);
   }
 }

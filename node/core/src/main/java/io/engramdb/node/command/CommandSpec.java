@@ -115,7 +115,7 @@ public final class CommandSpec {
     this.mayLeaveSlot =
         !keys.isEmpty()
             && (traits.databaseUse() != DatabaseUse.SELECTED
-                || traits.crossing().mayUseUnnamedKeys());
+                || traits.crossing().unnamedKeys() != null);
     KeySpec first = keys.isEmpty() ? null : keys.get(0);
     boolean plain = first != null && first.keyword() == null && first.choice() == null;
     boolean fixed = plain && first.keyCountPlace() < 0;

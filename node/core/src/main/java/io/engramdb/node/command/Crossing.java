@@ -2,25 +2,25 @@ package io.engramdb.node.command;
 
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a request runs whose keys are in several slots. Without this trait, a command that is routed
  * by slot is {@link #SPLIT}, and any other is {@link #GATHER}ed, which is always correct.
  *
- * @param unnamedKeys whether a request also depends on keys that it does not name
+ * @param unnamedKeys whether a request also depends on keys that it does not name; null if none
+ *     does
  */
 @NullMarked
-public record Crossing(Way way, Predicate<Args> unnamedKeys) implements CommandTrait {
-  private static final Predicate<Args> NEVER = _ -> false;
-
-  public static final Crossing GATHER = new Crossing(Way.GATHER, NEVER);
-  public static final Crossing SPLIT = new Crossing(Way.SPLIT, NEVER);
-  public static final Crossing SPLIT_AFTER_TRIAL = new Crossing(Way.SPLIT_AFTER_TRIAL, NEVER);
-  public static final Crossing STREAMS = new Crossing(Way.STREAMS, NEVER);
-  public static final Crossing FIRST_FOUND = new Crossing(Way.FIRST_FOUND, NEVER);
-  public static final Crossing LIST_MOVE = new Crossing(Way.LIST_MOVE, NEVER);
-  public static final Crossing SET_MOVE = new Crossing(Way.SET_MOVE, NEVER);
-  public static final Crossing NONE = new Crossing(Way.NONE, NEVER);
+public record Crossing(Way way, @Nullable Predicate<Args> unnamedKeys) implements CommandTrait {
+  public static final Crossing GATHER = new Crossing(Way.GATHER, null);
+  public static final Crossing SPLIT = new Crossing(Way.SPLIT, null);
+  public static final Crossing SPLIT_AFTER_TRIAL = new Crossing(Way.SPLIT_AFTER_TRIAL, null);
+  public static final Crossing STREAMS = new Crossing(Way.STREAMS, null);
+  public static final Crossing FIRST_FOUND = new Crossing(Way.FIRST_FOUND, null);
+  public static final Crossing LIST_MOVE = new Crossing(Way.LIST_MOVE, null);
+  public static final Crossing SET_MOVE = new Crossing(Way.SET_MOVE, null);
+  public static final Crossing NONE = new Crossing(Way.NONE, null);
 
   /** The coordinator's ways to run a command. */
   public enum Way {
@@ -50,7 +50,7 @@ public record Crossing(Way way, Predicate<Args> unnamedKeys) implements CommandT
     return new Crossing(Way.GATHER, condition);
   }
 
-  boolean mayUseUnnamedKeys() {
-    return !unnamedKeys.equals(NEVER);
+  public boolean usesUnnamedKeys(Args request) {
+    return unnamedKeys != null && unnamedKeys.test(request);
   }
 }

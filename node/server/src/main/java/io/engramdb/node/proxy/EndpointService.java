@@ -177,9 +177,8 @@ public final class EndpointService implements SessionFactory {
 
   /** Whether there are several shards, and a request may span them. */
   boolean crossesShards() {
-    return routes.all.size() > 1
-        && parts.shard().limits().spanning instanceof SpanningPort port
-        && port.isAvailable();
+    SpanningPort port = parts.shard().limits().spanning;
+    return routes.all.size() > 1 && port != null && port.isAvailable();
   }
 
   /** Whether MGET, MSET and their kin run as transactions instead of being split. */

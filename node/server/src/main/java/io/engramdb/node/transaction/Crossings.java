@@ -36,8 +36,7 @@ final class Crossings {
   }
 
   private static boolean crosses(Invocation command, List<Use> keys) {
-    return RequestKeys.spanSlots(keys)
-        || command.spec().crossing().unnamedKeys().test(command.args());
+    return RequestKeys.spanSlots(keys) || command.spec().crossing().usesUnnamedKeys(command.args());
   }
 
   /** Runs the command at once. */

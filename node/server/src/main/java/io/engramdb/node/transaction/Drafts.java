@@ -268,9 +268,7 @@ final class Drafts {
         };
     ShardTier tier = shard.tier();
     call.prefetching =
-        tier != null
-            && call.prefetches++ < MAX_PREFETCHES
-            && tier.awaitsValues(call.keys, resume);
+        tier != null && call.prefetches++ < MAX_PREFETCHES && tier.awaitsValues(call.keys, resume);
     return call.prefetching;
   }
 

@@ -36,11 +36,11 @@ final class Gathering {
   private static final byte[] PXAT = Resp.ascii("PXAT");
 
   /** A key that exists. It has no payload if the command only overwrites it. */
-@SuppressWarnings("ArrayRecordComponent") // Never compared.
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Fetched(byte @Nullable [] payload, long expireAtMs) {}
 
   /** The command's reply and the steps that store its results, or else further keys to fetch. */
-@SuppressWarnings("ArrayRecordComponent") // Never compared.
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Run(
       byte[] reply, Map<DatabaseKey, Step.Builder> results, List<DatabaseKey> more) {}
 

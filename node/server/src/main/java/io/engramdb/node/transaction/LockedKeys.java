@@ -122,7 +122,7 @@ final class LockedKeys implements KeyLocks {
   }
 
   private static boolean usesUnnamedKeys(CommandSpec spec, Args args) {
-    return spec.has(CommandFlag.CHANGES_ALL_KEYS) || spec.crossing().unnamedKeys().test(args);
+    return spec.has(CommandFlag.CHANGES_ALL_KEYS) || spec.crossing().usesUnnamedKeys(args);
   }
 
   private static int slotOfUnnamedKeys(CommandSpec spec, List<Use> uses, int database) {

@@ -81,7 +81,8 @@ final class Moves {
               }
               return found.stream().allMatch(List.of(NO_TYPE, type.wireName())::contains)
                   ? move.apply(peeked.join().getReply().toByteArray())
-                  : CompletableFuture.completedFuture(Answer.of(Resp.error(CommandError.WRONG_TYPE)));
+                  : CompletableFuture.completedFuture(
+                      Answer.of(Resp.error(CommandError.WRONG_TYPE)));
             });
   }
 

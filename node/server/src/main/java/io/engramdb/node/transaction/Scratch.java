@@ -41,7 +41,7 @@ final class Scratch implements KeyChangeListener {
   private static final byte[] HDEL = Resp.ascii("hdel");
 
   /** A command's reply in RESP, which is empty if it would wait. */
-@SuppressWarnings("ArrayRecordComponent") // Never compared.
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
   record Output(byte[] reply, @Nullable KeyWait waitsFor) {}
 
   final EffectList effects = new EffectList();

@@ -1,6 +1,5 @@
 package io.engramdb.node.transaction;
 
-import java.util.function.Supplier;
 import com.google.protobuf.ByteString;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Crossing;
@@ -12,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**

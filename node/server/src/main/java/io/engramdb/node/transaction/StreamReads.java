@@ -32,7 +32,9 @@ final class StreamReads {
     // A missing group fails the command before any stream has delivered.
     return reads
         .send(true)
-        .thenCompose(trials -> Splitting.unlessFailed(trials, () -> reads.send(false).thenApply(reads::merge)));
+        .thenCompose(
+            trials ->
+                Splitting.unlessFailed(trials, () -> reads.send(false).thenApply(reads::merge)));
   }
 
   private CompletableFuture<List<Result>> send(boolean trial) {

@@ -10,7 +10,6 @@ import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.command.SpanningReply;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.SparedKeys;
-import io.engramdb.node.peer.CallType;
 import io.engramdb.node.shard.CommitWaiter;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.transaction.v1.AttemptId;
@@ -26,9 +25,6 @@ import java.util.random.RandomGenerator;
  * none, it has no timer, and other commands meet none of its hooks.
  */
 public final class Transactions implements SpanningPort {
-  public static final CallType<Request, Reply> CALL =
-      new CallType<>("transaction", Request.parser(), Reply.parser());
-
   private static final long TICK_MS = 100;
 
   private final Host host;

@@ -11,6 +11,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.KeyGroups;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.ReplyMerge;
 import io.engramdb.node.command.Routing;

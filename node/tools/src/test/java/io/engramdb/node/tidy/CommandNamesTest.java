@@ -40,6 +40,7 @@ class CommandNamesTest {
           Map.entry("PartialReplay", "applies commands to only some of their keys"),
           Map.entry("Difference", "builds the commands that turn one value into another"),
           Map.entry("TimeSeriesFeature", "divides a source's TS.MADD by its keys"),
+          Map.entry("Moves", "builds the steps of a move across shards"),
           Map.entry("SlotCodec", "recognizes the effect that logs slot ownership"),
           Map.entry("SourceEntry", "rewrites a source's stream commands in the syntax of clients"),
           Map.entry("StreamPlayer", "rewrites the database numbers in a source's commands"),

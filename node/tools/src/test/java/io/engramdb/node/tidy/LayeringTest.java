@@ -96,6 +96,7 @@ class LayeringTest {
             "SlotAssembly",
             "CatalogAssembly",
             "FeatureAssembly",
+            "TransactionAssembly",
             "CommandAssembly",
             "AdminAssembly",
             "EndpointAssembly",
