@@ -1,5 +1,8 @@
 package io.engramdb.kafka;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -79,7 +82,11 @@ final class ClientSettings {
     if (file.isEmpty()) {
       return null;
     }
-    try (InputStream in = Files.newInputStream(Path.of(file))) {
+    try {
+      // The JDK skips a certificate that follows a byte order mark.
+      String text =
+          Files.readString(Path.of(file), ISO_8859_1).replace("\357\273\277-----", "-----");
+      InputStream in = new ByteArrayInputStream(text.getBytes(ISO_8859_1));
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
       for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {

@@ -1,13 +1,21 @@
 package io.engramdb.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.apache.kafka.common.config.ConfigValue;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @NullMarked
 class EngramSourceConnectorTest {
@@ -51,6 +59,20 @@ class EngramSourceConnectorTest {
     Map<String, String> missingFile = settings("tls.ca.file", "missing.pem");
     missingFile.put("tls", "true");
     assertEquals(List.of("tls.ca.file"), refused(missingFile));
+  }
+
+  @Test
+  void aCaFileMayHaveAByteOrderMark(@TempDir Path directory) throws Exception {
+    TrustManagerFactory jdk = TrustManagerFactory.getInstance("PKIX");
+    jdk.init((KeyStore) null);
+    byte[] any =
+        ((X509TrustManager) jdk.getTrustManagers()[0]).getAcceptedIssuers()[0].getEncoded();
+    String pem =
+        "\uFEFF-----BEGIN CERTIFICATE-----\r\n%s\r\n-----END CERTIFICATE-----\r\n"
+            .formatted(Base64.getMimeEncoder().encodeToString(any));
+    Map<String, String> settings = settings("tls", "true");
+    settings.put("tls.ca.file", Files.writeString(directory.resolve("ca.pem"), pem).toString());
+    assertTrue(ClientSettings.of(new SourceConfig(settings)).isSsl());
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.engramdb.control.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.engramdb.node.base.TextLines;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -46,7 +47,8 @@ final class ApiCommand implements Callable<Integer> {
     if (!action.matches("[A-Za-z]+")) {
       throw new IOException("ACTION is a name such as DescribeClusters");
     }
-    byte[] request = json.equals("-") ? System.in.readAllBytes() : json.getBytes(UTF_8);
+    byte[] request =
+        json.equals("-") ? TextLines.withoutMarks(System.in.readAllBytes()) : json.getBytes(UTF_8);
     JsonNode body = api.call(Credentials.forApi(), action, request);
     System.out.writeBytes((body.toPrettyString() + "\n").getBytes(UTF_8));
     return 0;

@@ -1,6 +1,10 @@
 package io.engramdb.control.cli;
 
+import io.engramdb.node.base.TextLines;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
@@ -8,6 +12,7 @@ import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsPro
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileFileLocation;
 
 /** Finds the access key of a command. It never asks an instance metadata service. */
 final class Credentials {
@@ -17,7 +22,7 @@ final class Credentials {
   static AwsCredentials standard(String advice) throws IOException {
     try (AwsCredentialsProviderChain chain =
         AwsCredentialsProviderChain.of(
-            EnvironmentVariableCredentialsProvider.create(), ProfileCredentialsProvider.create())) {
+            EnvironmentVariableCredentialsProvider.create(), standardProfiles().build())) {
       return chain.resolveCredentials();
     } catch (SdkException e) {
       throw new IOException("no access key; " + advice, e);
@@ -29,17 +34,38 @@ final class Credentials {
   }
 
   static AwsCredentials ofProfile(String name) throws IOException {
-    return resolve(ProfileCredentialsProvider.builder().profileName(name), "the profile " + name);
+    return resolve(standardProfiles().profileName(name), "the profile " + name);
   }
 
   static AwsCredentials ofFile(Path file) throws IOException {
     return resolve(
         ProfileCredentialsProvider.builder()
             .profileName("default")
-            .profileFile(
-                () ->
-                    ProfileFile.builder().content(file).type(ProfileFile.Type.CREDENTIALS).build()),
+            .profileFile(() -> read(file, ProfileFile.Type.CREDENTIALS)),
         file.toString());
+  }
+
+  private static ProfileCredentialsProvider.Builder standardProfiles() {
+    return ProfileCredentialsProvider.builder().profileFile(Credentials::readStandardFiles);
+  }
+
+  private static ProfileFile readStandardFiles() {
+    ProfileFile.Aggregator files = ProfileFile.aggregator();
+    ProfileFileLocation.credentialsFileLocation()
+        .ifPresent(file -> files.addFile(read(file, ProfileFile.Type.CREDENTIALS)));
+    ProfileFileLocation.configurationFileLocation()
+        .ifPresent(file -> files.addFile(read(file, ProfileFile.Type.CONFIGURATION)));
+    return files.build();
+  }
+
+  /** The SDK itself would refuse a byte order mark. */
+  private static ProfileFile read(Path file, ProfileFile.Type type) {
+    try {
+      byte[] text = TextLines.withoutMarks(Files.readAllBytes(file));
+      return ProfileFile.builder().content(new ByteArrayInputStream(text)).type(type).build();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static AwsCredentials resolve(ProfileCredentialsProvider.Builder profile, String source)

@@ -44,7 +44,10 @@ class ProvisionerOptionsTest {
 
   @Test
   void aTemplateHasOnlyFieldsThatTheApiLacks() throws IOException {
-    for (String valid : new String[] {"", "{size: {cpu: 2}, dataTiering: {storageClass: nvme}}"}) {
+    for (String valid :
+        new String[] {
+          "", "\uFEFFsize: {cpu: 2}\r\n", "{size: {cpu: 2}, dataTiering: {storageClass: nvme}}"
+        }) {
       assertEquals("db", parse(withTemplate(valid)).namespace());
     }
     assertRefused(withTemplate("shards: 3"), "shards is not one of");

@@ -8,14 +8,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Reads configuration and ACL files as editors save them. */
+/** Reads text files as editors save them. */
 @NullMarked
 public final class TextLines {
   private static final int MAX_FILE_BYTES = 64 << 20;
-  private static final String BOM = encode("\uFEFF");
+  private static final Pattern BOM = Pattern.compile("(?<![^\r\n])" + encode("\uFEFF"));
 
   private TextLines() {}
 
@@ -31,15 +32,19 @@ public final class TextLines {
     if (bytes.length > MAX_FILE_BYTES) {
       throw new IOException("the file is larger than " + (MAX_FILE_BYTES >> 20) + " MB");
     }
+    if (bytes.length > 1 && (bytes[0] == 0 || bytes[1] == 0)) {
+      throw new IOException("not UTF-8 text");
+    }
+    return new String(withoutMarks(bytes), StandardCharsets.ISO_8859_1).lines().toList();
+  }
+
+  /** Converts UTF-16 to UTF-8, and drops a byte order mark from the start of any line. */
+  public static byte[] withoutMarks(byte[] bytes) {
     String text = new String(bytes, StandardCharsets.ISO_8859_1);
     if (text.startsWith("\377\376") || text.startsWith("\376\377")) {
       text = encode(new String(bytes, StandardCharsets.UTF_16));
-    } else if (bytes.length > 1 && (bytes[0] == 0 || bytes[1] == 0)) {
-      throw new IOException("not UTF-8 text");
     }
-    return text.lines()
-        .map(line -> line.startsWith(BOM) ? line.substring(BOM.length()) : line)
-        .toList();
+    return BOM.matcher(text).replaceAll("").getBytes(StandardCharsets.ISO_8859_1);
   }
 
   /** The UTF-8 bytes of the text, one char per byte. */

@@ -3,6 +3,7 @@ package io.engramdb.node.cli;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.engramdb.node.base.TextLines;
 import io.engramdb.snapshot.objects.AtomicFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,7 +44,7 @@ final class CursorFile {
       return null;
     }
     try (InputStream in = Files.newInputStream(path)) {
-      stored = new String(in.readNBytes(MAX_BYTES), ISO_8859_1).strip();
+      stored = new String(TextLines.withoutMarks(in.readNBytes(MAX_BYTES)), ISO_8859_1).strip();
     } catch (NoSuchFileException first) {
       return null;
     } catch (IOException e) {

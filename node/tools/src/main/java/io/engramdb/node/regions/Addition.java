@@ -8,14 +8,12 @@ import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.group.RegionState;
 import io.engramdb.node.region.link.LinkTerms;
 import io.engramdb.node.region.membership.v1.ShardReport;
+import io.engramdb.node.replication.CertificateFile;
 import io.engramdb.node.replication.ServerAddress;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
@@ -166,9 +164,7 @@ final class Addition {
   private static String certificates(Path file) throws IOException {
     StringBuilder pem = new StringBuilder();
     try {
-      for (Certificate certificate :
-          CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(Files.readAllBytes(file)))) {
+      for (Certificate certificate : CertificateFile.read(file)) {
         pem.append("-----BEGIN CERTIFICATE-----\n")
             .append(Base64.getMimeEncoder().encodeToString(certificate.getEncoded()))
             .append("\n-----END CERTIFICATE-----\n");

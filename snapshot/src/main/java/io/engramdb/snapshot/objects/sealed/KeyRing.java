@@ -93,15 +93,18 @@ public final class KeyRing {
       throw new IllegalArgumentException("it is larger than " + MAX_FILE_BYTES + " bytes");
     }
     String text = new String(bytes, StandardCharsets.ISO_8859_1);
+    if (text.startsWith("\377\376") || text.startsWith("\376\377")) {
+      return parse(new String(bytes, StandardCharsets.UTF_16).getBytes(StandardCharsets.UTF_8));
+    }
     List<SealKey> keys = new ArrayList<>();
-    int at = text.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length() : 0;
+    int at = 0;
     for (int number = 1; at < text.length(); number++) {
       int end = text.indexOf('\n', at) < 0 ? text.length() : text.indexOf('\n', at);
       if (!keys.isEmpty() && isBinaryKey(text, at)) {
         end = text.length();
         keys.add(new SealKey(Arrays.copyOfRange(bytes, at, end)));
       } else {
-        String line = text.substring(at, end).split("#", 2)[0].strip();
+        String line = text.substring(at, end).replace(BYTE_ORDER_MARK, "").split("#", 2)[0].strip();
         if (line.matches("[0-9a-fA-F]{64}")) {
           keys.add(new SealKey(HexFormat.of().parseHex(line)));
         } else if (!keys.isEmpty() && !line.isEmpty() && end - at == SealKey.KEY_SIZE_BYTES) {

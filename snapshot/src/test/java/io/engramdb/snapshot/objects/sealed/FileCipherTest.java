@@ -1,6 +1,7 @@
 package io.engramdb.snapshot.objects.sealed;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -97,6 +98,8 @@ class FileCipherTest {
         List.of(
             A + "\n" + B,
             "\357\273\277# new\r\n" + A + " # today\r\n\r\n\t" + B + "\r\n" + A + "\r\n",
+            "\357\273\277" + A + "\n\357\273\277" + B,
+            new String(("\uFEFF" + A + "\r\n" + B).getBytes(UTF_16LE), ISO_8859_1),
             A + "\n" + raw)) {
       assertEquals(List.of(KEY.id(), OTHER.id()), KeyRing.read(keyFile(text), "keys").ids());
     }

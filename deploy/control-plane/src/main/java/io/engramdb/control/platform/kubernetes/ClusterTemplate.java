@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.engramdb.node.admin.AdminException;
+import io.engramdb.node.base.TextLines;
 import io.engramdb.operator.api.ClusterSpec;
 import io.engramdb.operator.inventory.SpecCheck;
 import java.io.IOException;
@@ -42,7 +43,7 @@ public final class ClusterTemplate {
   /** Reads YAML or JSON. */
   public static ClusterTemplate read(Path file) throws IOException {
     try {
-      JsonNode fields = YAML.readTree(Files.readAllBytes(file));
+      JsonNode fields = YAML.readTree(TextLines.withoutMarks(Files.readAllBytes(file)));
       if (fields.isMissingNode() || fields.isNull()) {
         return EMPTY;
       }

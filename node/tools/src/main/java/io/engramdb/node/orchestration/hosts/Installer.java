@@ -1,10 +1,12 @@
 package io.engramdb.node.orchestration.hosts;
 
 import static io.engramdb.node.orchestration.setup.SettingRules.require;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.base.Installation;
+import io.engramdb.node.base.TextLines;
 import io.engramdb.node.config.BundleFiles;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.orchestration.Progress;
@@ -119,8 +121,9 @@ public final class Installer {
 
   /** Keeps the user's own variables, such as credentials for the snapshot store. */
   private void writeEnvironment() throws IOException {
+    byte[] saved = Files.exists(ENVIRONMENT) ? Files.readAllBytes(ENVIRONMENT) : new byte[0];
     List<String> lines =
-        new ArrayList<>(Files.exists(ENVIRONMENT) ? Files.readAllLines(ENVIRONMENT) : List.of());
+        new ArrayList<>(new String(TextLines.withoutMarks(saved), UTF_8).lines().toList());
     lines.removeIf(line -> line.matches("\\s*ENGRAM_(HEAP|ARGUMENTS)=.*"));
     lines.add(BundleConfig.HEAP_VARIABLE + InstallCheck.heap(INSTALLED));
     lines.add("ENGRAM_ARGUMENTS=\"host " + INSTALLED.directory() + " --dir " + DATA + "\"");

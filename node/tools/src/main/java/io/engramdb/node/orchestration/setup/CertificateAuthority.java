@@ -193,7 +193,7 @@ public final class CertificateAuthority {
   }
 
   private static <T> T read(String pem, Class<T> type, String description) throws IOException {
-    try (PEMParser parser = new PEMParser(new StringReader(pem))) {
+    try (PEMParser parser = new PEMParser(new StringReader(pem.replace("\uFEFF", "")))) {
       Object found = parser.readObject();
       if (!type.isInstance(found)) {
         throw new IOException("the PEM text holds no " + description);
