@@ -89,6 +89,24 @@ final class DocumentCheck {
     return unlisted;
   }
 
+  /** The pages of the manual, without those that only keep a released link alive. */
+  static List<Path> taskPages() throws IOException {
+    List<Path> pages = new ArrayList<>();
+    for (Path page : documents()) {
+      if (MANUAL.equals(page.getParent()) && !isPointer(page)) {
+        pages.add(page);
+      }
+    }
+    return pages;
+  }
+
+  /** Packages contain only the pages that are linked to, so a pointer has to be in the list. */
+  private static boolean isPointer(Path page) throws IOException {
+    Path list = MANUAL.resolve("runbook.md");
+    return Files.readString(page).matches("This page has moved to .*\n")
+        && targets(list, withoutCode(list)).contains(page);
+  }
+
   /** Sentences for users that link to a design page, without saying that it is for contributors. */
   static Set<String> linksFromUsersToDesignPages() throws IOException {
     Set<String> sentences = new TreeSet<>();

@@ -32,6 +32,7 @@ class TidyTest {
 
   private static final int MAX_LINE_COLUMNS = 100;
   private static final int MAX_METHOD_LINES = 70;
+  private static final int MAX_TASK_PAGES = 22;
 
   /** Split so that this file does not find itself. */
   private static final Pattern BANNED_WORDS =
@@ -80,6 +81,12 @@ class TidyTest {
   void releasedLinksStillResolve() throws IOException {
     Path links = SourceTree.root().resolve("node/tools/src/test/resources/released-links.txt");
     assertEquals(Set.of(), DocumentCheck.deadMentions(List.of(links)));
+  }
+
+  @Test
+  void theManualStaysShort() throws IOException {
+    List<Path> pages = DocumentCheck.taskPages();
+    assertTrue(pages.size() <= MAX_TASK_PAGES, pages::toString);
   }
 
   @Test
