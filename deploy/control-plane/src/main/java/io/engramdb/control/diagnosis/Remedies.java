@@ -34,6 +34,7 @@ final class Remedies {
       case USE_CLIENT_TLS, USE_CLUSTER_TLS ->
           "TLS is chosen at creation. To get it, restore a snapshot into a new cluster.";
       case TAKE_SNAPSHOT -> "Take a snapshot.";
+      case AWAIT_SNAPSHOT -> "None is needed. To have a backup sooner, take a snapshot.";
       case SCHEDULE_BACKUPS, ARCHIVE_LOG -> "Set a snapshot retention in the cluster's settings.";
       case REPAIR_STORE ->
           "Check the backup store's address, credentials and space. The nodes' logs have the"

@@ -41,6 +41,7 @@ public record DiagnosticsReader(
         .setEvictionEnabled(evicts(configuration))
         .setDailyBackupEnabled(store.configured())
         .setDailyBackupFailing(!store.lastError().isEmpty())
+        .setDailyBackupWindow(configuration.text("snapshot-window"))
         .setArchiveIntervalMs(configuration.number("archive-interval-ms"))
         .setMetricsEnabled(configuration.number("metrics-port") != 0)
         .setScrapedUnixMs(scrapedMs.getAsLong())

@@ -7,11 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Renders a diagnosis. Subjects with the same finding share a line. */
 final class DoctorText {
   private static final String INDENT = " ".repeat(11);
+  private static final Pattern SHARD_ID = Pattern.compile("shard (\\S+)$");
 
   private DoctorText() {}
 
@@ -21,7 +23,8 @@ final class DoctorText {
       lines.add("%-8s %s".formatted(result.status(), result.check().id()));
       for (List<Finding> sameRemedy : group(result.findings(), Finding::remedy)) {
         for (List<Finding> same : group(sameRemedy, Finding::message)) {
-          String subjects = same.stream().map(Finding::subject).collect(Collectors.joining(", "));
+          String subjects =
+              same.stream().map(each -> subject(each, diagnosis)).collect(Collectors.joining(", "));
           lines.add(INDENT + subjects + ": " + same.getFirst().message());
         }
         lines.add(INDENT + "Remedy: " + sameRemedy.getFirst().remedy());
@@ -30,6 +33,12 @@ final class DoctorText {
     return lines
         .add("Result: " + diagnosis.status() + ". The manual checks are in docs/install.md.")
         .toString();
+  }
+
+  private static String subject(Finding finding, Diagnosis diagnosis) {
+    return SHARD_ID
+        .matcher(finding.subject())
+        .replaceFirst(shard -> diagnosis.shardNames().getOrDefault(shard.group(1), "$0"));
   }
 
   private static Collection<List<Finding>> group(

@@ -6,7 +6,9 @@ import io.engramdb.node.orchestration.ClusterStatus;
 import io.engramdb.node.orchestration.MemberReport;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -34,14 +36,18 @@ final class StatusText {
     int next = 1;
     for (ClusterReport.Shard shard : report.shards()) {
       if (report.shards().size() > 1) {
-        text.append("slots ").append(shard.slots().isEmpty() ? "none" : shard.slots());
-        text.append('\n');
+        text.append("slots ").append(slotsAndName(shard)).append('\n');
       }
       for (int i = 0; i < shard.nodes().size(); i++) {
         text.append(line(rows.get(next++), widths));
       }
     }
     return text.toString();
+  }
+
+  private static String slotsAndName(ClusterReport.Shard shard) {
+    return (shard.slots().isEmpty() ? "none" : shard.slots())
+        + (shard.name().isEmpty() ? "" : " (" + shard.name() + ")");
   }
 
   /** Aligns rows of equal length in columns. */
@@ -127,7 +133,7 @@ final class StatusText {
     }
     return report.shards().stream()
         .filter(shard -> shard.primary().isEmpty())
-        .map(ClusterReport.Shard::slots)
+        .map(StatusText::slotsAndName)
         .collect(Collectors.joining("; ", "DOWN: no primary for slots ", ""));
   }
 
@@ -145,10 +151,17 @@ final class StatusText {
         + status.encryption().text()
         + optionalLine("Endpoints: ", status.endpoints())
         + optionalLine("Sentinels: ", status.sentinels())
-        + optionalLine("Catalog conflicts: ", status.catalogConflicts())
+        + optionalLine("Catalog conflicts: ", catalogConflicts(status))
         + optionalLine("Unfinished operation: ", Stream.ofNullable(status.operation()).toList())
         + "\n"
         + verdict(report, status.overlappingSlots());
+  }
+
+  /** The JSON output keeps the shards' ids. */
+  private static List<String> catalogConflicts(ClusterStatus status) {
+    Map<String, String> names = new HashMap<>();
+    status.shards().forEach(shard -> names.put("shard " + shard.id(), shard.name()));
+    return status.catalogConflicts().stream().map(each -> names.getOrDefault(each, each)).toList();
   }
 
   private static String featureVersion(ClusterStatus status) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.doctor;
 
+import io.engramdb.node.admin.v1.Diagnostics;
 import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.orchestration.ObservedShard;
 import java.time.Duration;
@@ -23,17 +24,36 @@ final class BackupRules {
         : Finding.PASS;
   }
 
-  static Finding age(ObservedShard shard) {
-    String remedy = Remedy.TAKE_SNAPSHOT.text;
+  static Finding age(ObservedShard shard, long createdMs) {
+    long nowMs = shard.primaryStatus().getDiagnostics().getClockUnixMs();
     if (shard.verifiedBackupMs() <= 0) {
-      return Finding.fail("has no verified backup", remedy);
+      return withoutBackup(shard, nowMs - createdMs <= MAX_AGE.toMillis());
     }
-    Duration age =
-        Duration.ofMillis(
-            shard.primaryStatus().getDiagnostics().getClockUnixMs() - shard.verifiedBackupMs());
+    Duration age = Duration.ofMillis(nowMs - shard.verifiedBackupMs());
     return age.compareTo(MAX_AGE) > 0
-        ? Finding.fail("the newest verified backup is " + age.toHours() + " hours old", remedy)
+        ? Finding.fail(
+            "the newest verified backup is " + age.toHours() + " hours old",
+            Remedy.TAKE_SNAPSHOT.text)
         : Finding.PASS;
+  }
+
+  /** No backup is overdue before the first window. Members report a missed one as an error. */
+  private static Finding withoutBackup(ObservedShard shard, boolean isNewCluster) {
+    Diagnostics primary = shard.primaryStatus().getDiagnostics();
+    boolean failing =
+        shard.members().stream()
+            .anyMatch(member -> member.answer().getDiagnostics().getDailyBackupFailing());
+    if (!failing && primary.getDailyBackupEnabled()) {
+      String window = primary.getDailyBackupWindow();
+      // A window without a time zone is in UTC.
+      String when = window.isEmpty() ? "" : ", " + window + (window.contains(" ") ? "" : " UTC");
+      return Finding.warn(
+          "is due for a first snapshot in the next daily window" + when,
+          Remedy.AWAIT_SNAPSHOT.text);
+    }
+    return !failing && isNewCluster
+        ? Finding.warn("has no backup yet", Remedy.TAKE_SNAPSHOT.text)
+        : Finding.fail("has no verified backup", Remedy.TAKE_SNAPSHOT.text);
   }
 
   static Finding archive(MemberStatus member) {

@@ -43,7 +43,7 @@ public enum Check {
       case BACKUPS ->
           Stream.concat(
               observation.eachServer(BackupRules::schedule),
-              observation.eachShard(BackupRules::age));
+              observation.eachShard(shard -> BackupRules.age(shard, observation.createdMs())));
       case ARCHIVE -> observation.eachServer(BackupRules::archive);
       case MEMORY -> observation.eachServer(CapacityRules::memory);
       case HEAPS -> observation.eachShard(CapacityRules::heaps);

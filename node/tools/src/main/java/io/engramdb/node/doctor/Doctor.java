@@ -6,6 +6,7 @@ import io.engramdb.node.orchestration.ClusterAccess;
 import io.engramdb.node.orchestration.ObservedCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -32,7 +33,8 @@ public final class Doctor {
                       check == Check.AVAILABILITY
                           ? result(check, Stream.of(failure))
                           : new Diagnosis.Result(check, Outcome.UNKNOWN, List.of()))
-              .toList());
+              .toList(),
+          Map.of());
     }
   }
 
@@ -60,7 +62,8 @@ public final class Doctor {
                         ? new Diagnosis.Result(check, Outcome.SKIPPED, List.of())
                         : result(
                             check, Stream.concat(check.run(observation), Stream.of(missingShards))))
-            .toList());
+            .toList(),
+        observation.cluster().names());
   }
 
   private static Diagnosis.Result result(Check check, Stream<Finding> all) {

@@ -15,12 +15,17 @@ import java.util.stream.Stream;
  * and reports the others as unknown, so missing information cannot pass.
  *
  * @param duration how long the queries took; the members answered at any time within it
+ * @param createdMs when the cluster was created, or 0 if that is unknown
  */
-public record Observation(ObservedCluster cluster, Duration duration) {
+public record Observation(ObservedCluster cluster, Duration duration, long createdMs) {
   static final Finding NO_ANSWER =
       Finding.unknown("could not be queried", Remedy.REACH_MEMBER.text);
   private static final Finding NO_DIAGNOSTICS =
       Finding.unknown("reports no diagnostics", Remedy.UPGRADE_MEMBER.text);
+
+  public Observation(ObservedCluster cluster, Duration duration) {
+    this(cluster, duration, 0);
+  }
 
   Stream<ObservedMember> members() {
     return cluster.shards().stream().flatMap(shard -> shard.members().stream());

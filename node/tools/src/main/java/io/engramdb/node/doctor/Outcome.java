@@ -18,7 +18,7 @@ public enum Outcome {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  static Outcome worst(Stream<Outcome> outcomes) {
+  public static Outcome worst(Stream<Outcome> outcomes) {
     return outcomes.max(Comparator.naturalOrder()).orElse(PASS);
   }
 }

@@ -14,6 +14,7 @@ public enum Remedy {
   USE_CLIENT_TLS("Set tls-port and port 0, or create the cluster with --tls (docs/security.md)."),
   USE_CLUSTER_TLS("Set tls-cluster yes on all members (docs/security.md)."),
   TAKE_SNAPSHOT("Run engram snapshot create STORE."),
+  AWAIT_SNAPSHOT("Wait for it, or run engram snapshot create STORE."),
   SCHEDULE_BACKUPS(
       "Set snapshot-store, snapshot-window and snapshot-retention-days (docs/backup.md)."),
   ARCHIVE_LOG("Set snapshot-store and archive yes (docs/backup.md)."),

@@ -1,9 +1,11 @@
 package io.engramdb.node.orchestration;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.engramdb.node.base.ShardNames;
 import io.engramdb.node.base.SlotSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -17,8 +19,8 @@ public record ClusterReport(String state, List<Shard> shards) {
   public static final String DEGRADED = "degraded";
   public static final String DOWN = "down";
 
-  /** One shard. */
-  public record Shard(String id, String slots, long term, List<MemberReport> nodes) {
+  /** One shard. Its id and name are empty if no member knows the owner of these slots. */
+  public record Shard(String id, String name, String slots, long term, List<MemberReport> nodes) {
 
     @JsonIgnore
     public Optional<MemberReport> primary() {
@@ -33,7 +35,7 @@ public record ClusterReport(String state, List<Shard> shards) {
 
   /** Draws the conclusion from what the members of the only shard said. */
   public static ClusterReport of(String shardId, List<MemberReport> answers) {
-    return of(List.of(shard(shardId, SlotSet.ALL.toString(), answers)));
+    return of(List.of(shard(shardId, ShardNames.of(1), SlotSet.ALL.toString(), answers)));
   }
 
   /** What the shards are together: as bad as the worst of them. */
@@ -44,7 +46,7 @@ public record ClusterReport(String state, List<Shard> shards) {
   }
 
   /** A shard by what its members said. */
-  public static Shard shard(String id, String slots, List<MemberReport> answers) {
+  public static Shard shard(String id, String name, String slots, List<MemberReport> answers) {
     long primaryTerm = -1;
     long term = -1;
     for (MemberReport answer : answers) {
@@ -60,7 +62,7 @@ public record ClusterReport(String state, List<Shard> shards) {
       primary |= real;
       nodes.add(answer.isPrimary() && !real ? answer.asReplica() : answer);
     }
-    return new Shard(id, slots, term, nodes);
+    return new Shard(id, name, slots, term, nodes);
   }
 
   /** One shard alone. */
@@ -89,16 +91,18 @@ public record ClusterReport(String state, List<Shard> shards) {
   }
 
   public static ClusterReport of(ObservedCluster cluster) {
+    Map<String, String> names = cluster.names();
     List<Shard> shards = new ArrayList<>();
     for (ObservedShard shard : cluster.shards()) {
       shards.add(
           shard(
               shard.id(),
+              names.getOrDefault(shard.id(), ""),
               shard.slots().toString(),
               shard.members().stream().map(MemberReport::of).toList()));
     }
     if (!cluster.unknownSlots().isEmpty()) {
-      shards.add(shard("", cluster.unknownSlots().toString(), List.of()));
+      shards.add(shard("", "", cluster.unknownSlots().toString(), List.of()));
     }
     return of(shards);
   }

@@ -3,8 +3,8 @@ package io.engramdb.node.orchestration;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.CatalogInfo;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.base.ShardNames;
 import io.engramdb.node.base.SlotSet;
-import io.engramdb.snapshot.store.SnapshotStore;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,11 +22,11 @@ public record ObservedCluster(List<ObservedShard> shards, SlotSet unknownSlots) 
 
   /** Returns the shard with this id or name, or with a member of this name. */
   public ObservedShard shard(String selector) {
-    Map<String, Integer> numbers = numbers();
+    Map<String, String> names = names();
     return only(
         shard ->
             shard.id().equals(selector)
-                || selector.equals(SnapshotStore.SHARDS + numbers.get(shard.id()))
+                || selector.equals(names.get(shard.id()))
                 || shard.member(selector).isPresent(),
         "shard or member " + selector);
   }
@@ -91,6 +91,13 @@ public record ObservedCluster(List<ObservedShard> shards, SlotSet unknownSlots) 
         .map(shard -> shard.primaryStatus().getCatalog())
         .max(Comparator.comparingLong(CatalogInfo::getVersion))
         .orElse(CatalogInfo.getDefaultInstance());
+  }
+
+  /** Returns the shards' names by their ids. */
+  public Map<String, String> names() {
+    Map<String, String> names = new LinkedHashMap<>();
+    numbers().forEach((id, number) -> names.put(id, ShardNames.of(number)));
+    return names;
   }
 
   /** Numbers the shard ids as the members' names do, or by position if those are ambiguous. */

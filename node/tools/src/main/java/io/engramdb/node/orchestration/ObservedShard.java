@@ -4,14 +4,12 @@ import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.MemberInfo;
 import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.base.ShardNames;
 import io.engramdb.node.base.SlotSet;
-import io.engramdb.snapshot.store.SnapshotStore;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A shard at one moment.
@@ -27,8 +25,6 @@ public record ObservedShard(
     List<MemberInfo> joining,
     long recordedBackupMs) {
 
-  private static final Pattern NUMBERED = Pattern.compile(SnapshotStore.SHARDS + "(\\d{1,6})-");
-
   /** The order of {@code engram up}, which numbers its members by shard; otherwise by slots. */
   static final Comparator<ObservedShard> ORDER =
       Comparator.comparingInt(ObservedShard::number)
@@ -37,11 +33,7 @@ public record ObservedShard(
 
   int number() {
     String name = members.isEmpty() ? "" : members.getFirst().info().getName();
-    Matcher numbered = NUMBERED.matcher(name);
-    if (numbered.lookingAt()) {
-      return Integer.parseInt(numbered.group(1));
-    }
-    return name.isEmpty() ? Integer.MAX_VALUE : 1;
+    return ShardNames.numberIn(name).orElse(name.isEmpty() ? Integer.MAX_VALUE : 1);
   }
 
   private int firstSlot() {

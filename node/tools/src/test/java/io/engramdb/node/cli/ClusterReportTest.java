@@ -105,10 +105,12 @@ class ClusterReportTest {
   @Test
   void severalShardsAreAsGoodAsTheWorstOfThem() {
     ClusterReport.Shard well =
-        ClusterReport.shard("s", "0-5", List.of(up("x", "primary", 3), up("y", "replica", 3)));
+        ClusterReport.shard(
+            "s", "shard-1", "0-5", List.of(up("x", "primary", 3), up("y", "replica", 3)));
     ClusterReport.Shard lessWell =
-        ClusterReport.shard("t", "6-9", List.of(up("z", "primary", 1), down("node-b")));
-    ClusterReport.Shard headless = ClusterReport.shard("u", "10", List.of(up("w", "replica", 1)));
+        ClusterReport.shard("t", "shard-2", "6-9", List.of(up("z", "primary", 1), down("node-b")));
+    ClusterReport.Shard headless =
+        ClusterReport.shard("u", "shard-3", "10", List.of(up("w", "replica", 1)));
     assertEquals(
         "OK: primaries x, x, every member is up",
         StatusText.verdict(ClusterReport.of(List.of(well, well))));
@@ -119,7 +121,9 @@ class ClusterReportTest {
     ClusterReport down = ClusterReport.of(List.of(well, lessWell, headless));
     assertEquals("down", down.state());
     assertTrue(
-        StatusText.verdict(down).startsWith("DOWN: no primary for slots 10; not up: node-b"));
-    assertTrue(StatusText.render(down).contains("\nslots 6-9\nz "), StatusText.render(down));
+        StatusText.verdict(down)
+            .startsWith("DOWN: no primary for slots 10 (shard-3); not up: node-b"));
+    assertTrue(
+        StatusText.render(down).contains("\nslots 6-9 (shard-2)\nz "), StatusText.render(down));
   }
 }

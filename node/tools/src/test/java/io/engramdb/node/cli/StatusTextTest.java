@@ -2,18 +2,23 @@ package io.engramdb.node.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.admin.v1.CatalogInfo;
 import io.engramdb.node.admin.v1.MemberInfo;
 import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.doctor.Doctor;
+import io.engramdb.node.doctor.Observation;
 import io.engramdb.node.orchestration.ClusterStatus;
 import io.engramdb.node.orchestration.ObservedCluster;
 import io.engramdb.node.orchestration.ObservedMember;
 import io.engramdb.node.orchestration.ObservedShard;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +33,7 @@ class StatusTextTest {
             .setCatalog(
                 CatalogInfo.newBuilder()
                     .setFeatureVersion(1)
-                    .addConflictShards("s")
+                    .addConflictShards("s100")
                     .addConflictUsers("app"))
             .build(),
         true,
@@ -43,7 +48,7 @@ class StatusTextTest {
   private static ObservedShard shard(
       MemberRole third, long backupMs, SlotSet slots, SlotSet moving) {
     return new ObservedShard(
-        "s",
+        "s" + slots.ranges().getFirst().first(),
         slots,
         moving,
         List.of(member("a", MemberRole.DATA), member("b", MemberRole.DATA), member("c", third)),
@@ -72,14 +77,24 @@ class StatusTextTest {
             "Feature version held back by: b, b",
             "Encryption at rest: off",
             "Endpoints: h:1",
-            "Catalog conflicts: shard s, user app",
+            "Catalog conflicts: shard-2, user app",
             "Unfinished operation: upgrade",
             "OK: primaries a, a, every member is up"),
         StatusText.render(good).lines().skip(9).toList());
 
+    assertEquals(List.of("shard s100", "user app"), good.catalogConflicts());
+
     ClusterStatus bad = status(shard(MemberRole.SNAPSHOTTER, 0));
     assertEquals(0, bad.zoneFailuresTolerated());
     assertNull(bad.lastVerifiedBackupAgeSeconds());
+  }
+
+  @Test
+  void doctorNamesShardsAsStatusDoes() {
+    ObservedCluster cluster = new ObservedCluster(List.of(shard(MemberRole.DATA, 0)), SlotSet.NONE);
+    String text =
+        DoctorText.render(Doctor.diagnose(new Observation(cluster, Duration.ZERO), Set.of()));
+    assertTrue(text.contains(" shard-1: ") && !text.contains("s100"), text);
   }
 
   @Test

@@ -68,7 +68,17 @@ class DoctorTest {
   void backups() {
     expectOfFacts(Check.BACKUPS, WARN, facts -> facts.setDailyBackupEnabled(false));
     expectOfFacts(Check.BACKUPS, WARN, facts -> facts.setDailyBackupFailing(true));
-    expect(Check.BACKUPS, FAIL, status -> status.setVerifiedBackupUnixMs(0));
+    expect(Check.BACKUPS, WARN, status -> status.setVerifiedBackupUnixMs(0));
+    expect(
+        Check.BACKUPS,
+        FAIL,
+        status ->
+            status.setVerifiedBackupUnixMs(0).getDiagnosticsBuilder().setDailyBackupEnabled(false));
+    expect(
+        Check.BACKUPS,
+        FAIL,
+        status ->
+            status.setVerifiedBackupUnixMs(0).getDiagnosticsBuilder().setDailyBackupFailing(true));
     expect(Check.BACKUPS, FAIL, status -> status.setVerifiedBackupUnixMs(NOW - 27 * HOUR));
     expect(Check.ARCHIVE, WARN, status -> status.setArchiveState("off"));
     expect(Check.ARCHIVE, WARN, status -> status.setArchiveState("degraded"));
