@@ -15,7 +15,7 @@ tests:
       - {series: 'engram_leading{engram_cluster="blog", instance="a"}', values: 1x70}
       - {series: 'engram_shard_slots{engram_cluster="blog", instance="a", shard_id="s1"}', values: 16384x70}
     promql_expr_test:
-      - expr: &fired group without (alertstate, severity) (last_over_time(ALERTS{alertstate="firing"}[1d]))
+      - expr: &fired group without (alertstate, severity, shard_name, peer_name) (last_over_time(ALERTS{alertstate="firing"}[1d]))
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="EngramClusterDown", engram_cluster="shop"}', value: 1}
@@ -197,6 +197,92 @@ tests:
         exp_samples:
           - {labels: '{alertname="EngramMemberDown", engram_cluster="shop", shard_id="s1", peer="log-c"}', value: 1}
           - {labels: '{alertname="EngramQuorumAtRisk", engram_cluster="shop", shard_id="s1"}', value: 1}
+
+  - name: one node dies at 5m, a second at 10m and the last at 25m
+    interval: 1m
+    input_series:
+      - {series: 'up{engram_cluster="shop", instance="a"}', values: 1x24 0x10}
+      - {series: 'engram_member_info{engram_cluster="shop", instance="a", shard_id="s1", member="node-a", member_role="data"}', values: 1x24 stale}
+      - {series: 'engram_shard_info{engram_cluster="shop", instance="a", shard_id="s1", shard_name="shard-1"}', values: 1x24 stale}
+      - {series: 'engram_shard_slots{engram_cluster="shop", instance="a", shard_id="s1"}', values: 16384x24 stale}
+      - {series: 'engram_leading{engram_cluster="shop", instance="a"}', values: 1x9 0x14 stale}
+      - {series: 'up{engram_cluster="shop", instance="b"}', values: 1x9 0x25}
+      - {series: 'engram_member_info{engram_cluster="shop", instance="b", shard_id="s1", member="node-b", member_role="data"}', values: 1x9 stale}
+      - {series: 'engram_shard_info{engram_cluster="shop", instance="b", shard_id="s1", shard_name="shard-1"}', values: 1x9 stale}
+      - {series: 'engram_shard_slots{engram_cluster="shop", instance="b", shard_id="s1"}', values: 16384x9 stale}
+      - {series: 'engram_leading{engram_cluster="shop", instance="b"}', values: 0x9 stale}
+      - {series: 'up{engram_cluster="shop", instance="c"}', values: 1x4 0x30}
+      - {series: 'engram_member_info{engram_cluster="shop", instance="c", shard_id="s1", member="node-c", member_role="data"}', values: 1x4 stale}
+      - {series: 'engram_shard_info{engram_cluster="shop", instance="c", shard_id="s1", shard_name="shard-1"}', values: 1x4 stale}
+      - {series: 'engram_shard_slots{engram_cluster="shop", instance="c", shard_id="s1"}', values: 16384x4 stale}
+      - {series: 'engram_leading{engram_cluster="shop", instance="c"}', values: 0x4 stale}
+      - {series: 'engram_peer_online{engram_cluster="shop", instance="a", peer="node-b"}', values: 1x9 stale}
+      - {series: 'engram_peer_online{engram_cluster="shop", instance="a", peer="node-c"}', values: 1x4 0x4 stale}
+      - {series: 'engram_shard_members{engram_cluster="shop", instance="a", shard_id="s1", member_role="data"}', values: 3x9 stale}
+      - {series: 'engram_shard_members_online{engram_cluster="shop", instance="a", shard_id="s1", member_role="data"}', values: 3x4 2x4 stale}
+      - {series: 'engram_shard_spare_voters{engram_cluster="shop", instance="a", shard_id="s1"}', values: 1x4 0x4 stale}
+    promql_expr_test:
+      - expr: &firing group by (alertname, shard_name, peer) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="EngramMemberDown", shard_name="shard-1", peer="node-c"}', value: 1}
+          - {labels: '{alertname="EngramQuorumAtRisk", shard_name="shard-1"}', value: 1}
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="EngramMemberDown", shard_name="shard-1", peer="node-c"}', value: 1}
+          - {labels: '{alertname="EngramQuorumAtRisk", shard_name="shard-1"}', value: 1}
+      - expr: *firing
+        eval_time: 24m
+        exp_samples:
+          - {labels: '{alertname="EngramMemberDown", shard_name="shard-1", peer="node-b"}', value: 1}
+          - {labels: '{alertname="EngramMemberDown", shard_name="shard-1", peer="node-c"}', value: 1}
+          - {labels: '{alertname="EngramQuorumAtRisk", shard_name="shard-1"}', value: 1}
+          - {labels: '{alertname="EngramShardNoPrimary", shard_name="shard-1"}', value: 1}
+      - expr: *firing
+        eval_time: 34m
+        exp_samples:
+          - {labels: '{alertname="EngramMemberDown", shard_name="shard-1", peer="node-b"}', value: 1}
+          - {labels: '{alertname="EngramMemberDown", shard_name="shard-1", peer="node-c"}', value: 1}
+          - {labels: '{alertname="EngramQuorumAtRisk", shard_name="shard-1"}', value: 1}
+          - {labels: '{alertname="EngramClusterDown"}', value: 1}
+    alert_rule_test:
+      - alertname: EngramQuorumAtRisk
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: critical, engram_cluster: shop, shard_id: s1, shard_name: shard-1}
+            exp_annotations:
+              summary: shard-1 of shop has lost a voter and has none to spare.
+              runbook: docs/monitoring.md#engramquorumatrisk
+
+  - name: a short restart is quiet, and a removed member is not down in a later outage
+    interval: 1m
+    input_series:
+      - {series: 'up{engram_cluster="shop", instance="a"}', values: 1x30}
+      - {series: 'engram_member_info{engram_cluster="shop", instance="a", shard_id="s1", member="node-a", member_role="data"}', values: 1x30}
+      - {series: 'engram_shard_info{engram_cluster="shop", instance="a", shard_id="s1", shard_name="shard-1"}', values: 1x30}
+      - {series: 'engram_shard_slots{engram_cluster="shop", instance="a", shard_id="s1"}', values: 16384x30}
+      - {series: 'engram_leading{engram_cluster="shop", instance="a"}', values: 1x9 0x4 1x15}
+      - {series: 'up{engram_cluster="shop", instance="b"}', values: 1x30}
+      - {series: 'engram_member_info{engram_cluster="shop", instance="b", shard_id="s1", member="node-b", member_role="data"}', values: 1x30}
+      - {series: 'engram_shard_info{engram_cluster="shop", instance="b", shard_id="s1", shard_name="shard-1"}', values: 1x30}
+      - {series: 'engram_shard_slots{engram_cluster="shop", instance="b", shard_id="s1"}', values: 16384x30}
+      - {series: 'engram_leading{engram_cluster="shop", instance="b"}', values: 0x30}
+      - {series: 'up{engram_cluster="shop", instance="c"}', values: 1x4 0x30}
+      - {series: 'engram_member_info{engram_cluster="shop", instance="c", shard_id="s1", member="node-c", member_role="data"}', values: 1x4 stale}
+      - {series: 'engram_shard_info{engram_cluster="shop", instance="c", shard_id="s1", shard_name="shard-1"}', values: 1x4 stale}
+      - {series: 'engram_shard_slots{engram_cluster="shop", instance="c", shard_id="s1"}', values: 16384x4 stale}
+      - {series: 'engram_leading{engram_cluster="shop", instance="c"}', values: 0x4 stale}
+      - {series: 'engram_peer_online{engram_cluster="shop", instance="a", peer="node-b"}', values: 1 0 0 1x6 stale _x3 1x15}
+      - {series: 'engram_peer_online{engram_cluster="shop", instance="a", peer="node-c"}', values: 1x4 0 stale}
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="EngramShardNoPrimary", engram_cluster="shop", shard_id="s1"}', value: 1}
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: []
 
   - name: a single node loses no vote with its snapshotter
     interval: 1m
@@ -457,6 +543,7 @@ tests:
       - {series: 'up{engram_cluster="shop", instance="a"}', values: 1x70}
       - {series: 'engram_regions_peer_up{engram_cluster="shop", instance="a", peer="2"}', values: 1x70}
       - {series: 'engram_regions_peer_up{engram_cluster="shop", instance="b", peer="2"}', values: 0x70}
+      - {series: 'engram_regions_peer_name{engram_cluster="shop", instance="b", peer="2", peer_name="region-2"}', values: 1x70}
       - {series: 'engram_regions_peer_lost{engram_cluster="shop", instance="b", peer="2"}', values: 0x70}
       - {series: 'engram_regions_peer_lag_seconds{engram_cluster="shop", instance="b", peer="2"}', values: 0+60x70}
       - {series: 'engram_regions_peer_up{engram_cluster="shop", instance="a", peer="3"}', values: 0x70}
@@ -468,6 +555,11 @@ tests:
         exp_samples:
           - {labels: '{alertname="EngramRegionLinkDown", engram_cluster="shop", peer="2"}', value: 1}
           - {labels: '{alertname="EngramRegionLinkLost", engram_cluster="shop", peer="3"}', value: 1}
+      - expr: group by (peer_name) (ALERTS)
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{peer_name="region-2"}', value: 1}
+          - {labels: '{peer_name="region 3"}', value: 1}
 
   - name: a member's clock is wrong; one that is corrected at once does not count
     interval: 1m

@@ -8,6 +8,50 @@ groups:
         expr: |
           count by (engram_cluster) (engram_leading unless on (engram_cluster, job, instance) engram_member_info)
 
+      # While some slots have no primary, the next rules keep what they last knew, so that no alert ends
+      # because things got worse. Afterwards they forget removed shards and members.
+      - record: engram_cluster:outage:info
+        expr: |
+          group by (engram_cluster) (up{engram_cluster!=""})
+          unless sum by (engram_cluster) (
+            max by (engram_cluster, shard_id) (engram_shard_slots and on (engram_cluster, job, instance) engram_leading == 1)
+          ) >= 16384
+          unless engram_cluster:members_without_identity:count
+
+      # One series per shard. A shard that reports no name is called by its id.
+      - record: engram_cluster_shard:name:info
+        expr: |
+          topk by (engram_cluster, shard_id) (1, group by (engram_cluster, shard_id, shard_name) (engram_shard_info))
+          or on (engram_cluster, shard_id)
+            label_replace(group by (engram_cluster, shard_id) (engram_member_info), "shard_name", "shard $1", "shard_id", "(.*)")
+          or on (engram_cluster, shard_id)
+            (engram_cluster_shard:name:info and on (engram_cluster) engram_cluster:outage:info)
+
+      - record: engram_cluster_shard:without_primary:info
+        expr: |
+          engram_cluster_shard:name:info and on (engram_cluster) engram_cluster:outage:info
+          unless on (engram_cluster, shard_id) (engram_member_info and on (engram_cluster, job, instance) engram_leading == 1)
+
+      # Whether a data node or snapshotter answers Prometheus, provided that one of its shard does.
+      - record: engram_cluster_member:scraped:bool
+        expr: |
+          max by (engram_cluster, shard_id, peer) (
+            label_replace(engram_member_info or 0 * last_over_time(engram_member_info[10m]), "peer", "$1", "member", "(.*)")
+          )
+          and on (engram_cluster, shard_id) engram_member_info
+
+      # The primary's view includes log voters, and excludes removed members whose targets remain.
+      # Without a primary, its last view is kept up to date from the scrapes.
+      - record: engram_cluster_member:online:bool
+        expr: |
+          max by (engram_cluster, shard_id, peer) (
+            engram_peer_online * on (engram_cluster, job, instance) group_left (shard_id) engram_member_info
+            or label_replace(engram_member_info and on (engram_cluster, job, instance) engram_leading == 1, "peer", "$1", "member", "(.*)")
+          )
+          or (engram_cluster_member:scraped:bool or engram_cluster_member:online:bool)
+            and engram_cluster_member:online:bool
+            and on (engram_cluster, shard_id) engram_cluster_shard:without_primary:info
+
       - alert: EngramClusterDown
         expr: |
           max by (engram_cluster) (up{engram_cluster!=""}) == 0
@@ -43,46 +87,50 @@ groups:
 
       - alert: EngramShardNoPrimary
         expr: |
-          max by (engram_cluster, shard_id) (engram_shard_slots) > 0
-          unless on (engram_cluster, shard_id) (engram_shard_slots and on (engram_cluster, job, instance) engram_leading == 1)
-          unless on (engram_cluster) engram_cluster:members_without_identity:count
+          (
+            max by (engram_cluster, shard_id) (engram_shard_slots) > 0
+            unless on (engram_cluster, shard_id) (engram_shard_slots and on (engram_cluster, job, instance) engram_leading == 1)
+            unless on (engram_cluster) engram_cluster:members_without_identity:count
+          ) * on (engram_cluster, shard_id) group_left (shard_name) engram_cluster_shard:name:info
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Shard {{ $labels.shard_id }} of {{ $labels.engram_cluster }} has no primary."
+          summary: "{{ $labels.shard_name }} of {{ $labels.engram_cluster }} has no primary."
           runbook: docs/monitoring.md#engramshardnoprimary
 
-      # The primary's view includes log voters, and excludes removed members whose targets remain.
       - alert: EngramMemberDown
         expr: |
-          max by (engram_cluster, shard_id, peer) (
-            engram_peer_online * on (engram_cluster, job, instance) group_left (shard_id) engram_member_info
-          ) == 0
-        for: 5m
+          (engram_cluster_member:online:bool == 0) * on (engram_cluster, shard_id) group_left (shard_name) engram_cluster_shard:name:info
+        for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "Member {{ $labels.peer }} of {{ $labels.engram_cluster }} does not answer its primary."
+          summary: "Member {{ $labels.peer }} in {{ $labels.shard_name }} of {{ $labels.engram_cluster }} does not answer."
           runbook: docs/monitoring.md#engrammemberdown
 
       - alert: EngramQuorumAtRisk
         expr: |
-          max by (engram_cluster, shard_id) (engram_shard_spare_voters) < 1
-          and on (engram_cluster, shard_id)
-            engram_shard_members_online{member_role!="snapshotter"} < engram_shard_members
-        for: 15m
+          (
+            max by (engram_cluster, shard_id) (engram_shard_spare_voters) < 1
+            and on (engram_cluster, shard_id)
+              engram_shard_members_online{member_role!="snapshotter"} < engram_shard_members
+          ) * on (engram_cluster, shard_id) group_left (shard_name) engram_cluster_shard:name:info
+          or engram_cluster_shard:without_primary:info and on (engram_cluster, shard_id) ALERTS{alertname="EngramQuorumAtRisk"}
+        for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "One more failure stops shard {{ $labels.shard_id }} of {{ $labels.engram_cluster }}."
+          summary: "{{ $labels.shard_name }} of {{ $labels.engram_cluster }} has lost a voter and has none to spare."
           runbook: docs/monitoring.md#engramquorumatrisk
 
       - alert: EngramFrequentFailovers
         expr: |
-          sum by (engram_cluster, shard_id) (
-            increase(engram_promotions_total[15m]) * on (engram_cluster, job, instance) group_left (shard_id) engram_member_info
-          ) > 5
+          (
+            sum by (engram_cluster, shard_id) (
+              increase(engram_promotions_total[15m]) * on (engram_cluster, job, instance) group_left (shard_id) engram_member_info
+            ) > 5
+          ) * on (engram_cluster, shard_id) group_left (shard_name) engram_cluster_shard:name:info
         labels: {severity: warning}
         annotations:
-          summary: "The primary of shard {{ $labels.shard_id }} of {{ $labels.engram_cluster }} keeps changing."
+          summary: "The primary of {{ $labels.shard_name }} of {{ $labels.engram_cluster }} keeps changing."
           runbook: docs/monitoring.md#engramfrequentfailovers
 
       - alert: EngramMemberStalled
@@ -175,43 +223,49 @@ groups:
       # A new shard has no snapshot before its first window.
       - alert: EngramBackupOverdue
         expr: |
-          max by (engram_cluster, shard_id) (
-            engram_snapshot_store_enabled * on (engram_cluster, job, instance) group_left (shard_id) engram_member_info
-          ) == 1
-          and on (engram_cluster, shard_id)
-            (engram_snapshot_store_last_time_seconds > 0 or engram_snapshot_store_missed_windows_total > 0)
-            * on (engram_cluster, job, instance) group_left (shard_id) engram_member_info
-          unless on (engram_cluster, shard_id)
-            (time() - engram_snapshot_store_last_time_seconds < 26 * 3600)
-            * on (engram_cluster, job, instance) group_left (shard_id) engram_member_info
+          (
+            max by (engram_cluster, shard_id) (
+              engram_snapshot_store_enabled * on (engram_cluster, job, instance) group_left (shard_id) engram_member_info
+            ) == 1
+            and on (engram_cluster, shard_id)
+              (engram_snapshot_store_last_time_seconds > 0 or engram_snapshot_store_missed_windows_total > 0)
+              * on (engram_cluster, job, instance) group_left (shard_id) engram_member_info
+            unless on (engram_cluster, shard_id)
+              (time() - engram_snapshot_store_last_time_seconds < 26 * 3600)
+              * on (engram_cluster, job, instance) group_left (shard_id) engram_member_info
+          ) * on (engram_cluster, shard_id) group_left (shard_name) engram_cluster_shard:name:info
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Shard {{ $labels.shard_id }} of {{ $labels.engram_cluster }} has no daily snapshot from the last 26 hours."
+          summary: "{{ $labels.shard_name }} of {{ $labels.engram_cluster }} has no daily snapshot from the last 26 hours."
           runbook: docs/monitoring.md#engrambackupoverdue
 
       - alert: EngramArchiveLagging
         expr: |
-          max by (engram_cluster, shard_id) (
-            (engram_archive_lag_seconds > 2 * engram_archive_interval_seconds + 120)
-            * on (engram_cluster, job, instance) group_left (shard_id) engram_member_info
-            and on (engram_cluster, job, instance) engram_leading == 1
-          )
+          (
+            max by (engram_cluster, shard_id) (
+              (engram_archive_lag_seconds > 2 * engram_archive_interval_seconds + 120)
+              * on (engram_cluster, job, instance) group_left (shard_id) engram_member_info
+              and on (engram_cluster, job, instance) engram_leading == 1
+            )
+          ) * on (engram_cluster, shard_id) group_left (shard_name) engram_cluster_shard:name:info
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Recent writes of shard {{ $labels.shard_id }} of {{ $labels.engram_cluster }} are not archived."
+          summary: "Recent writes of {{ $labels.shard_name }} of {{ $labels.engram_cluster }} are not archived."
           runbook: docs/monitoring.md#engramarchivelagging
 
       - alert: EngramArchiveGap
         expr: |
-          max by (engram_cluster, shard_id) (
-            (engram_archive_gaps + engram_archive_let_go) * on (engram_cluster, job, instance) group_left (shard_id) engram_member_info
-          ) > 0
+          (
+            max by (engram_cluster, shard_id) (
+              (engram_archive_gaps + engram_archive_let_go) * on (engram_cluster, job, instance) group_left (shard_id) engram_member_info
+            ) > 0
+          ) * on (engram_cluster, shard_id) group_left (shard_name) engram_cluster_shard:name:info
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The archive of shard {{ $labels.shard_id }} of {{ $labels.engram_cluster }} has a gap."
+          summary: "The archive of {{ $labels.shard_name }} of {{ $labels.engram_cluster }} has a gap."
           runbook: docs/monitoring.md#engramarchivegap
 
   - name: engram-capacity
@@ -219,15 +273,17 @@ groups:
       # Full memory is normal with eviction, and with a flash tier that has room.
       - alert: EngramMemoryHigh
         expr: |
-          max by (engram_cluster, shard_id) (
-            (engram_flash_fill_ratio or redis_memory_used_bytes / engram_memory_limit_bytes)
-            * on (engram_cluster, job, instance) group_left (shard_id) engram_member_info
-            and on (engram_cluster, job, instance) engram_eviction_enabled == 0
-          ) > 0.9
+          (
+            max by (engram_cluster, shard_id) (
+              (engram_flash_fill_ratio or redis_memory_used_bytes / engram_memory_limit_bytes)
+              * on (engram_cluster, job, instance) group_left (shard_id) engram_member_info
+              and on (engram_cluster, job, instance) engram_eviction_enabled == 0
+            ) > 0.9
+          ) * on (engram_cluster, shard_id) group_left (shard_name) engram_cluster_shard:name:info
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Shard {{ $labels.shard_id }} of {{ $labels.engram_cluster }} uses over 90 % of its memory."
+          summary: "{{ $labels.shard_name }} of {{ $labels.engram_cluster }} uses over 90 % of its memory."
           runbook: docs/monitoring.md#engrammemoryhigh
 
       - alert: EngramFlashDiskFull
@@ -275,23 +331,34 @@ groups:
 
   - name: engram-regions
     rules:
+      # One series per other region. A member of an earlier release reports only its id.
+      - record: engram_cluster_peer:name:info
+        expr: |
+          topk by (engram_cluster, peer) (1, group by (engram_cluster, peer, peer_name) (engram_regions_peer_name))
+          or on (engram_cluster, peer)
+            label_replace(group by (engram_cluster, peer) (engram_regions_peer_up), "peer_name", "region $1", "peer", "(.*)")
+
       - alert: EngramRegionLinkDown
         expr: |
-          min by (engram_cluster, peer) (engram_regions_peer_up) == 0
-          unless max by (engram_cluster, peer) (engram_regions_peer_lost) == 1
+          (
+            min by (engram_cluster, peer) (engram_regions_peer_up) == 0
+            unless max by (engram_cluster, peer) (engram_regions_peer_lost) == 1
+          ) * on (engram_cluster, peer) group_left (peer_name) engram_cluster_peer:name:info
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.engram_cluster }} does not receive the writes of region {{ $labels.peer }}."
+          summary: "{{ $labels.engram_cluster }} does not receive the writes of {{ $labels.peer_name }}."
           runbook: docs/monitoring.md#engramregionlinkdown
 
       - alert: EngramRegionLinkLost
         expr: |
-          max by (engram_cluster, peer) (engram_regions_peer_lost) == 1
+          (
+            max by (engram_cluster, peer) (engram_regions_peer_lost) == 1
+          ) * on (engram_cluster, peer) group_left (peer_name) engram_cluster_peer:name:info
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Region {{ $labels.peer }} no longer has the writes that {{ $labels.engram_cluster }} lacks."
+          summary: "{{ $labels.peer_name }} no longer has the writes that {{ $labels.engram_cluster }} lacks."
           runbook: docs/monitoring.md#engramregionlinklost
 
       - alert: EngramRegionKeysDiverged
@@ -313,21 +380,25 @@ groups:
 
       - alert: EngramRegionLagging
         expr: |
-          max by (engram_cluster, peer) (engram_regions_peer_lag_seconds) > 30
-          and min by (engram_cluster, peer) (engram_regions_peer_up) == 1
+          (
+            max by (engram_cluster, peer) (engram_regions_peer_lag_seconds) > 30
+            and min by (engram_cluster, peer) (engram_regions_peer_up) == 1
+          ) * on (engram_cluster, peer) group_left (peer_name) engram_cluster_peer:name:info
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.engram_cluster }} is more than 30 seconds behind region {{ $labels.peer }}."
+          summary: "{{ $labels.engram_cluster }} is more than 30 seconds behind {{ $labels.peer_name }}."
           runbook: docs/monitoring.md#engramregionlagging
 
       - alert: EngramRegionClockSkew
         expr: |
-          max by (engram_cluster, peer) (abs(engram_regions_peer_clock_skew_seconds)) > 1
+          (
+            max by (engram_cluster, peer) (abs(engram_regions_peer_clock_skew_seconds)) > 1
+          ) * on (engram_cluster, peer) group_left (peer_name) engram_cluster_peer:name:info
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The clocks of {{ $labels.engram_cluster }} and region {{ $labels.peer }} differ by more than a second."
+          summary: "The clocks of {{ $labels.engram_cluster }} and {{ $labels.peer_name }} differ by more than a second."
           runbook: docs/monitoring.md#engramregionclockskew
 
       # Journals also grow in a burst of writes, but shrink again unless a region is absent.
@@ -364,15 +435,17 @@ groups:
 
       - alert: EngramMemberNotScraped
         expr: |
-          max by (engram_cluster, shard_id, member_role) (engram_shard_members_online{member_role!="log-voter"}) > 0
-          unless
-            count by (engram_cluster, shard_id, member_role) (engram_member_info)
-            >= max by (engram_cluster, shard_id, member_role) (engram_shard_members_online)
-          unless on (engram_cluster) engram_cluster:members_without_identity:count
+          (
+            max by (engram_cluster, shard_id, member_role) (engram_shard_members_online{member_role!="log-voter"}) > 0
+            unless
+              count by (engram_cluster, shard_id, member_role) (engram_member_info)
+              >= max by (engram_cluster, shard_id, member_role) (engram_shard_members_online)
+            unless on (engram_cluster) engram_cluster:members_without_identity:count
+          ) * on (engram_cluster, shard_id) group_left (shard_name) engram_cluster_shard:name:info
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "A running member of shard {{ $labels.shard_id }} of {{ $labels.engram_cluster }} is not scraped."
+          summary: "A running member of {{ $labels.shard_name }} of {{ $labels.engram_cluster }} is not scraped."
           runbook: docs/monitoring.md#engrammembernotscraped
 
       - alert: EngramTargetUnidentified

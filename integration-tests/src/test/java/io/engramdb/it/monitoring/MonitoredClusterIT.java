@@ -76,10 +76,15 @@ class MonitoredClusterIT {
                 .findFirst()
                 .orElseThrow());
         await(Set.of("EngramMemberDown", "EngramQuorumAtRisk"), () -> alerts(prometheus, "local"));
+        assertEquals(
+            Set.of("shard-1"),
+            prometheus.labels("ALERTS{alertname='EngramMemberDown'}", "shard_name"));
         assertEquals("unknown", doctor(cluster, "disk,availability", 1).path("status").asText());
 
         cluster.servers().forEach(ProcessHandle::destroyForcibly);
-        await(Set.of("EngramClusterDown"), () -> alerts(prometheus, "local"));
+        await(
+            Set.of("EngramClusterDown", "EngramMemberDown", "EngramQuorumAtRisk"),
+            () -> alerts(prometheus, "local"));
         assertFalse(doctor(cluster, "availability", 2).findValuesAsText("status").contains("pass"));
       }
     }
@@ -156,6 +161,7 @@ class MonitoredClusterIT {
                 await(
                     List.of(sum.doubleValue()),
                     () -> prometheus.values("sum(" + metric + ofPrimaries + ")")));
+    await(Set.of("shard-1", "shard-2"), () -> prometheus.labels("engram_shard_info", "shard_name"));
     // The alert for lagging replicas relies on equal indexes in an idle shard.
     await(
         List.of(0.0, 0.0),

@@ -90,6 +90,7 @@ class RegionLinkTest {
         URI.create("http://127.0.0.1:" + metricsPort + "/metrics").toURL().openStream()) {
       String text = new String(page.readAllBytes(), US_ASCII);
       assertTrue(text.contains("engram_regions_peer_up{peer=\"2\"} 1.0"), text);
+      assertTrue(text.contains("engram_regions_peer_name{peer=\"2\",peer_name=\""), text);
       assertTrue(text.contains("engram_regions_peer_operations_total{peer=\"2\"}"), text);
     }
   }

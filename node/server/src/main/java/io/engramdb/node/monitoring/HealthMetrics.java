@@ -2,11 +2,14 @@ package io.engramdb.node.monitoring;
 
 import io.engramdb.node.admin.DiagnosticsReader;
 import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.base.ShardNames;
+import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.PeerPosition;
 import io.engramdb.node.command.ShardMember;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.config.Configuration;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -36,6 +39,7 @@ public record HealthMetrics(
         self.role().word(),
         "member_zone",
         self.zone());
+    addShardName(text, shard, self.name());
     text.gauge(
         "engram_shard_slots", "Hash slots of the shard", slotCount.getAsInt(), "shard_id", shard);
     if (status.isPrimary()) {
@@ -54,6 +58,16 @@ public record HealthMetrics(
         "engram_archive_interval_seconds",
         "The directive archive-interval-ms",
         configuration.number("archive-interval-ms") / 1e3);
+  }
+
+  /** Reports nothing for one of several shards that were set up by hand, which have only ids. */
+  private void addShardName(MetricsText text, String shard, String member) {
+    OptionalInt number = ShardNames.numberIn(member);
+    if (number.isPresent()
+        || SlotSet.parseOrNone(configuration.text("cluster-slots")).equals(SlotSet.ALL)) {
+      String name = ShardNames.of(number.orElse(1));
+      text.facts("engram_shard", "Name of the shard", "shard_id", shard, "shard_name", name);
+    }
   }
 
   private void addMembership(MetricsText text, String shard) {

@@ -84,6 +84,9 @@ class MonitoringTest {
     Map<String, Double> figures = figures();
     assertEquals(1, figures.get("redis_up"));
     assertEquals(1, figures.get("engram_leading"));
+    assertTrue(
+        figures.keySet().stream()
+            .anyMatch(name -> name.matches("engram_shard_info.*,shard_name=\"shard-1\"}")));
     assertEquals(11, figures.get("redis_db_keys{db=\"db0\"}"));
     assertEquals(1, figures.get("redis_db_keys_expiring{db=\"db0\"}"));
     assertEquals(1, figures.get("redis_keyspace_hits_total"));

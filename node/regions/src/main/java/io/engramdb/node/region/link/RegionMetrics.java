@@ -137,6 +137,8 @@ final class RegionMetrics implements StatusSource {
   private void reportPeer(Sink sink, Region peer, PeerStatus.Condition condition) {
     PeerStatus status = links.status(peer.id());
     sink.text("name", "The peer's name", peer.name());
+    sink.onlyMetrics("regions_peer", "peer", Integer.toString(peer.id()), "peer_name", peer.name())
+        .gauge("name", "Always 1; the label has the peer's name", 1);
     sink.text("state", "The state of the link", condition.state().text());
     sink.text("reason", "Why the link is not up", condition.reason());
     sink.gauge("up", "Whether the link works", condition.state() == LinkState.UP ? 1 : 0);
