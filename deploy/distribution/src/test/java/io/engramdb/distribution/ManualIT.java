@@ -69,39 +69,29 @@ class ManualIT {
 
   @Test
   void tutorial() throws IOException {
-    assertTutorial(run(commandsOf("docs/tutorial.md")));
+    Tutorial tutorial = readTutorial();
+    tutorial.assertPrinted(run(tutorial.script()));
   }
 
   @Test
   void tutorialOnAnUnusualHost() throws IOException {
     Path locales = Files.createDirectory(directory.resolve("locales"));
     Artifacts.run("localedef", "-i", "ar_EG", "-f", "UTF-8", locales + "/ar_EG.UTF-8");
+    Tutorial tutorial = readTutorial();
     String commands =
-        "export LOCPATH='"
-            + locales
-            + "'\n"
-            + HABITS
-            + commandsOf("docs/tutorial.md")
-            + AFTER_TUTORIAL;
+        "export LOCPATH='" + locales + "'\n" + HABITS + tutorial.script() + AFTER_TUTORIAL;
     // The installation stays executable on a mount of its own.
     String mounts =
         "mount --rbind /tmp /tmp; mount --bind \"${1%/*}\" \"${1%/*}\"; mount -o"
             + " remount,bind,noexec /tmp;";
     String output = run(commands, mounts);
 
-    assertTutorial(output);
+    tutorial.assertPrinted(output);
     assertPrints(output, "^encryption_state:on", "http://127.0.0.1:8600");
   }
 
-  private static void assertTutorial(String output) {
-    assertPrints(
-        output,
-        "^OK\nhello\nhello$",
-        "^1\nproduct:1\nname\nRunning shoes$",
-        "^\\{.*\"product:[12]\".*\n\\{.*\"product:[12]\"",
-        "(?i) set greeting hello\n.* del greeting$",
-        "^OK\nhello$",
-        "^3$");
+  private static Tutorial readTutorial() throws IOException {
+    return new Tutorial(Files.readString(Settings.root().resolve("docs/tutorial.md")));
   }
 
   /** Two commands need a clone: `.ci/run` runs the one, and {@link Artifacts} the other. */

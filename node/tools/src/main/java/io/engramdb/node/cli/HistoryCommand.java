@@ -7,10 +7,12 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -105,6 +107,14 @@ final class HistoryCommand implements Callable<Integer> {
                 TIME.format(Instant.ofEpochMilli(change.timeMs())),
                 change.cause(),
                 change.database() == options.database ? "" : "(db " + change.database() + ") ",
-                change.command().stream().map(BinaryText::word).collect(Collectors.joining(" "))));
+                commandLine(change.command())));
+  }
+
+  /** The log has a command's name as the client typed it, unless the node rewrote the command. */
+  private static String commandLine(List<byte[]> words) {
+    return Stream.concat(
+            Stream.of(BinaryText.word(words.getFirst()).toUpperCase(Locale.ROOT)),
+            words.stream().skip(1).map(BinaryText::word))
+        .collect(Collectors.joining(" "));
   }
 }

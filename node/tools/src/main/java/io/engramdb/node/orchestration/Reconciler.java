@@ -7,6 +7,7 @@ import io.engramdb.node.orchestration.Provisioner.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -22,6 +23,7 @@ public final class Reconciler {
 
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long USUAL_START_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** A crash fails a step once; a cause such as full memory fails it every time. */
   private static final int MAX_STEP_FAILURES = 5;
@@ -48,6 +50,9 @@ public final class Reconciler {
   private String reportedObstacle = "";
   private long reportedNanos;
 
+  /** When a step last started a process. */
+  private long startedNanos;
+
   /** The result of one round: whether the goal is reached, and the step that succeeded, if any. */
   public record Round(boolean converged, @Nullable Step completed) {}
 
@@ -64,6 +69,7 @@ public final class Reconciler {
     this.maxStarts = maxStarts;
     this.nanoTime = nanoTime;
     backoff = new StartBackoff(nanoTime);
+    startedNanos = nanoTime.getAsLong() - USUAL_START_NANOS - 1;
   }
 
   /** Runs rounds until the goal is reached, and returns the completed steps. */
@@ -119,7 +125,7 @@ public final class Reconciler {
     if (step instanceof Step.Wait) {
       // Rejoin a running move, to learn whether it fails.
       if (!(current instanceof Step.MoveSlots move) || !isRunning(move, shards)) {
-        return blocked(step.description());
+        return blocked(step.description(), starting(shards).orElse(step.description()));
       }
       step = move;
     }
@@ -174,6 +180,13 @@ public final class Reconciler {
           step.description()
               + (e.reason() == Reason.DEADLINE_EXCEEDED ? "" : ": " + e.getMessage()));
     }
+    if (step instanceof Step.StartMembers
+        || step instanceof Step.RestartNode
+        || step instanceof Step.CreateMember
+        || step instanceof Step.CreateSuccessor
+        || step instanceof Step.CreateShard) {
+      startedNanos = nanoTime.getAsLong();
+    }
     current = null;
     done++;
     return new Round(false, step);
@@ -206,13 +219,34 @@ public final class Reconciler {
     return rest;
   }
 
+  /** Refused connections and a missing primary are no news while members start. */
+  private Optional<String> starting(List<ShardView> shards) {
+    List<String> names =
+        shards.stream()
+            .flatMap(shard -> shard.voters().stream().filter(member -> !shard.isUp(member)))
+            .filter(member -> !member.is(Condition.STOPPED))
+            .map(Member::name)
+            .toList();
+    if (names.isEmpty() || nanoTime.getAsLong() - startedNanos > USUAL_START_NANOS) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        names.size() == 1
+            ? names.getFirst() + " is starting"
+            : names.size() + " members are starting");
+  }
+
   private Round blocked(String reason) {
+    return blocked(reason, reason);
+  }
+
+  private Round blocked(String reason, String report) {
     obstacle = reason;
-    long quietNanos = reason.equals(reportedObstacle) ? 12 * REPORT_NANOS : REPORT_NANOS;
+    long quietNanos = report.equals(reportedObstacle) ? 12 * REPORT_NANOS : REPORT_NANOS;
     if (nanoTime.getAsLong() - reportedNanos > quietNanos) {
       reportedNanos = nanoTime.getAsLong();
-      reportedObstacle = reason;
-      progress.message("waiting ... " + reason);
+      reportedObstacle = report;
+      progress.message("waiting ... " + report);
     }
     return new Round(false, null);
   }

@@ -12,6 +12,7 @@ import io.engramdb.node.orchestration.Placement.Position;
 import io.engramdb.node.orchestration.Provisioner.Condition;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -81,6 +82,25 @@ class ReconcilerTest {
           group.voters, group.nodes.stream().map(node -> node.name).collect(Collectors.toSet()));
       group.nodes.forEach(node -> assertEquals(Set.of(), node.conditions));
     }
+  }
+
+  @Test
+  void aStartIsReportedAsAProblemOnlyAfterAMinute() {
+    ModelCluster model = new ModelCluster(layout("1 2 100"));
+    ModelCluster.Node node = List.copyOf(model.nodes.values()).getLast();
+    node.conditions.add(Condition.STOPPED);
+    node.loading.addAll(Collections.nCopies(100, 1L));
+    List<String> lines = new ArrayList<>();
+    Reconciler reconciler = new Reconciler(model, model, lines::add, 1, () -> nanos);
+    for (int second = 0; second < 70; second++, nanos += 1_000_000_000) {
+      reconciler.advance(Goal.START);
+      assertEquals(second > 0, reconciler.obstacle().contains("is not up"));
+    }
+    lines.removeIf(line -> !line.startsWith("waiting"));
+    assertEquals(
+        List.of(
+            "waiting ... " + node.name + " is starting", "waiting ... " + reconciler.obstacle()),
+        lines);
   }
 
   /** Returns whether the reconciler made that many changes. */

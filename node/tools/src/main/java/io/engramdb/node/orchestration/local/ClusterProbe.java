@@ -13,6 +13,7 @@ import io.engramdb.node.orchestration.ObservedMember;
 import io.engramdb.node.orchestration.ObservedShard;
 import io.engramdb.node.replication.RespClient;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.util.Comparator;
@@ -116,6 +117,8 @@ final class ClusterProbe {
       problem = member.keepsSnapshots() ? askServer(member, status) : readStatus(member, status);
     } catch (NoSuchFileException e) {
       problem = "has not reported yet";
+    } catch (ConnectException e) {
+      problem = "its port is not open";
     } catch (IOException e) {
       problem = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
     }
