@@ -58,7 +58,8 @@ public record ClusterQueries(
       String address,
       int port,
       @Nullable Long processId,
-      @Nullable String offlineReason) {}
+      @Nullable String offlineReason,
+      Topology.@Nullable Restart restart) {}
 
   record Health(
       @Nullable Instant observedTime,
@@ -169,7 +170,8 @@ public record ClusterQueries(
                         each.address(),
                         each.port(),
                         each.processId(),
-                        each.online() ? null : handles.explain(cluster, each.detail())))
+                        each.online() ? null : handles.explain(cluster, each.detail()),
+                        each.restart()))
             .toList());
   }
 

@@ -4,12 +4,27 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Merges the slow logs of a cluster's nodes. */
 final class SlowLog {
   private static final int MAX_ENTRIES = 128;
 
-  record SlowCommand(String node, long time, long micros, List<Excerpt> arguments, String client) {}
+  /** What the control plane and the console send to inspect a node. None reads stored values. */
+  private static final Pattern MONITORING =
+      Pattern.compile(
+          "(?i)(info|cluster|command|dbsize|latency|slowlog|hotkeys|keystats|auth|engram"
+              + " status|ft\\.info|ft\\._list|config get|acl (list|users|getuser)|client"
+              + " (id|setinfo))( .*)?",
+          Pattern.DOTALL);
+
+  record SlowCommand(
+      String node,
+      long time,
+      long micros,
+      List<Excerpt> arguments,
+      String client,
+      boolean monitoring) {}
 
   private SlowLog() {}
 
@@ -34,8 +49,13 @@ final class SlowLog {
               entry.at(1).number(),
               entry.at(2).number(),
               withArguments ? arguments : arguments.subList(0, 1),
-              entry.at(4).text()));
+              entry.at(4).text(),
+              isMonitoring(entry.at(3).elements().stream().limit(2).map(Reply::text).toList())));
     }
     return commands;
+  }
+
+  static boolean isMonitoring(List<String> words) {
+    return MONITORING.matcher(String.join(" ", words)).matches();
   }
 }

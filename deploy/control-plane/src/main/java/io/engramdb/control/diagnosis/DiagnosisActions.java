@@ -62,9 +62,10 @@ public final class DiagnosisActions {
     if (unobserved != null) {
       return unobserved; // Its message may be a command with the cluster's directory.
     }
-    Examination examination = examiner.recent(cluster, handle.driver());
+    Examination examination = examiner.latest(cluster.id(), handle.driver()::connect);
     return Verdict.of(
-            new Verdict.Evidence(topology, examination, !cluster.isIdle(), handle.names()::of))
+            new Verdict.Evidence(
+                topology, examination, cluster.createTime(), !cluster.isIdle(), handle.names()::of))
         .explained(handle::explain);
   }
 
@@ -72,7 +73,7 @@ public final class DiagnosisActions {
     Cluster cluster = resources.runningCluster(request.clusterName());
     Topology.Member member = handles.member(cluster, request.nodeName());
     Optional<MemberStatus> status =
-        examiner.recent(cluster, handles.of(cluster).driver()).status(member);
+        examiner.latest(cluster.id(), handles.of(cluster).driver()::connect).status(member);
     Optional<Diagnostics> disk =
         status.map(MemberStatus::getDiagnostics).filter(facts -> facts.getDiskTotalBytes() > 0);
     return new NodeDetails(

@@ -44,10 +44,11 @@ record Examination(Instant time, Observation observation, String failure) {
    * Returns the doctor's input, with the names of the API. Roles and liveness come from the
    * topology, which is newer: a hung member delays an examination by many seconds.
    */
-  Observation of(List<Topology.Shard> shards, UnaryOperator<String> names) {
+  Observation of(List<Topology.Shard> shards, UnaryOperator<String> names, Instant created) {
     return new Observation(
         new ObservedCluster(shards.stream().map(each -> shard(each, names)).toList(), SlotSet.NONE),
-        observation.duration());
+        observation.duration(),
+        created.toEpochMilli());
   }
 
   private ObservedShard shard(Topology.Shard shard, UnaryOperator<String> names) {
@@ -80,6 +81,14 @@ record Examination(Instant time, Observation observation, String failure) {
         status(member).orElse(null),
         member.online(),
         member.isPrimary(),
-        member.detail().isEmpty() ? "no answer" : member.detail());
+        detail(member));
+  }
+
+  private static String detail(Topology.Member member) {
+    String stage = member.restartStage();
+    if (stage != null) {
+      return stage + " after a restart";
+    }
+    return member.detail().isEmpty() ? "no answer" : member.detail();
   }
 }

@@ -1,7 +1,5 @@
 package io.engramdb.control.diagnosis;
 
-import io.engramdb.control.model.Cluster;
-import io.engramdb.control.platform.ClusterDriver;
 import io.engramdb.control.worker.Failures;
 import io.engramdb.node.doctor.Doctor;
 import io.engramdb.node.doctor.Observation;
@@ -11,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * Examines a cluster in the background, and only while somebody asks for its verdict: members load
@@ -18,8 +17,11 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class Examiner {
   private static final Duration REFRESH_AGE = Duration.ofSeconds(5);
-  private static final Duration MAX_AGE = Duration.ofMinutes(2);
-  private static final Duration FIRST_WAIT = Duration.ofSeconds(1);
+  private static final Duration WAIT_AGE = Duration.ofMinutes(1);
+  private static final Duration WAIT = Duration.ofSeconds(1);
+
+  /** Frees the examinations of deleted clusters. */
+  private static final Duration MAX_AGE = Duration.ofDays(7);
 
   private final Clock clock;
 
@@ -31,32 +33,36 @@ final class Examiner {
     this.clock = clock;
   }
 
-  /** Returns a recent examination, or {@link Examination#PENDING}. */
-  Examination recent(Cluster cluster, ClusterDriver driver) {
+  /**
+   * Returns the last examination, or {@link Examination#PENDING}, and repeats it if that is due.
+   * The caller waits a moment for one that replaces an old result.
+   */
+  Examination latest(String clusterId, Supplier<ClusterAccess> connector) {
     Instant now = clock.instant();
     latest.values().removeIf(each -> each.time().plus(MAX_AGE).isBefore(now));
-    Examination last = latest.get(cluster.id());
-    if (last == null || Duration.between(last.time(), now).abs().compareTo(REFRESH_AGE) > 0) {
+    Duration age =
+        Duration.between(latest.getOrDefault(clusterId, Examination.PENDING).time(), now).abs();
+    if (age.compareTo(REFRESH_AGE) > 0) {
       Thread thread =
           running.computeIfAbsent(
-              cluster.id(), id -> Thread.startVirtualThread(() -> examine(id, driver)));
-      if (last == null) {
+              clusterId, id -> Thread.startVirtualThread(() -> examine(id, connector)));
+      if (age.compareTo(WAIT_AGE) > 0) {
         await(thread);
       }
     }
-    return latest.getOrDefault(cluster.id(), Examination.PENDING);
+    return latest.getOrDefault(clusterId, Examination.PENDING);
   }
 
   private static void await(Thread thread) {
     try {
-      thread.join(FIRST_WAIT);
+      thread.join(WAIT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void examine(String id, ClusterDriver driver) {
-    try (ClusterAccess access = driver.connect()) {
+  private void examine(String id, Supplier<ClusterAccess> connector) {
+    try (ClusterAccess access = connector.get()) {
       Observation observation = Doctor.observePromptly(access);
       latest.put(id, new Examination(clock.instant(), observation, ""));
     } catch (RuntimeException e) {

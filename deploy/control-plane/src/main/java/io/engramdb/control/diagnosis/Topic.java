@@ -3,6 +3,7 @@ package io.engramdb.control.diagnosis;
 import io.engramdb.node.doctor.Check;
 import io.engramdb.node.doctor.Finding;
 import io.engramdb.node.doctor.Outcome;
+import io.engramdb.node.doctor.Remedy;
 import java.util.List;
 
 /**
@@ -25,9 +26,9 @@ record Topic(String label, String headline) {
     boolean failed = status == Outcome.FAIL;
     return switch (check) {
       case AVAILABILITY ->
-          findings.stream().allMatch(Causes::isAboutNode)
-              ? new Topic("node down", "Your data is available, but not every node serves")
-              : new Topic("unavailable", "Some or all of your data is unavailable");
+          failed
+              ? outage(findings)
+              : new Topic("node starting", "Your data is available, and a node is starting");
       case MEMORY ->
           failed
               ? new Topic("memory full", "Memory is full")
@@ -38,7 +39,7 @@ record Topic(String label, String headline) {
       case BACKUPS ->
           failed
               ? new Topic("no recent backup", "Your data has no recent backup")
-              : new Topic("check backups", "Daily snapshots need attention");
+              : backupWarning(findings);
       case ARCHIVE -> new Topic("check archive", "Not every point in time can be restored");
       case AUTHENTICATION -> new Topic("open access", "Clients can connect without a password");
       case TLS -> new Topic("no TLS", "Connections are not encrypted");
@@ -46,5 +47,17 @@ record Topic(String label, String headline) {
       default ->
           new Topic("check " + check.id(), "The check of " + check.id() + " found a problem");
     };
+  }
+
+  private static Topic outage(List<Finding> findings) {
+    return findings.stream().allMatch(Causes::isAboutNode)
+        ? new Topic("node down", "Your data is available, but not every node serves")
+        : new Topic("unavailable", "Some or all of your data is unavailable");
+  }
+
+  private static Topic backupWarning(List<Finding> findings) {
+    return findings.stream().allMatch(each -> Remedy.of(each).orElse(null) == Remedy.AWAIT_SNAPSHOT)
+        ? new Topic("backup scheduled", "Your first backup is scheduled")
+        : new Topic("check backups", "Daily snapshots need attention");
   }
 }

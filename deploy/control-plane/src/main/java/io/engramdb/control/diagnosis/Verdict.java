@@ -23,12 +23,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param problems the most urgent first; none if every check has passed
  * @param checks the outcomes by the names that the doctor prints
+ * @param checkedTime when the nodes reported their details; whether they serve is always current
  */
-record Verdict(Outcome status, List<Verdict.Problem> problems, Map<String, Outcome> checks) {
+record Verdict(
+    Outcome status,
+    List<Verdict.Problem> problems,
+    Map<String, Outcome> checks,
+    @Nullable Instant checkedTime) {
   private static final Duration MAX_OBSERVATION_AGE = Duration.ofMinutes(1);
 
   /** These clusters have no metrics ports. The control plane records their metrics itself. */
   private static final Set<Check> SKIPPED = Set.of(Check.MONITORING);
+
+  private static final String AWAIT_NODE = "Wait. If this lasts, open the node and read its log.";
 
   /** The label is the headline in two or three words. */
   record Problem(Outcome status, String label, String headline, String cause, String nextStep) {}
@@ -41,8 +48,17 @@ record Verdict(Outcome status, List<Verdict.Problem> problems, Map<String, Outco
   record Evidence(
       Topology topology,
       Examination examination,
+      Instant created,
       boolean operationRuns,
-      UnaryOperator<String> names) {}
+      UnaryOperator<String> names) {
+
+    /** Returns whether the finding is about a node that is expected to serve soon. */
+    boolean excuses(Finding finding) {
+      return topology.members().stream()
+          .filter(member -> names.apply(member.name()).equals(finding.subject()))
+          .anyMatch(member -> operationRuns || member.restartStage() != null);
+    }
+  }
 
   /** Returns a verdict if the topology leaves nothing to examine. */
   static @Nullable Verdict ofUnobserved(Topology topology, Instant now) {
@@ -74,17 +90,19 @@ record Verdict(Outcome status, List<Verdict.Problem> problems, Map<String, Outco
   }
 
   private static Verdict of(Problem problem) {
-    return new Verdict(problem.status(), List.of(problem), Map.of());
+    return new Verdict(problem.status(), List.of(problem), Map.of(), null);
   }
 
   static Verdict of(Evidence evidence) {
     Topology topology = evidence.topology();
     List<Topology.Shard> shards =
         evidence.operationRuns() ? topology.shardsWithData() : topology.shards();
+    Examination examination = evidence.examination();
     Diagnosis diagnosis =
-        Doctor.diagnose(evidence.examination().of(shards, evidence.names()), SKIPPED);
+        Doctor.diagnose(examination.of(shards, evidence.names(), evidence.created()), SKIPPED);
     List<Diagnosis.Result> results =
         diagnosis.checks().stream()
+            .map(result -> relaxed(result, evidence))
             .sorted(Comparator.comparingInt(result -> Topic.urgency(result.check())))
             .toList();
     List<Problem> problems = new ArrayList<>();
@@ -107,10 +125,38 @@ record Verdict(Outcome status, List<Verdict.Problem> problems, Map<String, Outco
     results.forEach(result -> checks.put(result.check().id(), result.status()));
     List<Finding> unknown = having(Outcome.UNKNOWN, results);
     // A member that is down makes most checks unknown, which is no further problem.
-    if (!unknown.isEmpty() && checks.get(Check.AVAILABILITY.id()) != Outcome.FAIL) {
-      problems.add(incomplete(evidence.examination(), unknown));
+    if (!unknown.isEmpty() && checks.get(Check.AVAILABILITY.id()) == Outcome.PASS) {
+      problems.add(incomplete(examination, unknown));
     }
-    return new Verdict(diagnosis.status(), problems, checks);
+    return new Verdict(
+        Outcome.worst(checks.values().stream()),
+        problems,
+        checks,
+        examination.equals(Examination.PENDING) ? null : examination.time());
+  }
+
+  /** Turns failures that need no action into warnings: a chosen placement, and nodes that start. */
+  private static Diagnosis.Result relaxed(Diagnosis.Result result, Evidence evidence) {
+    boolean starting =
+        result.check() == Check.AVAILABILITY
+            && result.findings().stream().allMatch(evidence::excuses);
+    if (result.status() != Outcome.FAIL || !(starting || result.check() == Check.ZONES)) {
+      return result;
+    }
+    return new Diagnosis.Result(
+        result.check(),
+        Outcome.WARN,
+        result.findings().stream()
+            .map(each -> each.status() == Outcome.FAIL ? warning(each, starting) : each)
+            .toList());
+  }
+
+  private static Finding warning(Finding failure, boolean starting) {
+    return new Finding(
+        Outcome.WARN,
+        failure.subject(),
+        failure.message(),
+        starting ? AWAIT_NODE : failure.remedy());
   }
 
   private static List<Finding> having(Outcome status, List<Diagnosis.Result> results) {
@@ -161,6 +207,7 @@ record Verdict(Outcome status, List<Verdict.Problem> problems, Map<String, Outco
                         explain.apply(each.cause),
                         each.nextStep))
             .toList(),
-        checks);
+        checks,
+        checkedTime);
   }
 }

@@ -96,7 +96,12 @@ final class Sampler {
   private Interval.Node node(Topology.Member member, Map<String, Reading> readings) {
     String name = member.name();
     Reading reading = readings.get(name);
-    boolean silent = reading == null && hasClientPort(member) && expected.contains(name);
+    // One slow reply is no outage.
+    boolean silent =
+        reading == null
+            && !previous.containsKey(name)
+            && hasClientPort(member)
+            && expected.contains(name);
     return new Interval.Node(
         names.apply(name),
         name,

@@ -92,6 +92,10 @@ final class TopologyWatcher {
     String name = member.name();
     String shown = handle.names().of(name);
     Topology.Member before = members.get(name);
+    if (before != null && hasNewProcess(before, member)) {
+      events.publish(
+          cluster, "NodeRestarted", "Node " + shown + " was restarted after its process ended.");
+    }
     if (before == null) {
       members.values().stream()
           .filter(
@@ -110,7 +114,9 @@ final class TopologyWatcher {
               });
     } else if (!member.online()) {
       if (before.online()) {
-        events.publish(cluster, "NodeUnavailable", "Node " + shown + " is unavailable.");
+        String cause = member.restartStage() == null ? "" : " while it restarts";
+        events.publish(
+            cluster, "NodeUnavailable", "Node " + shown + " is unavailable" + cause + ".");
       }
     } else if (replacing.containsKey(name)) {
       events.publish(
@@ -120,6 +126,11 @@ final class TopologyWatcher {
     } else if (!before.online() || !Objects.equals(before.processId(), member.processId())) {
       events.publish(cluster, "NodeRecovered", "Node " + shown + " is available.");
     }
+  }
+
+  private static boolean hasNewProcess(Topology.Member before, Topology.Member member) {
+    Long process = member.processId();
+    return member.restart() != null && process != null && !process.equals(before.processId());
   }
 
   /** A successor usually inherits the lost node's name. */

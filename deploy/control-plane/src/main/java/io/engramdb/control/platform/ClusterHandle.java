@@ -22,6 +22,7 @@ public final class ClusterHandle {
   private final DiskEncryption encryption;
   private final NodeNaming names;
   private final CallerText callerText;
+  private final RestartTracker restarts = new RestartTracker();
   private long observations;
   private long published;
   private volatile @Nullable String policyFailure;
@@ -70,7 +71,7 @@ public final class ClusterHandle {
     synchronized (this) {
       number = ++observations;
       try {
-        observed = driver.observe();
+        observed = restarts.track(topology.next(driver::observe));
       } catch (AdminException e) {
         publish(number, new Topology(Instant.EPOCH, List.of(), Outage.of(e)));
         throw e;

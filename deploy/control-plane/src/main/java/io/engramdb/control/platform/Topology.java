@@ -6,6 +6,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Topology(Instant time, List<Topology.Shard> shards, @Nullable Outage outage) {
   public static final Topology UNKNOWN = new Topology(Instant.EPOCH, List.of());
+
+  private static final int MAX_OBSERVATIONS = 3;
 
   public Topology(Instant time, List<Shard> shards) {
     this(time, shards, Outage.of(shards));
@@ -32,6 +38,7 @@ public record Topology(Instant time, List<Topology.Shard> shards, @Nullable Outa
    * A member. Its process id changes when it restarts.
    *
    * @param detail why it is not online, or empty
+   * @param restart the last one that the control plane has observed
    */
   public record Member(
       String name,
@@ -41,7 +48,29 @@ public record Topology(Instant time, List<Topology.Shard> shards, @Nullable Outa
       String address,
       int port,
       @Nullable Long processId,
-      String detail) {
+      String detail,
+      @Nullable Restart restart) {
+    public Member(
+        String name,
+        String zone,
+        MemberRole role,
+        boolean online,
+        String address,
+        int port,
+        @Nullable Long processId,
+        String detail) {
+      this(name, zone, role, online, address, port, processId, detail, null);
+    }
+
+    Member with(@Nullable Restart last) {
+      return new Member(name, zone, role, online, address, port, processId, detail, last);
+    }
+
+    /** Returns null unless the member is restarting. */
+    public @Nullable String restartStage() {
+      return restart == null ? null : restart.stage();
+    }
+
     public boolean isPrimary() {
       return role == MemberRole.PRIMARY;
     }
@@ -55,6 +84,14 @@ public record Topology(Instant time, List<Topology.Shard> shards, @Nullable Outa
       return online && role != MemberRole.LOG_VOTER;
     }
   }
+
+  /**
+   * A change of a member's process.
+   *
+   * @param time when the new process was first observed, or until then the end of the old one
+   * @param stage "starting" or "loading"; null once the member has served again, or seems unable to
+   */
+  public record Restart(Instant time, @Nullable String stage) {}
 
   /** A shard, named by its number: {@code 0001}. */
   public record Shard(String name, String id, String slots, List<Member> members) {
@@ -74,6 +111,25 @@ public record Topology(Instant time, List<Topology.Shard> shards, @Nullable Outa
 
   public static String shardName(int index) {
     return String.format(Locale.ROOT, "%04d", index + 1);
+  }
+
+  /** Observes the successor of this topology. One slow reply is no outage, so it asks again. */
+  Topology next(Supplier<Topology> observer) {
+    Topology before = this;
+    Topology observed = observer.get();
+    for (int i = 1; i < MAX_OBSERVATIONS && !before.absent().containsAll(observed.absent()); i++) {
+      before = observed;
+      observed = observer.get();
+    }
+    return observed;
+  }
+
+  /** Returns the names of the members that are offline, and of the shards without a primary. */
+  private Set<String> absent() {
+    return Stream.concat(
+            members().stream().filter(member -> !member.online()).map(Member::name),
+            shards.stream().filter(shard -> shard.primary().isEmpty()).map(Shard::name))
+        .collect(Collectors.toSet());
   }
 
   public List<Member> members() {

@@ -12,19 +12,27 @@ import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.doctor.Observation;
 import io.engramdb.node.doctor.Outcome;
+import io.engramdb.node.orchestration.ClusterAccess;
 import io.engramdb.node.orchestration.ObservedCluster;
 import io.engramdb.node.orchestration.ObservedMember;
 import io.engramdb.node.orchestration.ObservedShard;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Judges a shard with the data nodes "a" and "b" and the log voter "c". */
 class VerdictTest {
   private static final Instant NOW = Instant.ofEpochSecond(1_800_000_000);
+  private static final Instant CREATED = NOW.minus(Duration.ofDays(9));
   private static final Examination HEALTHY = examination(_ -> {});
 
   @Test
@@ -47,8 +55,73 @@ class VerdictTest {
   }
 
   @Test
+  void aNewClusterIsNotRed() {
+    Verdict.Problem due =
+        judge(
+                status ->
+                    status
+                        .setVerifiedBackupUnixMs(0)
+                        .getDiagnosticsBuilder()
+                        .setDailyBackupWindow("03:00-04:00"))
+            .problems()
+            .getFirst();
+    assertEquals(List.of(Outcome.WARN, "backup scheduled"), List.of(due.status(), due.label()));
+    assertTrue(due.cause().endsWith("daily window, 03:00-04:00 UTC."), due::cause);
+
+    Examination unscheduled =
+        examination(
+            status ->
+                status
+                    .setVerifiedBackupUnixMs(0)
+                    .getDiagnosticsBuilder()
+                    .setDailyBackupEnabled(false));
+    Topology topology = new Topology(NOW, List.of(shard("a", "")));
+    Verdict.Evidence young =
+        new Verdict.Evidence(topology, unscheduled, NOW.minusSeconds(3600), false, name -> name);
+    assertEquals(Outcome.WARN, Verdict.of(young).status());
+    assertEquals(Outcome.FAIL, judge(unscheduled, false, shard("a", "")).status());
+
+    List<Topology.Member> alone = shard("a", "").members().subList(0, 1);
+    Verdict singleNode = judge(HEALTHY, false, new Topology.Shard("0001", "id", "0-16383", alone));
+    assertEquals(Outcome.WARN, singleNode.status());
+    assertEquals(List.of("low redundancy", "one machine"), labels(singleNode));
+  }
+
+  @Test
+  void aNodeThatStartsIsRedOnlyIfDataIsUnavailable() {
+    Verdict restarting = judge(HEALTHY, false, restarting(shard("a", "b"), "b"));
+    assertEquals(Outcome.WARN, restarting.status());
+    assertEquals(List.of("node starting"), labels(restarting));
+    assertEquals(
+        "Node shop-b is not serving: loading after a restart.",
+        restarting.problems().getFirst().cause());
+    assertEquals(List.of("node starting"), labels(judge(HEALTHY, true, shard("a", "b"))));
+    assertEquals(
+        List.of("node down"), labels(judge(HEALTHY, false, restarting(shard("a", "bc"), "b"))));
+    assertEquals(
+        List.of("unavailable"), labels(judge(HEALTHY, false, restarting(shard("", "b"), "b"))));
+  }
+
+  @Test
+  void theLastExaminationStandsWhileTheNextOneRuns() {
+    AtomicReference<Instant> now = new AtomicReference<>(NOW);
+    InstantSource time = now::get;
+    Examiner examiner = new Examiner(time.withZone(ZoneOffset.UTC));
+    CompletableFuture<ClusterAccess> connection = new CompletableFuture<>();
+    Supplier<ClusterAccess> refused =
+        CompletableFuture.<ClusterAccess>failedFuture(new IOException())::join;
+    while (examiner.latest("id", refused).equals(Examination.PENDING)) {
+      Thread.onSpinWait();
+    }
+    now.set(NOW.plus(Duration.ofHours(5)));
+    assertEquals(
+        NOW, judge(examiner.latest("id", connection::join), false, shard("a", "")).checkedTime());
+    connection.cancel(false);
+  }
+
+  @Test
   void anOutageComesFirstAndNamesItsNodes() {
-    Examination noBackup = examination(status -> status.setVerifiedBackupUnixMs(0));
+    Examination noBackup = examination(status -> backedUp(status, 27));
     Verdict degraded = judge(noBackup, false, shard("b", "a"));
     assertEquals(List.of("node down", "no recent backup"), labels(degraded));
     assertEquals("Node shop-a is not serving: no process.", degraded.problems().getFirst().cause());
@@ -119,7 +192,11 @@ class VerdictTest {
   private static Verdict judge(Examination examination, boolean busy, Topology.Shard... shards) {
     return Verdict.of(
         new Verdict.Evidence(
-            new Topology(NOW, List.of(shards)), examination, busy, name -> "shop-" + name));
+            new Topology(NOW, List.of(shards)),
+            examination,
+            CREATED,
+            busy,
+            name -> "shop-" + name));
   }
 
   private static Topology.Shard shard(String primary, String down) {
@@ -137,6 +214,17 @@ class VerdictTest {
                       name, name, role, up, "", 1, 1L, up ? "" : "no process");
                 })
             .toList());
+  }
+
+  private static Topology.Shard restarting(Topology.Shard shard, String name) {
+    Topology.Restart restart = new Topology.Restart(NOW, "loading");
+    Topology.Member member =
+        new Topology.Member(name, name, MemberRole.REPLICA, false, "", 1, 2L, "loading", restart);
+    return new Topology.Shard(
+        shard.name(),
+        shard.id(),
+        shard.slots(),
+        shard.members().stream().map(each -> each.name().equals(name) ? member : each).toList());
   }
 
   private static Examination examination(Consumer<MemberStatus.Builder> change) {

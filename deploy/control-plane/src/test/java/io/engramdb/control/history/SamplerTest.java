@@ -76,6 +76,17 @@ class SamplerTest {
   }
 
   @Test
+  void oneSlowReplyIsNoOutage() throws InterruptedException {
+    sample("", "");
+    readings.remove("a");
+    for (double down : List.of(0.0, 1.0)) {
+      sampler.note(topology(true, 1), false);
+      assertEquals(
+          down, sampler.sample(topology(true, 1), false).series().get("").get(Metric.NODES_DOWN));
+    }
+  }
+
+  @Test
   void anOutageOrRestartBetweenSamplesCountsOnce() throws InterruptedException {
     sample("", "");
     sampler.note(topology(false, 1), false);

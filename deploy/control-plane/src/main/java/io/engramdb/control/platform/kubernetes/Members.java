@@ -157,7 +157,7 @@ final class Members {
         observed.filter(ObservedMember::up).isPresent(),
         member.host(),
         holdsData(member) ? Ports.CLIENT : 0,
-        member.process(),
+        member.process() == 0 ? null : member.process(),
         observed.map(ObservedMember::detail).orElse(""));
   }
 
