@@ -3,18 +3,25 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { signIn } from "./session.mjs";
 
-/** Suspends the primary of the first shard. Returns it, and the function that resumes it. */
-export async function freezePrimary(ui, ClusterName) {
-  const { Shards } = await ui.api("DescribeClusterHealth", { ClusterName });
-  const node = Shards[0].Members.find((each) => each.Role === "primary" && each.Online);
-  assert(node?.ProcessId > 0, `${ClusterName} has no running primary`);
+/** Returns the members of the first shard. */
+export const members = async (ui, ClusterName) =>
+  (await ui.api("DescribeClusterHealth", { ClusterName })).Shards[0].Members;
+
+export async function findNode(ui, cluster, role) {
+  const node = (await members(ui, cluster)).find((each) => each.Role === role && each.Online);
+  assert(node?.ProcessId > 0, `${cluster} has no running ${role}`);
+  return node;
+}
+
+/** Suspends a node's process. Returns the function that resumes it. */
+export function freeze(node) {
   process.kill(node.ProcessId, "SIGSTOP");
   function resume() {
     process.off("exit", resume);
     process.kill(node.ProcessId, "SIGCONT");
   }
   process.on("exit", resume);
-  return { node, resume };
+  return resume;
 }
 
 /** ConsoleWalkIT reads the request from this process's output, and answers on its input. */

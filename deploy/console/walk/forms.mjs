@@ -72,6 +72,29 @@ async function createFirstCluster(ui) {
   assert.match(await ui.page.evaluate(() => navigator.clipboard.readText()), /^arn:.*\/first$/);
 }
 
+async function viewNewCluster(ui) {
+  await ui.openCluster("first");
+  const verdict = ui.page.getByRole("region", { name: "Verdict" });
+  await ui.see("shard-1 would stop if one zone failed", verdict);
+  await verdict.getByText("further finding").click();
+  // In the daily window, the first snapshot is taken at once.
+  const backup = verdict.getByRole("definition").nth(1).filter({ hasText: "ago" });
+  await verdict
+    .getByText(/^shard-1 is due for a first snapshot .* 03:00-04:00 UTC/)
+    .or(backup)
+    .first()
+    .waitFor();
+  await ui.see("Last full check", verdict);
+  assert.equal(await ui.page.locator("main .bad").count(), 0);
+  const [{ ClusterEndpoint }] = (await ui.api("DescribeClusters", { ClusterName: "first" }))
+    .Clusters;
+  assert.match(
+    await copySnippet(ui, "first", "redis-cli"),
+    new RegExp(`-p ${ClusterEndpoint.Port} `),
+  );
+  await ui.capture("overview-new");
+}
+
 async function createLoginKey(ui) {
   await ui.open("/users");
   await ui.submitDialog("Create user", { Name: "worker", Authentication: "iam" });
@@ -147,6 +170,7 @@ async function filterActivity(ui) {
 export const steps = [
   chooseSize,
   createFirstCluster,
+  viewNewCluster,
   createLoginKey,
   tuneParameters,
   filterActivity,

@@ -35,7 +35,8 @@ export async function viewOverview(ui) {
   await ui.page.reload();
   await ui.see("one machine");
   await ui.see("9 of 9 voters online");
-  await ui.see(/(second|minute)s? ago/);
+  const verdict = ui.page.getByRole("region", { name: "Verdict" });
+  await ui.see(/(second|minute)s? ago/, verdict.getByRole("definition").nth(1));
   await ui.capture("overview");
 }
 

@@ -206,8 +206,36 @@ client.hset('demo:item:' + ${LITERAL}, 'price', 'free')`);
   await ui.see("25 documents · 21 to 25 shown");
   await ui.capture("search");
   await ui.page.getByRole("link", { name: "demo:item:24" }).click();
-  await ui.row("Running shoes").waitFor();
+  await ui.see("Running shoes", details(ui));
   await run("FT.DROPINDEX items");
+  python("client.delete(*client.scan_iter('demo:*', count=1000))");
+}
+
+async function readJsonHits(ui) {
+  const python = await connect(ui, "shop");
+  const run = (Commands) => ui.api("RunCommands", { ClusterName: "shop", Commands });
+  python(`
+import json
+for i in range(8): client.execute_command('JSON.SET', f'demo:book:{i}', '$', json.dumps(
+    {'title': f'Volume {i}' + ' of many' * 3 * i, 'tags': ['new', 'cheap'], 'sizes': list(range(12)), 'note': ${LITERAL}}))`);
+  await run(`FT.CREATE authors PREFIX 1 demo:author: SCHEMA name TEXT
+FT.CREATE books ON JSON PREFIX 1 demo:book: SCHEMA $.title AS title TEXT $.tags[*] AS tags TAG`);
+  await ui.open("/clusters/shop/search");
+  await ui.page.getByRole("link", { name: "books" }).click();
+  await ui.see("books", ui.page.locator("[aria-current=true]"));
+  await ui.button("Run").click();
+  await ui.see(/^Volume 0$/, ui.row("demo:book:0"));
+  await ui.see(/^new$/, ui.row("demo:book:0"));
+  await ui.see(/…$/, ui.row("demo:book:7"));
+  await ui.capture("search-json");
+  await ui.button("Show all", ui.row("demo:book:7")).click();
+  await ui.see("injected", ui.dialog);
+  await ui.capture("dialog-hit");
+  await ui.page.keyboard.press("Escape");
+  await ui.fill({ Mode: "Aggregate", Options: "GROUPBY 0 REDUCE COUNT 0 AS total" });
+  await ui.button("Run").click();
+  await ui.see(/^8$/, ui.page.locator("[data-heading='@total']"));
+  await run("FT.DROPINDEX authors\nFT.DROPINDEX books");
   python("client.delete(*client.scan_iter('demo:*', count=1000))");
 }
 
@@ -252,5 +280,6 @@ export const steps = [
   viewOtherTypes,
   runCommands,
   queryIndex,
+  readJsonHits,
   browseLargeData,
 ];

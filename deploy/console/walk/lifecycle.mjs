@@ -73,7 +73,7 @@ export async function addCustomers(ui) {
 
 export async function failOver(ui) {
   await ui.open("/clusters/shop");
-  const shard = ui.row(/^0001/);
+  const shard = ui.row(/^shard-1/);
   const replica = await shard.locator("[data-role=replica] .subject").innerText();
   await ui.submitDialog("Fail over", confirmation("shop"), shard);
   await ui.awaitStatus();
@@ -85,7 +85,7 @@ export async function scaleOut(ui) {
   await ui.page.getByRole("progressbar").waitFor();
   await ui.capture("scaling");
   await ui.awaitStatus();
-  await ui.see(/Slots \d/, ui.row(/^0003/));
+  await ui.see(/Slots \d/, ui.row(/^shard-3/));
   assertCustomers(await connect(ui, "shop"));
 }
 

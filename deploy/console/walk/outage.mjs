@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { appendFileSync } from "node:fs";
 import { connect, MARKUP } from "./data.mjs";
-import { freezePrimary, restartServe } from "./faults.mjs";
+import { findNode, freeze, members, restartServe } from "./faults.mjs";
 
 export const cluster = { NumReplicasPerShard: 1, SingleNode: false };
 
@@ -45,12 +45,67 @@ async function watchMetrics(ui) {
   await ui.capture("clusters");
 }
 
+/** The control plane waits 1.5 s for a reply, and asks at least every 2 s. */
+async function ignoreOneSlowReply(ui) {
+  const node = await findNode(ui, "shop", "replica");
+  const StartTime = Date.now() / 1000;
+  for (let round = 0; round < 3; round++) {
+    // Each pause begins shortly before an observation, so that the first reply times out.
+    const observed = async () =>
+      (await ui.api("DescribeClusterHealth", { ClusterName: "shop" })).ObservedTime;
+    for (const last = await observed(); (await observed()) === last;)
+      await ui.page.waitForTimeout(50);
+    await ui.page.waitForTimeout(1700);
+    const resume = freeze(node);
+    await ui.page.waitForTimeout(2200);
+    resume();
+    const { Problems } = await ui.api("DescribeClusterVerdict", { ClusterName: "shop" });
+    assert.doesNotMatch(JSON.stringify(Problems), /not serving/);
+  }
+  const { Events } = await ui.api("DescribeEvents", {
+    SourceName: "shop",
+    SourceType: "cluster",
+    StartTime,
+  });
+  assert.doesNotMatch(JSON.stringify(Events), /NodeUnavailable/);
+}
+
+async function watchANodeRestart(ui) {
+  await ui.openCluster("shop");
+  const killed = await findNode(ui, "shop", "replica");
+  process.kill(killed.ProcessId, "SIGKILL");
+  let node;
+  do {
+    await ui.page.waitForTimeout(100);
+    node = (await members(ui, "shop")).find((each) => each.Name === killed.Name);
+  } while (!node.ProcessId || node.ProcessId === killed.ProcessId);
+  assert(!node.Online, "the node was back before the control plane saw it start");
+  // This makes the start last as long as that of a large node.
+  const resume = freeze(node);
+  const verdict = region(ui, "Verdict");
+  await ui.see("a node is starting", verdict);
+  await ui.see(`Node ${node.Name} is not serving: starting after a restart`, verdict);
+  await ui.see("Data node, restarting");
+  assert.equal(await ui.page.locator("main .bad").count(), 0);
+  await ui.capture("restarting");
+  await ui.page.getByRole("link", { name: node.Name }).click();
+  await ui.see("This node is starting after a restart at");
+  await ui.capture("node-restarting");
+  resume();
+  await ui.see(/^Replica$/, region(ui, node.Name));
+  await ui.see("Last restart");
+  await ui.open("/clusters/shop/events");
+  await ui.see(`Node ${node.Name} was restarted`, ui.row("NodeRestarted"));
+  await ui.capture("events-restart");
+}
+
 async function readTheCauseOfAnOutage(ui) {
   await ui.openCluster("shop");
   const verdict = region(ui, "Verdict");
   await ui.see("one machine", verdict);
   // A node that is killed at once may be back before the page shows it.
-  const { node, resume } = await freezePrimary(ui, "shop");
+  const node = await findNode(ui, "shop", "primary");
+  const resume = freeze(node);
   await ui.see("not every node serves", verdict);
   await ui.see(`Node ${node.Name} is not serving`, verdict);
   await ui.see("open the node and read its log", verdict);
@@ -84,4 +139,10 @@ async function findTheOutageAfterARestart(ui) {
   await ui.awaitStatus();
 }
 
-export const steps = [watchMetrics, readTheCauseOfAnOutage, findTheOutageAfterARestart];
+export const steps = [
+  watchMetrics,
+  ignoreOneSlowReply,
+  watchANodeRestart,
+  readTheCauseOfAnOutage,
+  findTheOutageAfterARestart,
+];

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { OPERATION_TIMEOUT_MS } from "./browser.mjs";
 import { MARKUP } from "./data.mjs";
-import { freezePrimary } from "./faults.mjs";
+import { findNode, freeze } from "./faults.mjs";
 import { signIn } from "./session.mjs";
 
 export const cluster = null;
@@ -54,7 +54,7 @@ async function addRegions(ui) {
 }
 
 async function loseRegion(ui) {
-  const { resume } = await freezePrimary(ui, "world-us");
+  const resume = freeze(await findNode(ui, "world-us", "primary"));
   await awaitRow(ui, OUT, "unknown");
   await awaitRow(ui, BACK, "down");
   await ui.capture("regions-down");

@@ -1,5 +1,6 @@
 import { BellIcon } from "lucide-react";
 import { useCluster } from "../clusters/cluster";
+import { withShardNames } from "../clusters/shardNames";
 import type { Option } from "../forms/fields";
 import { Badge, type Tone } from "../ui/Badge";
 import { Empty } from "../ui/Empty";
@@ -49,7 +50,7 @@ function EventsTable({ clusterName, filter }: { clusterName?: string; filter: Fi
           Time: (event) => <Timestamp seconds={event.Date} />,
           Source: (event) => <Captioned caption={event.SourceType}>{event.SourceName}</Captioned>,
           Event: ({ Name }) => Name && <Badge tone={toneOf(Name)}>{Name}</Badge>,
-          Message: (event) => event.Message,
+          Message: (event) => withShardNames(event.Message),
         }}
         empty={
           <Empty

@@ -57,6 +57,8 @@ export interface Member {
   Role: "primary" | "replica" | "log-voter" | "snapshotter";
   Online: boolean;
   OfflineReason?: string;
+  /** It has a stage until the node serves again. */
+  Restart?: { Time: number; Stage?: string };
   Address: string;
   Port: number;
 }
@@ -249,13 +251,24 @@ export interface Responses extends Listings {
     }[];
   };
   ListTags: { TagList: Tag[] };
-  DescribeClusterVerdict: { Problems: Problem[]; Checks: Partial<Record<string, Outcome>> };
+  DescribeClusterVerdict: {
+    Problems: Problem[];
+    Checks: Partial<Record<string, Outcome>>;
+    CheckedTime?: number;
+  };
   DescribeClusterUsage: { Metrics: Partial<Record<MetricName, number>> };
   DescribeMetricHistory: { CreateTime: number; Timeline: Timeline };
   DescribeNode: { Version?: string; DiskFreeBytes?: number; DiskTotalBytes?: number };
   ReadNodeLog: { Lines: string[] };
   DescribeSlowLog: {
-    Results: { Node: string; Time: number; Micros: number; Arguments: Excerpt[]; Client: string }[];
+    Results: {
+      Node: string;
+      Time: number;
+      Micros: number;
+      Arguments: Excerpt[];
+      Client: string;
+      Monitoring: boolean;
+    }[];
     Unreachable: string[];
   };
 }

@@ -14,6 +14,7 @@ import { DeleteClusterDialog } from "./DeleteClusterDialog";
 import { OperationProgress } from "./OperationProgress";
 import { ScaleDialog } from "./ScaleDialog";
 import { asRequested, clusterPath, describeShape, hasFailed, isRunning } from "./cluster";
+import { withShardNames } from "./shardNames";
 
 const TABS = {
   Overview: "",
@@ -49,7 +50,9 @@ export function ClusterPage() {
     >
       {cluster.Operation && <OperationProgress operation={cluster.Operation} />}
       {cluster.StatusReason && (
-        <Notice tone={hasFailed(cluster) ? "bad" : "warning"}>{cluster.StatusReason}</Notice>
+        <Notice tone={hasFailed(cluster) ? "bad" : "warning"}>
+          {withShardNames(cluster.StatusReason)}
+        </Notice>
       )}
       {isRunning(cluster) ? (
         <>

@@ -2,13 +2,14 @@ import { perform } from "../api/client";
 import type { Cluster, ShardHealth } from "../api/types";
 import { ActionDialog } from "../forms/ActionDialog";
 import { busyReason } from "./cluster";
+import { shardName } from "./shardNames";
 
 export function FailoverDialog({ cluster, shard }: { cluster: Cluster; shard: ShardHealth }) {
   const hasReplica = shard.Members.some((member) => member.Role === "replica" && member.Online);
   return (
     <ActionDialog
       label="Fail over"
-      title={`Fail over shard ${shard.Name}`}
+      title={`Fail over ${shardName(shard.Name)}`}
       confirm={cluster.Name}
       unavailable={hasReplica ? busyReason(cluster) : "A failover needs a replica that is online."}
       done="Failover started"

@@ -1,6 +1,7 @@
 import { ArrowRightIcon, CheckIcon, LoaderCircleIcon } from "lucide-react";
 import type { Cluster } from "../api/types";
 import { Timestamp } from "../ui/Timestamp";
+import { withShardNames } from "./shardNames";
 
 export function OperationProgress({ operation }: { operation: NonNullable<Cluster["Operation"]> }) {
   return (
@@ -8,7 +9,7 @@ export function OperationProgress({ operation }: { operation: NonNullable<Cluste
       <LoaderCircleIcon className="spin" />
       <div>
         <div className="spread">
-          <strong>{operation.Description}</strong>
+          <strong>{withShardNames(operation.Description)}</strong>
           <small>
             Started <Timestamp seconds={operation.StartTime} />
           </small>
@@ -21,16 +22,16 @@ export function OperationProgress({ operation }: { operation: NonNullable<Cluste
         <ol className="steps">
           {operation.CompletedSteps.map((step) => (
             <li key={step} className="muted">
-              <CheckIcon aria-label="Done" role="img" /> {step}
+              <CheckIcon aria-label="Done" role="img" /> {withShardNames(step)}
             </li>
           ))}
           {operation.Step && (
             <li aria-current="step">
-              <ArrowRightIcon /> {operation.Step}
+              <ArrowRightIcon /> {withShardNames(operation.Step)}
             </li>
           )}
         </ol>
-        {operation.WaitingFor && <small>Waiting: {operation.WaitingFor}</small>}
+        {operation.WaitingFor && <small>Waiting: {withShardNames(operation.WaitingFor)}</small>}
       </div>
     </div>
   );

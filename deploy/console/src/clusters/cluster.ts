@@ -15,10 +15,6 @@ export const hasFailed = (cluster: Pick<Cluster, "Status">) => cluster.Status.en
 /** Only adopted clusters have no subnet group. */
 export const isAdopted = (cluster: Cluster) => !cluster.SubnetGroupName;
 
-/** On Kubernetes, each endpoint is a Service with a name of its own. */
-export const isOnOneMachine = (cluster: Cluster) =>
-  !cluster.ProxyEndpoint || cluster.ProxyEndpoint.Address === cluster.ClusterEndpoint.Address;
-
 export const isTiered = (cluster: Partial<Cluster>) => cluster.DataTiering === "true";
 
 export const isRunning = (cluster: Pick<Cluster, "Status">) =>

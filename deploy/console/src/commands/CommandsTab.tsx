@@ -3,6 +3,7 @@ import { LoaderCircleIcon } from "lucide-react";
 import { type KeyboardEvent, useEffect, useRef, useState } from "react";
 import { perform } from "../api/client";
 import { useCluster } from "../clusters/cluster";
+import { shardName } from "../clusters/shardNames";
 import { Select, TextArea } from "../forms/fields";
 import { AdministratorsOnly } from "../keys/AdministratorsOnly";
 import { formatMicros, plural } from "../text/format";
@@ -46,7 +47,7 @@ async function run(ClusterName: string, commands: string, shard: string) {
     }
     if (NotRun > 0)
       output.push({ text: `Not run: the last ${plural(NotRun, "command")}.`, tone: "bad" });
-    return { output, summary: formatMicros(Micros) + (Shard ? ` · shard ${Shard}` : "") };
+    return { output, summary: formatMicros(Micros) + (Shard ? ` · ${shardName(Shard)}` : "") };
   } catch (error) {
     return { output: [{ text: (error as Error).message, tone: "bad" as const }] };
   }
@@ -146,7 +147,7 @@ function CommandLine() {
             blank="Whole cluster"
             options={Array.from({ length: cluster.NumberOfShards }, (_, index) => {
               const name = String(index + 1).padStart(4, "0");
-              return [name, `Shard ${name}`];
+              return [name, shardName(name)];
             })}
             value={shard}
             onChange={(event) => setShard(event.target.value)}

@@ -1,6 +1,7 @@
 import { useMutation } from "@tanstack/react-query";
 import { perform } from "../api/client";
 import { useCluster } from "../clusters/cluster";
+import { shardName } from "../clusters/shardNames";
 import { ActionButton } from "../forms/ActionButton";
 import { formatBytes, formatNumber } from "../text/format";
 import { Card } from "../ui/Card";
@@ -31,7 +32,7 @@ export function SizeCards() {
         {scan.error && <Notice tone="bad">{scan.error.message}</Notice>}
         {scan.data?.Failures.map(({ Shard, Reason }) => (
           <Notice key={Shard} tone="warning">
-            Incomplete: shard {Shard} is missing ({Reason}).
+            Incomplete: {shardName(Shard)} is missing ({Reason}).
           </Notice>
         ))}
         {scan.data?.Keys.length === 0 && <Empty title="No keys were found" />}
@@ -60,7 +61,7 @@ function Rankings({ sizes: { Keys, Slots } }: { sizes: Sizes }) {
           <Table
             rows={Slots}
             columns={{
-              Slot: (slot) => <Captioned caption={`shard ${slot.Shard}`}>{slot.Slot}</Captioned>,
+              Slot: (slot) => <Captioned caption={shardName(slot.Shard)}>{slot.Slot}</Captioned>,
               Keys: (slot) => formatNumber(slot.Keys),
               Memory: (slot) => <Amount value={slot.Bytes} of={fullestSlot} format={formatBytes} />,
             }}

@@ -5,6 +5,7 @@ import { perform } from "../api/client";
 import { useAction } from "../api/queries";
 import { useReadOnly } from "../api/session";
 import { useCluster } from "../clusters/cluster";
+import { shardName } from "../clusters/shardNames";
 import { ActionButton } from "../forms/ActionButton";
 import { Select } from "../forms/fields";
 import { UnreachableNodes } from "../metrics/UnreachableNodes";
@@ -96,7 +97,7 @@ function Rankings({ run }: { run: Tracking }) {
           <Table
             rows={run.Slots}
             columns={{
-              Slot: (slot) => <Captioned caption={`shard ${slot.Shard}`}>{slot.Slot}</Captioned>,
+              Slot: (slot) => <Captioned caption={shardName(slot.Shard)}>{slot.Slot}</Captioned>,
               Traffic: (slot) => formatBytes(slot.NetBytes),
               "CPU time": (slot) => (
                 <Amount value={slot.CpuMicros} of={run.CpuMicros} format={formatMicros} isShare />

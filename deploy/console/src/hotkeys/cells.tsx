@@ -1,5 +1,6 @@
 import { Link } from "react-router";
 import { useCluster } from "../clusters/cluster";
+import { shardName } from "../clusters/shardNames";
 import { typeLabel } from "../keys/keyTypes";
 import { keyPath } from "../keys/requests";
 import { displayBytes } from "../text/bytes";
@@ -11,7 +12,7 @@ export function KeyCell({ ranked, type }: { ranked: RankedKey; type?: string }) 
   const name = <code>{displayBytes(ranked.Name)}</code>;
   const details = [
     type && typeLabel(type),
-    `shard ${ranked.Shard}`,
+    shardName(ranked.Shard),
     ranked.Database > 0 && `database ${ranked.Database}`,
   ];
   return (

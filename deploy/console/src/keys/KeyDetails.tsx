@@ -4,6 +4,7 @@ import { useEffect, useRef } from "react";
 import { Link, useSearchParams } from "react-router";
 import { fetchAction } from "../api/client";
 import { ON_DEMAND, queryClient } from "../api/queries";
+import { shardName } from "../clusters/shardNames";
 import { displayBytes } from "../text/bytes";
 import { formatBytes, formatDuration, plural } from "../text/format";
 import { Badge } from "../ui/Badge";
@@ -93,7 +94,7 @@ function CurrentValue({ address, onChange }: { address: KeyAddress; onChange: Ke
         <Badge>
           {key.TtlMillis < 0 ? "no expiry" : `expires in ${formatDuration(key.TtlMillis / 1000)}`}
         </Badge>
-        <Badge>shard {key.Shard}</Badge>
+        <Badge>{shardName(key.Shard)}</Badge>
       </div>
       <div className="row">
         {columns && inputs && <AddElementDialog {...subject} />}

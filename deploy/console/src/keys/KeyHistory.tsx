@@ -101,7 +101,9 @@ function Changes({ address, seconds, onOpen }: ChangesProps) {
           Change: (change) => (
             <>
               <code>
-                {change.Words.map((word) => displayBytes(word) || '""').join(" ")}
+                {change.Words.map((word) => displayBytes(word) || '""')
+                  .join(" ")
+                  .replace(/^\S+/, (name) => name.toUpperCase())}
                 {change.OmittedWords > 0 && ` … (${formatNumber(change.OmittedWords)} more)`}
               </code>
               <small>

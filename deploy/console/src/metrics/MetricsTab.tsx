@@ -3,6 +3,7 @@ import { useSearchParams } from "react-router";
 import { toServerTime } from "../api/client";
 import { useAction } from "../api/queries";
 import { useCluster } from "../clusters/cluster";
+import { shardName } from "../clusters/shardNames";
 import { Select } from "../forms/fields";
 import { formatDuration } from "../text/format";
 import { Boundary } from "../ui/Boundary";
@@ -61,7 +62,7 @@ function ScopeSelect({ selection: { ClusterName, ShardName, NodeName }, onChange
   const { Shards } = useAction("DescribeClusterHealth", { ClusterName }).data;
   const options = Shards.flatMap((shard): [string, string][] => [
     ...(Shards.length > 1
-      ? [[`shard/${shard.Name}`, `Shard ${shard.Name}`] as [string, string]]
+      ? [[`shard/${shard.Name}`, shardName(shard.Name)] as [string, string]]
       : []),
     ...shard.Members.map((member): [string, string] => [`node/${member.Name}`, member.Name]),
   ]);

@@ -14,9 +14,6 @@ import { Captioned, Table } from "../ui/Table";
 import { Timestamp } from "../ui/Timestamp";
 import { UnreachableNodes } from "./UnreachableNodes";
 
-/** What the control plane itself polls. */
-const MONITORING = /^(info|cluster|latency|slowlog|config get|acl list)( |$)/i;
-
 const commandLine = (words: Excerpt[]) => words.map((word) => displayBytes(word)).join(" ");
 
 export function SlowLogTab() {
@@ -42,9 +39,7 @@ export function SlowLogTab() {
     >
       <UnreachableNodes names={log.Unreachable} />
       <Table
-        rows={log.Results.filter(
-          (entry) => showAll || !MONITORING.test(commandLine(entry.Arguments)),
-        )}
+        rows={log.Results.filter((entry) => showAll || !entry.Monitoring)}
         columns={{
           Time: (entry) => <Timestamp seconds={entry.Time} />,
           Duration: (entry) => formatMicros(entry.Micros),

@@ -1,6 +1,7 @@
 import { useSuspenseQuery } from "@tanstack/react-query";
 import { fetchAction, toServerTime } from "../api/client";
 import type { Responses, Timeline } from "../api/types";
+import { withShardNames } from "../clusters/shardNames";
 import { type Incident, findIncidents, timeOf } from "./incidents";
 
 /** The members of DescribeMetricHistory. Without an end, the range ends now. */
@@ -58,7 +59,7 @@ async function fetchEvents(SourceName: string, StartTime: number, EndTime: numbe
   do {
     const input = { SourceName, SourceType: "cluster", StartTime, EndTime, NextToken };
     const page = await fetchAction("DescribeEvents", input);
-    events.push(...page.Events);
+    events.push(...page.Events.map((each) => ({ ...each, Message: withShardNames(each.Message) })));
     NextToken = page.NextToken;
   } while (NextToken && events.length < MAX_EVENTS);
   return { events, hasOlderEvents: NextToken !== undefined };

@@ -1,7 +1,7 @@
 import { useState } from "react";
 import { useList } from "../api/queries";
 import type { Cluster, Endpoint, Responses } from "../api/types";
-import { formatEndpoint, isOnOneMachine } from "../clusters/cluster";
+import { formatEndpoint } from "../clusters/cluster";
 import { Choices } from "../forms/Choices";
 import { Card } from "../ui/Card";
 import { CodeBlock } from "../ui/CodeBlock";
@@ -22,12 +22,13 @@ export function ConnectCard({ cluster, health }: Props) {
   const caFile = health.CaFile ?? (certificate && "ca.crt");
   const [client, setClient] = useState<keyof typeof SNIPPETS>("redis-cli");
   const acl = useList("ACLs").find((each) => each.Name === cluster.ACLName);
-  // With several seeds, a client can start while one node is down. A Service does that itself.
-  const nodes = isOnOneMachine(cluster)
-    ? health.Shards[0]?.Members.filter((member) => ["primary", "replica"].includes(member.Role))
-    : undefined;
-  const seeds = nodes ?? [cluster.ClusterEndpoint];
-  const online = nodes?.find((node) => node.Online) ?? cluster.ClusterEndpoint;
+  const endpoint = cluster.ClusterEndpoint;
+  const nodes = (health.Shards[0]?.Members ?? []).filter((member) =>
+    ["primary", "replica"].includes(member.Role),
+  );
+  // The endpoint of an adopted cluster may be one node's own port, which fails with that node.
+  const isOneNode = nodes.some((node) => formatEndpoint(node) === formatEndpoint(endpoint));
+  const seeds = isOneNode ? nodes : [endpoint];
   const user = acl?.UserNames.find((name) => name !== "default");
   const clients = Object.keys(SNIPPETS) as (typeof client)[];
   return (
@@ -56,7 +57,7 @@ export function ConnectCard({ cluster, health }: Props) {
         onChange={setClient}
       />
       <CodeBlock
-        text={SNIPPETS[client]({ seeds, online, user, caFile }).filter(Boolean).join("\n")}
+        text={SNIPPETS[client]({ seeds, endpoint, user, caFile }).filter(Boolean).join("\n")}
       />
       <Facts
         items={{

@@ -5,6 +5,7 @@ import { useAction } from "../api/queries";
 import { useReadOnly } from "../api/session";
 import type { Cluster, Member, ShardHealth } from "../api/types";
 import { clusterPath, formatEndpoint, useCluster } from "../clusters/cluster";
+import { shardName } from "../clusters/shardNames";
 import { formatBytes } from "../text/format";
 import { Boundary } from "../ui/Boundary";
 import { Card } from "../ui/Card";
@@ -12,6 +13,7 @@ import { Copyable } from "../ui/Copyable";
 import { Empty } from "../ui/Empty";
 import { Facts } from "../ui/Facts";
 import { Notice } from "../ui/Notice";
+import { Timestamp } from "../ui/Timestamp";
 import { describeRole } from "./roles";
 import { UsageTiles } from "./usage";
 
@@ -66,13 +68,11 @@ function NodeCard({
       title={member.Name}
       actions={<Link to={`${clusterPath(cluster.Name)}/metrics?${metrics}`}>Show its metrics</Link>}
     >
-      {!member.Online && (
-        <Notice tone="bad">This node is not serving: {member.OfflineReason || "no answer"}.</Notice>
-      )}
+      {!member.Online && <Absence member={member} />}
       <Facts
         items={{
           Role: describeRole(member),
-          Shard: shard.Name,
+          Shard: `${shardName(shard.Name)} (${shard.Name} in the API)`,
           Zone: member.Zone,
           Address: member.Port ? (
             <Copyable label="address" text={formatEndpoint(member)} />
@@ -80,6 +80,7 @@ function NodeCard({
             "None; it stores only the log"
           ),
           "Name in logs and on the command line": <code>{member.MemberName}</code>,
+          ...(member.Restart && { "Last restart": <Timestamp seconds={member.Restart.Time} /> }),
           Version: Version ?? "Unknown",
           Disk: DiskTotalBytes
             ? `${formatBytes(DiskFreeBytes)} free of ${formatBytes(DiskTotalBytes)}`
@@ -87,6 +88,16 @@ function NodeCard({
         }}
       />
     </Card>
+  );
+}
+
+function Absence({ member: { Restart, OfflineReason } }: { member: Member }) {
+  return Restart?.Stage ? (
+    <Notice tone="warning">
+      This node is {Restart.Stage} after a restart at <Timestamp seconds={Restart.Time} />.
+    </Notice>
+  ) : (
+    <Notice tone="bad">This node is not serving: {OfflineReason || "no answer"}.</Notice>
   );
 }
 

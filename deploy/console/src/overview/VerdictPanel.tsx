@@ -2,6 +2,7 @@ import { ShieldAlertIcon, ShieldCheckIcon, ShieldQuestionIcon } from "lucide-rea
 import { toServerTime } from "../api/client";
 import { useAction } from "../api/queries";
 import type { Cluster, Problem } from "../api/types";
+import { withShardNames } from "../clusters/shardNames";
 import { formatDuration, plural } from "../text/format";
 import { Badge } from "../ui/Badge";
 import { TONES, useVerdict } from "./verdict";
@@ -15,7 +16,7 @@ const ICONS = {
 };
 
 export function VerdictPanel({ cluster }: { cluster: Cluster }) {
-  const { main, others, toneOf } = useVerdict(cluster);
+  const { main, others, toneOf, age } = useVerdict(cluster);
   const facts = useSafetyFacts(cluster);
   const Icon = ICONS[main.Status];
   return (
@@ -55,6 +56,12 @@ export function VerdictPanel({ cluster }: { cluster: Cluster }) {
             <dd className="subject">{value}</dd>
           </div>
         ))}
+        {age !== undefined && (
+          <div>
+            <dt>Last full check</dt>
+            <dd className="subject">{formatDuration(age)} ago</dd>
+          </div>
+        )}
       </dl>
     </section>
   );
@@ -63,7 +70,7 @@ export function VerdictPanel({ cluster }: { cluster: Cluster }) {
 function Explanation({ problem }: { problem: Problem }) {
   return (
     <>
-      <p>{problem.Cause}</p>
+      <p>{withShardNames(problem.Cause)}</p>
       {problem.NextStep && (
         <p>
           <strong>Next step:</strong> {problem.NextStep}

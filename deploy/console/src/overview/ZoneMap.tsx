@@ -2,10 +2,11 @@ import { Link } from "react-router";
 import type { Cluster, Member, ShardHealth } from "../api/types";
 import { FailoverDialog } from "../clusters/FailoverDialog";
 import { nodePath } from "../clusters/cluster";
+import { shardName } from "../clusters/shardNames";
 import { Card } from "../ui/Card";
 import { Empty } from "../ui/Empty";
 import { Captioned, Table } from "../ui/Table";
-import { describeRole } from "./roles";
+import { describeRole, toneOfMember } from "./roles";
 
 export function ZoneMap({ cluster, shards }: { cluster: Cluster; shards: ShardHealth[] }) {
   const zones = [
@@ -26,7 +27,7 @@ export function ZoneMap({ cluster, shards }: { cluster: Cluster; shards: ShardHe
               <Captioned
                 caption={shard.Slots ? `Slots ${shard.Slots.replaceAll(",", ", ")}` : "No slots"}
               >
-                {shard.Name}
+                {shardName(shard.Name)}
               </Captioned>
             ),
             ...Object.fromEntries(zones.map((zone) => [`Zone ${zone}`, zoneCell(zone)])),
@@ -41,14 +42,11 @@ export function ZoneMap({ cluster, shards }: { cluster: Cluster; shards: ShardHe
 }
 
 function MemberTile({ cluster, member }: { cluster: Cluster; member: Member }) {
+  const state = member.Restart?.Stage ? "restarting" : member.Online ? member.Role : "offline";
   return (
-    <Link
-      to={nodePath(cluster.Name, member.Name)}
-      className="member"
-      data-role={member.Online ? member.Role : "offline"}
-    >
+    <Link to={nodePath(cluster.Name, member.Name)} className="member" data-role={state}>
       <div className="subject">
-        <span className={member.Online ? "dot good" : "dot bad"} />
+        <span className={`dot ${toneOfMember(member)}`} />
         {member.Name}
       </div>
       <small>{describeRole(member)}</small>

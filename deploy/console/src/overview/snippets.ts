@@ -2,7 +2,7 @@ import type { Endpoint } from "../api/types";
 
 interface Target {
   seeds: Endpoint[];
-  online: Endpoint;
+  endpoint: Endpoint;
   user?: string;
   caFile?: string;
 }
@@ -15,10 +15,10 @@ const shellWord = (text: string) =>
 
 /** The lines that connect each client. A line that does not apply is undefined. */
 export const SNIPPETS = {
-  "redis-cli": ({ online, user, caFile }: Target) => [
+  "redis-cli": ({ endpoint, user, caFile }: Target) => [
     [
       user && 'REDISCLI_AUTH="$REDIS_PASSWORD"',
-      `redis-cli -c -h ${shellWord(online.Address)} -p ${online.Port}`,
+      `redis-cli -c -h ${shellWord(endpoint.Address)} -p ${endpoint.Port}`,
       user && `--user ${shellWord(user)}`,
       caFile && `\\\n  --tls --cacert ${shellWord(caFile)}`,
     ]

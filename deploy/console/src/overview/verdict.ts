@@ -1,3 +1,4 @@
+import { toServerTime } from "../api/client";
 import { useAction } from "../api/queries";
 import type { Cluster, Outcome, Problem } from "../api/types";
 import type { Tone } from "../ui/Badge";
@@ -28,8 +29,12 @@ const unknown = (cause: string): Problem => ({
 
 /** The control plane judges. A verdict that could not be refreshed no longer counts. */
 export function useVerdict(cluster: Cluster) {
-  const { data, error } = useAction("DescribeClusterVerdict", { ClusterName: cluster.Name });
+  const { data, dataUpdatedAt, error } = useAction("DescribeClusterVerdict", {
+    ClusterName: cluster.Name,
+  });
   const [main = SAFE, ...others] = error ? [unknown(error.message)] : data.Problems;
   const toneOf = (check: string) => TONES[(error ? undefined : data.Checks[check]) ?? "unknown"];
-  return { main, others, toneOf };
+  const age =
+    !error && data.CheckedTime ? toServerTime(dataUpdatedAt) - data.CheckedTime : undefined;
+  return { main, others, toneOf, age };
 }

@@ -1,17 +1,15 @@
 import { useMutation } from "@tanstack/react-query";
 import { LoaderCircleIcon } from "lucide-react";
-import { Link } from "react-router";
 import { fetchAction } from "../api/client";
 import { useReadOnly } from "../api/session";
-import { formatReply } from "../commands/reply";
 import { Input, Select } from "../forms/fields";
 import { FormValues } from "../forms/FormValues";
-import { keyPath } from "../keys/requests";
-import { ValueText } from "../keys/ValueText";
 import { displayBytes } from "../text/bytes";
 import { formatNumber, plural } from "../text/format";
 import { Card } from "../ui/Card";
 import { Notice } from "../ui/Notice";
+import { HitTable } from "./HitTable";
+import { choosesFields, withIndexedFields } from "./hits";
 import type { Index, Matches } from "./types";
 
 interface Question {
@@ -29,7 +27,8 @@ export function QueryCard({ clusterName, index }: { clusterName: string; index: 
       const input = { ClusterName: clusterName, Index: index.Name.Base64, ...rest };
       if (mode === "Explain") return fetchAction("ExplainQuery", input);
       const Aggregate = mode === "Aggregate";
-      return fetchAction("QueryIndex", { ...input, Aggregate, NextToken: trail.at(-1) });
+      const Options = Aggregate ? rest.Options : withIndexedFields(rest.Options, index);
+      return fetchAction("QueryIndex", { ...input, Options, Aggregate, NextToken: trail.at(-1) });
     },
   });
   return (
@@ -72,6 +71,7 @@ export function QueryCard({ clusterName, index }: { clusterName: string; index: 
         ) : (
           <Results
             clusterName={clusterName}
+            index={index}
             matches={data}
             question={variables}
             onTurn={(trail) => mutate({ ...variables, trail })}
@@ -83,12 +83,19 @@ export function QueryCard({ clusterName, index }: { clusterName: string; index: 
 
 interface ResultsProps {
   clusterName: string;
+  index: Index;
   matches: Matches;
   question: Question;
   onTurn: (trail: string[]) => void;
 }
 
-function Results({ clusterName, matches, question: { mode, trail }, onTurn }: ResultsProps) {
+function Results({
+  clusterName,
+  index,
+  matches,
+  question: { mode, Options, trail },
+  onTurn,
+}: ResultsProps) {
   const { Total, Rows, Partial, NextToken } = matches;
   const first = Number(trail.at(-1) ?? 0) + 1;
   const range = `${formatNumber(first)} to ${formatNumber(first + Rows.length - 1)}`;
@@ -118,34 +125,12 @@ function Results({ clusterName, matches, question: { mode, trail }, onTurn }: Re
           The result is too large to show whole. Ask for fewer fields or rows.
         </Notice>
       )}
-      <ol className="matches">
-        {Rows.map(({ Key, Score, Fields }, row) => (
-          <li key={row}>
-            {Key && (
-              <div className="spread">
-                <Link to={keyPath(clusterName, Key.Base64)}>
-                  <code className="subject">{displayBytes(Key)}</code>
-                </Link>
-                {Score && <small>score {Score}</small>}
-              </div>
-            )}
-            <dl>
-              {Fields.map(([name, value], column) => (
-                <div key={column}>
-                  <dt>{name && displayBytes(name.Value)}</dt>
-                  <dd>
-                    {value?.Kind === "string" ? (
-                      <ValueText value={value.Value} />
-                    ) : (
-                      <pre>{value && formatReply(value)}</pre>
-                    )}
-                  </dd>
-                </div>
-              ))}
-            </dl>
-          </li>
-        ))}
-      </ol>
+      <HitTable
+        clusterName={clusterName}
+        index={index}
+        rows={Rows}
+        everyField={mode === "Aggregate" || choosesFields(Options)}
+      />
     </>
   );
 }

@@ -41,13 +41,13 @@ export function SearchTab() {
           columns={{
             Name: (index) => (
               <Captioned caption={describeKeys(index)}>
-                {index === selected ? (
-                  displayBytes(index.Name)
-                ) : (
-                  <Link to={`?index=${encodeURIComponent(index.Name.Base64)}`}>
-                    {displayBytes(index.Name)}
-                  </Link>
-                )}
+                <Link
+                  to={`?index=${encodeURIComponent(index.Name.Base64)}`}
+                  className="index-name"
+                  aria-current={index === selected}
+                >
+                  {displayBytes(index.Name)}
+                </Link>
               </Captioned>
             ),
             Status: (index) => <Status index={index} />,
