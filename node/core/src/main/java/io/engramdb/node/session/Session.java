@@ -307,6 +307,11 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     if (barrier != null && !barrier.isDone()) {
       return WaitReason.READ_BARRIER;
     }
+    if (barrier != null && shard.heldKeys().holdBack(spec, args, client)) {
+      // Another shard may have shown its part of a transaction that is only prepared here.
+      shard.heldKeys().await(this);
+      return WaitReason.HELD_KEYS;
+    }
     if (prefetch != null && prefetch.holdsBack(spec, args)) {
       return WaitReason.PREFETCH;
     }
@@ -665,6 +670,10 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     }
     beginActivity();
     pending = null;
+    if (result.end() == SpanningReply.End.ABANDONED) {
+      abandonRequests();
+      return;
+    }
     long start = replies.endPosition();
     ReplyWriter writer = writers.writer(client.protocol, replies.buffer());
     int mark = writer.mark();
@@ -740,7 +749,9 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
   }
 
   private void abandonIfBlocked() {
-    if (waitReason.countsAsBlocked() || (pending != null && pending.needsPeer())) {
+    if (pending != null && pending.spansShards()) {
+      shard.deferrals().abandon(this);
+    } else if (waitReason.countsAsBlocked() || (pending != null && pending.needsPeer())) {
       abandonRequests();
       closeIfDone();
     }

@@ -6,6 +6,7 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.DeferredReply;
+import io.engramdb.node.command.SpanningReply;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -153,9 +154,18 @@ public final class Deferrals {
   /** Ends a client's wait with an error. */
   public void forgetAndCancel(ShardClient client, CommandError error) {
     Deferral deferral = waiting.get(client);
-    if (deferral != null || computing.containsKey(client)) {
+    if (computing.get(client) instanceof SpanningReply spanning) {
+      spanning.stopWaiting(error);
+    } else if (deferral != null || computing.containsKey(client)) {
       forget(client);
       client.cancelDeferred(error);
+    }
+  }
+
+  /** The client has closed its side, so its request across shards must not block. */
+  public void abandon(ShardClient client) {
+    if (computing.get(client) instanceof SpanningReply spanning) {
+      spanning.stopWaiting(null);
     }
   }
 

@@ -7,9 +7,9 @@ import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.command.TransactionState.WatchedKey;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +35,8 @@ final class Transaction {
   /** Whether it has several slots, of which {@link #slot} is the first. */
   boolean spans;
 
-  /** The keys that primaries have confirmed as watched. */
-  private final Set<WatchedKey> watched = new LinkedHashSet<>(0);
+  /** The keys that primaries have confirmed as watched, each with its session's generation. */
+  private final Map<WatchedKey, Object> watched = new LinkedHashMap<>(0);
 
   boolean failed;
   boolean repeatable = true;
@@ -69,10 +69,12 @@ final class Transaction {
       watchFailed |= request.generation == null;
       watchedInSeveral |= watchedIn != null && !watchedIn.equals(request.generation);
       watchedIn = request.generation;
-      for (int i = 1; !request.failed && i < request.args().count(); i++) {
-        if (watched.add(new WatchedKey(operation.database, request.args().bytes(i)))) {
-          heapBytes += ConnectedClient.nameBytes(request.args().bytes(i));
-        }
+      for (int i = 1; !request.failed && watchedIn != null && i < request.args().count(); i++) {
+        WatchedKey key = new WatchedKey(operation.database, request.args().bytes(i));
+        Object before = watched.putIfAbsent(key, watchedIn);
+        heapBytes += before == null ? ConnectedClient.nameBytes(key.key()) : 0;
+        // A new watch must not hide the loss of the first.
+        watchFailed |= before != null && !before.equals(watchedIn);
       }
     }
   }
@@ -87,7 +89,7 @@ final class Transaction {
   /** The {@link Control#SPANS} that precedes EXEC. */
   Args watchList() {
     return Control.SPANS.with(
-        watched.stream()
+        watched.keySet().stream()
             .flatMap(key -> Stream.of(Words.of(key.database()), key.key().array()))
             .toArray(byte[][]::new));
   }

@@ -32,6 +32,9 @@ final class Attempt {
   /** Completes when the attempt has committed everywhere, or with the reason why it has not. */
   final CompletableFuture<@Nullable Void> outcome = new CompletableFuture<>();
 
+  /** All its commands have run. */
+  boolean voting;
+
   /** From here on it may commit, so only the protocol ends it. */
   boolean irrevocable;
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.transaction;
 
+import com.google.protobuf.ByteString;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.command.CommandError;
@@ -17,6 +18,7 @@ import io.engramdb.node.transaction.v1.Reply.Status;
 import io.engramdb.node.transaction.v1.Step;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -131,7 +133,7 @@ final class Bells implements KeyChangeListener {
       Draft trial = new Draft(AttemptId.getDefaultInstance(), 0, Age.getDefaultInstance(), false);
       DraftCall call = new DraftCall(List.of(probe), true, shard.commandTable(), 0);
       return runner.run(trial, call).getFirst().hasWait();
-    } catch (CommandError | MemoryBudget.Exceeded | ColdReadException failure) {
+    } catch (CommandError | ColdReadException failure) {
       return false;
     }
   }
@@ -142,12 +144,18 @@ final class Bells implements KeyChangeListener {
       return;
     }
     boolean taken = false;
+    Set<ByteString> blocking = new HashSet<>();
     for (Waiter waiter : List.copyOf(line.keySet())) {
       boolean consumes = waiter.bell().getConsumes();
       Bell.Line own = line.get(waiter);
-      if (!(taken && consumes) && own != null && isReady(own)) {
+      if ((taken && consumes) || own == null || blocking.contains(own.getSignature())) {
+        continue;
+      }
+      if (isReady(own)) {
         ring(waiter, Status.OK);
         taken |= consumes;
+      } else if (own.hasProbe()) {
+        blocking.add(own.getSignature());
       }
     }
     if (taken) {
@@ -167,7 +175,7 @@ final class Bells implements KeyChangeListener {
       if (!serves(waiter.bell())) {
         ring(waiter, Status.LOST);
       } else if (nowMs >= waiter.untilMs()) {
-        ring(waiter, Status.OK);
+        ring(waiter, Status.WAITING);
       }
     }
     checkAll(pending);

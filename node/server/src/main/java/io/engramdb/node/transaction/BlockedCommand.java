@@ -3,6 +3,7 @@ package io.engramdb.node.transaction;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.cluster.RequestKeys.Use;
+import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.Crossing;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.engine.value.ValueType;
@@ -45,8 +46,11 @@ final class BlockedCommand {
   private long deadlineMs = Long.MAX_VALUE;
   private @Nullable Job<?> job;
 
-  /** Completes with the pause before the next try. */
-  private CompletableFuture<Long> ring = new CompletableFuture<>();
+  /** Ends the command instead of its next wait. */
+  private @Nullable RuntimeException stopReason;
+
+  /** Completes with OK if a bell has rung, and with WAITING if none has in time. */
+  private CompletableFuture<Status> ring = new CompletableFuture<>();
 
   BlockedCommand(
       Host host, Requests requests, Invocation command, UnaryOperator<KeyWait> onBlocking) {
@@ -71,7 +75,13 @@ final class BlockedCommand {
 
   /** Finds a key without locks, and pops from that one alone. */
   private void tryPop() {
-    Answer none = requests.crossings.withoutData(command);
+    Answer none;
+    try {
+      none = requests.crossings.withoutData(command);
+    } catch (CommandError error) {
+      result.completeExceptionally(error);
+      return;
+    }
     if (none.blocked() == null) {
       result.complete(none);
       return;
@@ -126,13 +136,18 @@ final class BlockedCommand {
       hasBlocked = true;
       deadlineMs = Math.min(deadlineMs, announce(blocked));
     }
-    long leftMs = deadlineMs - host.clockMs();
-    if (leftMs <= 0) {
-      result.complete(Answer.of(Resp.nilArray(command.caller().getProtocol())));
-    } else {
-      long againInMs = blocked.againInMs() < 0 ? MAX_BELL_MS : blocked.againInMs();
-      await(blocked.lines(), Math.min(leftMs, Math.min(againInMs, MAX_BELL_MS)));
+    if (!endsInsteadOfWaiting()) {
+      await(blocked);
     }
+  }
+
+  private boolean endsInsteadOfWaiting() {
+    if (stopReason != null) {
+      result.completeExceptionally(stopReason);
+    } else if (host.clockMs() >= deadlineMs) {
+      result.complete(Answer.of(Resp.nilArray(command.caller().getProtocol())));
+    }
+    return result.isDone();
   }
 
   /** The endpoint keeps the deadline, and brings it along if it repeats the request. */
@@ -145,11 +160,13 @@ final class BlockedCommand {
     return givenMs == Long.MAX_VALUE ? givenMs : host.clockMs() + (givenMs - nowMs);
   }
 
-  private void await(List<Bell.Line> lines, long waitMs) {
-    CompletableFuture<Long> rung = new CompletableFuture<>();
+  private void await(Answer.Blocked blocked) {
+    long againInMs = blocked.againInMs() < 0 ? MAX_BELL_MS : blocked.againInMs();
+    long waitMs = Math.min(deadlineMs - host.clockMs(), Math.min(againInMs, MAX_BELL_MS));
+    CompletableFuture<Status> rung = new CompletableFuture<>();
     ring = rung;
     AttemptId id = requests.coordinator.newId();
-    Map<String, Bell.Builder> bells = bellsOf(lines, waitMs);
+    Map<String, Bell.Builder> bells = bellsOf(blocked.lines(), waitMs);
     bells.forEach(
         (shard, bell) -> {
           Request request = Messages.request(Kind.BELL, id).setBell(bell).build();
@@ -157,24 +174,36 @@ final class BlockedCommand {
               requests
                   .calls
                   .call(shard, request, waitMs + BELL_GRACE_MS)
-                  .thenAccept(
-                      reply -> rung.complete(reply.getStatus() == Status.OK ? 0 : PAUSE_MS));
+                  .thenAccept(reply -> rung.complete(reply.getStatus()));
         });
-    host.scheduler().schedule(() -> rung.complete(0L), bells.isEmpty() ? PAUSE_MS : waitMs);
+    host.scheduler().schedule(() -> rung.complete(Status.WAITING), waitMs);
+    if (bells.isEmpty()) {
+      rung.complete(Status.LOST);
+    }
     requests.blocked.add(this);
     host.after(
         rung,
-        pauseMs -> {
+        status -> {
           requests.blocked.remove(this);
           Request cancel = Messages.request(Kind.ABORT, id).build();
           for (String shard : bells.keySet()) {
             var _ = requests.calls.call(shard, cancel, BELL_GRACE_MS);
           }
-          if (host.clockMs() >= deadlineMs) {
-            result.complete(Answer.of(Resp.nilArray(command.caller().getProtocol())));
-          }
-          host.scheduler().schedule(this::tryOnce, pauseMs);
+          continueAfter(blocked, status);
         });
+  }
+
+  private void continueAfter(Answer.Blocked blocked, Status status) {
+    if (endsInsteadOfWaiting()) {
+      return;
+    }
+    if (status == Status.WAITING && blocked.againInMs() < 0 && host.isLeading()) {
+      await(blocked);
+    } else if (status == Status.OK) {
+      tryOnce();
+    } else {
+      host.scheduler().schedule(this::tryOnce, PAUSE_MS);
+    }
   }
 
   /** None while a slot has no owner. */
@@ -199,12 +228,18 @@ final class BlockedCommand {
 
   /** Ends the present wait, so that the next try finds out what has changed. */
   void wake() {
-    ring.complete(0L);
+    ring.complete(Status.OK);
   }
 
   /** Ends the command as if its time had passed, unless it is taking an element. */
   void timeOut() {
     deadlineMs = 0;
+    wake();
+  }
+
+  /** Ends the command with a failure, unless it is taking an element. */
+  void stop(RuntimeException reason) {
+    stopReason = reason;
     wake();
   }
 

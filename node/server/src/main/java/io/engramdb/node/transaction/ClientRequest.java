@@ -67,6 +67,8 @@ final class ClientRequest implements SpanningReply {
       boolean aborts = spec.isExec() && !isTemporary && !error.code().equals("CROSSSLOT");
       output = outputOf(Answer.of(Resp.error(aborts ? error.asExecAbort() : error)));
       completion.complete(End.ANSWERED);
+    } else if (failure.equals(Interruption.ABANDONED)) {
+      completion.complete(End.ABANDONED);
     } else {
       completion.complete(failure.equals(Interruption.NOT_RUN) ? End.NOT_RUN : End.UNKNOWN);
     }
@@ -125,6 +127,13 @@ final class ClientRequest implements SpanningReply {
   public void timeOut() {
     if (blocked != null) {
       blocked.timeOut();
+    }
+  }
+
+  @Override
+  public void stopWaiting(@Nullable CommandError error) {
+    if (blocked != null) {
+      blocked.stop(error == null ? Interruption.ABANDONED : error);
     }
   }
 

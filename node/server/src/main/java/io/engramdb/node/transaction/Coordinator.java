@@ -27,7 +27,6 @@ final class Coordinator {
   /** The group that last declared each key, until its decision. */
   private final Map<DatabaseKey, Group> busy = new HashMap<>();
 
-  private final Map<Group, List<DatabaseKey>> claims = new HashMap<>();
   private long lastNumber;
 
   Coordinator(Host host, Calls calls, Decisions decisions, RandomGenerator random) {
@@ -96,18 +95,14 @@ final class Coordinator {
   }
 
   private void claim(Group group) {
-    List<DatabaseKey> keys = group.jobs.stream().flatMap(job -> job.keys.stream()).toList();
-    keys.forEach(key -> busy.put(key, group));
-    claims.put(group, keys);
+    group.jobs.forEach(job -> group.claims.addAll(job.keys));
+    group.claims.forEach(key -> busy.put(key, group));
   }
 
   /** Starts the jobs that have waited for a group. */
   void release(Group group) {
-    List<DatabaseKey> keys = claims.remove(group);
-    if (keys == null) {
-      return;
-    }
-    keys.forEach(key -> busy.remove(key, group));
+    group.claims.forEach(key -> busy.remove(key, group));
+    group.claims.clear();
     List<Job<?>> waiting = group.followers;
     int count = 0;
     for (long bytes = 0; count < Math.min(waiting.size(), MAX_GROUP_JOBS); count++) {

@@ -43,8 +43,16 @@ final class DraftCall {
 
   final Set<DatabaseKey> edited = new HashSet<>();
 
+  /** The keys whose values or types matter, and those among them whose values do. */
+  final Set<DatabaseKey> observed = new HashSet<>();
+
+  final Set<DatabaseKey> loaded = new LinkedHashSet<>();
+
   /** The keys that refer to others, and those others. */
   final Set<DatabaseKey> linked = new HashSet<>();
+
+  /** The key for which it last had to wait. */
+  @Nullable DatabaseKey blocker;
 
   int prefetches;
   boolean prefetching;
@@ -82,6 +90,16 @@ final class DraftCall {
         edited.add(use.key());
       }
     }
+    Set<Integer> readWords = new HashSet<>();
+    spec.coldReads(args).forEach(keys -> keys.visit(args, readWords::add));
+    for (Use use : uses) {
+      if (readWords.contains(use.word()) || edited.contains(use.key())) {
+        loaded.add(use.key());
+      }
+      if (spec.onlyReads() || loaded.contains(use.key())) {
+        observed.add(use.key());
+      }
+    }
     return new Part(step, spec, args, uses.stream().map(Use::key).toList());
   }
 
@@ -102,6 +120,8 @@ final class DraftCall {
     }
     linked.add(key);
     linked.addAll(others);
+    observed.addAll(linked);
+    loaded.addAll(linked);
     if (!written.isEmpty()) {
       written.addAll(linked);
       edited.addAll(linked);

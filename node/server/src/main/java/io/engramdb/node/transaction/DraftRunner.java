@@ -113,7 +113,7 @@ final class DraftRunner {
         needed.addAll(call.linked);
       }
     }
-    DraftValues values = new DraftValues(shard, scratch, draft, call);
+    DraftValues values = new DraftValues(host, scratch, draft, call);
     try {
       shard.keyspaces().beginCommand(draft.timeMs, ExpiryMode.PRIMARY, false);
       needed.forEach(values::load);

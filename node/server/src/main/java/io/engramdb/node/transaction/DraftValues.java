@@ -7,10 +7,9 @@ import io.engramdb.node.engine.KeyInspector;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.LinkedValue;
 import io.engramdb.node.engine.value.HashValue;
-import io.engramdb.node.engine.value.ListValue;
 import io.engramdb.node.engine.value.MemberLoan;
 import io.engramdb.node.engine.value.ModuleValue;
-import io.engramdb.node.engine.value.StreamValue;
+import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.shard.Shard;
 import java.util.HashMap;
@@ -31,14 +30,16 @@ final class DraftValues {
   private final Scratch scratch;
   private final Draft draft;
   private final DraftCall call;
+  private final boolean reportsOverwrites;
 
   /** The values that belong to the live keys, by identity. */
   private final IdentityHashMap<Value, DatabaseKey> borrowed = new IdentityHashMap<>();
 
   private final Map<DatabaseKey, Loan> loans = new LinkedHashMap<>();
 
-  DraftValues(Shard shard, Scratch scratch, Draft draft, DraftCall call) {
-    this.shard = shard;
+  DraftValues(Host host, Scratch scratch, Draft draft, DraftCall call) {
+    shard = host.shard();
+    reportsOverwrites = host.hub().reportsOverwrites();
     this.scratch = scratch;
     this.draft = draft;
     this.call = call;
@@ -59,9 +60,14 @@ final class DraftValues {
     if (entry == null) {
       return;
     }
-    Value value = entry.value();
     long liveExpiry = entry.expires() ? database.expireAtMs(entry) : Entry.NO_EXPIRY;
     long expireAtMs = changed == null ? liveExpiry : changed.expireAtMs();
+    if (!call.observed.contains(key) && !reportsOverwrites) {
+      // The commands only overwrite or delete it, so a cold value can stay on flash.
+      scratch.put(key, StringValue.owning(new byte[0]), expireAtMs, false);
+      return;
+    }
+    Value value = entry.value();
     MemberLoan.Changes redo =
         changed == null ? MemberLoan.Changes.NONE : Objects.requireNonNull(changed.members());
     long redone = changed == null ? 0 : changed.redone() + redo.count();
@@ -92,12 +98,13 @@ final class DraftValues {
 
   /** The heap that a copy does not share with its original. New content counts as effects. */
   private long ownBytes(Value value) {
-    boolean shares =
-        value instanceof ListValue
-            || value instanceof StreamValue
-            || (value instanceof ModuleValue module && module.copiesInConstantTime())
-            || shard.keyspaces().modules().types().isDivisible(value);
-    return shares ? 0 : value.sizeBytes();
+    if ((value instanceof ModuleValue module && module.copiesInConstantTime())
+        || shard.keyspaces().modules().types().isDivisible(value)) {
+      return 0;
+    }
+    long[] bytes = {value.sizeBytes()};
+    value.forEachSharedArray(array -> bytes[0] -= array.length);
+    return Math.max(0, bytes[0]);
   }
 
   /** Keeps what the commands have changed in the draft. Returns by how much its heap has grown. */

@@ -1,6 +1,5 @@
 package io.engramdb.node.transaction;
 
-import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -139,6 +138,9 @@ final class Drafts {
       waiting.remove(draft);
       return;
     }
+    if (call.blocker != null && isTaken(draft, call.blocker)) {
+      return;
+    }
     try {
       if (!takesPart() || !servesAll(call.keys) || !hasSessions(call)) {
         table.close(draft);
@@ -159,7 +161,7 @@ final class Drafts {
   private static Reply replyTo(RuntimeException failure) {
     return switch (failure) {
       case CommandError error -> Messages.refusal(error);
-      case MemoryBudget.Exceeded _ -> Messages.refusal(CommandError.DOES_NOT_FIT);
+
       case ColdReadException _ -> Messages.reply(Status.LOST);
       default -> {
         LOG.error("A step of a transaction failed", failure);
@@ -238,26 +240,24 @@ final class Drafts {
     }
     for (DatabaseKey key : call.keys) {
       runner.expire(key);
-      if (draft.closed || !lock(draft, key)) {
+      if (draft.closed || isTaken(draft, key)) {
+        call.blocker = key;
         return false;
       }
+      Draft holder = draft.locks ? table.holderOf(key) : null;
+      if (holder != null && !holder.equals(draft)) {
+        table.close(holder);
+      }
+      table.add(draft, key);
     }
     return true;
   }
 
-  private boolean lock(Draft draft, DatabaseKey key) {
-    if (records.isPrepared(key)) {
-      return false;
-    }
+  /** Whether the draft must wait for the key. A younger holder does not count. */
+  private boolean isTaken(Draft draft, DatabaseKey key) {
     Draft holder = draft.locks ? table.holderOf(key) : null;
-    if (holder != null && !holder.equals(draft)) {
-      if (holder.sealed || Draft.OLDEST_FIRST.compare(holder, draft) < 0) {
-        return false;
-      }
-      table.close(holder);
-    }
-    table.add(draft, key);
-    return true;
+    return records.isPrepared(key)
+        || (holder != null && (holder.sealed || Draft.OLDEST_FIRST.compare(holder, draft) < 0));
   }
 
   private boolean awaitsValues(Draft draft, DraftCall call) {
@@ -268,7 +268,9 @@ final class Drafts {
         };
     ShardTier tier = shard.tier();
     call.prefetching =
-        tier != null && call.prefetches++ < MAX_PREFETCHES && tier.awaitsValues(call.keys, resume);
+        tier != null
+            && call.prefetches++ < MAX_PREFETCHES
+            && tier.awaitsValues(call.loaded, resume);
     return call.prefetching;
   }
 

@@ -1,6 +1,5 @@
 package io.engramdb.node.transaction;
 
-import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.cluster.RequestKeys.Use;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
@@ -79,7 +78,11 @@ final class Gathering {
   private CompletableFuture<Boolean> fetch(DatabaseKey key, Set<KeyFlag> flags) {
     requested.add(key);
     boolean changes = flags.contains(KeyFlag.RW);
-    boolean reads = changes || flags.contains(KeyFlag.RO) || host.hub().reportsOverwrites();
+    boolean reads =
+        changes
+            || flags.contains(KeyFlag.RO)
+            || host.hub().reportsOverwrites()
+            || command.spec().crossing().usesUnnamedKeys(command.args());
     var expiry = attempt.require(key, command.step("pexpiretime", key));
     if (!reads) {
       return expiry.thenApply(time -> add(key, null, time));
@@ -112,12 +115,7 @@ final class Gathering {
       return CompletableFuture.completedFuture(Answer.of(refusal));
     }
     host.shard().beginTurn();
-    Run run;
-    try {
-      run = scratch.use(this::runHandler);
-    } catch (MemoryBudget.Exceeded exceeded) {
-      throw CommandError.DOES_NOT_FIT;
-    }
+    Run run = scratch.use(this::runHandler);
     if (!run.more().isEmpty()) {
       return Attempt.all(run.more().stream().map(key -> fetch(key, Set.of(KeyFlag.RO))).toList())
           .thenCompose(_ -> compute());

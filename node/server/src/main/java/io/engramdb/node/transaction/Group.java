@@ -1,7 +1,7 @@
 package io.engramdb.node.transaction;
 
 import io.engramdb.node.command.CommandError;
-import io.engramdb.node.shard.KeyLocks;
+import io.engramdb.node.engine.DatabaseKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +19,9 @@ final class Group {
   private static final int READS_WITHOUT_LOCKS = 2;
   private static final long MAX_PAUSE_MS = 50;
 
+  /** A slower group may wait for something that concerns only one of its jobs. */
+  private static final long DISBAND_AFTER_MS = 500;
+
   @SuppressWarnings("StaticAssignmentOfThrowable") // A CommandError has no stack trace.
   private static final CommandError TIMED_OUT =
       new CommandError("CLUSTERDOWN", "A shard of the transaction is not available");
@@ -28,7 +31,10 @@ final class Group {
   /** The jobs that wait for a key of this group, and will form the next one. */
   final List<Job<?>> followers = new ArrayList<>();
 
+  final List<DatabaseKey> claims = new ArrayList<>();
+
   private final Host host;
+  private final long startMs;
   private final Coordinator coordinator;
   private @Nullable Attempt attempt;
   private List<Runnable> deliveries = List.of();
@@ -36,6 +42,7 @@ final class Group {
 
   Group(Host host, Coordinator coordinator, List<Job<?>> jobs) {
     this.host = host;
+    startMs = host.clockMs();
     this.coordinator = coordinator;
     this.jobs = new ArrayList<>(jobs);
   }
@@ -51,6 +58,8 @@ final class Group {
     jobs.removeIf(job -> job.result.isDone());
     if (jobs.isEmpty()) {
       coordinator.ended(this);
+    } else if (isSlow() && jobs.size() > 1) {
+      disband();
     } else if (coordinator.decisions.mayDecide()) {
       run();
     } else if (host.shard().state().leads() && !host.isLeading()) {
@@ -58,6 +67,15 @@ final class Group {
     } else {
       fail(Interruption.NOT_RUN);
     }
+  }
+
+  private boolean isSlow() {
+    return host.clockMs() - startMs > DISBAND_AFTER_MS;
+  }
+
+  private void disband() {
+    coordinator.ended(this);
+    jobs.forEach(coordinator::startAlone);
   }
 
   private boolean isOverdue(Job<?> job) {
@@ -84,6 +102,7 @@ final class Group {
     }
     if (!current.isOver()) {
       deliveries = all;
+      current.voting = true;
       coordinator.decisions.commit(current, takes, () -> coordinator.release(this));
     }
   }
@@ -103,12 +122,10 @@ final class Group {
       coordinator.stats.retries++;
       long pauseMs = Math.min(MAX_PAUSE_MS, (1L << Math.min(failures++, 10)) / 4);
       host.scheduler().schedule(this::start, pauseMs);
-    } else if (jobs.size() > 1
-        && failure instanceof CommandError
-        && !failure.equals(KeyLocks.LOCKED)) {
-      // The error may concern one job, or only their sum.
-      coordinator.ended(this);
-      jobs.forEach(coordinator::startAlone);
+    } else if (failure.equals(Interruption.DISBAND)
+        || (jobs.size() > 1 && failure instanceof CommandError)) {
+      // An error may concern one job, or only their sum.
+      disband();
     } else {
       fail(failure);
     }
@@ -129,6 +146,9 @@ final class Group {
   }
 
   void tick() {
+    if (isSlow()) {
+      coordinator.release(this);
+    }
     Attempt current = attempt;
     if (current == null) {
       return;
@@ -139,6 +159,8 @@ final class Group {
           .forEach(job -> job.result.completeExceptionally(Interruption.UNKNOWN));
     } else if (jobs.stream().anyMatch(this::isOverdue)) {
       current.fail(TIMED_OUT);
+    } else if (isSlow() && jobs.size() > 1 && !current.voting) {
+      current.fail(Interruption.DISBAND);
     } else {
       current.channels().forEach(Channel::keepAlive);
     }

@@ -9,6 +9,12 @@ final class Interruption extends RuntimeException {
   /** The request has written nothing, and this node cannot coordinate it. */
   static final Interruption NOT_RUN = new Interruption("not run");
 
+  /** The request would block, but its client has closed its side. */
+  static final Interruption ABANDONED = new Interruption("abandoned");
+
+  /** The attempt of a group is slow, so its members go on alone. */
+  static final Interruption DISBAND = new Interruption("disband");
+
   /** The request may have committed. */
   static final Interruption UNKNOWN = new Interruption("unknown outcome");
 

@@ -34,6 +34,7 @@ final class LockTable implements KeyChangeListener {
   private final Map<AttemptId, Draft> drafts = new LinkedHashMap<>();
   private final Map<DatabaseKey, Lock> locks = new HashMap<>();
   private long heapBytes;
+  private int lockingDrafts;
   private boolean subscribed;
 
   LockTable(Host host, Runnable released) {
@@ -52,6 +53,7 @@ final class LockTable implements KeyChangeListener {
 
   void open(Draft draft) {
     drafts.put(draft.id, draft);
+    lockingDrafts += draft.locks ? 1 : 0;
     if (!subscribed) {
       subscribed = true;
       host.shard().changes().subscribe(this);
@@ -62,6 +64,10 @@ final class LockTable implements KeyChangeListener {
   void rest() {
     subscribed = false;
     host.shard().changes().unsubscribe(this);
+  }
+
+  boolean hasHolders() {
+    return lockingDrafts > 0;
   }
 
   @Nullable Draft holderOf(DatabaseKey key) {
@@ -110,6 +116,7 @@ final class LockTable implements KeyChangeListener {
       host.scheduler().execute(() -> call.reply.complete(Messages.reply(Status.LOST)));
     }
     if (draft.locks) {
+      lockingDrafts--;
       released.run();
     }
   }

@@ -12,6 +12,7 @@ import io.engramdb.node.command.TransactionState.Queued;
 import io.engramdb.node.command.TransactionState.WatchedKey;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.KeyLocks;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,12 +22,31 @@ import java.util.Set;
 /**
  * Decides which ordinary requests wait for transactions. A write waits for a locked key, and a read
  * only for a prepared one. A request that cannot name its keys waits until its slot has no prepared
- * key, and meanwhile keeps new drafts out.
+ * key.
+ *
+ * <p>So that a request for several keys does not starve, it keeps new drafts away from them. It
+ * does so only while it waits for a transaction that needs no further lock, or both could deadlock.
  */
 final class LockedKeys implements KeyLocks {
   static final long MAX_WAIT_MS = 5_000;
 
   private static final int ALL_SLOTS = -1;
+
+  /** For this long after a script has left its slot, scripts wait for the keys of all slots. */
+  private static final long STRAY_MS = 60_000;
+
+  /** What one request needs, and what is in its way. */
+  private static final class Conflict {
+    private final List<DatabaseKey> keys = new ArrayList<>(1);
+    private final Set<Integer> slots = new HashSet<>(0);
+    private boolean found;
+    private boolean endsWithoutLocks;
+
+    void add(boolean isFinal) {
+      found = true;
+      endsWithoutLocks |= isFinal;
+    }
+  }
 
   /** A client's wait, which began when it had sent so many commands. */
   private record Waiting(long commandCount, long sinceMs) {}
@@ -43,8 +63,13 @@ final class LockedKeys implements KeyLocks {
   private final SpanTest spanTest;
   private final Map<Long, Waiting> waits = new HashMap<>();
 
-  /** The slots for which requests wait as a whole. */
-  private final Set<Integer> fences = new HashSet<>();
+  private final Set<Integer> fencedSlots = new HashSet<>();
+  private final Set<DatabaseKey> fencedKeys = new HashSet<>();
+
+  /** The slot of the script that was checked last, and so runs next. */
+  private int scriptSlot = ALL_SLOTS;
+
+  private long strayUntilMs = Long.MIN_VALUE;
 
   LockedKeys(Host host, LockTable table, SpanTest spanTest) {
     this.host = host;
@@ -56,12 +81,16 @@ final class LockedKeys implements KeyLocks {
   @Override
   public boolean holdsBack(CommandSpec spec, Args args, ClientState client) {
     client.lockedOut = false;
-    Set<Integer> slots = new HashSet<>(0);
-    if (!seesLocks(client)
-        || !(client.transaction.open
-            ? spec.isExec() && transactionConflicts(client, slots)
-            : conflicts(spec, args, client.database, slots))
-        || spanTest.spansShards(spec, args, client)) {
+    if (!hasLocks() || !seesLocks(client)) {
+      return false;
+    }
+    Conflict conflict = new Conflict();
+    if (!client.transaction.open) {
+      examine(spec, args, client.database, conflict);
+    } else if (spec.isExec()) {
+      examineTransaction(client, conflict);
+    }
+    if (!conflict.found || spanTest.spansShards(spec, args, client)) {
       return false;
     }
     long nowMs = host.clockMs();
@@ -72,53 +101,70 @@ final class LockedKeys implements KeyLocks {
       client.lockedOut = true;
       return false;
     }
-    fences.addAll(slots);
+    fencedSlots.addAll(conflict.slots);
+    if (conflict.endsWithoutLocks && conflict.keys.size() > 1) {
+      fencedKeys.addAll(conflict.keys);
+    }
     return true;
+  }
+
+  private boolean hasLocks() {
+    return records.hasPrepares() || table.hasHolders();
   }
 
   /** An ordinary read on a replica may be stale anyway. */
   private boolean seesLocks(ClientState client) {
-    return host.shard().state().leads() || client.linearizable;
+    return host.shard().state().leads() || client.inLinearizableRead;
   }
 
-  private boolean transactionConflicts(ClientState client, Set<Integer> slots) {
-    boolean found = false;
+  private void examineTransaction(ClientState client, Conflict conflict) {
     for (WatchedKey key : client.transaction.watched()) {
-      found |= records.isPrepared(new DatabaseKey(key.database(), key.key()));
+      examine(new DatabaseKey(key.database(), key.key()), false, conflict);
     }
     int database = client.database;
     for (Queued queued : client.transaction.queue()) {
       database = ClusterDatabases.selectedAfter(queued.spec(), queued.args(), database);
-      found |= conflicts(queued.spec(), queued.args(), database, slots);
+      examine(queued.spec(), queued.args(), database, conflict);
     }
-    return found;
   }
 
   @Override
   public boolean conflicts(CommandSpec spec, Args args, int database) {
-    return host.shard().state().leads() && conflicts(spec, args, database, new HashSet<>(0));
+    Conflict conflict = new Conflict();
+    if (hasLocks() && host.shard().state().leads()) {
+      examine(spec, args, database, conflict);
+    }
+    return conflict.found;
   }
 
-  /** Also collects the slots for which the request waits as a whole. */
-  private boolean conflicts(CommandSpec spec, Args args, int database, Set<Integer> slots) {
+  private void examine(CommandSpec spec, Args args, int database, Conflict conflict) {
     if (!spec.acceptsWords(args.count())) {
-      return false;
+      return;
     }
     List<Use> uses = RequestKeys.of(spec, args, database);
     if (spec.runsScript() || usesUnnamedKeys(spec, args)) {
       int slot = slotOfUnnamedKeys(spec, uses, database);
+      if (spec.runsScript()) {
+        scriptSlot = slot;
+        slot = host.clockMs() < strayUntilMs ? ALL_SLOTS : slot;
+      }
       if (hasPreparedKeysIn(slot)) {
-        slots.add(slot);
-        return true;
+        conflict.slots.add(slot);
+        conflict.add(true);
       }
     }
-    for (Use use : uses) {
-      if (records.isPrepared(use.key())
-          || (table.holderOf(use.key()) != null && spec.mayReplicate(args))) {
-        return true;
-      }
+    boolean writes = spec.mayReplicate(args);
+    uses.forEach(use -> examine(use.key(), writes, conflict));
+  }
+
+  private void examine(DatabaseKey key, boolean writes, Conflict conflict) {
+    conflict.keys.add(key);
+    Draft holder = writes ? table.holderOf(key) : null;
+    if (records.isPrepared(key)) {
+      conflict.add(true);
+    } else if (holder != null) {
+      conflict.add(holder.sealed);
     }
-    return false;
   }
 
   private static boolean usesUnnamedKeys(CommandSpec spec, Args args) {
@@ -133,15 +179,19 @@ final class LockedKeys implements KeyLocks {
   }
 
   private boolean hasPreparedKeysIn(int slot) {
-    return slot == ALL_SLOTS ? !records.prepares().isEmpty() : records.hasPreparedKeysIn(slot);
+    return slot == ALL_SLOTS ? records.hasPrepares() : records.hasPreparedKeysIn(slot);
   }
 
   @Override
   public boolean stopsScript(CommandSpec spec, Args args, ClientState client) {
-    if (records.prepares().isEmpty() || !seesLocks(client)) {
+    if (!records.hasPrepares() || !seesLocks(client)) {
       return false;
     }
     List<Use> uses = RequestKeys.of(spec, args, client.database);
+    if (uses.stream().anyMatch(use -> use.slot() != scriptSlot)) {
+      // Stopping a script that has written costs a rebuild, which must not happen again and again.
+      strayUntilMs = host.clockMs() + STRAY_MS;
+    }
     return uses.stream().anyMatch(use -> records.isPrepared(use.key()))
         || (usesUnnamedKeys(spec, args)
             && hasPreparedKeysIn(slotOfUnnamedKeys(spec, uses, client.database)));
@@ -149,13 +199,15 @@ final class LockedKeys implements KeyLocks {
 
   /** Whether a draft that has no key yet must not take this one. */
   boolean isFenced(DatabaseKey key) {
-    return !fences.isEmpty()
-        && (fences.contains(ALL_SLOTS) || fences.contains(RequestKeys.slotOf(key)));
+    return fencedKeys.contains(key)
+        || fencedSlots.contains(ALL_SLOTS)
+        || (!fencedSlots.isEmpty() && fencedSlots.contains(RequestKeys.slotOf(key)));
   }
 
   /** Lets the waiting requests try again, in a later task. Those that still wait fence again. */
   void resumeWaiting() {
-    fences.clear();
+    fencedSlots.clear();
+    fencedKeys.clear();
     if (host.shard().heldKeys().waitingCount() > 0) {
       host.shard().resumeHeldSoon();
     }

@@ -75,7 +75,8 @@ final class QueuedCommands {
     for (Item item : items) {
       CommandSpec spec = item.command().spec();
       boolean changesConnection = spec.routing().policy().changesConnection() && !spec.isSelect();
-      if (spec.isLogged() || changesConnection || (spec.keys().isEmpty() && item.usesData())) {
+      boolean usesData = item.usesData() || spec.crossing().usesUnnamedKeys(item.command().args());
+      if (spec.isLogged() || changesConnection || (spec.keys().isEmpty() && usesData)) {
         return true;
       }
     }

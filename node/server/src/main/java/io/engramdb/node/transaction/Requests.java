@@ -3,6 +3,7 @@ package io.engramdb.node.transaction;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.EndpointScope;
@@ -110,7 +111,8 @@ final class Requests {
   private <T> CompletableFuture<T> charged(long sizeBytes, Supplier<CompletableFuture<T>> work) {
     long bytes = 3 * sizeBytes;
     if (sizeBytes > SMALL_BYTES && !budget.admitsRequestBytes(bytes)) {
-      return CompletableFuture.failedFuture(SpanningPort.TOO_LARGE);
+      return CompletableFuture.failedFuture(
+          sizeBytes > host.limitBytes() ? SpanningPort.TOO_LARGE : CommandError.DOES_NOT_FIT);
     }
     budget.charge(MemoryBudget.Use.REQUESTS, bytes);
     return work.get().whenComplete((_, _) -> budget.charge(MemoryBudget.Use.REQUESTS, -bytes));

@@ -1,6 +1,7 @@
 package io.engramdb.node.transaction;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -79,7 +80,11 @@ final class Scratch implements KeyChangeListener {
     return client;
   }
 
-  /** Does work that uses these databases, under the memory limits of a client's command. */
+  /**
+   * Does work that uses these databases, under the memory limits of a client's command.
+   *
+   * @throws CommandError if it does not fit
+   */
   <T> T use(Supplier<T> work) {
     Keyspaces keyspaces = runner.keyspaces();
     keyspaces.features().set(host.shard().keyspaces().features().current());
@@ -87,6 +92,8 @@ final class Scratch implements KeyChangeListener {
     host.shard().memory().begin(() -> false, true);
     try {
       return work.get();
+    } catch (MemoryBudget.Exceeded exceeded) {
+      throw CommandError.DOES_NOT_FIT;
     } finally {
       clear();
       host.shard().memory().end();
@@ -104,6 +111,8 @@ final class Scratch implements KeyChangeListener {
       Entry entry = find(key);
       if (entry != null) {
         database(key).remove(entry);
+        // Lets the queue drop the key, since nobody does upkeep here.
+        var _ = database(key).nextForUpkeep();
       }
     }
     runner.keyspaces().endCommand();

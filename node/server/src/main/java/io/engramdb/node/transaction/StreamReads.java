@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.engramdb.node.cluster.RequestKeys.Use;
 import io.engramdb.node.engine.value.ValueType;
 import io.engramdb.node.transaction.v1.Bell;
+import io.engramdb.node.transaction.v1.Command;
 import io.engramdb.node.transaction.v1.Result;
 import io.engramdb.node.transaction.v1.Wait;
 import java.util.ArrayList;
@@ -82,11 +83,19 @@ final class StreamReads {
               .setType(ValueType.STREAM.name())
               .setAlsoWhenGone(wait.getAlsoWhenGone())
               .setProbe(command.step(wait.getWordsList()))
+              .setSignature(signatureOf(wait.getWordsList()))
               .build());
     }
     long againInMs =
         waits.stream().mapToLong(Wait::getAgainInMs).filter(ms -> ms >= 0).min().orElse(-1);
     long timeoutMs = waits.getFirst().getTimeoutMs();
     return Answer.of(new Answer.Blocked(Messages.argsOf(again), timeoutMs, againInMs, lines));
+  }
+
+  /** All words but the consumer's name, because the consumers of a group wait for the same. */
+  private static ByteString signatureOf(List<ByteString> part) {
+    boolean hasGroup = part.get(1).toStringUtf8().equalsIgnoreCase("GROUP");
+    Command.Builder signature = Command.newBuilder().addAllWords(part);
+    return (hasGroup ? signature.setWords(3, ByteString.EMPTY) : signature).build().toByteString();
   }
 }

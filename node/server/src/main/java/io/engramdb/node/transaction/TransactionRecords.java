@@ -63,6 +63,10 @@ public final class TransactionRecords implements LoggedState {
     return Collections.unmodifiableMap(dependencies);
   }
 
+  public boolean hasPrepares() {
+    return !prepares.isEmpty();
+  }
+
   boolean isPrepared(DatabaseKey key) {
     return keys.contains(key);
   }

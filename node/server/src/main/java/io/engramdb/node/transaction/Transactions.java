@@ -123,7 +123,7 @@ public final class Transactions implements SpanningPort {
   }
 
   private void recordsChanged() {
-    shard.keyspaces().pin(records.prepares().isEmpty() ? null : prepared);
+    shard.keyspaces().pin(records.hasPrepares() ? prepared : null);
     if (hasRecords()) {
       activate();
     }
@@ -133,7 +133,7 @@ public final class Transactions implements SpanningPort {
   }
 
   private boolean hasRecords() {
-    return !records.prepares().isEmpty() || !records.decisions().isEmpty();
+    return records.hasPrepares() || !records.decisions().isEmpty();
   }
 
   private void activate() {

@@ -93,12 +93,34 @@ class TransactionsTest {
   }
 
   @Test
+  void aSecondWatchDoesNotHideALostOne() throws Exception {
+    String key = "moving";
+    check(client, "WATCH b " + key, "+OK|");
+    int owner = SlotImports.slot(key) / 5461;
+    cluster.move(key, owner == 1 ? 2 : 1);
+    check(other, "SET " + key + " 1", "+OK|");
+    check(client, "WATCH a " + key, "+OK|");
+    assertEquals("*-1|", exec(client, "SET b 1"));
+  }
+
+  @Test
+  void aClientThatHasClosedItsSideGetsWhatNeedsNoWait() throws Exception {
+    check(other, "RPUSH c job", ":1|");
+    client.send("BLPOP a b c 0\r\nBLPOP a b c 0\r\n");
+    client.halfClose();
+    assertEquals("*2|$1|c|$3|job|", client.reply());
+    assertEquals("", client.rest());
+    check(other, "RPUSH c next; LLEN c", ":1|:1|");
+  }
+
+  @Test
   void everyWayOfCrossingShardsGivesTheResultOfOneServer() throws Exception {
     check(client, "SET a x EX 100; RENAME a b; TTL b; EXISTS a", "+OK|+OK|:100|:0|");
     check(client, "MSETNX a 1 b 2; DEL b; MSETNX a 1 b 2; DEL a b", ":0|:1|:1|:2|");
     check(client, "RPUSH c 1 2 3; LMOVE c a LEFT RIGHT; RPOPLPUSH c a", ":3|$1|1|$1|3|");
     check(client, "LMPOP 3 b a c LEFT COUNT 5", "*2|$1|a|*2|$1|3|$1|1|");
     check(client, "MSET w2 9 o2 two; SORT c BY w* GET o* STORE b", "+OK|:1|");
+    check(client, "SET d2 old; SORT c GET d* STORE d2; LPOP d2", "+OK|:1|$3|old|");
     check(client, "BRPOP a b 0; DEL c", "*2|$1|b|$3|two|:1|");
     check(client, "SADD a 1 2; SMOVE a b 2; SUNIONSTORE c a b; SINTER b c", ":2|:1|:2|*1|$1|2|");
     checkContains(client, "SET d x; SMOVE a d 1; SMOVE b d 2", "+OK|-WRONGTYPE");
