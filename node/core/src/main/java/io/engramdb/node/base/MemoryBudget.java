@@ -275,6 +275,11 @@ public final class MemoryBudget {
     return outside.luaLimitBytes(usedBytes(Use.SOCKETS));
   }
 
+  /** What the other interpreters leave of the current limit to one that holds that much. */
+  public long luaRoomBytes(long ownBytes) {
+    return currentLuaLimitBytes() - usedBytes(Use.LUA) + ownBytes;
+  }
+
   /** What all client sockets may hold outside the heap, beside the present Lua memory. */
   public long socketLimitBytes() {
     return outside.socketLimitBytes(usedBytes(Use.LUA));

@@ -156,8 +156,9 @@ public final class SpanCheck implements AdmissionCheck {
 
   @Override
   public @Nullable CommandError refuseInScript(CommandSpec spec, Args args, ClientState client) {
-    return client.spansShards && (spec.usesDatabase() || spec.isSelect())
-        ? null
-        : slots.refuseInScript(spec, args, client);
+    if (client.spansShards && (spec.usesDatabase() || spec.isSelect())) {
+      return mayCross(spec, args, client.database) ? null : CommandError.CROSS_SLOT;
+    }
+    return slots.refuseInScript(spec, args, client);
   }
 }

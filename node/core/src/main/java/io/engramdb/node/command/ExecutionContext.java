@@ -7,8 +7,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** What a handler sees of the world. */
-public interface ExecutionContext {
+public interface ExecutionContext extends ScriptContext {
 
+  @Override
   Keyspaces keyspaces();
 
   /** The database that the client has selected. */
@@ -20,6 +21,7 @@ public interface ExecutionContext {
   /** The random source; what depends on it must be recorded as its result. */
   RandomGenerator random();
 
+  @Override
   ClientState client();
 
   /** Keeps the client from caching the reply to this read, whose key is the first argument. */
@@ -31,8 +33,14 @@ public interface ExecutionContext {
   }
 
   /** Whether cluster mode restricts which keys the client's command may reach. */
+  @Override
   default boolean hasClusterLimits() {
     return client().database == 0 && seesOneShard();
+  }
+
+  @Override
+  default boolean offersDatabases() {
+    return keyspaces().features().current().supportsClusterDatabases() && operations() == null;
   }
 
   /** Whether the client sees only this shard's part of a cluster. */
@@ -60,6 +68,7 @@ public interface ExecutionContext {
   }
 
   /** Grants the memory for large results and temporaries. */
+  @Override
   CommandMemory memory();
 
   /**
@@ -132,6 +141,7 @@ public interface ExecutionContext {
   }
 
   /** For commands that run scripts. */
+  @Override
   default ScriptPort scripts() {
     throw new IllegalStateException("no scripts run here");
   }

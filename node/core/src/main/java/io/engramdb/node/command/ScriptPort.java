@@ -48,6 +48,14 @@ public interface ScriptPort {
   /** Runs a command and writes its reply, errors too. */
   void call(CommandSpec spec, Args args, ReplyWriter reply);
 
+  /**
+   * Why the last {@link #call} wrote no reply, or null. A port on another thread checks and runs a
+   * command in one visit to the shard.
+   */
+  default @Nullable CommandError lateRefusal() {
+    return null;
+  }
+
   /** A command that the script called was refused. */
   void rejected(@Nullable CommandSpec spec, CommandError error);
 

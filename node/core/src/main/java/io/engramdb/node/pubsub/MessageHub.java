@@ -127,6 +127,25 @@ public final class MessageHub {
     return deliver(sharded, channel, payload, !sharded);
   }
 
+  /** What {@link #publish} would return now. */
+  public int countReceivers(boolean sharded, Bytes channel) {
+    int receivers = countApplications((sharded ? shardChannels : channels).listeners(channel));
+    for (Listened listened : patterns.all()) {
+      if (!sharded && listened.pattern().matches(channel.array())) {
+        receivers += countApplications(listened.clients());
+      }
+    }
+    return receivers;
+  }
+
+  private static int countApplications(Iterable<ConnectedClient> clients) {
+    int count = 0;
+    for (ConnectedClient client : clients) {
+      count += client.state().onSentinelPort ? 0 : 1;
+    }
+    return count;
+  }
+
   /** Another node has published. */
   public void received(boolean sharded, Bytes channel, byte[] payload) {
     shard.beginTurn();

@@ -9,6 +9,7 @@ import io.engramdb.node.command.DeclaredEffect;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.GlobPattern;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.ScriptContext;
 import io.engramdb.node.engine.LibraryHead;
 import io.engramdb.node.engine.StoredScripts;
 import java.util.ArrayList;
@@ -81,18 +82,29 @@ public final class FunctionLibraries {
   // --- calling
 
   /** FCALL and FCALL_RO. */
-  public void call(ExecutionContext context, Args args, boolean readOnly, ReplyWriter reply) {
-    StoredScripts stored = context.keyspaces().scripts();
+  public void call(ScriptContext context, Args args, boolean readOnly, ReplyWriter reply) {
+    Function function = named(context.keyspaces().scripts(), args);
+    int keys = ScriptCache.keyCount(args, BAD_KEY_COUNT);
+    ScriptRun run =
+        ScriptCache.prepare(context, args, true, function.calledName(), function.flags(), readOnly);
+    host.runtime().callFunction(run, function.callback(), args, keys, reply);
+  }
+
+  /** Finds the function of an FCALL, for another interpreter. */
+  PortableScript export(StoredScripts stored, Args args, boolean readOnly) {
+    Set<ScriptFlag> flags = named(stored, args).flags();
+    var code = new PortableScript.Libraries(new LinkedHashMap<>(stored.libraries()));
+    return new PortableScript(args, readOnly, code, flags, host.identity());
+  }
+
+  private Function named(StoredScripts stored, Args args) {
     stored.lookAtLibraries();
     update(stored);
     Function function = functions.get(ScriptCache.lowerCase(args, 1));
     if (function == null) {
       throw notFound();
     }
-    int keys = ScriptCache.keyCount(args, BAD_KEY_COUNT);
-    ScriptRun run =
-        ScriptCache.prepare(context, args, true, function.calledName(), function.flags(), readOnly);
-    host.runtime().callFunction(run, function.callback(), args, keys, reply);
+    return function;
   }
 
   /** The function may belong to a library that this node could not load. */

@@ -58,6 +58,9 @@ final class RedisApi extends LuaLibrary {
   private static final CommandError DURING_LOAD =
       CommandError.err("redis.call/pcall can only be called inside a script invocation");
 
+  private static final String USE_DATABASE =
+      ". Use a database other than 0, which keeps all its keys on one shard.";
+
   private final ServerIdentity identity;
   private final CallArguments arguments;
   private final LuaReplyWriter replies;
@@ -164,16 +167,7 @@ final class RedisApi extends LuaLibrary {
     CommandSpec spec = present.port.resolve(args);
     refusal = refuse(spec, args, present);
     if (refusal != null || spec == null) {
-      CommandError error = refusal == null ? UNKNOWN : refusal;
-      present.port.rejected(spec, error);
-      if (present.context.client().viaEndpoint && needsOtherShard(error)) {
-        // A script for a standalone server would catch this error and report a partial result.
-        present.leftShard = lua.limits().stopReason() == null;
-        lua.limits().stop(error);
-        return 0;
-      }
-      LuaReplyWriter.pushCountedError(lua, stack, error.line());
-      return raises ? Lua.RAISE : 1;
+      return reject(stack, present, spec, refusal == null ? UNKNOWN : refusal, raises);
     }
     lua.top(stack, 0);
     replies.begin(stack, present.protocol, spec.onlyReads());
@@ -185,7 +179,31 @@ final class RedisApi extends LuaLibrary {
       lua.limits().stop(CommandError.DOES_NOT_FIT);
       return 0;
     }
+    CommandError late = present.port.lateRefusal();
+    if (late != null) {
+      return reject(stack, present, spec, inScript(late), raises);
+    }
     return replies.failed() && raises ? Lua.RAISE : 1;
+  }
+
+  private int reject(
+      long stack,
+      ScriptRun present,
+      @Nullable CommandSpec spec,
+      CommandError error,
+      boolean raises) {
+    present.port.rejected(spec, error);
+    if (present.context.client().viaEndpoint && needsOtherShard(error)) {
+      // A script for a standalone server would catch this error and report a partial result.
+      present.leftShard = lua.limits().stopReason() == null;
+      boolean advises =
+          (error.equals(CROSS_SLOT) || error.equals(FOREIGN_SLOT))
+              && present.context.offersDatabases();
+      lua.limits().stop(advises ? CommandError.err(error.getMessage() + USE_DATABASE) : error);
+      return 0;
+    }
+    LuaReplyWriter.pushCountedError(lua, stack, error.line());
+    return raises ? Lua.RAISE : 1;
   }
 
   private static boolean needsOtherShard(CommandError error) {
@@ -231,7 +249,10 @@ final class RedisApi extends LuaLibrary {
   /** How a check's refusal is worded inside a script. */
   private static CommandError inScript(CommandError refusal) {
     return switch (refusal.code()) {
-      case "CROSSSLOT" -> refusal.equals(ClusterDatabases.OTHER_SHARD) ? refusal : CROSS_SLOT;
+      case "CROSSSLOT" -> 
+          refusal.equals(ClusterDatabases.OTHER_SHARD) || refusal.equals(EndpointScope.SPANS_SHARDS)
+              ? refusal
+              : CROSS_SLOT;
       case "MOVED", "ASK" -> FOREIGN_SLOT;
       case "CLUSTERDOWN" -> CLUSTER_DOWN;
       default -> refusal;

@@ -8,11 +8,13 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.DeclaredEffect;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.ScriptContext;
 import io.engramdb.node.command.ScriptPort.Obstacle;
 import io.engramdb.node.engine.StoredScripts;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +63,11 @@ public final class ScriptCache {
   /** EVAL and EVAL_RO. */
   public void eval(ExecutionContext context, Args args, boolean readOnly, ReplyWriter reply) {
     int keys = keyCount(args, CommandError.NOT_AN_INTEGER);
+    run(context, sent(context, args), args, keys, readOnly, reply);
+  }
+
+  /** The script whose text a request holds. */
+  private Script sent(ScriptContext context, Args args) {
     context.memory().require(args.length(1));
     // Scripts tend to repeat, and comparing a text is cheaper than copying and hashing it.
     Bytes latest = evaluated.isEmpty() ? Bytes.EMPTY : evaluated.sequencedKeySet().getLast();
@@ -70,25 +77,58 @@ public final class ScriptCache {
     if (known == null) {
       remember(script.sha(), text, context.keyspaces().scripts());
     }
-    run(context, script, args, keys, readOnly, reply);
+    return script;
   }
 
   /** EVALSHA and EVALSHA_RO. */
   public void evalSha(ExecutionContext context, Args args, boolean readOnly, ReplyWriter reply) {
+    requireSha(args);
+    int keys = keyCount(args, CommandError.NOT_AN_INTEGER);
+    run(context, named(context, args), args, keys, readOnly, reply);
+  }
+
+  private static void requireSha(Args args) {
     if (args.length(1) != SHA_CHARS) {
       throw NO_SCRIPT;
     }
-    int keys = keyCount(args, CommandError.NOT_AN_INTEGER);
+  }
+
+  /** The script whose hash a request holds. */
+  private Script named(ScriptContext context, Args args) {
     Bytes sha = lowerCase(args, 1);
     Bytes text = text(context, sha);
     if (text == null) {
       throw NO_SCRIPT;
     }
-    run(context, compiled(context, sha, text), args, keys, readOnly, reply);
+    return compiled(context, sha, text);
+  }
+
+  /** Does all that EVAL or EVALSHA does before the script runs. */
+  PortableScript export(ScriptContext context, Args args, boolean bySha, boolean readOnly) {
+    if (bySha) {
+      requireSha(args);
+    }
+    int keys = keyCount(args, CommandError.NOT_AN_INTEGER);
+    Script script = bySha ? named(context, args) : sent(context, args);
+    Bytes text = Objects.requireNonNull(text(context, script.sha()));
+    PortableScript.Code code = new PortableScript.Text(script.sha(), text, keys);
+    return new PortableScript(args, readOnly, code, script.flags(), host.identity());
+  }
+
+  /** Runs what another cache has exported. */
+  void run(
+      ScriptContext context,
+      PortableScript.Text code,
+      Args args,
+      boolean readOnly,
+      ReplyWriter reply) {
+    Script script = compiled(context, code.sha(), code.text());
+    remember(code.sha(), code.text(), context.keyspaces().scripts());
+    run(context, script, args, code.keyCount(), readOnly, reply);
   }
 
   /** The text with that hash, which counts as a use of it; null if it is unknown. */
-  private @Nullable Bytes text(ExecutionContext context, Bytes sha) {
+  private @Nullable Bytes text(ScriptContext context, Bytes sha) {
     Bytes local = evaluatedTexts.get(sha);
     return local != null && evaluated.get(local) != null
         ? local
@@ -150,7 +190,7 @@ public final class ScriptCache {
   }
 
   private void run(
-      ExecutionContext context,
+      ScriptContext context,
       Script script,
       Args args,
       int keys,
@@ -166,7 +206,7 @@ public final class ScriptCache {
    * @param flags null if it declares nothing: then only what it does is checked
    */
   static ScriptRun prepare(
-      ExecutionContext context,
+      ScriptContext context,
       Args args,
       boolean function,
       String name,
@@ -204,7 +244,7 @@ public final class ScriptCache {
 
   // --- keeping
 
-  private Script compiled(ExecutionContext context, Bytes sha, Bytes text) {
+  private Script compiled(ScriptContext context, Bytes sha, Bytes text) {
     host.resetIfUnusable();
     Script known = bySha.get(sha);
     if (known != null) {
@@ -305,6 +345,7 @@ public final class ScriptCache {
     if (!bySha.isEmpty()) {
       host.runtime().collect();
     }
+    host.workers().flush();
     bySha.clear();
     evaluated.clear();
     evaluatedTexts.clear();

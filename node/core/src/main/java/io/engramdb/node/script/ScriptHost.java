@@ -4,7 +4,10 @@ import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandFlag;
+import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.LongScript;
+import io.engramdb.node.command.ScriptContext;
 import io.engramdb.node.command.ServerIdentity;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
@@ -21,7 +24,7 @@ public final class ScriptHost implements LongScript, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ScriptHost.class);
 
   /** How long a script may run, milliseconds; what it has written by then is rolled back. */
-  private static final long MAX_RUN_MS = 30_000;
+  public static final long MAX_RUN_MS = 30_000;
 
   /** From here on a script reports progress, so that the watchdog spares it at any threshold. */
   private static final long REPORT_AFTER_MS = 250;
@@ -30,7 +33,7 @@ public final class ScriptHost implements LongScript, AutoCloseable {
   private static final long NANOS_PER_MS = 1_000_000;
 
   private static final String TOO_LONG = "Script killed because it ran for too long";
-  private static final String KILLED = "Script killed by user with SCRIPT KILL...";
+  public static final String KILLED = "Script killed by user with SCRIPT KILL...";
   private static final String SHUT_DOWN = "Script killed by SHUTDOWN NOSAVE";
   private static final CommandError NOT_BUSY =
       new CommandError("NOTBUSY", "No scripts in execution right now.");
@@ -52,10 +55,21 @@ public final class ScriptHost implements LongScript, AutoCloseable {
   /** What runs, for who asks in the middle of it. */
   public record Running(String name, Args request, long ranMs) {}
 
+  /** The threads that run the shard's scripts across shards. */
+  public interface WorkerPool {
+    /** Kills a slow script or function. Returns whether there was one. */
+    default boolean kill(boolean function) {
+      return false;
+    }
+
+    /** Releases the compiled scripts. */
+    default void flush() {}
+  }
+
   private final ScriptCache scripts = new ScriptCache(this);
   private final FunctionLibraries functions = new FunctionLibraries(this);
   private final LongSupplier nanoTime;
-  private @Nullable LuaRuntime runtime;
+  private volatile @Nullable LuaRuntime runtime;
   private @Nullable ScriptRun running;
   private long busyAfterMs = DEFAULT_BUSY_AFTER_MS;
   private Runnable whileBusy = () -> {};
@@ -65,6 +79,9 @@ public final class ScriptHost implements LongScript, AutoCloseable {
 
   private final int maxBytes;
   private MemoryBudget budget = MemoryBudget.ofHeap();
+  private WorkerPool workers = new WorkerPool() {};
+  private LongSupplier limitBytes = () -> budget.luaLimitBytes();
+  private LongSupplier currentLimitBytes = () -> budget.luaRoomBytes(interpreterBytes());
 
   /** Where memory is no matter. */
   public ScriptHost() {
@@ -91,14 +108,40 @@ public final class ScriptHost implements LongScript, AutoCloseable {
     budget.track(MemoryBudget.Use.CLIENTS, scripts::evaluatedBytes);
   }
 
+  /** Replaces the budget's memory limits, for the host of a worker. */
+  void limitTo(long shareBytes, LongSupplier currentBytes) {
+    limitBytes = () -> shareBytes;
+    currentLimitBytes = currentBytes;
+  }
+
+  public void workers(WorkerPool pool) {
+    workers = pool;
+  }
+
+  WorkerPool workers() {
+    return workers;
+  }
+
+  /**
+   * Finds the script or function of a request, which must not change afterwards.
+   *
+   * @throws CommandError if there is none, or it does not compile
+   */
+  public PortableScript export(ScriptContext context, CommandSpec spec, Args args) {
+    boolean readOnly = spec.has(CommandFlag.READONLY);
+    return spec.name().startsWith("fcall")
+        ? functions.export(context.keyspaces().scripts(), args, readOnly)
+        : scripts.export(context, args, spec.name().startsWith("evalsha"), readOnly);
+  }
+
   /** What the interpreter may allocate for a script that starts now. */
   long currentLimitBytes() {
-    return budget.currentLuaLimitBytes();
+    return currentLimitBytes.getAsLong();
   }
 
   /** What the texts that only EVAL brought may take together. */
   long maxEvaluatedBytes() {
-    return budget.luaLimitBytes() / 16;
+    return limitBytes.getAsLong() / 16;
   }
 
   /** Sets the version that later scripts see. Any thread. */
@@ -179,7 +222,7 @@ public final class ScriptHost implements LongScript, AutoCloseable {
       }
       whileBusy.run();
     }
-    return run.verdict;
+    return run.port.isAborted() ? KILLED : run.verdict;
   }
 
   @Override
@@ -205,6 +248,9 @@ public final class ScriptHost implements LongScript, AutoCloseable {
   public void kill(boolean function) {
     ScriptRun run = running;
     if (run == null) {
+      if (workers.kill(function)) {
+        return;
+      }
       throw NOT_BUSY;
     }
     if (run.hasWritten()) {
@@ -235,7 +281,7 @@ public final class ScriptHost implements LongScript, AutoCloseable {
       if (!LuaNativeLibrary.load()) {
         throw CommandError.err("the Lua library could not be loaded, see the server's log");
       }
-      present = new LuaRuntime(nanoTime, maxBytes, budget.luaLimitBytes(), this);
+      present = new LuaRuntime(nanoTime, maxBytes, limitBytes.getAsLong(), this);
       runtime = present;
     }
     return present;
@@ -250,7 +296,7 @@ public final class ScriptHost implements LongScript, AutoCloseable {
   }
 
   /** Bytes that the interpreter occupies. */
-  private long interpreterBytes() {
+  long interpreterBytes() {
     LuaRuntime present = runtime;
     return present == null ? 0 : present.usedBytes();
   }

@@ -1,7 +1,7 @@
 package io.engramdb.node.script;
 
 import io.engramdb.node.command.Args;
-import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.ScriptContext;
 import io.engramdb.node.command.ScriptPort;
 import io.engramdb.node.command.ScriptPort.Obstacle;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +14,7 @@ final class ScriptRun {
   /** How the script is called in error texts: the hash of its text, or the function's name. */
   final String name;
 
-  final ExecutionContext context;
+  final ScriptContext context;
   final ScriptPort port;
   final boolean readOnly;
   final boolean allowOom;
@@ -57,7 +57,7 @@ final class ScriptRun {
 
   ScriptRun(
       String name,
-      ExecutionContext context,
+      ScriptContext context,
       Args request,
       boolean function,
       boolean readOnly,

@@ -342,6 +342,25 @@ public final class CommandExecutor implements TransactionPort {
     listener.executed(spec, args, client, nanos, error);
   }
 
+  /** As {@link #ranAcrossShards}, for a command that a script has called. */
+  public void ranInScript(
+      CommandSpec spec, Args args, ClientState client, @Nullable CommandError error) {
+    commandCount++;
+    listener.calledByScript(spec, args, client);
+    listener.executed(spec, args, client, 0, error);
+  }
+
+  /** The checks for a script across shards. Valid between requests, until the next one runs. */
+  public ScriptPort scriptPortOf(ClientState client) {
+    context.client = client;
+    return scriptCalls;
+  }
+
+  /** The commands under the names that clients use. */
+  public CommandTable clientTable() {
+    return table;
+  }
+
   /** Why the shard's version, memory, disk or role forbids a command now, or null. */
   public @Nullable CommandError refuseByState(CommandSpec spec, ClientState client) {
     CommandError refusal = spec.refuseUnder(keyspaces.features().current());

@@ -24,6 +24,9 @@ public interface ExecutionListener {
   /** A command has run for the first time, to its end or until it had to wait. */
   default void dispatched(CommandSpec spec, Args args, ClientState client) {}
 
+  /** As {@link #dispatched}, for a command that a script across shards has called. */
+  default void calledByScript(CommandSpec spec, Args args, ClientState client) {}
+
   /** A client's request, or a command of its transaction, has written its whole reply. */
   default void replied(CommandSpec spec, Args args, ClientState client, int replyBytes) {}
 

@@ -7,6 +7,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.EffectRecorder;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.ScriptPort;
 import io.engramdb.node.command.TransactionPort;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.ExpiryMode;
@@ -28,6 +29,7 @@ public final class StepRunner extends HandlerContext {
   public record Setting(
       ClientState client, long nowMs, boolean keepsExpired, boolean mayBlock, boolean inScript) {}
 
+  private final Shard shard;
   private final AccessTracker tracker;
   private final RequestCosts costs;
   private Setting setting = new Setting(client, 0, false, false, false);
@@ -36,6 +38,7 @@ public final class StepRunner extends HandlerContext {
 
   private StepRunner(Shard shard, Keyspaces keyspaces, AccessTracker tracker) {
     super(keyspaces, shard.memory(), shard.random(), tracker.changes());
+    this.shard = shard;
     this.tracker = tracker;
     costs = new RequestCosts(memory);
   }
@@ -85,6 +88,13 @@ public final class StepRunner extends HandlerContext {
     return tracker.newestTouched();
   }
 
+  /** Whether a change of the stored scripts or libraries has yet to commit. */
+  public boolean hasUncommittedScripts() {
+    tracker.beginCommand();
+    keyspaces.scripts().lookAtLibraries();
+    return tracker.newestTouched() > shard.pipeline().committedSequence();
+  }
+
   @Override
   void prepare(CommandSpec spec, Args args) {
     costs.require(spec, args);
@@ -112,6 +122,11 @@ public final class StepRunner extends HandlerContext {
   @Override
   public TransactionPort transactions() {
     throw new IllegalStateException("a transaction command as a step");
+  }
+
+  @Override
+  public ScriptPort scripts() {
+    return shard.executor().scriptPortOf(client);
   }
 
   @Override

@@ -72,6 +72,13 @@ final class MeasuredExecution implements ExecutionListener {
   }
 
   @Override
+  public void calledByScript(CommandSpec spec, Args args, ClientState client) {
+    if (hub.isMonitored() && !isHidden(spec)) {
+      hub.ran(args, spec.secrets(), client, true);
+    }
+  }
+
+  @Override
   public void waitFailed(CommandSpec spec, CommandError error) {
     metrics.commands().executed(spec, 0, false);
     metrics.errors().count(error.code());

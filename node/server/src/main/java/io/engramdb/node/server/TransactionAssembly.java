@@ -4,6 +4,7 @@ import io.engramdb.node.cluster.SlotCheck;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.net.RespWriters;
+import io.engramdb.node.shard.Workers;
 import io.engramdb.node.transaction.Host;
 import io.engramdb.node.transaction.PeerShards;
 import io.engramdb.node.transaction.Transactions;
@@ -40,6 +41,8 @@ final class TransactionAssembly {
             clients.hub(),
             clients.sessions()::find,
             new RespWriters(),
+            clients.scripts(),
+            Workers.SYSTEM,
             () -> configuration.number("endpoint-timeout-ms"));
     Transactions transactions =
         new Transactions(
@@ -48,6 +51,7 @@ final class TransactionAssembly {
             storage.durable()::exportsSlots,
             new SplittableRandom());
     shards.serve(transactions);
+    context.stopTasks().add(transactions::stop);
     return transactions;
   }
 }

@@ -1,6 +1,8 @@
 package io.engramdb.node.transaction;
 
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.transaction.v1.Bell;
 import io.engramdb.node.transaction.v1.Result;
 import java.util.List;
@@ -10,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  * The result of a command across shards.
  *
  * @param reply in RESP; empty if the command is blocked
+ * @param script what a script has left to do after the commit
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-record Answer(byte[] reply, @Nullable Blocked blocked) {
+record Answer(byte[] reply, @Nullable Blocked blocked, @Nullable ScriptJournal script) {
   /**
    * A command that has found nothing.
    *
@@ -23,7 +26,7 @@ record Answer(byte[] reply, @Nullable Blocked blocked) {
   record Blocked(Args again, long timeoutMs, long againInMs, List<Bell.Line> lines) {}
 
   static Answer of(byte[] reply) {
-    return new Answer(reply, null);
+    return new Answer(reply, null, null);
   }
 
   static Answer of(Result result) {
@@ -31,6 +34,17 @@ record Answer(byte[] reply, @Nullable Blocked blocked) {
   }
 
   static Answer of(Blocked blocked) {
-    return new Answer(new byte[0], blocked);
+    return new Answer(new byte[0], blocked, null);
+  }
+
+  /** Delivers the result of a committed attempt. Returns the reply if it is an error. */
+  @Nullable CommandError writeTo(ReplyWriter writer) {
+    if (script != null) {
+      script.report();
+      script.publish();
+    }
+    CommandError error = script == null ? Resp.errorOf(reply) : script.failure;
+    writer.encoded(reply);
+    return error;
   }
 }

@@ -7,13 +7,17 @@ import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
+import io.engramdb.node.transaction.v1.Caller;
 import io.engramdb.node.transaction.v1.Result;
 import io.engramdb.node.transaction.v1.Step;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -37,6 +41,15 @@ final class Attempt {
 
   /** From here on it may commit, so only the protocol ends it. */
   boolean irrevocable;
+
+  /** The script that runs on a worker now. */
+  @Nullable ScriptExecution script;
+
+  /** How many steps of its scripts have changed something. */
+  long scriptWrites;
+
+  /** The keys that its scripts have declared so far. */
+  final Set<DatabaseKey> scriptKeys = new HashSet<>();
 
   private final Host host;
   private final Map<String, SlotSet> owners;
@@ -100,6 +113,20 @@ final class Attempt {
     }
     Channel channel = channels.computeIfAbsent(shard, _ -> new Channel(host, this, shard));
     return channel.add(step.build(), trial);
+  }
+
+  /** Locks keys. The results tell whether the caller's watches of them are broken. */
+  CompletableFuture<List<Result>> lock(Collection<DatabaseKey> keys, Caller caller) {
+    Map<String, Step.Builder> steps = new TreeMap<>();
+    for (DatabaseKey key : keys) {
+      steps
+          .computeIfAbsent(
+              ownerOf(RequestKeys.slotOf(key)), _ -> Step.newBuilder().setCaller(caller))
+          .addWatched(Messages.of(key));
+    }
+    List<CompletableFuture<Result>> results = new ArrayList<>();
+    steps.forEach((shard, step) -> results.add(run(shard, step, false)));
+    return all(results);
   }
 
   /** As {@link #run}, for a step whose failure would leave half a command. */

@@ -105,9 +105,9 @@ final class Channel {
     busy = false;
     steps.forEach(_ -> queue.removeFirst());
     for (int i = 0; i < steps.size(); i++) {
-      // A script consumes each reply before its next call.
-      if (!steps.get(i).step().getCaller().getInScript()) {
-        attempt.hold(reply.getResults(i).getReply().size());
+      attempt.hold(reply.getResults(i).getReply().size());
+      if (reply.getResults(i).getWrote() && steps.get(i).step().getCaller().getInScript()) {
+        attempt.scriptWrites++;
       }
     }
     for (int i = 0; i < steps.size() && !attempt.isOver(); i++) {
@@ -120,7 +120,17 @@ final class Channel {
   void keepAlive() {
     if (!busy && ticket != 0 && host.clockMs() - sentMs >= KEEP_MS) {
       sentMs = host.clockMs();
-      var _ = attempt.calls.call(shard, request(Kind.KEEP).build(), CALL_TIMEOUT_MS);
+      ScriptExecution script = attempt.script;
+      host.after(
+          attempt.calls.call(shard, request(Kind.KEEP).build(), CALL_TIMEOUT_MS),
+          reply -> {
+            // Otherwise the next call notices the loss, or a prepare has taken the draft.
+            if (reply.getStatus() == Reply.Status.LOST
+                && script != null
+                && script.equals(attempt.script)) {
+              attempt.fail(Interruption.RETRY);
+            }
+          });
     }
   }
 

@@ -40,10 +40,7 @@ final class ClientRequest implements SpanningReply {
   }
 
   static Output outputOf(Answer answer) {
-    return reply -> {
-      reply.encoded(answer.reply());
-      return Resp.errorOf(answer.reply());
-    };
+    return answer::writeTo;
   }
 
   /** Ends the request with a result, which may fail as a {@link Job}'s does. */

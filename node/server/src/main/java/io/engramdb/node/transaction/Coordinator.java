@@ -16,6 +16,9 @@ final class Coordinator {
   private static final int MAX_GROUP_JOBS = 256;
   private static final long MAX_GROUP_BYTES = 1 << 20;
 
+  /** What a script counts for in a group, whose locks are held during all its round trips. */
+  private static final long SCRIPT_BYTES = MAX_GROUP_BYTES / 32;
+
   final Decisions decisions;
   final TransactionStats stats = new TransactionStats();
 
@@ -106,7 +109,7 @@ final class Coordinator {
     List<Job<?>> waiting = group.followers;
     int count = 0;
     for (long bytes = 0; count < Math.min(waiting.size(), MAX_GROUP_JOBS); count++) {
-      bytes += waiting.get(count).sizeBytes;
+      bytes += waiting.get(count).sizeBytes + waiting.get(count).scripts * SCRIPT_BYTES;
       if (bytes > MAX_GROUP_BYTES && count > 0) {
         break;
       }

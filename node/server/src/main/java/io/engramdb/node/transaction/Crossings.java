@@ -18,10 +18,12 @@ import java.util.function.Function;
 final class Crossings {
   private final Host host;
   private final Scratch scratch;
+  private final Scripts scripts;
 
-  Crossings(Host host, Scratch scratch) {
+  Crossings(Host host, Scratch scratch, Scripts scripts) {
     this.host = host;
     this.scratch = scratch;
+    this.scripts = scripts;
   }
 
   /** Runs the command after those that the attempt already has. */
@@ -42,7 +44,7 @@ final class Crossings {
   /** Runs the command at once. */
   CompletableFuture<Answer> run(Attempt attempt, Invocation command) {
     if (command.spec().runsScript()) {
-      throw CommandError.CROSS_SLOT;
+      return scripts.run(attempt, command, nested -> run(attempt, nested));
     }
     List<Use> keys = command.keys();
     if (keys.isEmpty()) {

@@ -173,7 +173,7 @@ final class DraftRunner {
       record(draft, effects, eventsOf(part.step()));
     }
     scratch.events.clear();
-    return resultOf(output, draft);
+    return resultOf(output, draft).toBuilder().setWrote(!call.trial && !effects.isEmpty()).build();
   }
 
   private List<Event> eventsOf(Step step) {

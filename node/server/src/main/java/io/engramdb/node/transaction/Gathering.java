@@ -60,7 +60,7 @@ final class Gathering {
 
   static StepRunner.Setting settingOf(Invocation command, long nowMs) {
     ClientState client = Scratch.clientOf(command.caller(), command.database());
-    client.account = command.account();
+    client.account = command.client().account;
     return new StepRunner.Setting(
         client, nowMs, true, command.mayBlock(), command.caller().getInScript());
   }

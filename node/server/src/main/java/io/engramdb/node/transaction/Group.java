@@ -26,6 +26,10 @@ final class Group {
   private static final CommandError TIMED_OUT =
       new CommandError("CLUSTERDOWN", "A shard of the transaction is not available");
 
+  /** Like any error, it makes the members of a group retry alone. */
+  @SuppressWarnings("StaticAssignmentOfThrowable") // A CommandError has no stack trace.
+  private static final CommandError SLOW_SCRIPT = CommandError.err("a script delays its group");
+
   final List<Job<?>> jobs;
 
   /** The jobs that wait for a key of this group, and will form the next one. */
@@ -39,6 +43,7 @@ final class Group {
   private @Nullable Attempt attempt;
   private List<Runnable> deliveries = List.of();
   private int failures;
+  private long tickedMs;
 
   Group(Host host, Coordinator coordinator, List<Job<?>> jobs) {
     this.host = host;
@@ -87,6 +92,7 @@ final class Group {
     boolean locks = first.mode != Job.Mode.READ || failures >= READS_WITHOUT_LOCKS;
     Attempt current = coordinator.newAttempt(first.age, locks);
     attempt = current;
+    tickedMs = host.clockMs();
     host.after(
         current.outcome.handle((_, failure) -> Optional.ofNullable(failure)),
         failure -> ended(current, failure.orElse(null)));
@@ -153,6 +159,7 @@ final class Group {
     if (current == null) {
       return;
     }
+    superviseScript(current);
     if (current.irrevocable) {
       jobs.stream()
           .filter(this::isOverdue)
@@ -163,6 +170,26 @@ final class Group {
       current.fail(Interruption.DISBAND);
     } else {
       current.channels().forEach(Channel::keepAlive);
+    }
+  }
+
+  private void superviseScript(Attempt current) {
+    long elapsedMs = host.clockMs() - tickedMs;
+    tickedMs += elapsedMs;
+    ScriptExecution script = current.script;
+    if (script == null) {
+      return;
+    }
+    if (!script.isStalled()) {
+      jobs.forEach(job -> job.excuse(elapsedMs));
+    }
+    if (script.checkSlow()) {
+      if (jobs.size() > 1) {
+        current.fail(SLOW_SCRIPT);
+      } else {
+        // Its followers now wait for the locks, which has a time limit.
+        coordinator.release(this);
+      }
     }
   }
 

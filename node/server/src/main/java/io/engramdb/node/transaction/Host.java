@@ -2,10 +2,12 @@ package io.engramdb.node.transaction;
 
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.pubsub.MessageHub;
+import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.session.ReplyWriters;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
+import io.engramdb.node.shard.Workers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -26,6 +28,8 @@ public record Host(
     MessageHub hub,
     LongFunction<@Nullable ConnectedClient> clients,
     ReplyWriters writers,
+    ScriptHost scripts,
+    Workers workers,
     LongSupplier timeoutMs) {
   private static final int MAX_BYTES = 32 << 20;
 

@@ -3,7 +3,6 @@ package io.engramdb.node.transaction;
 import com.google.protobuf.ByteString;
 import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.cluster.RequestKeys.Use;
-import io.engramdb.node.command.Account;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandSpec;
@@ -13,19 +12,14 @@ import io.engramdb.node.transaction.v1.Command;
 import io.engramdb.node.transaction.v1.Step;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/**
- * One command of a client, as the coordinator runs it. Its request must not change.
- *
- * @param account null for a client that needs no permissions
- */
+/** One command of a client, as the coordinator runs it. Its request must not change. */
 record Invocation(
     CommandSpec spec,
     Args args,
     int database,
     Caller caller,
-    @Nullable Account account,
+    ClientState client,
     boolean mayBlock) {
 
   static Caller callerOf(ClientState client) {
@@ -43,9 +37,14 @@ record Invocation(
     return RequestKeys.of(spec, args, database);
   }
 
+  /** For a script, whether it is known to only read. */
+  boolean onlyReads() {
+    return spec.runsScript() ? !spec.mayReplicate(args) : spec.onlyReads();
+  }
+
   /** The same command with other words. */
   Invocation with(Args words, boolean blocks) {
-    return new Invocation(spec, words, database, caller, account, blocks);
+    return new Invocation(spec, words, database, caller, client, blocks);
   }
 
   /** The command, or a part of it, as a step. */

@@ -2,6 +2,7 @@ package io.engramdb.node.transaction;
 
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.transaction.v1.Age;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,11 @@ final class Job<T> {
   /** When it fails if it is still undecided. */
   long deadlineMs;
 
+  /** How many scripts it runs. */
+  int scripts;
+
+  private long excusedMs;
+
   private final Function<Attempt, CompletableFuture<T>> program;
 
   /**
@@ -53,6 +59,13 @@ final class Job<T> {
     this.sizeBytes = sizeBytes;
     this.age = age;
     this.program = program;
+  }
+
+  /** Postpones the deadline by time in which a script ran, up to the limit of its scripts. */
+  void excuse(long ms) {
+    long granted = Math.min(ms, scripts * ScriptHost.MAX_RUN_MS - excusedMs);
+    excusedMs += granted;
+    deadlineMs += granted;
   }
 
   /** Returns what delivers the result, once the attempt has committed. */

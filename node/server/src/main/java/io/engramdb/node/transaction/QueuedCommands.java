@@ -1,6 +1,5 @@
 package io.engramdb.node.transaction;
 
-import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ClusterDatabases;
 import io.engramdb.node.command.CommandError;
@@ -12,15 +11,12 @@ import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.CommandExecutor;
 import io.engramdb.node.transaction.v1.Caller;
 import io.engramdb.node.transaction.v1.Result;
-import io.engramdb.node.transaction.v1.Step;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +57,7 @@ final class QueuedCommands {
       CommandError refusal = host.shard().executor().refuseQueued(spec, queued.args(), client);
       items.add(
           new Item(
-              new Invocation(spec, queued.args(), client.database, caller, client.account, false),
+              new Invocation(spec, queued.args(), client.database, caller, client, false),
               refusal));
       if (refusal == null) {
         client.database = ClusterDatabases.selectedAfter(spec, queued.args(), client.database);
@@ -88,7 +84,11 @@ final class QueuedCommands {
   }
 
   boolean onlyReads() {
-    return dataCommands().allMatch(command -> command.spec().onlyReads());
+    return dataCommands().allMatch(Invocation::onlyReads);
+  }
+
+  int scriptCount() {
+    return (int) dataCommands().filter(command -> command.spec().runsScript()).count();
   }
 
   Set<DatabaseKey> keys() {
@@ -121,16 +121,7 @@ final class QueuedCommands {
   }
 
   private CompletableFuture<Boolean> checkWatches(Attempt attempt) {
-    Map<String, Step.Builder> steps = new TreeMap<>();
-    for (DatabaseKey key : watched) {
-      steps
-          .computeIfAbsent(
-              attempt.ownerOf(RequestKeys.slotOf(key)), _ -> Step.newBuilder().setCaller(caller))
-          .addWatched(Messages.of(key));
-    }
-    List<CompletableFuture<Result>> results = new ArrayList<>();
-    steps.forEach((shard, step) -> results.add(attempt.run(shard, step, false)));
-    return Attempt.all(results).thenApply(all -> all.stream().anyMatch(Result::getWatchBroken));
+    return attempt.lock(watched, caller).thenApply(all -> all.stream().anyMatch(Result::getWatchBroken));
   }
 
   /** Writes the reply of EXEC, and runs the remaining commands in their places. */
@@ -144,9 +135,8 @@ final class QueuedCommands {
       if (refusal != null) {
         reply.error(refusal);
       } else if (item.usesData()) {
-        byte[] encoded = next.next().reply();
-        executor.ranAcrossShards(command.spec(), command.args(), client, 0, Resp.errorOf(encoded));
-        reply.encoded(encoded);
+        CommandError error = next.next().writeTo(reply);
+        executor.ranAcrossShards(command.spec(), command.args(), client, 0, error);
       } else {
         executor.runWithoutData(command.spec(), command.args(), client, reply);
       }

@@ -54,7 +54,7 @@ final class Requests {
     boolean blocks = spec.has(CommandFlag.BLOCKING);
     Caller caller = Invocation.callerOf(client);
     Invocation command =
-        new Invocation(spec, args, client.database, caller, client.account, blocks);
+        new Invocation(spec, args, client.database, caller, client, blocks);
     if (!blocks) {
       return reply.answeredBy(command(command).thenApply(ClientRequest::outputOf));
     }
@@ -73,7 +73,8 @@ final class Requests {
     Set<DatabaseKey> keys = new LinkedHashSet<>();
     command.keys().forEach(use -> keys.add(use.key()));
     return run(
-        command.spec().onlyReads(),
+        command.onlyReads(),
+        command.spec().runsScript() ? 1 : 0,
         keys,
         TransactionState.heapBytesOf(command.args()),
         attempt -> crossings.inOrder(attempt, command));
@@ -83,7 +84,7 @@ final class Requests {
     if (commands.hasUnsupported()) {
       return CompletableFuture.failedFuture(EndpointScope.SPANS_SHARDS);
     }
-    return run(commands.onlyReads(), commands.keys(), commands.sizeBytes(), commands::run)
+    return run(commands.onlyReads(), commands.scriptCount(), commands.keys(), commands.sizeBytes(), commands::run)
         .thenApply(
             answers ->
                 reply -> {
@@ -94,11 +95,13 @@ final class Requests {
 
   private <T> CompletableFuture<T> run(
       boolean onlyReads,
+      int scripts,
       Set<DatabaseKey> keys,
       long sizeBytes,
       Function<Attempt, CompletableFuture<T>> program) {
     Job.Mode mode = onlyReads ? Job.Mode.READ : Job.Mode.WRITE;
     Job<T> job = new Job<>(mode, keys, sizeBytes, coordinator.newAge(), program);
+    job.scripts = scripts;
     return charged(
         sizeBytes,
         () -> {

@@ -60,7 +60,7 @@ final class Resp {
     return Numbers.parseLong(reply, at + 1, lineEnd(reply, at) - at - 3);
   }
 
-  private static int lineEnd(byte[] reply, int from) {
+  static int lineEnd(byte[] reply, int from) {
     int at = from;
     while (reply[at] != '\n') {
       at++;

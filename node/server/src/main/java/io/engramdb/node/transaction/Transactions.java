@@ -36,6 +36,7 @@ public final class Transactions implements SpanningPort {
   private final Participant participant;
   private final Bells bells;
   private final Coordinator coordinator;
+  private final Scripts scripts;
   private final Requests requests;
   private final SparedKeys prepared;
   private boolean active;
@@ -60,11 +61,18 @@ public final class Transactions implements SpanningPort {
     bells = new Bells(host, drafts.runner);
     Calls calls = this::call;
     coordinator = new Coordinator(host, calls, new Decisions(host, calls, drafts, log), random);
-    requests = new Requests(host, calls, coordinator, new Crossings(host, scratch), this::activate);
+    scripts = new Scripts(host, scratch, log);
+    Crossings crossings = new Crossings(host, scratch, scripts);
+    requests = new Requests(host, calls, coordinator, crossings, this::activate);
     prepared = (database, entry) -> records.isPrepared(DatabaseKey.of(database, entry));
     records.listen(this::recordsChanged);
     shard.join(new RoleListener());
     shard.limits().spanning = this;
+  }
+
+  /** Ends the threads that run scripts. Any thread. */
+  public void stop() {
+    scripts.stop();
   }
 
   /** Replaces the shard's {@link SlotCheck}. */
@@ -149,6 +157,7 @@ public final class Transactions implements SpanningPort {
     participant.tick();
     bells.tick();
     coordinator.tick();
+    scripts.tick();
     active =
         hasRecords()
             || !drafts.table.drafts().isEmpty()
