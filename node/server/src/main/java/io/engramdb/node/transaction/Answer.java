@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param script what a script has left to do after the commit
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-record Answer(byte[] reply, @Nullable Blocked blocked, @Nullable ScriptJournal script) {
+record Answer(byte[] reply, @Nullable Blocked blocked, @Nullable ScriptJournal script) implements ClientRequest.Output {
   /**
    * A command that has found nothing.
    *
@@ -37,8 +37,15 @@ record Answer(byte[] reply, @Nullable Blocked blocked, @Nullable ScriptJournal s
     return new Answer(new byte[0], blocked, null);
   }
 
-  /** Delivers the result of a committed attempt. Returns the reply if it is an error. */
-  @Nullable CommandError writeTo(ReplyWriter writer) {
+  @Override
+  public void publish() {
+    if (script != null) {
+      script.publish();
+    }
+  }
+
+  @Override
+  public @Nullable CommandError writeTo(ReplyWriter writer) {
     if (script != null) {
       script.report();
       script.publish();

@@ -20,8 +20,12 @@ final class ClientRequest implements SpanningReply {
   @FunctionalInterface
   interface Output {
     @Nullable CommandError writeTo(ReplyWriter reply);
+
+    /** Instead of {@link #writeTo} if the client has gone: publishes the request's messages. */
+    default void publish() {}
   }
 
+  private final Host host;
   private final CommandExecutor executor;
   private final CommandSpec spec;
   private final Args args;
@@ -31,16 +35,18 @@ final class ClientRequest implements SpanningReply {
   private Output output = _ -> null;
   private UnaryOperator<KeyWait> onBlocking = UnaryOperator.identity();
   private @Nullable BlockedCommand blocked;
+  private boolean written;
 
-  ClientRequest(CommandExecutor executor, CommandSpec spec, Args args, ClientState client) {
-    this.executor = executor;
+  ClientRequest(Host host, CommandSpec spec, Args args, ClientState client) {
+    this.host = host;
+    executor = host.shard().executor();
     this.spec = spec;
     this.args = args;
     this.client = client;
   }
 
   static Output outputOf(Answer answer) {
-    return answer::writeTo;
+    return answer;
   }
 
   /** Ends the request with a result, which may fail as a {@link Job}'s does. */
@@ -106,6 +112,7 @@ final class ClientRequest implements SpanningReply {
 
   @Override
   public void write(ReplyWriter reply) {
+    written = true;
     if (spec.isExec()) {
       executor.end(client);
     }
@@ -138,6 +145,14 @@ final class ClientRequest implements SpanningReply {
   public void ended() {
     if (blocked != null) {
       blocked.cancel();
+    } else if (!written) {
+      host.after(
+          completion,
+          _ -> {
+            host.shard().beginTurn();
+            output.publish();
+            host.shard().runEnded();
+          });
     }
   }
 }

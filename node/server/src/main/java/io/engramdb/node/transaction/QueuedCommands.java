@@ -1,8 +1,10 @@
 package io.engramdb.node.transaction;
 
+import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ClusterDatabases;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.TransactionState;
@@ -124,8 +126,37 @@ final class QueuedCommands {
     return attempt.lock(watched, caller).thenApply(all -> all.stream().anyMatch(Result::getWatchBroken));
   }
 
+  /** The end of EXEC, for a result of {@link #run}. */
+  ClientRequest.Output outputOf(Optional<List<Answer>> answers) {
+    return new ClientRequest.Output() {
+      @Override
+      public @Nullable CommandError writeTo(ReplyWriter reply) {
+        answers.ifPresentOrElse(all -> write(all, reply), reply::nilArray);
+        return null;
+      }
+
+      @Override
+      public void publish() {
+        answers.ifPresent(QueuedCommands.this::publish);
+      }
+    };
+  }
+
+  private void publish(List<Answer> answers) {
+    Iterator<Answer> next = answers.iterator();
+    for (Item item : items) {
+      CommandSpec spec = item.command().spec();
+      Args args = item.command().args();
+      if (item.usesData()) {
+        next.next().publish();
+      } else if (item.refusal() == null && spec.has(CommandFlag.PUBLISHES)) {
+        host.hub().publish(!spec.keys().isEmpty(), args.bytes(1), args.copy(2));
+      }
+    }
+  }
+
   /** Writes the reply of EXEC, and runs the remaining commands in their places. */
-  void write(List<Answer> answers, ReplyWriter reply) {
+  private void write(List<Answer> answers, ReplyWriter reply) {
     CommandExecutor executor = host.shard().executor();
     Iterator<Answer> next = answers.iterator();
     reply.array(items.size());

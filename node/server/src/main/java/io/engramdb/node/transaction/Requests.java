@@ -47,7 +47,7 @@ final class Requests {
 
   SpanningReply begin(CommandSpec spec, Args request, ClientState client) {
     Args args = request.detached();
-    ClientRequest reply = new ClientRequest(host.shard().executor(), spec, args, client);
+    ClientRequest reply = new ClientRequest(host, spec, args, client);
     if (spec.isExec()) {
       return reply.answeredBy(transaction(new QueuedCommands(host, crossings, client)));
     }
@@ -85,12 +85,7 @@ final class Requests {
       return CompletableFuture.failedFuture(EndpointScope.SPANS_SHARDS);
     }
     return run(commands.onlyReads(), commands.scriptCount(), commands.keys(), commands.sizeBytes(), commands::run)
-        .thenApply(
-            answers ->
-                reply -> {
-                  answers.ifPresentOrElse(all -> commands.write(all, reply), reply::nilArray);
-                  return null;
-                });
+        .thenApply(commands::outputOf);
   }
 
   private <T> CompletableFuture<T> run(

@@ -230,6 +230,21 @@ class SpanningScriptsTest {
   }
 
   @Test
+  void aCommitPublishesAlthoughItsClientHasGone() throws Exception {
+    RespSocket news = subscribe("news");
+    String id = Pipelines.id(client);
+    String script = eval("redis.call('publish', 'news', 2)" + SIGNAL + AWAIT, "2 b a gone");
+    pipeline(client, "MULTI; INCR b; PUBLISH news 1; " + script);
+    client.send("EXEC\r\n");
+    awaitSignals(1);
+    check(cluster.direct(0), "CLIENT KILL ID " + id, ":1|");
+    subscribe("gone");
+    assertEquals("*3|$7|message|$4|news|$1|1|", news.reply());
+    assertEquals("*3|$7|message|$4|news|$1|2|", news.reply());
+    check(other, "GET b", "$1|1|");
+  }
+
+  @Test
   void aLongScriptOutlastsTheTimeoutAndKeepsItsDrafts() throws Exception {
     check(client, "CONFIG SET endpoint-timeout-ms 1000", "+OK|");
     client.send(eval("redis.call('incr', 'a')" + SIGNAL + AWAIT, "2 b a long") + "\r\n");
