@@ -249,7 +249,7 @@ final class RedisApi extends LuaLibrary {
   /** How a check's refusal is worded inside a script. */
   private static CommandError inScript(CommandError refusal) {
     return switch (refusal.code()) {
-      case "CROSSSLOT" -> 
+      case "CROSSSLOT" ->
           refusal.equals(ClusterDatabases.OTHER_SHARD) || refusal.equals(EndpointScope.SPANS_SHARDS)
               ? refusal
               : CROSS_SLOT;

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param script what a script has left to do after the commit
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-record Answer(byte[] reply, @Nullable Blocked blocked, @Nullable ScriptJournal script) implements ClientRequest.Output {
+record Answer(byte[] reply, @Nullable Blocked blocked, @Nullable ScriptJournal script)
+    implements ClientRequest.Output {
   /**
    * A command that has found nothing.
    *

@@ -123,7 +123,9 @@ final class QueuedCommands {
   }
 
   private CompletableFuture<Boolean> checkWatches(Attempt attempt) {
-    return attempt.lock(watched, caller).thenApply(all -> all.stream().anyMatch(Result::getWatchBroken));
+    return attempt
+        .lock(watched, caller)
+        .thenApply(all -> all.stream().anyMatch(Result::getWatchBroken));
   }
 
   /** The end of EXEC, for a result of {@link #run}. */

@@ -53,8 +53,7 @@ final class Requests {
     }
     boolean blocks = spec.has(CommandFlag.BLOCKING);
     Caller caller = Invocation.callerOf(client);
-    Invocation command =
-        new Invocation(spec, args, client.database, caller, client, blocks);
+    Invocation command = new Invocation(spec, args, client.database, caller, client, blocks);
     if (!blocks) {
       return reply.answeredBy(command(command).thenApply(ClientRequest::outputOf));
     }
@@ -84,7 +83,12 @@ final class Requests {
     if (commands.hasUnsupported()) {
       return CompletableFuture.failedFuture(EndpointScope.SPANS_SHARDS);
     }
-    return run(commands.onlyReads(), commands.scriptCount(), commands.keys(), commands.sizeBytes(), commands::run)
+    return run(
+            commands.onlyReads(),
+            commands.scriptCount(),
+            commands.keys(),
+            commands.sizeBytes(),
+            commands::run)
         .thenApply(commands::outputOf);
   }
 

@@ -97,7 +97,7 @@ final class ScriptSteps {
     EndpointScope scope = port.endpointScope();
     boolean cannotLock =
         spec.isLogged()
-            || (spec.keys().isEmpty() && (spec.usesData() || spec.usesDatabase()))
+            || (spec.keys().isEmpty() && (spec.isWrite() || spec.usesDatabase()))
             || (scope != null && scope.isPartial(spec, args, database));
     return cannotLock ? EndpointScope.SPANS_SHARDS : null;
   }
@@ -130,8 +130,8 @@ final class ScriptSteps {
     Scratch scratch = tools.scratch();
     var setting = new StepRunner.Setting(call.client(), host.shard().nowMs(), false, false, true);
     return asClient(
-        call.caller().getProtocol(),
-        _ -> scratch.use(() -> scratch.runOn(tools.live(), call.spec(), call.args(), setting)))
+            call.caller().getProtocol(),
+            _ -> scratch.use(() -> scratch.runOn(tools.live(), call.spec(), call.args(), setting)))
         .reply();
   }
 

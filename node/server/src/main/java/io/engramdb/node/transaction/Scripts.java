@@ -109,11 +109,7 @@ final class Scripts implements ScriptHost.WorkerPool {
   }
 
   private void dispatch() {
-    for (ScriptWorker worker : workers) {
-      if (worker.retired && worker.execution == null) {
-        workers.remove(worker);
-      }
-    }
+    workers.removeIf(worker -> worker.retired && worker.execution == null);
     while (hasWaiting()) {
       ScriptWorker worker = idleWorker();
       if (worker == null) {

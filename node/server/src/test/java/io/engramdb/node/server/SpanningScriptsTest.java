@@ -210,7 +210,7 @@ class SpanningScriptsTest {
     assertTrue(monitor.reply().contains("\"EVAL\""));
     assertTrue(monitor.reply().endsWith("[0 lua] \"set\" \"a\" \"x\"|"));
     assertTrue(monitor.reply().endsWith("[0 lua] \"incr\" \"a\"|"));
-    checkContains(cluster.direct(0), "INFO errorstats", "errorstat_ERR:count=1\r");
+    checkContains(cluster.direct(0), "INFO errorstats", "errorstat_ERR:count=1|");
     checkContains(cluster.direct(0), "INFO commandstats", "cmdstat_incr:calls=1,");
   }
 
@@ -277,6 +277,25 @@ class SpanningScriptsTest {
       assertTrue(socket.reply().startsWith(":"));
     }
     check(client, "GET c", "$1|6|");
+  }
+
+  @Test
+  void aSlowFunctionLeavesItsGroupAndCanBeKilled() throws Exception {
+    client.ask(
+        "FUNCTION LOAD REPLACE \"#!lua name=lib\\nredis.register_function('f', function()"
+            + " redis.call('incr', 'b') while true do end end)\"");
+    client.send(eval(SIGNAL + AWAIT, "2 b a group") + "\r\n");
+    awaitSignals(1);
+    RespSocket slow = cluster.endpoint(0);
+    RespSocket quick = cluster.endpoint(0);
+    slow.send("FCALL f 2 b d\r\n");
+    quick.send(eval("return redis.call('incr', 'a')", "2 {b}1 a") + "\r\n");
+    subscribe("group");
+    assertEquals("$-1|:1|", client.reply() + quick.reply());
+    checkContains(client, "SCRIPT KILL", "-NOTBUSY");
+    cluster.await(0, "FUNCTION KILL", "+OK");
+    assertTrue(slow.reply().startsWith("-ERR Script killed by user"));
+    check(client, "GET a; GET b", "$1|1|$-1|");
   }
 
   @Test
