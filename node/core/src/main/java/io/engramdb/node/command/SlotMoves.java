@@ -2,6 +2,7 @@ package io.engramdb.node.command;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.engine.ShardSlots.Move;
+import io.engramdb.node.engine.StateChange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,11 @@ public interface SlotMoves {
 
         @Override
         public void changed() {}
+
+        @Override
+        public @Nullable StateChange dependencyOn(String shard, long index) {
+          return null;
+        }
       };
 
   /**
@@ -69,4 +75,10 @@ public interface SlotMoves {
 
   /** A command has changed which slots the shard has. */
   void changed();
+
+  /**
+   * The change that tells a restore that the rest of this log needs another shard's log up to an
+   * index. Null if the feature version has no such change.
+   */
+  @Nullable StateChange dependencyOn(String shard, long index);
 }

@@ -18,8 +18,10 @@ import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.SlotMoves;
+import io.engramdb.node.command.StateCommands;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.ShardSlots.Move;
+import io.engramdb.node.engine.StateChange;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
@@ -217,17 +219,25 @@ public final class SlotCommands {
 
   /**
    * {@code CLUSTER MIGRATION RECLAIM id}: the other shard has not taken what leaves by this move,
-   * and will not; {@code CLUSTER MIGRATION TAKEN id}: it has. Reply: OK once it is certain here. If
-   * no such move is under way nothing changes.
+   * and will not; {@code CLUSTER MIGRATION TAKEN id [index]}: it has, by that index of its log.
+   * Reply: OK once it is certain here. If no such move is under way nothing changes.
    */
   private void settle(ClusterView view, ExecutionContext context, Args args, ReplyWriter reply) {
-    if (args.count() != FIRST + 1) {
+    boolean hasIndex = args.count() == FIRST + 2 && args.is(2, "TAKEN");
+    if (args.count() != FIRST + 1 && !hasIndex) {
       throw ARITY;
     }
+    long index = hasIndex ? args.longAt(FIRST + 1) : -1;
     ShardSlots present = context.keyspaces().slots();
     Move leaving = present.leaving();
     SlotSet owned = view.ownShard().slots();
     if (leaving != null && leaving.id().equals(args.text(FIRST))) {
+      StateChange dependency = index < 0 ? null : moves().dependencyOn(leaving.shard(), index);
+      if (dependency != null) {
+        context.keyspaces().states().changing(dependency.state());
+        dependency.apply().run();
+        StateCommands.record(dependency, context.effects());
+      }
       owned = args.is(2, "RECLAIM") ? owned.plus(leaving.slots()) : owned;
       leaving = null;
     }

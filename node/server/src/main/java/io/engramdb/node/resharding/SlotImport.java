@@ -14,6 +14,7 @@ import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.SourceLink;
 import io.engramdb.node.replication.StreamPlayer;
 import io.engramdb.node.shard.Workers;
+import io.engramdb.node.transaction.TransactionRecords;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbReader;
@@ -91,6 +92,9 @@ final class SlotImport implements Runnable {
 
   /** When the source was asked to release the slots; 0 before that. */
   private volatile long releasedNs;
+
+  /** An index of the source's log that includes the release; negative if none is needed. */
+  private long releasedIndex = -1;
 
   /**
    * A task that is not started.
@@ -194,7 +198,7 @@ final class SlotImport implements Runnable {
       }
       begins = false;
       copy();
-      if (!result(mover.take(this, libraries, lossesBefore))) {
+      if (!result(mover.take(this, libraries, lossesBefore, releasedIndex))) {
         throw new IOException("keys were evicted here, or all removed, meanwhile");
       }
       return true;
@@ -342,6 +346,9 @@ final class SlotImport implements Runnable {
   private void release(RespClient control) throws IOException {
     releasedNs = workers.nanoTime();
     control.call("CLUSTER", "MIGRATION", "RELEASE", slots, mover.node().shardId(), move.id());
+    if (mover.logsDependencies()) {
+      releasedIndex = committed(control);
+    }
   }
 
   private static long committed(RespClient control) throws IOException {
@@ -364,12 +371,9 @@ final class SlotImport implements Runnable {
         throw new SlotMover.EndedException();
       }
       try {
-        if (!result(mover.isSourceRemoved(this))) {
-          try (RespClient control = mover.node().connect(source(), TIMEOUT_MS)) {
-            control.call("CLUSTER", "MIGRATION", word, move.id());
-          }
-        }
-        result(mover.forget(this));
+        long sourceIndex =
+            result(mover.isSourceRemoved(this)) ? TransactionRecords.WHOLE_LOG : tellSource(word);
+        result(mover.forget(this, sourceIndex));
         return;
       } catch (SlotMover.EndedException e) {
         throw e;
@@ -377,6 +381,19 @@ final class SlotImport implements Runnable {
         LOG.warn("slots {}: {} can't be said yet: {}", slots, word, e.getMessage());
         pause(RETRY_MS);
       }
+    }
+  }
+
+  /** Returns an index of the source's log that includes its last step, or -1 if none is needed. */
+  private long tellSource(String word) throws IOException {
+    try (RespClient control = mover.node().connect(source(), TIMEOUT_MS)) {
+      if (!word.equals("TAKEN") || !mover.logsDependencies()) {
+        control.call("CLUSTER", "MIGRATION", word, move.id());
+        return -1;
+      }
+      String takenIndex = Long.toString(result(mover.appliedIndex(this)));
+      control.call("CLUSTER", "MIGRATION", word, move.id(), takenIndex);
+      return committed(control);
     }
   }
 

@@ -17,6 +17,7 @@ import io.engramdb.node.engine.KeyPredicate;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.ShardSlots.Move;
+import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.replication.BatchLoader;
 import io.engramdb.node.replication.RespClient;
@@ -27,6 +28,7 @@ import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.node.shard.Workers;
+import io.engramdb.node.transaction.TransactionRecords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -67,6 +69,9 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
 
     /** Id of this node's shard. */
     String shardId();
+
+    /** An index of this shard's log that includes all that is committed. Shard thread only. */
+    long appliedIndex();
 
     /** Connects to a node of another shard and logs in. Blocks. */
     RespClient connect(ClusterNode node, int timeoutMs) throws IOException;
@@ -188,6 +193,28 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
       shard.heldKeys().holdSlots(leaving.slots());
     }
     scheduler.execute(this::look);
+  }
+
+  @Override
+  public @Nullable StateChange dependencyOn(String other, long index) {
+    return logsDependencies()
+        ? TransactionRecords.of(shard.keyspaces()).moveDependency(other, index)
+        : null;
+  }
+
+  /** Any thread. */
+  boolean logsDependencies() {
+    return featureVersion().supportsTransactions();
+  }
+
+  /** Makes the next step of the task depend on the source's log, unless the index is negative. */
+  private void dependOnSource(SlotImport task, long sourceIndex) {
+    StateChange dependency =
+        sourceIndex < 0 ? null : dependencyOn(task.move().shard(), sourceIndex);
+    if (dependency != null) {
+      shard.beginTurn();
+      shard.replicated().changeStates(List.of(dependency));
+    }
   }
 
   // --- from time to time
@@ -488,10 +515,12 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
   /**
    * From here on the shard has the slots.
    *
+   * @param sourceIndex includes the source's release; negative if unknown
    * @return false if keys went here since the task began that nobody had named: some of those that
    *     arrived may be missing
    */
-  CompletableFuture<Boolean> take(SlotImport task, LibraryCopy libraries, long lossesBefore) {
+  CompletableFuture<Boolean> take(
+      SlotImport task, LibraryCopy libraries, long lossesBefore, long sourceIndex) {
     return ask(
         task,
         () -> {
@@ -501,17 +530,23 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
             return false;
           }
           libraries.install(shard, task.move().shard());
+          dependOnSource(task, sourceIndex);
           decide(slots.visible().plus(task.move().slots()), task.move(), true);
           look();
           return true;
         });
   }
 
+  CompletableFuture<Long> appliedIndex(SlotImport task) {
+    return ask(task, node::appliedIndex);
+  }
+
   /** The other shard knows what became of the slots: there is nothing to remember any more. */
-  CompletableFuture<Boolean> forget(SlotImport task) {
+  CompletableFuture<Boolean> forget(SlotImport task, long sourceIndex) {
     return ask(
         task,
         () -> {
+          dependOnSource(task, sourceIndex);
           decide(shard.keyspaces().slots().visible(), null, false);
           return true;
         });
@@ -528,17 +563,17 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
                 && node.others().stream().noneMatch(other -> other.id().equals(source)));
   }
 
-  private interface Question {
-    boolean answer() throws IOException;
+  private interface Question<T> {
+    T answer() throws IOException;
   }
 
-  private CompletableFuture<Boolean> ask(SlotImport task, Question question) {
-    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+  private <T> CompletableFuture<T> ask(SlotImport task, Question<T> question) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
     scheduler.execute(() -> answer(task, question, answer));
     return answer;
   }
 
-  private void answer(SlotImport task, Question question, CompletableFuture<Boolean> answer) {
+  private <T> void answer(SlotImport task, Question<T> question, CompletableFuture<T> answer) {
     if (!isWanted(task)) {
       answer.completeExceptionally(new EndedException());
     } else if (shard.state() != ShardState.LEADING) {

@@ -58,6 +58,11 @@ record SlotNode(
   }
 
   @Override
+  public long appliedIndex() {
+    return picture.appliedIndex();
+  }
+
+  @Override
   public RespClient connect(ClusterNode node, int timeoutMs) throws IOException {
     return dialer.connect(node, timeoutMs);
   }

@@ -212,6 +212,7 @@ final class Decisions {
             appliedAt.merge(shard, reply.getIndex(), Math::max);
             done.complete(true);
           } else if (host.shards().isRemoved(shard)) {
+            appliedAt.put(shard, TransactionRecords.WHOLE_LOG);
             done.complete(true);
           } else if (!host.shard().state().leads() && host.clockMs() > untilMs) {
             done.complete(false);

@@ -5,6 +5,7 @@ import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.LoggedState;
+import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Change;
 import io.engramdb.node.transaction.v1.Decision;
@@ -29,12 +30,16 @@ import java.util.TreeMap;
 public final class TransactionRecords implements LoggedState {
   public static final String NAME = "transactions";
 
+  /** In a dependency on a removed shard, which can no longer be asked for an index. */
+  public static final long WHOLE_LOG = Long.MAX_VALUE;
+
   private static final int ROW_BYTES = 256;
   private static final int KEY_BYTES = 160;
 
   private final Map<AttemptId, Prepare> prepares = new LinkedHashMap<>();
   private final Map<AttemptId, Decision> decisions = new LinkedHashMap<>();
   private final Map<String, Long> dependencies = new TreeMap<>();
+  private final Map<String, Long> moves = new TreeMap<>();
   private final Set<DatabaseKey> keys = new HashSet<>();
   private final Map<Integer, Integer> keysBySlot = new HashMap<>();
   private long heapBytes;
@@ -67,6 +72,22 @@ public final class TransactionRecords implements LoggedState {
     return !prepares.isEmpty();
   }
 
+  /** Whether this shard has committed a part of any transaction together with another shard. */
+  public boolean hasCommitted() {
+    return !dependencies.isEmpty();
+  }
+
+  /** The number of prepares and decisions. */
+  public int openCount() {
+    return prepares.size() + decisions.size();
+  }
+
+  /** The change that makes the next step of a slot move depend on the other shard's last one. */
+  public StateChange moveDependency(String shard, long index) {
+    Change change = Change.newBuilder().addMoves(Messages.dependency(shard, index)).build();
+    return StateChange.of(this, change.toByteArray());
+  }
+
   boolean isPrepared(DatabaseKey key) {
     return keys.contains(key);
   }
@@ -86,7 +107,7 @@ public final class TransactionRecords implements LoggedState {
     listener.run();
   }
 
-  private static Change parse(byte[] change) {
+  public static Change parse(byte[] change) {
     try {
       return Change.parseFrom(change);
     } catch (InvalidProtocolBufferException e) {
@@ -94,7 +115,8 @@ public final class TransactionRecords implements LoggedState {
     }
   }
 
-  private void add(Change change) {
+  /** Applies a change without notifying the listener. */
+  public void add(Change change) {
     if (change.hasPrepare()) {
       prepares.put(change.getPrepare().getId(), change.getPrepare());
       count(change.getPrepare(), 1);
@@ -109,6 +131,9 @@ public final class TransactionRecords implements LoggedState {
     change.getForgottenList().forEach(decisions::remove);
     for (Dependency each : change.getDependenciesList()) {
       dependencies.merge(each.getShard(), each.getIndex(), Math::max);
+    }
+    for (Dependency each : change.getMovesList()) {
+      moves.merge(each.getShard(), each.getIndex(), Math::max);
     }
   }
 
@@ -138,13 +163,21 @@ public final class TransactionRecords implements LoggedState {
 
   @Override
   public List<byte[]> saveRows() {
+    return rows().stream().map(Change::toByteArray).toList();
+  }
+
+  /** Changes that add up to this state. */
+  public List<Change> rows() {
     List<Change.Builder> rows = new ArrayList<>();
     prepares.values().forEach(each -> rows.add(Change.newBuilder().setPrepare(each)));
     decisions.values().forEach(each -> rows.add(Change.newBuilder().setDecision(each)));
     dependencies.forEach(
         (shard, index) ->
             rows.add(Change.newBuilder().addDependencies(Messages.dependency(shard, index))));
-    return rows.stream().map(row -> row.build().toByteArray()).toList();
+    moves.forEach(
+        (shard, index) ->
+            rows.add(Change.newBuilder().addMoves(Messages.dependency(shard, index))));
+    return rows.stream().map(Change.Builder::build).toList();
   }
 
   @Override
@@ -152,6 +185,7 @@ public final class TransactionRecords implements LoggedState {
     prepares.clear();
     decisions.clear();
     dependencies.clear();
+    moves.clear();
     keys.clear();
     keysBySlot.clear();
     heapBytes = 0;

@@ -124,6 +124,11 @@ final class SimSlotNode implements SlotMover.Node {
   }
 
   @Override
+  public long appliedIndex() {
+    return node.durable().appliedIndex();
+  }
+
+  @Override
   public RespClient connect(ClusterNode address, int timeoutMs) throws IOException {
     SimNode other = run.shard(1 - number).node(address.ip());
     if (other == null || !other.isRunning()) {
