@@ -226,6 +226,14 @@ public final class ReplayExecutor extends HandlerContext {
     changes.committed(changes.recordEnded());
   }
 
+  /** Applies effects that are in no record: those of a prepared transaction, in a restore. */
+  public void apply(List<EffectReader.Effect> effects) {
+    keyspaces.beginCommand(lastStampMs(), ExpiryMode.REPLAY, keyspaces.tier() != null);
+    effects.forEach(effect -> applyEffect(effect.database(), Args.of(effect.words())));
+    keyspaces.endCommand();
+    changes.committed(changes.recordEnded());
+  }
+
   private void applyEffect(int database, Args args) {
     if (!keyspaces.provides(database)) {
       throw new IllegalStateException("the log speaks of database " + database);

@@ -1,15 +1,8 @@
 package io.engramdb.node.checkpoint;
 
 import io.engramdb.node.base.SlotSet;
-import io.engramdb.node.base.UnsupportedFeatureVersionException;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
-import io.engramdb.snapshot.rdb.KeyVisitor;
-import io.engramdb.snapshot.rdb.ModulePolicy;
-import io.engramdb.snapshot.rdb.RdbException;
-import io.engramdb.snapshot.rdb.RdbKey;
-import io.engramdb.snapshot.rdb.RdbLimits;
-import io.engramdb.snapshot.rdb.RdbReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,30 +48,6 @@ final class SeedSlots {
     }
   }
 
-  /** Ends the reading of a file behind its remarks. */
-  private static final class Enough extends IOException {
-    private static final long serialVersionUID = 1L;
-  }
-
-  private static final class Remarks extends KeyVisitor {
-    final SnapshotHead.Reader reader = new SnapshotHead.Reader();
-
-    @Override
-    public void aux(byte[] name, byte[] value) throws IOException {
-      reader.aux(name, value);
-    }
-
-    @Override
-    public void skippedModuleKey(RdbKey key, String module, long sizeBytes) throws IOException {
-      throw new Enough();
-    }
-
-    @Override
-    protected void begin(RdbKey key, Kind kind, long count) throws IOException {
-      throw new Enough();
-    }
-  }
-
   private SeedSlots(List<@Nullable Head> heads) {
     this.heads = heads;
   }
@@ -114,20 +83,12 @@ final class SeedSlots {
   }
 
   private static @Nullable Head head(Path file, KeyRing keys) throws IOException {
-    Remarks remarks = new Remarks();
-    boolean hasKeys = false;
-    try (RdbReader reader = RdbReader.open(file, keys, RdbLimits.DEFAULT, ModulePolicy.SKIP)) {
-      reader.read(remarks);
-    } catch (Enough behindTheRemarks) {
-      hasKeys = true;
-    } catch (RdbException | UnsupportedFeatureVersionException e) {
-      throw new IOException(file + ": " + e.getMessage(), e);
-    }
+    FileHead remarks = FileHead.read(file, keys);
     long timeMs = remarks.reader.timeMs();
     if (timeMs < 0) {
       return null;
     }
-    return new Head(remarks.reader.coveredSlots(), timeMs, hasKeys);
+    return new Head(remarks.reader.coveredSlots(), timeMs, remarks.hasKeys);
   }
 
   /** Answers the slots that are in no file. */

@@ -18,6 +18,9 @@ import io.engramdb.node.rdb.SavedStates;
 import io.engramdb.node.rdb.ValueToRdb;
 import io.engramdb.node.shard.EffectCodec;
 import io.engramdb.node.shard.ReplayExecutor;
+import io.engramdb.node.transaction.Messages;
+import io.engramdb.node.transaction.TransactionRecords;
+import io.engramdb.node.transaction.v1.Prepare;
 import io.engramdb.snapshot.archive.ArchiveException;
 import io.engramdb.snapshot.archive.ArchivedRecord;
 import io.engramdb.snapshot.archive.LogArchive;
@@ -136,6 +139,19 @@ public final class ArchiveReplay {
     }
   }
 
+  /** Applies the effects of transactions that other shards have decided. */
+  void complete(List<Prepare> decided) throws IOException {
+    for (Prepare each : decided) {
+      try {
+        replay.apply(each.getWrites().getEffectsList().stream().map(Messages::effectOf).toList());
+      } catch (Invariant.InvariantViolation | RuntimeException e) {
+        throw new IOException(
+            "transaction " + Messages.nameOf(each.getId()) + " can't be applied: " + e.getMessage(),
+            e);
+      }
+    }
+  }
+
   private static void check(RestorePlan plan, Genesis genesis) throws ArchiveException {
     if (!genesis.incarnation().equals(plan.history().incarnation())) {
       throw new ArchiveException("the archived log begins with the record of another history");
@@ -210,6 +226,11 @@ public final class ArchiveReplay {
       // Of several shards that are restored one alone has the say about a slot.
       SnapshotHead.sayTime(replay.lastStampMs(), writer);
       SnapshotHead.saySlots(keyspaces.slots(), writer);
+      TransactionRecords transactions = TransactionRecords.of(keyspaces);
+      if (transactions.hasCommitted()) {
+        // As in a snapshot, they tell a restore that it must align the shards. No seed gets them.
+        SavedStates.write(transactions.name(), transactions.saveRows(), writer);
+      }
       if (pattern == null) {
         SavedStates states = SavedStates.of(keyspaces.states(), ReplicatedState::survivesRestore);
         states.retainRestorable(keyspaces.states());

@@ -11,6 +11,7 @@ import io.engramdb.node.feature.Features;
 import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.shard.CommandSearch;
+import io.engramdb.node.transaction.v1.Prepare;
 import io.engramdb.snapshot.archive.ArchivedRecord;
 import io.engramdb.snapshot.objects.TemporaryFiles;
 import io.engramdb.snapshot.objects.sealed.SealKey;
@@ -91,13 +92,14 @@ public final class PointInTime {
       ReadWatcher watcher,
       Features features)
       throws IOException {
-    return write(store, plan, keyPattern, to, watcher, features, null);
+    return write(store, plan, List.of(), keyPattern, to, watcher, features, null);
   }
 
-  /** The same into a file that is encrypted, if there is a key. */
+  /** The same with decided transactions, into a file that is encrypted if there is a key. */
   static String write(
       SnapshotStore store,
       RestorePlan plan,
+      List<Prepare> decided,
       @Nullable String keyPattern,
       Path to,
       ReadWatcher watcher,
@@ -108,6 +110,7 @@ public final class PointInTime {
     try (ReplayScratch scratch = new ReplayScratch(plan, to.toAbsolutePath().resolveSibling("."))) {
       replay = replay(scratch, features);
       replay.run(store, plan, watcher);
+      replay.complete(decided);
       replay.write(
           to,
           keyPattern == null ? null : GlobPattern.of(keyPattern.getBytes(StandardCharsets.UTF_8)),

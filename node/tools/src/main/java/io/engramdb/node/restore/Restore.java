@@ -1,7 +1,10 @@
 package io.engramdb.node.restore;
 
 import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.checkpoint.FileHead;
 import io.engramdb.node.feature.Features;
+import io.engramdb.node.restore.Alignment.Part;
+import io.engramdb.snapshot.archive.ArchiveException;
 import io.engramdb.snapshot.archive.SegmentHead;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
@@ -11,7 +14,9 @@ import io.engramdb.snapshot.restore.RestorePlanner;
 import io.engramdb.snapshot.restore.RestoreTarget;
 import io.engramdb.snapshot.store.SnapshotStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -96,14 +101,10 @@ public record Restore(RestoreRequest request, KeyRing keys) {
     if (!files.isEmpty()) {
       return RestoreFiles.fetch(files, directory, keys.first(), output);
     }
-    List<Path> restored = new ArrayList<>();
+    List<Path> restored;
     List<StoreUrl> stores = stores(from.getFirst(), output::message);
     try (RestoreSource source = RestoreSource.open(stores)) {
-      for (ClusterPlanner.ShardPlan each : plans(source, output::message)) {
-        Path to = directory.resolve("restored-" + (restored.size() + 1) + ".rdb");
-        output.message("restoring " + fetch(each.store(), each.plan(), to, output));
-        restored.add(to);
-      }
+      restored = fetchShards(source, directory, output);
     }
     SlotSet missing = SeedFile.missingSlots(restored, keys);
     if (!missing.isEmpty()) {
@@ -116,6 +117,75 @@ public record Restore(RestoreRequest request, KeyRing keys) {
     return restored;
   }
 
+  /** Aligns the shards only once a file shows a transaction, so that other clusters pay nothing. */
+  private List<Path> fetchShards(RestoreSource source, Path directory, RestoreProgress output)
+      throws IOException {
+    List<ClusterPlanner.ShardPlan> plans = plans(source, output::message);
+    List<Path> files = new ArrayList<>();
+    for (ClusterPlanner.ShardPlan each : plans) {
+      files.add(fileOf(directory, files.size()));
+      output.message("restoring " + fetch(new Part(each, List.of()), files.getLast(), output));
+      if (source.stores().size() > 1
+          && ClusterCut.recordsOf(FileHead.read(files.getLast(), keys)).hasCommitted()) {
+        return fetchAligned(source, plans, files.size(), directory, output);
+      }
+    }
+    return files;
+  }
+
+  private static Path fileOf(Path directory, int shard) {
+    return directory.resolve("restored-" + (shard + 1) + ".rdb");
+  }
+
+  /** The files of the first plans are fetched, and stay if the alignment does not change them. */
+  private List<Path> fetchAligned(
+      RestoreSource source,
+      List<ClusterPlanner.ShardPlan> plans,
+      int fetched,
+      Path directory,
+      RestoreProgress output)
+      throws IOException {
+    Alignment alignment = new Alignment(source, plans);
+    List<Part> parts;
+    if (request.target() != null) {
+      parts = alignment.align(request.beforeCommand(), output::message);
+    } else {
+      ClusterCut snapshots = alignment.ofSnapshots();
+      if (!snapshots.isConsistent()) {
+        for (int i = 0; i < fetched; i++) {
+          Files.delete(fileOf(directory, i));
+        }
+        return fetchThroughArchive(snapshots.newestSnapshotMs(), directory, output);
+      }
+      parts = plans.stream().map(each -> Part.of(each, snapshots)).toList();
+    }
+    List<Path> files = new ArrayList<>();
+    for (int i = 0; i < parts.size(); i++) {
+      files.add(fileOf(directory, i));
+      if (i >= fetched || !parts.get(i).equals(new Part(plans.get(i), List.of()))) {
+        Files.deleteIfExists(files.getLast());
+        output.message("restoring " + fetch(parts.get(i), files.getLast(), output));
+      }
+    }
+    return files;
+  }
+
+  private List<Path> fetchThroughArchive(long timeMs, Path directory, RestoreProgress output)
+      throws IOException {
+    String problem = "the shards' snapshots lie on different sides of transactions across shards";
+    output.message(problem + ", so the archive brings all to " + Instant.ofEpochMilli(timeMs));
+    try {
+      return new Restore(request.throughArchive(timeMs), keys).fetch(directory, output);
+    } catch (ArchiveException e) {
+      throw new IOException(
+          problem
+              + ". Restore a set from engram snapshot create, which needs no archive, or give"
+              + " --to-time. The archive cannot align these: "
+              + e.getMessage(),
+          e);
+    }
+  }
+
   /** RDB files of other servers that are meant; none if it is a store of snapshots. */
   private List<StoreUrl> files(List<StoreUrl> from, Consumer<String> notes) throws IOException {
     return request.target() != null || request.keyPattern() != null || request.snapshot() != null
@@ -123,9 +193,10 @@ public record Restore(RestoreRequest request, KeyRing keys) {
         : RestoreFiles.resolve(from, notes);
   }
 
-  private String fetch(SnapshotStore store, RestorePlan plan, Path to, RestoreProgress output)
-      throws IOException {
-    if (request.target() == null && request.keyPattern() == null) {
+  private String fetch(Part part, Path to, RestoreProgress output) throws IOException {
+    SnapshotStore store = part.shard().store();
+    RestorePlan plan = part.shard().plan();
+    if (request.target() == null && request.keyPattern() == null && part.decided().isEmpty()) {
       return RestoreSource.fetch(
           store, Objects.requireNonNull(plan.base()), to, keys.first(), output);
     }
@@ -133,7 +204,14 @@ public record Restore(RestoreRequest request, KeyRing keys) {
     long logBytes = plan.segments().stream().mapToLong(SegmentHead::sizeBytes).sum();
     try (RestoreProgress.Meter progress = output.meter("replaying the log", "records", logBytes)) {
       return PointInTime.write(
-          store, plan, request.keyPattern(), to, progress, Features.installed(), keys.first());
+          store,
+          plan,
+          part.decided(),
+          request.keyPattern(),
+          to,
+          progress,
+          Features.installed(),
+          keys.first());
     }
   }
 }

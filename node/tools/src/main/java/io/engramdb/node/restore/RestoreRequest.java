@@ -65,6 +65,12 @@ public record RestoreRequest(
         keyed, snapshot, target, beforeCommand, history, keyPattern, occurrence);
   }
 
+  /** The same keys as of a time, for snapshots that need the archive. */
+  RestoreRequest throughArchive(long timeMs) {
+    RestoreTarget time = new RestoreTarget.Time(timeMs);
+    return new RestoreRequest(urls, null, time, null, null, keyPattern, Occurrence.LAST);
+  }
+
   private static RestoreRequest replay(StoreUrl store, RestoreTarget target) {
     return new RestoreRequest(List.of(store), null, target, null, null, null);
   }
