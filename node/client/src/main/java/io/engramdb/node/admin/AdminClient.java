@@ -11,6 +11,7 @@ import io.engramdb.node.admin.v1.ImportSlotsRequest;
 import io.engramdb.node.admin.v1.LocateVoterRequest;
 import io.engramdb.node.admin.v1.MemberInfo;
 import io.engramdb.node.admin.v1.MemberStatus;
+import io.engramdb.node.admin.v1.PauseTransactionsRequest;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.admin.v1.RecordBackupRequest;
 import io.engramdb.node.admin.v1.RecordOperationRequest;
@@ -168,6 +169,14 @@ public final class AdminClient implements AutoCloseable {
   public boolean recordBackup(long takenMs) {
     RecordBackupRequest request = RecordBackupRequest.newBuilder().setTakenUnixMs(takenMs).build();
     return call(QUERY_TIMEOUT, stub -> stub.recordBackup(request)).getChanged();
+  }
+
+  public void pauseTransactions(Duration duration) {
+    PauseTransactionsRequest request =
+        PauseTransactionsRequest.newBuilder()
+            .setDurationMs(Math.toIntExact(duration.toMillis()))
+            .build();
+    call(QUERY_TIMEOUT, stub -> stub.pauseTransactions(request));
   }
 
   /** Downloads a new snapshot into a file. Returns the first chunk, which has the manifest. */

@@ -12,6 +12,9 @@ public interface SpanningPort {
   /** Whether the cluster can run such requests now. */
   boolean isAvailable();
 
+  /** Keeps new transactions from writing on this shard for so long. 0 ends the pause. */
+  void pause(long durationMs);
+
   /** Starts an admitted command, or the client's transaction if the command is EXEC. */
   SpanningReply begin(CommandSpec spec, Args args, ClientState client);
 }

@@ -12,6 +12,7 @@ import io.engramdb.node.admin.v1.ImportSlotsRequest;
 import io.engramdb.node.admin.v1.LocateVoterRequest;
 import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.admin.v1.OperationResult;
+import io.engramdb.node.admin.v1.PauseTransactionsRequest;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.admin.v1.RecordBackupRequest;
 import io.engramdb.node.admin.v1.RecordOperationRequest;
@@ -110,6 +111,13 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     change(
         reply,
         () -> shard(Permission.RECORD_BACKUP).snapshots().recordBackup(request.getTakenUnixMs()));
+  }
+
+  @Override
+  public void pauseTransactions(
+      PauseTransactionsRequest request, StreamObserver<OperationResult> reply) {
+    long durationMs = Integer.toUnsignedLong(request.getDurationMs());
+    change(reply, () -> shard(Permission.SNAPSHOT).snapshots().pauseTransactions(durationMs));
   }
 
   @Override

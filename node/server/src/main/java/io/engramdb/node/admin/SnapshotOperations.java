@@ -4,6 +4,7 @@ import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.checkpoint.Genesis;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.command.SnapshotStatus;
+import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.durability.DurableShard;
 import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.snapshot.store.SnapshotManifest;
@@ -70,6 +71,18 @@ public record SnapshotOperations(
           Reason.OPERATION_FAILED, "the snapshot failed; see the log of " + status.self().name());
     }
     return snapshots.hasEndedSince(savesBefore);
+  }
+
+  /** Returns false outside cluster mode, where there is nothing to pause. */
+  boolean pauseTransactions(long durationMs) {
+    return invoker.call(
+        () -> {
+          SpanningPort transactions = durable.shard().limits().spanning;
+          if (transactions != null) {
+            transactions.pause(durationMs);
+          }
+          return transactions != null;
+        });
   }
 
   /** A daily snapshot counts because it appears in the store only after it was read back. */

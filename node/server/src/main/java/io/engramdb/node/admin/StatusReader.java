@@ -27,6 +27,7 @@ import io.engramdb.node.command.LoadStatus;
 import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.ShardMember;
 import io.engramdb.node.command.ShardStatus;
+import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.command.Traits;
 import io.engramdb.node.config.MemberSetting;
 import io.engramdb.node.config.MemberSetting.HostPort;
@@ -34,6 +35,7 @@ import io.engramdb.node.engine.ShardSlots.Move;
 import io.engramdb.node.metrics.MetricSource;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
+import io.engramdb.node.transaction.TransactionRecords;
 import io.engramdb.txlog.api.Member;
 import io.engramdb.txlog.ratis.RatisTxLog;
 import java.util.List;
@@ -76,6 +78,8 @@ public record StatusReader(
     String primary = primaryName();
     LoadStatus load = status.loadStatus();
     ArchiveStatus archive = status.archive();
+    SnapshotStatus snapshots = status.snapshots();
+    TransactionRecords transactions = TransactionRecords.of(shard.keyspaces());
     MemberStatus.Builder result =
         ofProcess()
             .setShardId(own.id())
@@ -98,6 +102,10 @@ public record StatusReader(
             .setArchiveState(archive.word())
             .setArchiveLagMs(archive.lagMs())
             .setVerifiedBackupUnixMs(status.snapshotStore().newestMs())
+            .setSnapshotRunning(snapshots.running())
+            .setSnapshotUnixMs(Math.max(snapshots.startedMs(), snapshots.lastSavedMs()))
+            .setOpenTransactions(transactions.openCount())
+            .setHasCommittedTransactions(transactions.hasCommitted())
             .setCatalog(catalog());
     Set<String> unheard = silent.get();
     for (MemberSetting member : members.get()) {

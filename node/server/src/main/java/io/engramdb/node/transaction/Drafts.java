@@ -36,6 +36,9 @@ final class Drafts {
   /** After this time a waiting call is answered, so that a dead coordinator is noticed. */
   static final long CALL_WAIT_MS = 1_000;
 
+  /** A pause ends before the requests that it holds give up. */
+  private static final long MAX_PAUSE_MS = LockedKeys.MAX_WAIT_MS - 1_000;
+
   private static final long SILENCE_MS = 2_000;
   private static final long POLL_MS = 5;
   private static final int MAX_PREFETCHES = 3;
@@ -51,6 +54,7 @@ final class Drafts {
   private final Set<Draft> waiting = new TreeSet<>(Draft.OLDEST_FIRST);
   private boolean wakeScheduled;
   private boolean pollScheduled;
+  private long pausedUntilMs = Long.MIN_VALUE;
 
   /** Tasks that will let waiting calls try again. Until then, new calls wait too. */
   private int grantsScheduled;
@@ -67,6 +71,15 @@ final class Drafts {
 
   int waitingCount() {
     return waiting.size();
+  }
+
+  /** Writes wait, and drafts that have written are lost. Prepared transactions still end. */
+  void pause(long durationMs) {
+    pausedUntilMs = host.clockMs() + Math.min(durationMs, MAX_PAUSE_MS);
+  }
+
+  private boolean isPaused() {
+    return shard.limits().dataStill || host.clockMs() < pausedUntilMs;
   }
 
   CompletableFuture<Reply> execute(Request request) {
@@ -115,7 +128,7 @@ final class Drafts {
       return null;
     }
     table.close(draft);
-    boolean paused = shard.limits().dataStill && draft.writes.getEffectsCount() > 0;
+    boolean paused = isPaused() && draft.writes.getEffectsCount() > 0;
     boolean valid =
         takesPart()
             && !paused
@@ -219,7 +232,7 @@ final class Drafts {
       if (spec != null) {
         client.database = part.database();
         if (!shard.admits(spec, client)
-            || (part.writes() && shard.limits().dataStill)
+            || (part.writes() && isPaused())
             || shard.heldKeys().throttles(spec, part.args(), client.database)) {
           return false;
         }

@@ -86,6 +86,11 @@ public final class Transactions implements SpanningPort {
   }
 
   @Override
+  public void pause(long durationMs) {
+    drafts.pause(durationMs);
+  }
+
+  @Override
   public SpanningReply begin(CommandSpec spec, Args args, ClientState client) {
     return requests.begin(spec, args, client);
   }

@@ -87,7 +87,12 @@ public record ObservedShard(
     return primaryStatus().getCatalog().getActive();
   }
 
+  /** Other shards take a removed coordinator's transactions for aborted, so it must have none. */
   boolean isDrained() {
-    return primary().isPresent() && slots.isEmpty() && moving.isEmpty();
+    return primary().isPresent() && slots.isEmpty() && moving.isEmpty() && !hasOpenTransactions();
+  }
+
+  boolean hasOpenTransactions() {
+    return primaryStatus().getOpenTransactions() > 0;
   }
 }

@@ -1,8 +1,10 @@
 package io.engramdb.node.orchestration.local;
 
 import io.engramdb.node.admin.AdminException;
+import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.orchestration.ClusterBackup;
 import io.engramdb.node.orchestration.Progress;
+import io.engramdb.node.orchestration.TransactionPause;
 import io.engramdb.node.orchestration.WritePause;
 import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.snapshot.objects.StoreUrl;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * killed.
  */
 record ClusterStop(ClusterDirectory files, ClusterFile cluster, Progress progress) {
+  private static final Duration TRANSACTION_LIMIT = Duration.ofSeconds(15);
 
   LocalCluster.Stopped withSnapshot(
       @Nullable StoreUrl store, Duration snapshotLimit, Duration limit) {
@@ -37,6 +40,10 @@ record ClusterStop(ClusterDirectory files, ClusterFile cluster, Progress progres
   private void snapshot(@Nullable StoreUrl store, Duration limit) {
     LocalAccess access = new LocalAccess(files);
     try {
+      // A prepared transaction ends despite the pause, and must not do so between two snapshots.
+      if (store == null && !TransactionPause.awaitOpenOnes(access, TRANSACTION_LIMIT)) {
+        throw new AdminException(Reason.BUSY, "a transaction across shards has not ended");
+      }
       for (ShardEntry shard : cluster.currentShards()) {
         long index = WritePause.awaitCommit(dataNodes(cluster.membersOf(shard)));
         if (store == null) {
