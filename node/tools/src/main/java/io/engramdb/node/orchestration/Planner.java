@@ -97,6 +97,9 @@ final class Planner {
       steps.add(new Step.MoveSlots(names.get(move.from()), names.get(move.to()), move.slots()));
     }
     for (String name : names.subList(count, names.size()).reversed()) {
+      if (ShardView.named(ranked, name).observed().hasOpenTransactions()) {
+        steps.add(RepairPlan.awaitTransactions(name));
+      }
       steps.add(new Step.RetireShard(name));
       steps.add(new Step.RemoveShard(name));
     }

@@ -45,11 +45,18 @@ final class RepairPlan {
     if (shard.phase() == Phase.DELETING || shard.observed().isDrained()) {
       return new Step.RemoveShard(shard.name());
     }
+    if (shard.observed().slots().isEmpty() && shard.observed().hasOpenTransactions()) {
+      return awaitTransactions(shard.name());
+    }
     return shards.stream()
         .filter(home -> home.isHome() && shard.hasPrimary() && shard.observed().moving().isEmpty())
         .findFirst()
         .<Step>map(home -> new Step.MoveSlots(shard.name(), home.name(), shard.observed().slots()))
         .orElse(new Step.Wait(shard.name() + " has not confirmed that it is empty"));
+  }
+
+  static Step awaitTransactions(String shard) {
+    return new Step.Wait(shard + " is finishing transactions across shards");
   }
 
   private static boolean shouldStart(Goal goal, ShardView shard, Member member) {

@@ -87,6 +87,7 @@ final class ModelCluster implements Provisioner, ClusterAccess {
 
   int failingTransfers;
   int awaitedReaders;
+  int openTransactions;
   RegionStatus region = RegionStatus.getDefaultInstance();
 
   private Goal.Layout layout;
@@ -184,6 +185,7 @@ final class ModelCluster implements Provisioner, ClusterAccess {
         MemberStatus.newBuilder()
             .setPid(node.starts)
             .setAwaitedReaders(primary ? 0 : awaitedReaders)
+            .setOpenTransactions(openTransactions)
             .setLoadedBytes(loadedBytes == null ? 0 : loadedBytes)
             .setRegion(region)
             .setMaxMemoryBytes(maxMemoryBytes)

@@ -222,6 +222,22 @@ class ReconcilerTest {
   }
 
   @Test
+  void aShardWithoutSlotsStaysWhileItHasTransactions() {
+    ModelCluster model = new ModelCluster(layout("2 2 20"));
+    model.openTransactions = 1;
+    Reconciler reconciler = reconciler(model);
+    Goal goal = model.desire(layout("1 2 20"));
+    for (int i = 0; i < 100; i++, nanos += 1_000_000_000) {
+      reconciler.advance(goal);
+    }
+    ModelCluster.Group drained = List.copyOf(model.groups.values()).getLast();
+    assertEquals(List.of(SlotSet.NONE, true), List.of(drained.slots, drained.inCatalog));
+    assertTrue(reconciler.obstacle().contains("finishing transactions"), reconciler.obstacle());
+    model.openTransactions = 0;
+    assertReaches(model, "1 2 20");
+  }
+
+  @Test
   void aDrainedShardStaysForOtherRegionsAndAnAbsentOneEndsTheWait() {
     ModelCluster model = new ModelCluster(layout("2 2 20"));
     RegionStatus.Builder region = RegionStatus.newBuilder().setKeepsLog(true);
