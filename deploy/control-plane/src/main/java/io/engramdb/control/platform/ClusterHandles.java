@@ -32,6 +32,13 @@ public final class ClusterHandles {
                 cluster, platform, new NodeNaming(resources, cluster.name()), callerText));
   }
 
+  /** Brings the archive of a cluster up to the present, if it serves. */
+  public void archive(Cluster cluster) {
+    if (topology(cluster).isServing()) {
+      of(cluster).driver().archive();
+    }
+  }
+
   /** Returns the last observation of a running cluster, and makes one if there is none yet. */
   public Topology topology(Cluster cluster) {
     if (!cluster.isRunning()) {

@@ -8,6 +8,7 @@ import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.Operation;
 import io.engramdb.control.model.Resources;
 import io.engramdb.control.model.RestoreSource;
+import io.engramdb.control.model.Snapshot;
 import io.engramdb.control.platform.ClusterHandles;
 import io.engramdb.node.restore.RestoreRequest;
 import io.engramdb.snapshot.objects.StoreUrl;
@@ -91,8 +92,7 @@ public record Restores(
       RestoreRequest seed =
           switch (source) {
             case RestoreSource.NamedSnapshot named ->
-                RestoreRequest.of(
-                    List.of(staging.snapshot(resources.snapshots().get(named.name()))));
+                fromSnapshot(resources.snapshots().get(named.name()), staging);
             case RestoreSource.RdbFiles files ->
                 RestoreRequest.of(
                     staging.files(files.locations().stream().map(this::locate).toList()));
@@ -142,11 +142,15 @@ public record Restores(
         cluster.site().dataKeyFile());
   }
 
+  private RestoreRequest fromSnapshot(Snapshot snapshot, Staging staging) throws IOException {
+    RestoreRequest repair =
+        snapshot.automated() ? new WholeSnapshots(handles).repair(snapshot) : null;
+    return repair != null ? repair : RestoreRequest.of(List.of(staging.snapshot(snapshot)));
+  }
+
   private RestoreRequest fromArchive(RestoreSource.PointInTime point) {
     Cluster origin = resources.clusters().get(point.cluster());
-    if (handles.topology(origin).isServing()) {
-      handles.of(origin).driver().archive();
-    }
+    handles.archive(origin);
     StoreUrl store = StoreUrl.parse(origin.site().backupStore());
     return point.time() == null
         ? RestoreRequest.newest(store)

@@ -140,8 +140,10 @@ public record SnapshotController(
               "The copy of snapshot " + copy.source() + " to " + snapshot.name(),
               deadline,
               () ->
-                  SnapshotParts.copy(
-                      resources.snapshots().get(copy.source()), StoreUrl.parse(snapshot.store())));
+                  new WholeSnapshots(handles)
+                      .copy(
+                          resources.snapshots().get(copy.source()),
+                          StoreUrl.parse(snapshot.store())));
       case Snapshot.Export export ->
           finish(
               snapshot,
@@ -211,13 +213,13 @@ public record SnapshotController(
   }
 
   private List<Snapshot.Part> export(Snapshot snapshot, Snapshot.Export export) throws IOException {
-    Map<StoreUrl, Snapshot.Part> missing = new LinkedHashMap<>();
+    Map<StoreUrl, Integer> missing = new LinkedHashMap<>();
     for (int i = 0; i < snapshot.parts().size(); i++) {
       StoreUrl target =
           stores.s3Object(export.bucket(), export.prefix() + "-" + Topology.shardName(i) + ".rdb");
       try (ObjectStore bucket = ObjectStores.open(target.parent())) {
         if (bucket.find(target.lastName()) == null) {
-          missing.put(target, snapshot.parts().get(i));
+          missing.put(target, i);
         } else if (!export.started()) {
           throw new IOException(target + " already exists");
         }
@@ -226,12 +228,17 @@ public record SnapshotController(
     resources
         .snapshots()
         .put(snapshot.begin(new Snapshot.Export(export.bucket(), export.prefix(), true)));
-    for (Map.Entry<StoreUrl, Snapshot.Part> each : missing.entrySet()) {
-      try (SnapshotStore store =
-          SnapshotParts.open(StoreUrl.parse(snapshot.store()), each.getValue().folder())) {
-        exportPart(store, store.get(each.getValue().path()), each.getKey());
-      }
-    }
+    new WholeSnapshots(handles)
+        .read(
+            snapshot,
+            (root, parts) -> {
+              for (Map.Entry<StoreUrl, Integer> each : missing.entrySet()) {
+                Snapshot.Part part = parts.get(each.getValue());
+                try (SnapshotStore store = SnapshotParts.open(root, part.folder())) {
+                  exportPart(store, store.get(part.path()), each.getKey());
+                }
+              }
+            });
     return snapshot.parts();
   }
 
