@@ -42,6 +42,7 @@ public record Host(
   boolean isAvailable() {
     return shard.keyspaces().features().current().supportsTransactions()
         && !shard.recordsOperations()
+        && !shard.admission().isIncomplete()
         && shards.mayCall();
   }
 

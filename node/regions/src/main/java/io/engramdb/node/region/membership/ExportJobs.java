@@ -102,6 +102,9 @@ final class ExportJobs {
     if (slots.isEmpty() || request.getExportOffset() > 0) {
       throw Membership.tryAgain("the slots or their primary have changed");
     }
+    if (local.hasPrepares()) {
+      throw Membership.tryAgain("a transaction across shards has yet to end");
+    }
     if (jobs.size() >= MAX_JOBS || host.storage().isShort()) {
       throw Membership.tryAgain(
           host.storage().isShort() ? "the disk is nearly full" : "too many exports");

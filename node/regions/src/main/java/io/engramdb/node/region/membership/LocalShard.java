@@ -7,6 +7,7 @@ import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.journal.RegionJournal;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
+import io.engramdb.node.transaction.TransactionRecords;
 import org.jspecify.annotations.Nullable;
 
 /** This node's shard and its committed group. Shard thread only. */
@@ -54,6 +55,14 @@ final class LocalShard {
     if (!isPrimary()) {
       throw Membership.tryAgain("the primary of a shard is changing");
     }
+  }
+
+  /**
+   * Whether a transaction across shards may still write here. No journal records its effects, and
+   * none is prepared once the shard has a group.
+   */
+  boolean hasPrepares() {
+    return TransactionRecords.of(keyspaces()).hasPrepares();
   }
 
   SlotSet ownedSlots() {

@@ -75,7 +75,9 @@ final class RegionCopy {
         if (shard.getKeys() > 0) {
           throw Membership.tryAgain("the cluster is not empty");
         }
-        if (shard.getMovesSlots() || !shard.getGroup().equals(group.withoutPasswords().encode())) {
+        if (shard.getMovesSlots()
+            || shard.getHasPrepares()
+            || !shard.getGroup().equals(group.withoutPasswords().encode())) {
           throw Membership.tryAgain("another shard is not ready");
         }
       }

@@ -42,6 +42,7 @@ record ShardReporter(LocalShard local, Links links, Supplier<String> problem) {
             .setKeys(local.keyspaces().keyCount())
             .setUnsupportedKeys(unsupportedKeys())
             .setMovesSlots(slots.leaving() != null || slots.arriving() != null)
+            .setHasPrepares(local.hasPrepares())
             .setFollowsSource(local.keyspaces().source().exists())
             .putAllTerms(LinkTerms.of(local.host()));
     RegionGroup group = local.group();
