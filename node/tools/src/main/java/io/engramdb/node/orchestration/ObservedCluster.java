@@ -9,9 +9,12 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.PrimitiveIterator;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * A cluster at one moment.
@@ -100,11 +103,20 @@ public record ObservedCluster(List<ObservedShard> shards, SlotSet unknownSlots) 
     return names;
   }
 
-  /** Numbers the shard ids as the members' names do, or by position if those are ambiguous. */
+  /**
+   * Numbers the shard ids as the members' names do, or by position if those are ambiguous. A shard
+   * whose members are unknown gets the lowest free number.
+   */
   Map<String, Integer> numbers() {
-    boolean named = shards.stream().map(ObservedShard::number).distinct().count() == shards.size();
+    List<Integer> stated =
+        shards.stream().map(ObservedShard::number).filter(n -> n != ObservedShard.UNNAMED).toList();
+    Set<Integer> taken = Set.copyOf(stated).size() == stated.size() ? Set.copyOf(stated) : Set.of();
+    PrimitiveIterator.OfInt free =
+        IntStream.iterate(1, n -> n + 1).filter(n -> !taken.contains(n)).iterator();
     Map<String, Integer> numbers = new LinkedHashMap<>();
-    shards.forEach(shard -> numbers.put(shard.id(), named ? shard.number() : numbers.size() + 1));
+    for (ObservedShard shard : shards) {
+      numbers.put(shard.id(), taken.contains(shard.number()) ? shard.number() : free.nextInt());
+    }
     return numbers;
   }
 }

@@ -31,9 +31,12 @@ public record ObservedShard(
           .thenComparingInt(ObservedShard::firstSlot)
           .thenComparing(ObservedShard::id);
 
+  /** The number of a shard none of whose members has answered. */
+  static final int UNNAMED = Integer.MAX_VALUE;
+
   int number() {
     String name = members.isEmpty() ? "" : members.getFirst().info().getName();
-    return ShardNames.numberIn(name).orElse(name.isEmpty() ? Integer.MAX_VALUE : 1);
+    return ShardNames.numberIn(name).orElse(name.isEmpty() ? UNNAMED : 1);
   }
 
   private int firstSlot() {
