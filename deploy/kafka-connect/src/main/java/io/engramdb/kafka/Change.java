@@ -122,6 +122,11 @@ record Change(
     return Nodes.text(event.get("batch"));
   }
 
+  @Nullable String transaction() {
+    Object id = event.get("transaction");
+    return id == null ? null : Nodes.text(id);
+  }
+
   String cause() {
     return omitted && key != null ? RESET : Nodes.text(event.get("cause"));
   }

@@ -35,6 +35,7 @@ final class Records {
           .field("command", SchemaBuilder.array(Schema.BYTES_SCHEMA).optional().build())
           .field("value", VALUE)
           .field("value_omitted", Schema.OPTIONAL_BOOLEAN_SCHEMA)
+          .field("transaction", Schema.OPTIONAL_STRING_SCHEMA)
           .build();
 
   static final Schema HEARTBEAT =
@@ -87,7 +88,8 @@ final class Records {
               .put("slots", change.slots())
               .put("command", change.command())
               .put("value", current)
-              .put("value_omitted", omitted ? true : null);
+              .put("value_omitted", omitted ? true : null)
+              .put("transaction", change.transaction());
       records.add(
           new SourceRecord(
               partition,

@@ -1,6 +1,7 @@
 package io.engramdb.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.HashMap;
@@ -55,6 +56,16 @@ class ChangeTest {
         assertTrue(ranges.get(SlotRange.indexOf(slot, count)).contains(slot));
       }
     }
+  }
+
+  @Test
+  void everyKeyOfAnEventHasItsTransaction() {
+    Map<String, Object> event = new HashMap<>(event("a b", "DEL a b"));
+    assertNull(Change.of(event, ALL, List.of(ALL)).get(0).transaction());
+    event.put("transaction", Nodes.bytes("s-1-7"));
+    assertEquals(
+        List.of("s-1-7", "s-1-7"),
+        Change.of(event, ALL, List.of(ALL)).stream().map(Change::transaction).toList());
   }
 
   @Test

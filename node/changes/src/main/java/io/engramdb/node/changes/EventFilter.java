@@ -144,6 +144,7 @@ final class EventFilter implements ScanOutput {
       announcedIndex = index;
       beginRecord(index, timeMs);
     }
+    out.labelWith(effects.transactionId(position));
     int database = effects.database();
     Args command = effect;
     if (InsertionRuns.isLateEntry(effect) && shows(effect, 1, database)) {

@@ -51,6 +51,7 @@ final class EventWriter {
   private static final byte[] COMMAND = bulks("command");
   private static final byte[] SLOT = bulks("slot");
   private static final byte[] SLOTS = bulks("slots");
+  private static final byte[] NO_FIELD = {};
   private static final byte[] LINE_END = {'\r', '\n'};
 
   private final String shard;
@@ -71,6 +72,9 @@ final class EventWriter {
   private byte[] idPrefix = {};
   private byte[] timeField = {};
   private long batch;
+
+  /** The last field of the current events; empty unless they belong to a transaction. */
+  private byte[] transactionField = NO_FIELD;
 
   EventWriter(String shard, boolean resp3, CallMemory memory) {
     this.shard = shard;
@@ -104,6 +108,11 @@ final class EventWriter {
     batch = position;
   }
 
+  /** Sets the transaction across shards that the next events with keys belong to, if any. */
+  void labelWith(@Nullable String transaction) {
+    transactionField = transaction == null ? NO_FIELD : bulks("transaction", transaction);
+  }
+
   /**
    * Writes an event whose keys are the words at the first {@code keyCount} places.
    *
@@ -119,7 +128,8 @@ final class EventWriter {
       List<Replacement> replacements,
       int[] places,
       int keyCount) {
-    head(inOneSlot ? FIELDS + 1 : FIELDS, position, database, cause);
+    int optionalFields = (inOneSlot ? 1 : 0) + (transactionField.length > 0 ? 1 : 0);
+    head(FIELDS + optionalFields, position, database, cause);
     line('*', keyCount);
     for (int i = 0; i < keyCount; i++) {
       bulk(command.array(), command.offset(places[i]), command.length(places[i]));
@@ -129,6 +139,7 @@ final class EventWriter {
       append(SLOT, 0, SLOT.length);
       line(':', DatabaseSlots.of(database));
     }
+    append(transactionField, 0, transactionField.length);
   }
 
   void keyless(long position, int database, EventCause cause, Args command, SlotSet slots) {

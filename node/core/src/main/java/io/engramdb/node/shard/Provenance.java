@@ -1,6 +1,7 @@
 package io.engramdb.node.shard;
 
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Why an effect was logged, and where it came from. Records that were written before {@code
@@ -17,6 +18,8 @@ public record Provenance(Cause cause, String origin) {
 
   /** The removal of keys whose slots this shard does not own. */
   public static final Provenance SLOT_CLEANUP = new Provenance(Cause.SLOT_MOVE, "");
+
+  private static final String TRANSACTION = "transaction:";
 
   /** The codes are stored in the log. A new cause needs a new feature version. */
   public enum Cause {
@@ -59,7 +62,14 @@ public record Provenance(Cause cause, String origin) {
 
   /** One shard's part of the transaction across shards that has this id. */
   public static Provenance transaction(String id) {
-    return new Provenance(Cause.CLIENT, "transaction:" + id);
+    return new Provenance(Cause.CLIENT, TRANSACTION + id);
+  }
+
+  /** The id that {@link #transaction} was given, or null. */
+  public @Nullable String transactionId() {
+    return cause == Cause.CLIENT && origin.startsWith(TRANSACTION)
+        ? origin.substring(TRANSACTION.length())
+        : null;
   }
 
   /** Effects that REPLICAOF copies from this server. */

@@ -24,7 +24,7 @@ public final class RecordBatches {
   private int count;
   private int[] offsets = new int[INITIAL_EFFECTS];
   private int[] batchEnds = new int[INITIAL_EFFECTS];
-  private Cause[] causes = new Cause[INITIAL_EFFECTS];
+  private Provenance[] provenances = new Provenance[INITIAL_EFFECTS];
 
   /** Whether a DATA record begins with a batch, rather than continuing a split one. */
   public static boolean beginsBatch(byte[] record) {
@@ -111,7 +111,7 @@ public final class RecordBatches {
       } else if (item == Item.BRACKET) {
         Arrays.fill(batchEnds, count - scanner.span(), count, count);
       } else {
-        Arrays.fill(causes, count - scanner.span(), count, scanner.provenance().cause());
+        Arrays.fill(provenances, count - scanner.span(), count, scanner.provenance());
       }
       offset = scanner.offset();
     }
@@ -121,11 +121,11 @@ public final class RecordBatches {
     if (count == offsets.length) {
       offsets = Arrays.copyOf(offsets, 2 * count);
       batchEnds = Arrays.copyOf(batchEnds, 2 * count);
-      causes = Arrays.copyOf(causes, 2 * count);
+      provenances = Arrays.copyOf(provenances, 2 * count);
     }
     offsets[count] = offset;
     batchEnds[count] = count + 1;
-    causes[count++] = Cause.CLIENT;
+    provenances[count++] = Provenance.CLIENT;
   }
 
   public int count() {
@@ -147,7 +147,12 @@ public final class RecordBatches {
   }
 
   public Cause cause(int effect) {
-    return causes[effect];
+    return provenances[effect].cause();
+  }
+
+  /** The id of the transaction across shards that an effect belongs to, or null. */
+  public @Nullable String transactionId(int effect) {
+    return provenances[effect].transactionId();
   }
 
   /** Returns an effect's command, which is valid until the next call. */

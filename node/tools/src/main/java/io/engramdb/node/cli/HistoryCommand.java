@@ -98,16 +98,22 @@ final class HistoryCommand implements Callable<Integer> {
       fields.put("db", change.database());
       fields.put("cause", change.cause());
       fields.put("command", change.command());
+      if (change.transaction() != null) {
+        fields.put("transaction", change.transaction());
+      }
       out.json(fields);
       return;
     }
     out.text(
-        "%s  %-8s  %s%s"
+        "%s  %-8s  %s%s%s"
             .formatted(
                 TIME.format(Instant.ofEpochMilli(change.timeMs())),
                 change.cause(),
                 change.database() == options.database ? "" : "(db " + change.database() + ") ",
-                commandLine(change.command())));
+                commandLine(change.command()),
+                change.transaction() == null
+                    ? ""
+                    : "  (transaction " + change.transaction() + ")"));
   }
 
   /** The log has a command's name as the client typed it, unless the node rewrote the command. */

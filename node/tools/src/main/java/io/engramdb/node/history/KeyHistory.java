@@ -15,11 +15,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyHistory {
 
-  /** One logged command that changed the key, or a flush or swap of its database. */
-  public record Change(long timeMs, String cause, int database, List<byte[]> command) {
+  /**
+   * One logged command that changed the key, or a flush or swap of its database.
+   *
+   * @param transaction the id of its transaction across shards, if any
+   */
+  public record Change(
+      long timeMs, String cause, int database, List<byte[]> command, @Nullable String transaction) {
     static Change of(long timeMs, Effect effect) {
       String cause = effect.provenance().cause().name().toLowerCase(Locale.ROOT);
-      return new Change(timeMs, cause, effect.database(), List.of(effect.words()));
+      String transaction = effect.provenance().transactionId();
+      return new Change(timeMs, cause, effect.database(), List.of(effect.words()), transaction);
     }
   }
 
