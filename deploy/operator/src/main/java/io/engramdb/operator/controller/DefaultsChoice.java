@@ -19,11 +19,15 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record DefaultsChoice(OperatorSettings settings, ClusterSpec spec, Supplier<List<Node>> nodes) {
   Defaults forNewCluster() {
+    // Another image may lack the directive, and a restore may continue a cluster without it.
+    boolean atomicMultiKey =
+        spec.restore() == null && (spec.image().isEmpty() || spec.image().equals(settings.image()));
     return new Defaults(
         canSelectArchitecture(nodes.get()) ? settings.architecture() : "",
         settings.platformUserIds(),
         true,
-        true);
+        true,
+        atomicMultiKey);
   }
 
   /**
@@ -38,7 +42,8 @@ record DefaultsChoice(OperatorSettings settings, ClusterSpec spec, Supplier<List
         restarts ? architecture(kept.architecture(), machines) : kept.architecture(),
         kept.platformUserIds(),
         kept.keepsClientAddresses() || !spec.network().equals(before.spec().network()),
-        kept.largeHeap() || !spec.size().memory().equals(before.spec().size().memory()));
+        kept.largeHeap() || !spec.size().memory().equals(before.spec().size().memory()),
+        kept.atomicMultiKey());
   }
 
   /** A member's volume may be tied to its machine, which must therefore remain eligible. */

@@ -1,5 +1,6 @@
 package io.engramdb.operator.inventory;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -11,10 +12,15 @@ import org.jspecify.annotations.NullMarked;
  * @param keepsClientAddresses whether address ranges in {@code allowFrom} shape the endpoint's
  *     Service
  * @param largeHeap whether a derived heap may take more than two thirds of the memory
+ * @param atomicMultiKey whether that directive is on. Omitted if off, for earlier operators
  */
 @NullMarked
 public record Defaults(
-    String architecture, boolean platformUserIds, boolean keepsClientAddresses, boolean largeHeap) {
+    String architecture,
+    boolean platformUserIds,
+    boolean keepsClientAddresses,
+    boolean largeHeap,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean atomicMultiKey) {
   /** The behaviour of the operators that stored no defaults. */
-  public static final Defaults ORIGINAL = new Defaults("", false, false, false);
+  public static final Defaults ORIGINAL = new Defaults("", false, false, false, false);
 }

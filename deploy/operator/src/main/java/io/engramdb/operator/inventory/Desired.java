@@ -43,7 +43,7 @@ public record Desired(ClusterSpec spec, String image, List<String> zones, Defaul
   }
 
   public Parameters parameters() {
-    return Parameters.of(spec);
+    return Parameters.of(spec, defaults);
   }
 
   public DataCapacity capacity() {

@@ -18,10 +18,12 @@ import java.util.regex.Pattern;
  *
  * @param clusterWide applied with CONFIG SET
  * @param perNode applied with a restart
+ * @param defaults where this cluster's pods differ from a server's defaults
  */
-public record Parameters(Map<String, String> clusterWide, Map<String, String> perNode) {
-  /** Where pods differ from a server's defaults. Sentinel clients must survive a scale-out. */
-  public static final Map<String, String> DEFAULTS = Map.of("sentinel-use-endpoint", "yes");
+public record Parameters(
+    Map<String, String> clusterWide, Map<String, String> perNode, Map<String, String> defaults) {
+  /** Sentinel clients must survive a scale-out. */
+  private static final Map<String, String> DEFAULTS = Map.of("sentinel-use-endpoint", "yes");
 
   private static final ConfigTable TABLE = ConfigTable.standard();
 
@@ -35,8 +37,11 @@ public record Parameters(Map<String, String> clusterWide, Map<String, String> pe
               + "|protected-mode|rename-command|replicaof|logfile|unixsocket|databases"
               + "|managed-by-.*");
 
-  static Parameters of(ClusterSpec spec) {
-    Parameters result = new Parameters(new TreeMap<>(), new TreeMap<>());
+  static Parameters of(ClusterSpec spec, Defaults chosen) {
+    Parameters result = new Parameters(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(DEFAULTS));
+    if (chosen.atomicMultiKey()) {
+      result.defaults.put("atomic-multi-key", "yes");
+    }
     new TreeMap<>(spec.parameters())
         .forEach(
             (key, value) -> {
@@ -86,6 +91,6 @@ public record Parameters(Map<String, String> clusterWide, Map<String, String> pe
   /** Returns the spec's value or the default. */
   public String value(String name) {
     return clusterWide.getOrDefault(
-        name, perNode.getOrDefault(name, DEFAULTS.getOrDefault(name, find(name).initial())));
+        name, perNode.getOrDefault(name, defaults.getOrDefault(name, find(name).initial())));
   }
 }

@@ -51,7 +51,7 @@ public final class SpecCheck {
     require(
         spec.pod().userIds().matches("|Fixed|Platform"), "pod.userIds must be Fixed or Platform");
     network(spec.network());
-    Parameters.of(spec).checkTogether();
+    Parameters.of(spec, Defaults.ORIGINAL).checkTogether();
     users(spec.users());
     ClusterSpec.Backup backup = spec.backup();
     if (backup != null) {

@@ -9,13 +9,11 @@ import io.engramdb.operator.api.Ports;
 import io.engramdb.operator.inventory.Inventory;
 import io.engramdb.operator.inventory.MemberEntry;
 import io.engramdb.operator.inventory.NodeSize;
-import io.engramdb.operator.inventory.Parameters;
 import io.engramdb.operator.inventory.Roster;
 import io.engramdb.operator.inventory.ShardEntry;
 import io.engramdb.snapshot.objects.StoreUrl;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.TreeMap;
 
 /** The configuration file of a member. It holds no secrets, since it is part of the pod. */
 public record MemberConfiguration(Inventory inventory, MemberEntry member) {
@@ -98,7 +96,7 @@ public record MemberConfiguration(Inventory inventory, MemberEntry member) {
         .set("metrics-port", Ports.METRICS)
         .maxMemory(size.heapBytes(), size.flashBytes() > 0)
         .set("include", ADMIN.resolve(LOGIN_FILE))
-        .setAll(new TreeMap<>(Parameters.DEFAULTS));
+        .setAll(inventory.desired().parameters().defaults());
     if (size.flashBytes() > 0) {
       lines.set("flash-size", size.flashBytes()).set("flash-dir", FLASH);
     }

@@ -35,7 +35,8 @@ class OperatorUpgradeTest {
   @Test
   void newClusterSelectsTheImagesCpuUnlessItsSpecChoosesAnother() {
     assertEquals(
-        new Defaults("amd64", true, true, true), choice("", "amd64", "arm64").forNewCluster());
+        new Defaults("amd64", true, true, true, true),
+        choice("", "amd64", "arm64").forNewCluster());
     assertEquals("amd64", choice("").forNewCluster().architecture());
     assertEquals("", choice("", "arm64").forNewCluster().architecture());
     assertEquals(
@@ -44,14 +45,25 @@ class OperatorUpgradeTest {
   }
 
   @Test
+  void onlyANewClusterOfThisImageGetsAtomicMultiKey() {
+    Defaults chosen = choice("image: 'engram:2'").forNewCluster();
+    Desired created = new Desired(earlier.spec(), "engram:2", List.of(), chosen);
+    assertEquals("yes", created.parameters().value("atomic-multi-key"));
+    assertEquals("no", earlier.parameters().value("atomic-multi-key"));
+    assertTrue(choice("").forRunningCluster(created, "engram:3", Set.of()).atomicMultiKey());
+    assertFalse(choice("image: 'engram:1'").forNewCluster().atomicMultiKey());
+    assertFalse(choice("restore: {from: ['s3://backups/shop']}").forNewCluster().atomicMultiKey());
+  }
+
+  @Test
   void runningClusterChangesOnlyWithARestartThatIsDueAnyway() {
     DefaultsChoice mixed = choice("", "amd64", "arm64");
     assertEquals(Defaults.ORIGINAL, mixed.forRunningCluster(earlier, "engram:1", Set.of("amd64")));
     assertEquals(
-        new Defaults("amd64", false, false, false),
+        new Defaults("amd64", false, false, false, false),
         mixed.forRunningCluster(earlier, "engram:2", Set.of("amd64")));
     assertEquals(
-        new Defaults("", false, true, false),
+        new Defaults("", false, true, false, false),
         choice("network: {endpointServiceType: NodePort}")
             .forRunningCluster(earlier, "engram:1", Set.of("amd64")));
   }

@@ -18,8 +18,10 @@ import org.junit.jupiter.api.Test;
 class InventoryTest {
   @Test
   void anEarlierOperatorFindsNoUnknownFields() {
-    Inventory inventory = SampleClusters.planned("", new Defaults("arm64", true, true, true));
+    Inventory inventory =
+        SampleClusters.planned("", new Defaults("arm64", true, true, true, false));
     assertEquals(inventory, Inventory.decode(inventory.encode()));
+    assertEquals(-1, inventory.encode().toString().indexOf("atomicMultiKey"));
     String text = inventory.encode().getOrDefault(Inventory.KEY, "");
     assertEquals(Defaults.ORIGINAL, Inventory.decode(text).desired().defaults());
     for (String field :

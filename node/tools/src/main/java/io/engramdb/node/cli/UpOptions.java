@@ -273,11 +273,7 @@ final class UpOptions {
 
   /** The directive's own default stays Redis 7.2, so that an upgrade changes no cluster. */
   private static ClusterSettings withIdentity(ClusterSettings settings) {
-    Map<String, String> all = new TreeMap<>(settings.directives());
-    if (all.keySet().stream().noneMatch(ServerIdentity.DIRECTIVE::equalsIgnoreCase)) {
-      all.put(ServerIdentity.DIRECTIVE, ServerIdentity.REDIS_8_8.setting());
-    }
-    return settings.toBuilder().directives(all).build();
+    return settings.withDefault(ServerIdentity.DIRECTIVE, ServerIdentity.REDIS_8_8.setting());
   }
 
   /** Applies the options that may differ from those of an existing cluster. */

@@ -14,7 +14,11 @@ import io.engramdb.node.orchestration.local.ClusterFile;
 import io.engramdb.node.orchestration.local.ClusterMember;
 import io.engramdb.node.orchestration.local.ClusterPlan;
 import io.engramdb.node.orchestration.local.MemberConfig;
+import io.engramdb.node.orchestration.local.Seed;
+import io.engramdb.node.restore.RestoreRequest;
+import io.engramdb.snapshot.objects.StoreUrl;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -82,6 +86,21 @@ class MemberConfigTest {
     ClusterFile stored =
         ClusterPlan.create(created.settings().toBuilder().directives(Map.of()).build());
     assertEquals("redis-7.2", regenerate(root, stored).text(identity));
+  }
+
+  @Test
+  void multiKeyCommandsAreAtomicInANewClusterButNotInARestoredOne(@TempDir Path root)
+      throws Exception {
+    Seed restore = Seed.restore(RestoreRequest.at(StoreUrl.parse("file:" + root), Instant.EPOCH));
+    assertTrue(isAtomic(root, Seed.NONE));
+    assertFalse(isAtomic(root, Seed.NONE, "--set=Atomic-Multi-Key=no"));
+    assertFalse(isAtomic(root, restore));
+    assertTrue(isAtomic(root, restore, "--set=atomic-multi-key=yes"));
+  }
+
+  private static boolean isAtomic(Path root, Seed seed, String... flags) throws Exception {
+    ClusterFile cluster = ClusterPlan.create(seed.withDefaults(plan(flags).settings()));
+    return regenerate(root, cluster).flag("atomic-multi-key");
   }
 
   private static ClusterFile plan(String... flags) {

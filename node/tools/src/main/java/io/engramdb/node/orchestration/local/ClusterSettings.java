@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,15 @@ public record ClusterSettings(
     zones = List.copyOf(zones);
     // A cluster that was made before there were any has none.
     directives = directives == null ? Map.of() : Map.copyOf(directives);
+  }
+
+  /** Adds a directive, unless these settings name it. */
+  public ClusterSettings withDefault(String name, String value) {
+    Map<String, String> all = new TreeMap<>(directives);
+    if (all.keySet().stream().noneMatch(name::equalsIgnoreCase)) {
+      all.put(name, value);
+    }
+    return toBuilder().directives(all).build();
   }
 
   /** Databases that the client ports serve, in cluster mode one. */
