@@ -643,3 +643,27 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="EngramRegionConflicts", engram_cluster="shop"}', value: 1}
+
+  - name: a prepare stays undecided; a short wait and a lagging replica do not count
+    interval: 1m
+    input_series:
+      - {series: 'up{engram_cluster="shop", instance="a"}', values: 1x25}
+      - {series: 'engram_member_info{engram_cluster="shop", instance="a", shard_id="s1", member="a", member_role="data"}', values: 1x25}
+      - {series: 'engram_leading{engram_cluster="shop", instance="a"}', values: 1x25}
+      - {series: 'engram_shard_slots{engram_cluster="shop", instance="a", shard_id="s1"}', values: 8192x25}
+      - {series: 'engram_transactions_oldest_prepare_seconds{engram_cluster="shop", instance="a"}', values: 0x4 30+60x20}
+      - {series: 'up{engram_cluster="shop", instance="b"}', values: 1x25}
+      - {series: 'engram_member_info{engram_cluster="shop", instance="b", shard_id="s2", member="b", member_role="data"}', values: 1x25}
+      - {series: 'engram_leading{engram_cluster="shop", instance="b"}', values: 1x25}
+      - {series: 'engram_shard_slots{engram_cluster="shop", instance="b", shard_id="s2"}', values: 8192x25}
+      - {series: 'engram_transactions_oldest_prepare_seconds{engram_cluster="shop", instance="b"}', values: 0x4 12 0x20}
+      - {series: 'up{engram_cluster="shop", instance="c"}', values: 1x25}
+      - {series: 'engram_member_info{engram_cluster="shop", instance="c", shard_id="s2", member="c", member_role="data"}', values: 1x25}
+      - {series: 'engram_leading{engram_cluster="shop", instance="c"}', values: 0x25}
+      - {series: 'engram_shard_slots{engram_cluster="shop", instance="c", shard_id="s2"}', values: 8192x25}
+      - {series: 'engram_transactions_oldest_prepare_seconds{engram_cluster="shop", instance="c"}', values: 0x4 30+60x20}
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="EngramTransactionUndecided", engram_cluster="shop", shard_id="s1"}', value: 1}

@@ -141,6 +141,20 @@ groups:
           summary: "The shard thread of {{ $labels.instance }} of {{ $labels.engram_cluster }} was stuck."
           runbook: docs/monitoring.md#engrammemberstalled
 
+      - alert: EngramTransactionUndecided
+        expr: |
+          (
+            max by (engram_cluster, shard_id) (
+              (engram_transactions_oldest_prepare_seconds and on (engram_cluster, job, instance) engram_leading == 1)
+              * on (engram_cluster, job, instance) group_left (shard_id) engram_member_info
+            ) > 10
+          ) * on (engram_cluster, shard_id) group_left (shard_name) engram_cluster_shard:name:info
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Keys on {{ $labels.shard_name }} of {{ $labels.engram_cluster }} stay locked by a transaction that waits for another shard."
+          runbook: docs/monitoring.md#engramtransactionundecided
+
       - alert: EngramCertificateExpiring
         expr: |
           min by (engram_cluster, instance) (engram_tls_certificate_expiry_timestamp_seconds) - time() < 14 * 86400

@@ -8,6 +8,7 @@ import io.engramdb.node.admin.v1.FailoverRequest;
 import io.engramdb.node.admin.v1.GetSlotSizesRequest;
 import io.engramdb.node.admin.v1.GetStatusRequest;
 import io.engramdb.node.admin.v1.ImportSlotsRequest;
+import io.engramdb.node.admin.v1.ListTransactionsRequest;
 import io.engramdb.node.admin.v1.LocateVoterRequest;
 import io.engramdb.node.admin.v1.MemberInfo;
 import io.engramdb.node.admin.v1.MemberStatus;
@@ -18,8 +19,10 @@ import io.engramdb.node.admin.v1.RecordOperationRequest;
 import io.engramdb.node.admin.v1.RemoveMemberRequest;
 import io.engramdb.node.admin.v1.RemoveShardRequest;
 import io.engramdb.node.admin.v1.ReplaceMemberRequest;
+import io.engramdb.node.admin.v1.SettleTransactionsRequest;
 import io.engramdb.node.admin.v1.SlotSizes;
 import io.engramdb.node.admin.v1.SnapshotChunk;
+import io.engramdb.node.admin.v1.TransactionList;
 import io.engramdb.snapshot.objects.sealed.FileCipher;
 import io.engramdb.snapshot.objects.sealed.SealKey;
 import io.grpc.Context;
@@ -38,6 +41,7 @@ import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -164,6 +168,16 @@ public final class AdminClient implements AutoCloseable {
     SlotSizes sizes =
         call(timeout, stub -> stub.getSlotSizes(GetSlotSizesRequest.getDefaultInstance()));
     return sizes.getBytesList().stream().mapToLong(Long::longValue).toArray();
+  }
+
+  public TransactionList listTransactions(Collection<String> shardIds) {
+    ListTransactionsRequest request =
+        ListTransactionsRequest.newBuilder().addAllShardIds(shardIds).build();
+    return call(QUERY_TIMEOUT, stub -> stub.listTransactions(request));
+  }
+
+  public boolean settleTransactions(SettleTransactionsRequest request) {
+    return call(QUERY_TIMEOUT, stub -> stub.settleTransactions(request)).getChanged();
   }
 
   public boolean recordBackup(long takenMs) {

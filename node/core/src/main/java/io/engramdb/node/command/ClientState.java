@@ -84,6 +84,9 @@ public final class ClientState {
   /** The current request has waited too long for a locked key, and is refused. */
   public boolean lockedOut;
 
+  /** When the current request began to wait for a locked key; 0 if it has not. */
+  public long lockWaitStartNanos;
+
   /** Its session on another shard delivers published messages. */
   public boolean ignoresPublished;
 

@@ -64,11 +64,21 @@ public final class SlowLog {
     }
   }
 
+  /** As {@link #offer}, but also keeps EXEC, because none of its commands shows this time. */
+  public void offerWait(CommandSpec spec, Args args, ClientState client, long waitNs, long nowMs) {
+    if (keeps(waitNs / 1000)) {
+      addEntry(spec, args, client, waitNs / 1000, nowMs);
+    }
+  }
+
   /** Keeps the command, unless it is one that no log shows. */
   public void add(CommandSpec spec, Args args, ClientState client, long cost, long nowMs) {
-    if (spec.has(CommandFlag.SKIP_SLOWLOG)) {
-      return;
+    if (!spec.has(CommandFlag.SKIP_SLOWLOG)) {
+      addEntry(spec, args, client, cost, nowMs);
     }
+  }
+
+  private void addEntry(CommandSpec spec, Args args, ClientState client, long cost, long nowMs) {
     entries.addFirst(
         new SlowCommand(
             nextId++,

@@ -202,6 +202,10 @@ public final class CommandExecutor implements TransactionPort {
     client.commandCount++;
     // From here on nobody sees another name: neither rights and logs nor whoever hides passwords.
     Args args = spec == null ? request : table.underOwnName(spec, request);
+    if (client.lockWaitStartNanos != 0 && spec != null) {
+      awaitedTransaction(spec, args, client, System.nanoTime() - client.lockWaitStartNanos);
+      client.lockWaitStartNanos = 0;
+    }
     CommandError refusal = spec == null ? UnknownCommand.command(args) : refuse(spec, args, client);
     if (refusal != null) {
       listener.rejected(spec, refusal);
@@ -340,6 +344,11 @@ public final class CommandExecutor implements TransactionPort {
     commandCount++;
     listener.dispatched(spec, args, client);
     listener.executed(spec, args, client, nanos, error);
+  }
+
+  /** Offers the slow log a time that it would otherwise miss. */
+  public void awaitedTransaction(CommandSpec spec, Args args, ClientState client, long nanos) {
+    listener.awaitedTransaction(spec, args, client, nanos);
   }
 
   /** As {@link #ranAcrossShards}, for a command that a script has called. */

@@ -30,6 +30,9 @@ public interface ExecutionListener {
   /** A client's request, or a command of its transaction, has written its whole reply. */
   default void replied(CommandSpec spec, Args args, ClientState client, int replyBytes) {}
 
+  /** A request has spent this time in a transaction across shards, or waiting for one. */
+  default void awaitedTransaction(CommandSpec spec, Args args, ClientState client, long nanos) {}
+
   /** A blocked command reached its timeout. */
   default void timedOut(CommandSpec spec) {}
 

@@ -9,6 +9,7 @@ import io.engramdb.node.admin.v1.FailoverRequest;
 import io.engramdb.node.admin.v1.GetSlotSizesRequest;
 import io.engramdb.node.admin.v1.GetStatusRequest;
 import io.engramdb.node.admin.v1.ImportSlotsRequest;
+import io.engramdb.node.admin.v1.ListTransactionsRequest;
 import io.engramdb.node.admin.v1.LocateVoterRequest;
 import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.admin.v1.OperationResult;
@@ -19,8 +20,10 @@ import io.engramdb.node.admin.v1.RecordOperationRequest;
 import io.engramdb.node.admin.v1.RemoveMemberRequest;
 import io.engramdb.node.admin.v1.RemoveShardRequest;
 import io.engramdb.node.admin.v1.ReplaceMemberRequest;
+import io.engramdb.node.admin.v1.SettleTransactionsRequest;
 import io.engramdb.node.admin.v1.SlotSizes;
 import io.engramdb.node.admin.v1.SnapshotChunk;
+import io.engramdb.node.admin.v1.TransactionList;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -104,6 +107,20 @@ final class AdminService extends AdminGrpc.AdminImplBase {
   @Override
   public void importSlots(ImportSlotsRequest request, StreamObserver<OperationResult> reply) {
     change(reply, () -> shard(Permission.MOVE_SLOTS).slots().importSlots(request.getSlots()));
+  }
+
+  @Override
+  public void listTransactions(
+      ListTransactionsRequest request, StreamObserver<TransactionList> reply) {
+    respond(
+        reply,
+        () -> reply.onNext(shard(Permission.LIST_TRANSACTIONS).transactions().list(request)));
+  }
+
+  @Override
+  public void settleTransactions(
+      SettleTransactionsRequest request, StreamObserver<OperationResult> reply) {
+    change(reply, () -> shard(Permission.SETTLE_TRANSACTIONS).transactions().settle(request));
   }
 
   @Override

@@ -14,7 +14,10 @@ public enum Permission {
   REPLACE("ENGRAM REPLACE"),
   ADD_MEMBER("ENGRAM ADD"),
   REMOVE_MEMBER("ENGRAM REMOVE"),
-  REMOVE_SHARD("ENGRAM FORGET");
+  REMOVE_SHARD("ENGRAM FORGET"),
+  /** The caller receives names of keys, as with SCAN. */
+  LIST_TRANSACTIONS("ENGRAM ADMIN,SCAN"),
+  SETTLE_TRANSACTIONS("ENGRAM FORGET");
 
   private final String commands;
 

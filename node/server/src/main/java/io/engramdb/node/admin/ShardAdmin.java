@@ -19,7 +19,8 @@ public record ShardAdmin(
     DiagnosticsReader diagnostics,
     MemberOperations members,
     SlotOperations slots,
-    SnapshotOperations snapshots)
+    SnapshotOperations snapshots,
+    TransactionOperations transactions)
     implements AdminBackend {
 
   /** Includes the time that a voter needs to load gRPC. */

@@ -11,10 +11,12 @@ import io.engramdb.node.admin.ShardInvoker;
 import io.engramdb.node.admin.SlotOperations;
 import io.engramdb.node.admin.SnapshotOperations;
 import io.engramdb.node.admin.StatusReader;
+import io.engramdb.node.admin.TransactionOperations;
 import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.transaction.Transactions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -52,10 +54,12 @@ record AdminAssembly(ShardAdmin backend, ShardInvoker invoker) {
       SlotAssembly slots,
       ShardPicture status,
       ShardControl control,
+      CommandAssembly commands,
       ClientTls tls) {
     Configuration configuration = context.configuration();
     DurableShard durable = storage.durable();
     ShardInvoker invoker = new ShardInvoker(context.scheduler()::execute);
+    Transactions transactions = commands.transactions();
     ShardAdmin backend =
         new ShardAdmin(
             configuration,
@@ -84,7 +88,9 @@ record AdminAssembly(ShardAdmin backend, ShardInvoker invoker) {
                 status,
                 durable,
                 storage.snapshots().directory(),
-                Path.of(configuration.text("dir"))));
+                Path.of(configuration.text("dir"))),
+            new TransactionOperations(
+                invoker, status, transactions == null ? null : transactions.operations()));
     peers.memberMessages().onMessagingThread(List.of(PeerCalls.TYPE), backend::received);
     return new AdminAssembly(backend, invoker);
   }

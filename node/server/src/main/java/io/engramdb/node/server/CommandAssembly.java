@@ -15,14 +15,17 @@ import io.engramdb.node.sentinel.EventPublisher;
 import io.engramdb.node.sentinel.SentinelPort;
 import io.engramdb.node.shard.CommandSet;
 import io.engramdb.node.shard.Shard;
+import io.engramdb.node.transaction.Transactions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Builds a shard's command table and admission checks from the components that they act on. */
-record CommandAssembly(ShardServices services, CommandSet commands) {
+record CommandAssembly(
+    ShardServices services, CommandSet commands, @Nullable Transactions transactions) {
 
   static CommandAssembly create(
       ShardContext context,
@@ -73,9 +76,10 @@ record CommandAssembly(ShardServices services, CommandSet commands) {
     ConfiguredUsers.read(context.scope(), users);
     MeasuredExecution listener =
         new MeasuredExecution(context.metrics(), shard::nowMs, clients.hub(), clients.scripts());
-    return new CommandAssembly(
-        services,
-        new CommandSet(table, checks(context, storage, peers, clients, status), listener));
+    Transactions transactions =
+        cluster ? TransactionAssembly.install(context, storage, peers, clients, status) : null;
+    List<AdmissionCheck> checks = checks(context, storage, clients, status, transactions);
+    return new CommandAssembly(services, new CommandSet(table, checks, listener), transactions);
   }
 
   private static void publishEvents(
@@ -108,18 +112,17 @@ record CommandAssembly(ShardServices services, CommandSet commands) {
   private static List<AdmissionCheck> checks(
       ShardContext context,
       StorageAssembly storage,
-      PeerAssembly peers,
       ClientAssembly clients,
-      ShardPicture status)
-      throws ConfigException {
+      ShardPicture status,
+      @Nullable Transactions transactions) {
     Shard shard = storage.shard();
     UserRegistry users = clients.users();
     List<AdmissionCheck> checks = new ArrayList<>();
     checks.add(new AuthCheck(users));
     checks.add(new ManagementCheck(users));
     checks.add(replayGuard(context, shard, clients));
-    if (context.clusterEnabled()) {
-      checks.add(TransactionAssembly.install(context, storage, peers, clients, status).check());
+    if (transactions != null) {
+      checks.add(transactions.check());
     } else {
       checks.add(new RedirectCheck(status, () -> shard.keyspaces().source()));
     }

@@ -60,6 +60,11 @@ final class MeasuredExecution implements ExecutionListener {
   }
 
   @Override
+  public void awaitedTransaction(CommandSpec spec, Args args, ClientState client, long nanos) {
+    metrics.slowLog().offerWait(spec, args, client, nanos, nowMs.getAsLong());
+  }
+
+  @Override
   public void timedOut(CommandSpec spec) {
     metrics.commands().executed(spec, 0, true);
   }

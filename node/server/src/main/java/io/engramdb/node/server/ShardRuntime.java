@@ -95,7 +95,8 @@ final class ShardRuntime {
             List.of(reader, slots.commands()),
             control);
     admin =
-        AdminAssembly.create(context, storage, peers, reader, clients, slots, status, control, tls);
+        AdminAssembly.create(
+            context, storage, peers, reader, clients, slots, status, control, commands, tls);
     SpreadingAssembly.install(context, storage, peers, status, stopper);
     // From here on the event loop uses the memory budget: register gauges above this line.
     RespServer server = clients.newServer(context);

@@ -52,6 +52,7 @@ final class TransactionAssembly {
             new SplittableRandom());
     shards.serve(transactions);
     context.stopTasks().add(transactions::stop);
+    context.metrics().sources().add(transactions.metrics());
     return transactions;
   }
 }

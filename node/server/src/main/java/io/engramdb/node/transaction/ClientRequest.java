@@ -27,6 +27,7 @@ final class ClientRequest implements SpanningReply {
 
   private final Host host;
   private final CommandExecutor executor;
+  private final TransactionStats stats;
   private final CommandSpec spec;
   private final Args args;
   private final ClientState client;
@@ -36,9 +37,11 @@ final class ClientRequest implements SpanningReply {
   private UnaryOperator<KeyWait> onBlocking = UnaryOperator.identity();
   private @Nullable BlockedCommand blocked;
   private boolean written;
+  private boolean cancelled;
 
-  ClientRequest(Host host, CommandSpec spec, Args args, ClientState client) {
+  ClientRequest(Host host, TransactionStats stats, CommandSpec spec, Args args, ClientState client) {
     this.host = host;
+    this.stats = stats;
     executor = host.shard().executor();
     this.spec = spec;
     this.args = args;
@@ -65,6 +68,9 @@ final class ClientRequest implements SpanningReply {
   }
 
   private void failed(Throwable failure) {
+    if (!cancelled) {
+      stats.failed(failure);
+    }
     if (failure instanceof CommandError error) {
       boolean isTemporary = error.equals(KeyLocks.LOCKED) || error.code().equals("CLUSTERDOWN");
       boolean aborts = spec.isExec() && !isTemporary && !error.code().equals("CROSSSLOT");
@@ -120,6 +126,9 @@ final class ClientRequest implements SpanningReply {
     // As on one shard, the time that a command is blocked does not count.
     long nanos = blocked == null ? System.nanoTime() - startNanos : 0;
     executor.ranAcrossShards(spec, args, client, nanos, error);
+    if (spec.isExec()) {
+      executor.awaitedTransaction(spec, args, client, nanos);
+    }
   }
 
   @Override
@@ -144,6 +153,7 @@ final class ClientRequest implements SpanningReply {
   @Override
   public void ended() {
     if (blocked != null) {
+      cancelled = true;
       blocked.cancel();
     } else if (!written) {
       host.after(

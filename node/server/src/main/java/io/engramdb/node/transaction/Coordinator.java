@@ -127,6 +127,11 @@ final class Coordinator {
     groups.remove(group);
   }
 
+  /** Includes the jobs that wait for a group. */
+  int jobCount() {
+    return groups.stream().mapToInt(group -> group.jobs.size() + group.followers.size()).sum();
+  }
+
   boolean isIdle() {
     return groups.isEmpty() && decisions.isIdle();
   }

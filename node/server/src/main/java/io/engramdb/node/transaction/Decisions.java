@@ -9,11 +9,14 @@ import io.engramdb.node.transaction.v1.Request;
 import io.engramdb.node.transaction.v1.Request.Kind;
 import io.engramdb.node.transaction.v1.Writes;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +45,9 @@ final class Decisions {
 
   private final Map<String, Long> appliedAt = new TreeMap<>();
 
+  /** The participants that have yet to confirm each decision that is being delivered. */
+  private final Map<AttemptId, Set<String>> unconfirmed = new HashMap<>();
+
   Decisions(Host host, Calls calls, Drafts drafts, TransactionLog log) {
     this.host = host;
     this.calls = calls;
@@ -58,12 +64,12 @@ final class Decisions {
   void abort(Attempt attempt) {
     running.remove(attempt.id);
     for (Channel channel : attempt.channels()) {
-      var _ = call(channel, Kind.ABORT);
+      var _ = call(channel, channel.request(Kind.ABORT));
     }
   }
 
-  private CompletableFuture<Reply> call(Channel channel, Kind kind) {
-    return calls.call(channel.shard, channel.request(kind).build(), CALL_TIMEOUT_MS);
+  private CompletableFuture<Reply> call(Channel channel, Request.Builder request) {
+    return calls.call(channel.shard, request.build(), CALL_TIMEOUT_MS);
   }
 
   /**
@@ -80,7 +86,8 @@ final class Decisions {
       afterAll(attempt, all, Kind.CONFIRM, _ -> end(attempt, null));
     } else if (delegates && all.size() == 1 && others.size() == 1) {
       attempt.irrevocable = true;
-      host.after(call(others.getFirst(), Kind.COMMIT_ALONE), reply -> endAlone(attempt, reply));
+      Channel only = others.getFirst();
+      host.after(call(only, only.request(Kind.COMMIT_ALONE)), reply -> endAlone(attempt, reply));
     } else {
       Draft own = drafts.table.find(attempt.id);
       if (own != null) {
@@ -97,8 +104,9 @@ final class Decisions {
   /** Continues if all these participants agree. */
   private void afterAll(
       Attempt attempt, List<Channel> channels, Kind kind, Consumer<List<Reply>> next) {
+    boolean shared = channels.size() > 1;
     List<CompletableFuture<Reply>> replies =
-        channels.stream().map(channel -> call(channel, kind)).toList();
+        channels.stream().map(each -> call(each, each.request(kind).setShared(shared))).toList();
     for (CompletableFuture<Reply> each : replies) {
       var _ =
           each.thenAccept(
@@ -195,9 +203,12 @@ final class Decisions {
     Request request = Messages.request(Kind.COMMIT, id).setIndex(index).build();
     long untilMs = host.clockMs() + host.timeoutMs().getAsLong();
     List<CompletableFuture<Boolean>> confirmations = new ArrayList<>();
+    Set<String> open = new TreeSet<>(participants);
+    unconfirmed.put(id, open);
     for (String shard : participants) {
-      confirmations.add(new CompletableFuture<>());
-      insist(shard, request, untilMs, REPEAT_MS, confirmations.getLast());
+      CompletableFuture<Boolean> done = new CompletableFuture<>();
+      confirmations.add(done.whenComplete((_, _) -> open.remove(shard)));
+      insist(shard, request, untilMs, REPEAT_MS, done);
     }
     return Attempt.all(confirmations).thenApply(all -> finish(id, !all.contains(false)));
   }
@@ -214,7 +225,8 @@ final class Decisions {
           } else if (host.shards().isRemoved(shard)) {
             appliedAt.put(shard, TransactionRecords.WHOLE_LOG);
             done.complete(true);
-          } else if (!host.shard().state().leads() && host.clockMs() > untilMs) {
+          } else if (isSettled(request.getId(), shard)
+              || (!host.shard().state().leads() && host.clockMs() > untilMs)) {
             done.complete(false);
           } else {
             long nextPauseMs = Math.min(2 * pauseMs, MAX_REPEAT_MS);
@@ -224,7 +236,20 @@ final class Decisions {
         });
   }
 
+  /** Whether a {@link Settlement} has taken the shard out of the decision. */
+  private boolean isSettled(AttemptId id, String shard) {
+    Decision decision = records.decisions().getOrDefault(id, Decision.getDefaultInstance());
+    return host.isLeading() && !decision.getParticipantsList().contains(shard);
+  }
+
+  /** The participants that have not confirmed a decision, as far as this node knows. */
+  Collection<String> awaitedBy(Decision decision) {
+    Set<String> open = unconfirmed.get(decision.getId());
+    return open == null ? decision.getParticipantsList() : open;
+  }
+
   private boolean finish(AttemptId id, boolean delivered) {
+    unconfirmed.remove(id);
     if (!delivered) {
       running.remove(id);
       return false;
@@ -258,6 +283,13 @@ final class Decisions {
         !host.isLeading() || running.contains(id) || id.getEpoch() > host.shard().epoch();
     return CompletableFuture.completedFuture(
         Messages.reply(unknown ? Status.UNKNOWN : Status.LOST));
+  }
+
+  /** Answers {@link Receipts}. A deposed primary might lack a decision. */
+  CompletableFuture<Reply> list() {
+    List<AttemptId> open = List.copyOf(records.decisions().keySet());
+    return log.confirmed()
+        .thenApply(at -> Messages.confirmation(at).toBuilder().addAllDecisions(open).build());
   }
 
   boolean isIdle() {

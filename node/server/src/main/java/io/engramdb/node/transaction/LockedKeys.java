@@ -97,6 +97,7 @@ final class LockedKeys implements KeyLocks {
     Waiting wait = waits.get(client.id);
     if (wait == null || wait.commandCount() != client.commandCount) {
       waits.put(client.id, new Waiting(client.commandCount, nowMs));
+      client.lockWaitStartNanos = System.nanoTime();
     } else if (nowMs - wait.sinceMs() > MAX_WAIT_MS) {
       client.lockedOut = true;
       return false;
@@ -212,6 +213,13 @@ final class LockedKeys implements KeyLocks {
       host.shard().resumeHeldSoon();
     }
     host.shard().blocked().retryLocked();
+  }
+
+  long waitingCount() {
+    return waits.keySet().stream()
+        .map(host.clients()::apply)
+        .filter(session -> session != null && session.state().lockWaitStartNanos != 0)
+        .count();
   }
 
   void forgetOldWaits() {

@@ -63,7 +63,7 @@ final class Participant {
         .thenApply(confirmed -> Messages.reply(confirmed ? Status.OK : Status.LOST));
   }
 
-  CompletableFuture<Reply> prepare(AttemptId id, long ticket) {
+  CompletableFuture<Reply> prepare(AttemptId id, long ticket, boolean shared) {
     Draft draft = drafts.take(id, ticket);
     if (draft == null) {
       return answer(Status.LOST);
@@ -71,6 +71,7 @@ final class Participant {
     Prepare.Builder prepare =
         Prepare.newBuilder()
             .setId(id)
+            .setShared(shared)
             .setWrites(draft.writes)
             .setGrowthBytes(draft.growthBytes)
             .setTimeMs(shard.nowMs());
@@ -113,6 +114,9 @@ final class Participant {
         Change.newBuilder()
             .setResolved(id)
             .addDependencies(Messages.dependency(id.getShard(), decisionIndex));
+    if (prepare.getShared()) {
+      change.setReceipt(id);
+    }
     return log.commit(change, id, prepare.getWrites())
         ? log.committed().thenApply(Messages::confirmation)
         : answer(Status.UNKNOWN);

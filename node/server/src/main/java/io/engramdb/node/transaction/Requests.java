@@ -47,7 +47,7 @@ final class Requests {
 
   SpanningReply begin(CommandSpec spec, Args request, ClientState client) {
     Args args = request.detached();
-    ClientRequest reply = new ClientRequest(host, spec, args, client);
+    ClientRequest reply = new ClientRequest(host, coordinator.stats, spec, args, client);
     if (spec.isExec()) {
       return reply.answeredBy(transaction(new QueuedCommands(host, crossings, client)));
     }

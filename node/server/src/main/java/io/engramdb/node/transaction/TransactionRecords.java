@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,7 +26,7 @@ import java.util.TreeMap;
 
 /**
  * The replicated state of a shard's transactions: its prepares, the decisions that some participant
- * has yet to confirm, and how far its log depends on those of other shards.
+ * has yet to confirm, its {@link Receipts}, and how far its log depends on those of other shards.
  */
 public final class TransactionRecords implements LoggedState {
   public static final String NAME = "transactions";
@@ -38,6 +39,7 @@ public final class TransactionRecords implements LoggedState {
 
   private final Map<AttemptId, Prepare> prepares = new LinkedHashMap<>();
   private final Map<AttemptId, Decision> decisions = new LinkedHashMap<>();
+  private final Set<AttemptId> receipts = new LinkedHashSet<>();
   private final Map<String, Long> dependencies = new TreeMap<>();
   private final Map<String, Long> moves = new TreeMap<>();
   private final Set<DatabaseKey> keys = new HashSet<>();
@@ -61,6 +63,10 @@ public final class TransactionRecords implements LoggedState {
 
   public Map<AttemptId, Decision> decisions() {
     return Collections.unmodifiableMap(decisions);
+  }
+
+  public Set<AttemptId> receipts() {
+    return Collections.unmodifiableSet(receipts);
   }
 
   /** For each other shard, the highest index of its log on which this shard's data depend. */
@@ -128,7 +134,11 @@ public final class TransactionRecords implements LoggedState {
     if (change.hasDecision()) {
       decisions.put(change.getDecision().getId(), change.getDecision());
     }
+    if (change.hasReceipt()) {
+      receipts.add(change.getReceipt());
+    }
     change.getForgottenList().forEach(decisions::remove);
+    change.getForgottenList().forEach(receipts::remove);
     for (Dependency each : change.getDependenciesList()) {
       dependencies.merge(each.getShard(), each.getIndex(), Math::max);
     }
@@ -171,6 +181,7 @@ public final class TransactionRecords implements LoggedState {
     List<Change.Builder> rows = new ArrayList<>();
     prepares.values().forEach(each -> rows.add(Change.newBuilder().setPrepare(each)));
     decisions.values().forEach(each -> rows.add(Change.newBuilder().setDecision(each)));
+    receipts.forEach(each -> rows.add(Change.newBuilder().setReceipt(each)));
     dependencies.forEach(
         (shard, index) ->
             rows.add(Change.newBuilder().addDependencies(Messages.dependency(shard, index))));
@@ -184,6 +195,7 @@ public final class TransactionRecords implements LoggedState {
   public void loadRows(List<byte[]> rows) {
     prepares.clear();
     decisions.clear();
+    receipts.clear();
     dependencies.clear();
     moves.clear();
     keys.clear();
@@ -195,6 +207,6 @@ public final class TransactionRecords implements LoggedState {
 
   @Override
   public long heapBytes() {
-    return heapBytes + (long) ROW_BYTES * decisions.size();
+    return heapBytes + (long) ROW_BYTES * (decisions.size() + receipts.size());
   }
 }

@@ -1,5 +1,6 @@
 package io.engramdb.node.transaction;
 
+import io.engramdb.node.admin.TransactionOperations;
 import io.engramdb.node.cluster.SlotCheck;
 import io.engramdb.node.cluster.SpanCheck;
 import io.engramdb.node.command.AdmissionCheck;
@@ -10,6 +11,7 @@ import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.command.SpanningReply;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.SparedKeys;
+import io.engramdb.node.metrics.MetricSource;
 import io.engramdb.node.shard.CommitWaiter;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.transaction.v1.AttemptId;
@@ -38,6 +40,8 @@ public final class Transactions implements SpanningPort {
   private final Coordinator coordinator;
   private final Scripts scripts;
   private final Requests requests;
+  private final Receipts receipts;
+  private final OpenTransactions open;
   private final SparedKeys prepared;
   private boolean active;
 
@@ -64,6 +68,8 @@ public final class Transactions implements SpanningPort {
     scripts = new Scripts(host, scratch, log);
     Crossings crossings = new Crossings(host, scratch, scripts);
     requests = new Requests(host, calls, coordinator, crossings, this::activate);
+    receipts = new Receipts(host, log);
+    open = new OpenTransactions(host, coordinator.decisions);
     prepared = (database, entry) -> records.isPrepared(DatabaseKey.of(database, entry));
     records.listen(this::recordsChanged);
     shard.join(new RoleListener());
@@ -78,6 +84,14 @@ public final class Transactions implements SpanningPort {
   /** Replaces the shard's {@link SlotCheck}. */
   public AdmissionCheck check() {
     return check;
+  }
+
+  public MetricSource metrics() {
+    return new TransactionMetrics(host, coordinator, drafts, open);
+  }
+
+  public TransactionOperations.Port operations() {
+    return new Settlement(host, log, participant, receipts, open);
   }
 
   @Override
@@ -121,7 +135,7 @@ public final class Transactions implements SpanningPort {
       case EXECUTE -> drafts.execute(request);
       case KEEP -> participant.keep(id, request.getTicket());
       case CONFIRM -> participant.confirm(id, request.getTicket());
-      case PREPARE -> participant.prepare(id, request.getTicket());
+      case PREPARE -> participant.prepare(id, request.getTicket(), request.getShared());
       case COMMIT_ALONE -> participant.commitAlone(id, request.getTicket());
       case COMMIT -> participant.commit(id, request.getIndex());
       case ABORT -> {
@@ -129,6 +143,7 @@ public final class Transactions implements SpanningPort {
         yield participant.abort(id);
       }
       case ASK -> coordinator.decisions.outcomeOf(id);
+      case LIST_DECISIONS -> coordinator.decisions.list();
       case BELL -> bells.add(id, request.getBell());
       case KIND_UNSPECIFIED, UNRECOGNIZED ->
           CompletableFuture.completedFuture(Messages.reply(Status.UNKNOWN));
@@ -146,7 +161,7 @@ public final class Transactions implements SpanningPort {
   }
 
   private boolean hasRecords() {
-    return records.hasPrepares() || !records.decisions().isEmpty();
+    return records.hasPrepares() || !records.decisions().isEmpty() || !records.receipts().isEmpty();
   }
 
   private void activate() {
@@ -160,6 +175,7 @@ public final class Transactions implements SpanningPort {
   private void tick() {
     drafts.tick();
     participant.tick();
+    receipts.tick();
     bells.tick();
     coordinator.tick();
     scripts.tick();

@@ -10,9 +10,11 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -31,6 +33,12 @@ public final class BinaryText {
   static @Nullable String utf8(byte[] bytes) {
     String text = new String(bytes, UTF_8);
     return text.indexOf('\uFFFD') < 0 || Arrays.equals(text.getBytes(UTF_8), bytes) ? text : null;
+  }
+
+  /** For JSON: text, or else {@code {"base64":…}}. */
+  static Object textOrBase64(byte[] bytes) {
+    String text = utf8(bytes);
+    return text != null ? text : Map.of("base64", Base64.getEncoder().encodeToString(bytes));
   }
 
   /** Quotes as redis-cli does, but leaves the printable characters of UTF-8 text readable. */

@@ -6,10 +6,8 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -47,11 +45,9 @@ final class ConflictText {
   }
 
   private static Row rowOf(Conflict conflict) {
-    byte[] key = conflict.keyPrefix().array();
-    String text = BinaryText.utf8(key);
     return new Row(
         conflict.database(),
-        text != null ? text : Map.of("base64", Base64.getEncoder().encodeToString(key)),
+        BinaryText.textOrBase64(conflict.keyPrefix().array()),
         conflict.keyLength(),
         conflict.writes(),
         sideOf(conflict.lost()),

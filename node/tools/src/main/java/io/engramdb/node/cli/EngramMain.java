@@ -43,6 +43,7 @@ public final class EngramMain implements Runnable {
           FailoverCommand.class,
           ReplaceCommand.class,
           RebalanceCommand.class,
+          TransactionsCommand.class,
           RegionCommand.class,
           BundleCommand.class,
           InstallCommand.class,

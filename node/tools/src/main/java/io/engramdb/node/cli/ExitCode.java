@@ -25,7 +25,7 @@ final class ExitCode {
   /** {@code region verify}: no difference was found, but not everything was compared. */
   static final int UNVERIFIED = 2;
 
-  /** {@code region conflicts}: a region or a shard has not answered. */
+  /** {@code region conflicts}, {@code transactions}: a region or a shard has not answered. */
   static final int INCOMPLETE = 2;
 
   /** {@code changes}: the cursor is damaged. */

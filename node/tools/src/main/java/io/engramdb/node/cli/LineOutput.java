@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -92,10 +91,7 @@ final class LineOutput {
   private void write(@Nullable Object value) throws IOException {
     switch (value) {
       case null -> json.writeNull();
-      case byte[] bytes -> {
-        String text = BinaryText.utf8(bytes);
-        write(text != null ? text : Map.of("base64", Base64.getEncoder().encodeToString(bytes)));
-      }
+      case byte[] bytes -> write(BinaryText.textOrBase64(bytes));
       case Boolean truth -> json.writeBoolean(truth);
       case Double number -> json.writeNumber(number);
       case Number number -> json.writeNumber(number.longValue());

@@ -22,6 +22,7 @@ public enum Check {
   CLOCKS,
   VERSIONS,
   CATALOG,
+  TRANSACTIONS,
   REGIONS,
   MONITORING;
 
@@ -51,6 +52,9 @@ public enum Check {
       case CLOCKS -> observation.wholeCluster(OperationRules.clocks(observation));
       case VERSIONS -> observation.wholeCluster(OperationRules.versions(observation));
       case CATALOG -> observation.eachShard(OperationRules::catalog);
+      case TRANSACTIONS ->
+          observation.eachShard(
+              shard -> TransactionRules.waits(shard, observation.cluster().names()));
       case REGIONS -> observation.eachShard(RegionRules::links);
       case MONITORING -> observation.eachServer(OperationRules::monitoring);
     };

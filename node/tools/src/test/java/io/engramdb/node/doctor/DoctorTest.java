@@ -7,6 +7,7 @@ import static io.engramdb.node.doctor.Outcome.WARN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.admin.v1.AwaitedShard;
 import io.engramdb.node.admin.v1.Diagnostics;
 import io.engramdb.node.admin.v1.MemberInfo;
 import io.engramdb.node.admin.v1.MemberRole;
@@ -113,6 +114,36 @@ class DoctorTest {
     expect(Check.CATALOG, WARN, status -> status.addOtherShardsBuilder().setId("other"));
     expectOfFacts(Check.MONITORING, WARN, facts -> facts.setMetricsEnabled(false));
     expectOfFacts(Check.MONITORING, WARN, facts -> facts.setScrapedUnixMs(NOW - HOUR));
+  }
+
+  @Test
+  void transactions() {
+    expectOfWait(PASS, wait -> wait.setPrepares(1).setLongestWaitMs(10_000));
+    expectOfWait(WARN, wait -> wait.setDecisions(1).setLongestWaitMs(10_001));
+    expectOfWait(FAIL, wait -> wait.setPrepares(1).setLongestWaitMs(10_001));
+  }
+
+  private static void expectOfWait(Outcome outcome, Consumer<AwaitedShard.Builder> change) {
+    expect(Check.TRANSACTIONS, outcome, status -> change.accept(status.addAwaitedShardsBuilder()));
+  }
+
+  @Test
+  void anAwaitedShardIsNamedAlthoughNoMemberAnswers() {
+    AwaitedShard.Builder wait =
+        AwaitedShard.newBuilder().setShardId("t").setPrepares(2).setLongestWaitMs(61_000);
+    List<ObservedMember> members = healthy();
+    members.set(0, member("a", MemberRole.DATA, status -> status.addAwaitedShards(wait)));
+    ObservedShard waiting =
+        new ObservedShard("s", SlotSet.ALL, SlotSet.NONE, members, List.of(), 0);
+    ObservedShard silent =
+        new ObservedShard("t", SlotSet.NONE, SlotSet.NONE, List.of(), List.of(), 0);
+    ObservedCluster cluster = new ObservedCluster(List.of(waiting, silent), SlotSet.NONE);
+    Finding finding =
+        Check.TRANSACTIONS.run(new Observation(cluster, Duration.ZERO)).toList().getFirst();
+    assertEquals(
+        "2 transactions have waited up to 61 s for shard-2, and keys are locked meanwhile",
+        finding.message());
+    assertTrue(finding.remedy().endsWith("engram transactions --settle shard-2."));
   }
 
   @Test
