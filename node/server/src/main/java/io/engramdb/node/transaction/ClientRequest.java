@@ -39,7 +39,8 @@ final class ClientRequest implements SpanningReply {
   private boolean written;
   private boolean cancelled;
 
-  ClientRequest(Host host, TransactionStats stats, CommandSpec spec, Args args, ClientState client) {
+  ClientRequest(
+      Host host, TransactionStats stats, CommandSpec spec, Args args, ClientState client) {
     this.host = host;
     this.stats = stats;
     executor = host.shard().executor();

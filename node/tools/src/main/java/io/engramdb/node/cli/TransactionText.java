@@ -1,6 +1,5 @@
 package io.engramdb.node.cli;
 
-import io.engramdb.node.admin.v1.OpenTransaction;
 import io.engramdb.node.orchestration.WaitingTransactions;
 import io.engramdb.node.orchestration.WaitingTransactions.Part;
 import java.util.ArrayList;
@@ -37,17 +36,16 @@ record TransactionText(WaitingTransactions.Result result, boolean settled) {
   }
 
   private Row rowOf(Part part) {
-    OpenTransaction open = part.transaction();
     return new Row(
-        open.getId(),
+        part.id(),
         part.shard(),
         stateOf(part),
-        open.getAwaitedShardsList(),
-        open.getWaitMs(),
-        open.getKeysList().stream()
-            .map(k -> new Key(k.getDatabase(), BinaryText.textOrBase64(k.getName().toByteArray())))
+        part.waitsFor(),
+        part.waitMs(),
+        part.keys().stream()
+            .map(k -> new Key(k.database(), BinaryText.textOrBase64(k.name().array())))
             .toList(),
-        open.getKeyCount());
+        part.keyCount());
   }
 
   private String stateOf(Part part) {
@@ -61,15 +59,14 @@ record TransactionText(WaitingTransactions.Result result, boolean settled) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("TRANSACTION", "ON", "STATE", "WAITS FOR", "SECONDS", "KEYS"));
     for (Part part : result.parts()) {
-      OpenTransaction open = part.transaction();
       rows.add(
           List.of(
-              open.getId(),
+              part.id(),
               names(List.of(part.shard())),
               stateOf(part),
-              names(open.getAwaitedShardsList()),
-              Long.toString(open.getWaitMs() / 1000),
-              keys(open)));
+              names(part.waitsFor()),
+              Long.toString(part.waitMs() / 1000),
+              keys(part)));
     }
     return (result.parts().isEmpty() ? "" : StatusText.columns(rows)) + verdict();
   }
@@ -80,21 +77,21 @@ record TransactionText(WaitingTransactions.Result result, boolean settled) {
         .collect(Collectors.joining(", "));
   }
 
-  private static String keys(OpenTransaction open) {
+  private static String keys(Part part) {
     StringJoiner text = new StringJoiner(" ").setEmptyValue("-");
-    int shown = Math.min(open.getKeysCount(), MAX_TEXT_KEYS);
-    for (OpenTransaction.Key key : open.getKeysList().subList(0, shown)) {
-      String database = key.getDatabase() == 0 ? "" : "(db " + key.getDatabase() + ") ";
-      text.add(database + BinaryText.word(key.getName().toByteArray()));
+    int shown = Math.min(part.keys().size(), MAX_TEXT_KEYS);
+    for (WaitingTransactions.Key key : part.keys().subList(0, shown)) {
+      String database = key.database() == 0 ? "" : "(db " + key.database() + ") ";
+      text.add(database + BinaryText.word(key.name().array()));
     }
-    if (shown < open.getKeyCount()) {
-      text.add("... (" + open.getKeyCount() + " keys)");
+    if (shown < part.keyCount()) {
+      text.add("... (" + part.keyCount() + " keys)");
     }
     return text.toString();
   }
 
   private String verdict() {
-    long count = result.parts().stream().map(part -> part.transaction().getId()).distinct().count();
+    long count = result.parts().stream().map(Part::id).distinct().count();
     String verdict =
         (count == 0 ? "no" : Long.toString(count))
             + (count == 1 ? " transaction " : " transactions ")

@@ -5,6 +5,7 @@ import io.engramdb.node.admin.v1.OpenTransaction;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.admin.v1.SettleTransactionsRequest;
 import io.engramdb.node.admin.v1.TransactionList;
+import io.engramdb.node.base.Bytes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -19,8 +20,34 @@ public final class WaitingTransactions {
    * One shard's part of a transaction.
    *
    * @param commits whether it is known to have committed
+   * @param keys some are left out if {@code keyCount} is greater
    */
-  public record Part(String shard, OpenTransaction transaction, boolean commits) {}
+  public record Part(
+      String id,
+      String shard,
+      boolean commits,
+      List<String> waitsFor,
+      long waitMs,
+      List<Key> keys,
+      int keyCount) {
+    static Part of(String shard, OpenTransaction open, boolean commits) {
+      List<Key> keys =
+          open.getKeysList().stream()
+              .map(key -> new Key(key.getDatabase(), Bytes.wrap(key.getName().toByteArray())))
+              .toList();
+      return new Part(
+          open.getId(),
+          shard,
+          commits,
+          open.getAwaitedShardsList(),
+          open.getWaitMs(),
+          keys,
+          open.getKeyCount());
+    }
+  }
+
+  /** A locked key. */
+  public record Key(int database, Bytes name) {}
 
   /**
    * What was found or settled.
@@ -63,9 +90,7 @@ public final class WaitingTransactions {
     List<Part> parts = query(destroyed);
     SettleTransactionsRequest.Builder request =
         SettleTransactionsRequest.newBuilder().addAllShardIds(destroyed);
-    parts.stream()
-        .filter(Part::commits)
-        .forEach(part -> request.addCommit(part.transaction.getId()));
+    parts.stream().filter(Part::commits).map(Part::id).forEach(request::addCommit);
     // The receipts go last, so that an interrupted run chooses the same outcomes when repeated.
     for (boolean forgetsReceipts : List.of(false, true)) {
       SettleTransactionsRequest round = request.setForgetReceipts(forgetsReceipts).build();
@@ -88,7 +113,7 @@ public final class WaitingTransactions {
     for (int i = 0; i < shards.size(); i++) {
       for (OpenTransaction each : lists.get(i).getTransactionsList()) {
         boolean commits = each.getDecided() || applied.contains(each.getId());
-        parts.add(new Part(shards.get(i).id(), each, commits));
+        parts.add(Part.of(shards.get(i).id(), each, commits));
       }
     }
     return parts;
