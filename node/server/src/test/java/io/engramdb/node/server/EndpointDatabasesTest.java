@@ -102,19 +102,21 @@ class EndpointDatabasesTest {
   }
 
   @Test
-  void aRequestMayCombineOnlyTheDatabasesOfOneShard() throws Exception {
+  void aRequestMayCombineAnyDatabases() throws Exception {
     check(
         client,
         "MULTI; SELECT 1; SET a 1; SELECT 5; SET a 5; SELECT 0; SET c 0; SELECT 1; EXEC; GET a",
         "+OK|" + "+QUEUED|".repeat(7) + "*7|" + "+OK|".repeat(7) + "$1|1|");
-    checkContains(
-        client, "MULTI; SET a 2; SELECT 2; SET a 2; EXEC", OTHER_SHARD + "|+QUEUED|-EXECA");
-    checkContains(client, "MULTI; SELECT 0; SET a 2; EXEC", OTHER_SHARD + "|-EXECABORT");
+    check(
+        client,
+        "MULTI; INCR a; SELECT 2; SET a 2; SELECT 0; SET a 0; SELECT 1; EXEC; DECR a",
+        "+OK|" + "+QUEUED|".repeat(6) + "*6|:2|" + "+OK|".repeat(5) + ":1|");
     check(client, "EVAL \"redis.call('SELECT', 5) return redis.call('GET', 'a')\" 0", "$1|5|");
     checkContains(client, "EVAL \"redis.call('SELECT', 2)\" 0", OTHER_SHARD);
     checkContains(client, "EVAL \"redis.call('SELECT', 0) redis.call('GET', 'a')\" 0", "non local");
     checkContains(client, "EVAL \"redis.call('SELECT', 0) redis.call('DBSIZE')\" 0", "-CROSSSLOT");
-    check(client, "MOVE a 2; COPY a a DB 3", (OTHER_SHARD + "|").repeat(2));
+    check(client, "MOVE a 2; COPY a a DB 3", ":0|:1|");
+    check(other, "SELECT 3; MOVE a 4; EXISTS a; SELECT 4; GET a", "+OK|:1|:0|+OK|$1|1|");
     check(client, "COPY a b DB 5; MOVE a 6; SELECT 6; GET a", ":1|:1|+OK|$1|1|");
     check(client, "SWAPDB 1 5", "-ERR SWAPDB is not allowed in cluster mode|");
   }

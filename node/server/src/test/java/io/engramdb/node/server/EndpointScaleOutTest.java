@@ -47,10 +47,11 @@ class EndpointScaleOutTest {
       cluster.start(1, List.of(1), "cluster-enabled yes", "cluster-slots \"\"");
       cluster.await(1, "INFO catalog", "catalog_state:active");
       cluster.await(1, "CLUSTER INFO", "cluster_known_nodes:2");
+      cluster.awaitLatestVersion();
       cluster.move("rank:x", 1);
 
       checkContains(queued, "EXEC", "-EXECABORT");
-      checkContains(client, SORT, "denied in cluster mode");
+      check(client, SORT, "*2|$1|Y|$1|X|");
       checkContains(client, TWO_SLOTS, "do not hash to the same slot");
       checkContains(client, NO_CLUSTER, "'no-cluster' flag");
       // The refused script has made its first write, as in Redis Cluster.

@@ -47,6 +47,7 @@ class EndpointShardsTest {
   static void start(@TempDir Path root) throws Exception {
     cluster = new TestCluster(root, 3);
     cluster.startShards("0-8191", "8192-16383", "\"\"");
+    cluster.awaitLatestVersion();
   }
 
   @AfterEach
@@ -75,7 +76,7 @@ class EndpointShardsTest {
     checkContains(client, "HELLO 3", "standalone");
     checkContains(client, "INFO cluster", "cluster_enabled:0");
     checkContains(client, "CLUSTER SLOTS", "cluster support disabled");
-    checkContains(client, "RENAME a b", "-CROSSSLOT");
+    check(client, "RENAME b x; RENAME x b", "+OK|+OK|");
     checkContains(client, "MSET a 1 b", "wrong number");
     check(client, "UNLINK b x; RANDOMKEY; DEL a b; MGET a b; WAIT 0 0", ":1|$1|a|:1|*2|_|_|:0|");
   }
@@ -88,9 +89,9 @@ class EndpointShardsTest {
   }
 
   @Test
-  void transactionsStayInOneSlot() throws Exception {
+  void transactionsRunWhereTheirKeysAre() throws Exception {
     check(client, "MULTI; PING; INCR a; EXEC; INCR b", "+OK|+QUEUED|+QUEUED|*2|+PONG|:1|:1|");
-    checkContains(client, "MULTI; INCR a; INCR b; EXEC", "same slot|-EXECABORT");
+    check(client, "MULTI; GET a; GET b; EXEC", "+OK|+QUEUED|+QUEUED|*2|$1|1|$1|1|");
     checkContains(client, "MULTI; FLUSHALL; EXEC", "shards|-EXECABORT");
     check(
         client, "WATCH a; GET b; MULTI; INCR a; EXEC; WATCH a", "+OK|$1|1|+OK|+QUEUED|*1|:2|+OK|");

@@ -120,6 +120,13 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
+  /** Waits until every node has the newest feature version. All must be running. */
+  public void awaitLatestVersion() throws Exception {
+    for (int node = 0; node < nodes.size(); node++) {
+      await(node, "INFO catalog", "feature_version:" + FeatureVersion.LATEST.number());
+    }
+  }
+
   /** Adds and starts a shard of three nodes without cluster mode. */
   public List<TestNode> startReplicatedShard() throws Exception {
     List<TestNode> shard = IntStream.range(0, 3).mapToObj(_ -> addNode(shardId(0), null)).toList();
