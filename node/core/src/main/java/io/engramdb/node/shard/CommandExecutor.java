@@ -328,6 +328,10 @@ public final class CommandExecutor implements TransactionPort {
     resuming = true;
     result.write(reply);
     resuming = false;
+    if (client.tracking != null && client.tracking.untrackable != null) {
+      // Sends the invalidation that a handler has asked for.
+      tracker.changes().ran(Objects.requireNonNull(client.lastCommand), result.request(), client);
+    }
     client.spansShards = false;
     outcome.alwaysSync = true;
   }

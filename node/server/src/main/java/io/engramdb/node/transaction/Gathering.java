@@ -1,5 +1,6 @@
 package io.engramdb.node.transaction;
 
+import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.cluster.RequestKeys.Use;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
@@ -130,6 +131,9 @@ final class Gathering {
     fetched.forEach(this::restore);
     scratch.beginRecording();
     StepRunner.Setting setting = settingOf(command, host.shard().nowMs());
+    ConnectedClient session = host.clients().apply(command.caller().getClient());
+    // The handler may forbid the client to cache its reply.
+    setting.client().tracking = session == null ? null : session.state().tracking;
     byte[] reply = scratch.run(command.spec(), command.args(), setting).reply();
     List<DatabaseKey> more =
         scratch.missed.stream().filter(key -> !requested.contains(key)).toList();

@@ -1,5 +1,6 @@
 package io.engramdb.node.transaction;
 
+import io.engramdb.node.command.CommandFlag;
 import com.google.protobuf.ByteString;
 import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.cluster.RequestKeys.Use;
@@ -63,8 +64,8 @@ record Invocation(
             .addWords(ByteString.copyFromUtf8(name))
             .addWords(Messages.wrap(key.name().array()));
     Arrays.stream(arguments).map(Messages::wrap).forEach(command::addWords);
-    Caller own =
-        caller.toBuilder().setProtocol(2).setTracks(caller.getTracks() && spec.onlyReads()).build();
+    boolean tracks = caller.getTracks() && spec.has(CommandFlag.READONLY);
+    Caller own = caller.toBuilder().setProtocol(2).setTracks(tracks).build();
     return Step.newBuilder().setCaller(own).setCommand(command);
   }
 }

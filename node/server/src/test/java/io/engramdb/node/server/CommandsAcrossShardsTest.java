@@ -1,0 +1,71 @@
+package io.engramdb.node.server;
+
+import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.engramdb.node.net.RespSocket;
+import io.engramdb.testing.SharedFixture;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * What commands across shards do besides changing keys. Node 0 has the key b, node 1 has c, and
+ * node 2 has a and d.
+ */
+@NullMarked
+@SharedFixture
+@Tag("long")
+class CommandsAcrossShardsTest {
+  private static TestCluster cluster;
+
+  private final RespSocket client = cluster.endpoint(0);
+  private final RespSocket other = cluster.endpoint(1);
+
+  CommandsAcrossShardsTest() throws IOException {
+    check(other, "FLUSHALL", "+OK|");
+  }
+
+  @BeforeAll
+  static void start(@TempDir Path root) throws Exception {
+    cluster = new TestCluster(root, 3);
+    cluster.startShards("0-5460", "5461-10922", "10923-16383");
+    cluster.awaitLatestVersion();
+  }
+
+  @AfterEach
+  void disconnect() throws IOException {
+    cluster.disconnectClients();
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    cluster.close();
+  }
+
+  @Test
+  void aReplyThatDependsOnPatternsIsNotCached() throws Exception {
+    client.ask("HELLO 3");
+    check(client, "RPUSH a b; SET b 1; CLIENT TRACKING ON", ":1|+OK|+OK|");
+    String invalidation = ">2|$10|invalidate|*1|$1|a|";
+    check(client, "SORT_RO a BY nosort GET *", "*1|$1|1|");
+    assertEquals(invalidation, client.reply());
+    checkContains(client, "MULTI; SORT_RO a BY * GET *; INCR c; EXEC", "*2|*1|$1|1|:1|");
+    assertEquals(invalidation, client.reply());
+  }
+
+  @Test
+  void aCountOfSeveralKeysIsCached() throws Exception {
+    client.ask("HELLO 3");
+    check(client, "CLIENT TRACKING ON; PFCOUNT a b", "+OK|:0|");
+    check(other, "PFADD b x", ":1|");
+    assertEquals(">2|$10|invalidate|*1|$1|b|", client.reply());
+  }
+}
