@@ -20,10 +20,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -255,10 +255,10 @@ public final class MessageHub {
   }
 
   /** Makes changes without their own keyspace events, because others were collected for them. */
-  public boolean withoutEvents(BooleanSupplier changes) {
+  public <T> T withoutEvents(Supplier<T> changes) {
     eventsReplaced = true;
     try {
-      return changes.getAsBoolean();
+      return changes.get();
     } finally {
       eventsReplaced = false;
     }

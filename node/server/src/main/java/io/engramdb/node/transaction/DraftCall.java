@@ -29,6 +29,11 @@ final class DraftCall {
     boolean writes() {
       return spec != null && !spec.onlyReads();
     }
+
+    /** Whether it is a read of the coordinator's own, which clients must not notice. */
+    boolean isSilent() {
+      return step.getInternal() && !writes();
+    }
   }
 
   final List<Part> parts = new ArrayList<>();

@@ -21,12 +21,12 @@ import io.engramdb.node.transaction.v1.Caller;
 import io.engramdb.node.transaction.v1.Command;
 import io.engramdb.node.transaction.v1.Event;
 import io.engramdb.node.transaction.v1.Result;
-import io.engramdb.node.transaction.v1.Step;
 import io.engramdb.node.transaction.v1.Wait;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the steps of a call whose keys the draft holds. The live keys stay as they are. */
@@ -106,7 +106,7 @@ final class DraftRunner {
       DraftCall.Part part = call.parts.get(i);
       CommandSpec spec = part.spec();
       if (spec != null && readsLiveValues(part, draft, call)) {
-        results[i] = resultOf(scratch.runOn(live, spec, part.args(), setting(part, draft)), draft);
+        results[i] = resultOf(runLive(spec, part, draft), draft);
         replyBytes = checkSize(replyBytes + results[i].getReply().size());
       } else if (part.spec() != null) {
         needed.addAll(part.keys());
@@ -142,8 +142,15 @@ final class DraftRunner {
     Predicate<DatabaseKey> isUnchanged =
         key -> !call.written.contains(key) && !draft.changed.containsKey(key);
     return !part.writes()
+        && part.step().getEventsCount() == 0
         && part.keys().stream().allMatch(isUnchanged)
         && call.linked.stream().allMatch(isUnchanged);
+  }
+
+  private Scratch.Output runLive(CommandSpec spec, DraftCall.Part part, Draft draft) {
+    Supplier<Scratch.Output> read =
+        () -> scratch.runOn(live, spec, part.args(), setting(part, draft));
+    return part.isSilent() ? host.uncounted(() -> host.hub().withoutEvents(read)) : read.get();
   }
 
   private static StepRunner.Setting setting(DraftCall.Part part, Draft draft) {
@@ -170,15 +177,18 @@ final class DraftRunner {
     List<Command> effects = scratch.effects.take();
     if (!call.trial) {
       draft.growthBytes += shard.memory().grownBytes() - grownBytes;
-      record(draft, effects, eventsOf(part.step()));
+      record(draft, effects, eventsOf(part));
+      if (!part.step().getInternal()) {
+        scratch.countLookups();
+      }
     }
     scratch.events.clear();
     return resultOf(output, draft).toBuilder().setWrote(!call.trial && !effects.isEmpty()).build();
   }
 
-  private List<Event> eventsOf(Step step) {
-    return step.getHasEvents()
-        ? step.getEventsList()
+  private List<Event> eventsOf(DraftCall.Part part) {
+    return part.step().getHasEvents() || part.isSilent()
+        ? part.step().getEventsList()
         : scratch.events.stream().map(Messages::of).toList();
   }
 

@@ -1,11 +1,11 @@
 package io.engramdb.node.transaction;
 
-import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.cluster.RequestKeys.Use;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.engine.DatabaseKey;
@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,15 +136,23 @@ final class Gathering {
     byte[] reply = scratch.run(command.spec(), command.args(), setting).reply();
     List<DatabaseKey> more =
         scratch.missed.stream().filter(key -> !requested.contains(key)).toList();
+    return new Run(reply, more.isEmpty() ? results() : Map.of(), more);
+  }
+
+  private Map<DatabaseKey, Step.Builder> results() {
+    scratch.countLookups();
+    List<KeyEvent> events = List.copyOf(scratch.events);
     Map<DatabaseKey, Step.Builder> results = new LinkedHashMap<>();
-    Map<DatabaseKey, List<KeyEvent>> events =
-        scratch.events.stream().collect(Collectors.groupingBy(KeyEvent::key));
-    for (DatabaseKey key : more.isEmpty() ? List.copyOf(scratch.changed) : List.<DatabaseKey>of()) {
-      Step.Builder step = storing(key).setHasEvents(scratch.collectsEvents());
-      events.getOrDefault(key, List.of()).forEach(event -> step.addEvents(Messages.of(event)));
-      results.put(key, step);
+    for (DatabaseKey key : List.copyOf(scratch.changed)) {
+      results.put(key, storing(key).setHasEvents(scratch.collectsEvents()));
     }
-    return new Run(reply, results, more);
+    // The event of an unchanged key, such as a miss, travels with a step that does nothing.
+    for (KeyEvent event : events) {
+      results
+          .computeIfAbsent(event.key(), key -> command.step("type", key))
+          .addEvents(Messages.of(event));
+    }
+    return results;
   }
 
   private void restore(DatabaseKey key, Fetched value) {

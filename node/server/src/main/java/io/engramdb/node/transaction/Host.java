@@ -1,6 +1,7 @@
 package io.engramdb.node.transaction;
 
 import io.engramdb.node.command.ConnectedClient;
+import io.engramdb.node.engine.KeyspaceStats;
 import io.engramdb.node.pubsub.MessageHub;
 import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.session.ReplyWriters;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,19 @@ public record Host(
 
   TransactionRecords records() {
     return TransactionRecords.of(shard.keyspaces());
+  }
+
+  /** Does work whose look-ups are no client's, and count neither as hits nor as misses. */
+  <T> T uncounted(Supplier<T> work) {
+    KeyspaceStats stats = shard.keyspaces().stats();
+    long hits = stats.hits;
+    long misses = stats.misses;
+    try {
+      return work.get();
+    } finally {
+      stats.hits = hits;
+      stats.misses = misses;
+    }
   }
 
   /** Runs the task when the future completes, in a task of its own, whose failure is fatal. */

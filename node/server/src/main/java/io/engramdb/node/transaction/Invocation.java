@@ -1,11 +1,11 @@
 package io.engramdb.node.transaction;
 
-import io.engramdb.node.command.CommandFlag;
 import com.google.protobuf.ByteString;
 import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.cluster.RequestKeys.Use;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.transaction.v1.Caller;
@@ -66,6 +66,6 @@ record Invocation(
     Arrays.stream(arguments).map(Messages::wrap).forEach(command::addWords);
     boolean tracks = caller.getTracks() && spec.has(CommandFlag.READONLY);
     Caller own = caller.toBuilder().setProtocol(2).setTracks(tracks).build();
-    return Step.newBuilder().setCaller(own).setCommand(command);
+    return Step.newBuilder().setCaller(own).setCommand(command).setInternal(true);
   }
 }

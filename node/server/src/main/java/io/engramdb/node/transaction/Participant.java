@@ -57,6 +57,10 @@ final class Participant {
     if (draft == null) {
       return answer(Status.LOST);
     }
+    if (draft.writes.getEventsCount() > 0) {
+      shard.beginTurn();
+      log.publish(draft.writes.getEventsList());
+    }
     return shard
         .reads()
         .confirm(new RecordPosition(shard.epoch(), draft.newestSeen))

@@ -1,5 +1,6 @@
 package io.engramdb.node.transaction;
 
+import io.engramdb.node.engine.KeyspaceStats;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
@@ -167,7 +168,16 @@ final class Scratch implements KeyChangeListener {
   }
 
   Output run(CommandSpec spec, Args args, StepRunner.Setting setting) {
+    runner.keyspaces().stats().hits = 0;
+    runner.keyspaces().stats().misses = 0;
     return runOn(runner, spec, args, setting);
+  }
+
+  /** Adds the hits and misses of the last {@link #run} to the shard's statistics. */
+  void countLookups() {
+    KeyspaceStats live = host.shard().keyspaces().stats();
+    live.hits += runner.keyspaces().stats().hits;
+    live.misses += runner.keyspaces().stats().misses;
   }
 
   /**

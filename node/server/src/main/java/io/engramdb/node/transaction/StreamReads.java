@@ -82,7 +82,7 @@ final class StreamReads {
               .setKey(Messages.of(keys.get(i).key()))
               .setType(ValueType.STREAM.name())
               .setAlsoWhenGone(wait.getAlsoWhenGone())
-              .setProbe(command.step(wait.getWordsList()))
+              .setProbe(command.step(wait.getWordsList()).setInternal(true))
               .setSignature(signatureOf(wait.getWordsList()))
               .build());
     }

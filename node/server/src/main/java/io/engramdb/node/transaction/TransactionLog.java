@@ -14,7 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the records of transactions on a primary, and reports their commits. */
@@ -50,18 +50,24 @@ final class TransactionLog {
     StateChange stateChange = change == null ? null : changeOf(change);
     var commands = writes.getEffectsList().stream().map(Messages::effectOf).toList();
     Provenance provenance = Provenance.transaction(Messages.nameOf(id));
-    BooleanSupplier apply = () -> effects.apply(stateChange, commands, provenance);
-    if (!(writes.getHasEvents() ? host.hub().withoutEvents(apply) : apply.getAsBoolean())) {
+    Supplier<Boolean> apply =
+        () -> host.uncounted(() -> effects.apply(stateChange, commands, provenance));
+    if (!(writes.getHasEvents() ? host.hub().withoutEvents(apply) : apply.get())) {
       return false;
     }
-    for (Event event : writes.getEventsList()) {
+    publish(writes.getEventsList());
+    shard.serveBlocked();
+    return true;
+  }
+
+  /** Publishes a transaction's keyspace events, and ends the run. */
+  void publish(List<Event> events) {
+    for (Event event : events) {
       host.hub()
           .publishEvent(
               Bytes.wrap(event.getChannel().toByteArray()), event.getPayload().toByteArray());
     }
     shard.runEnded();
-    shard.serveBlocked();
-    return true;
   }
 
   private StateChange changeOf(Change.Builder change) {

@@ -1,5 +1,8 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.engine.KeyspaceStats;
+import java.util.function.ToLongFunction;
+import java.util.List;
 import static io.engramdb.node.server.Pipelines.check;
 import static io.engramdb.node.server.Pipelines.checkContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -67,5 +70,28 @@ class CommandsAcrossShardsTest {
     check(client, "CLIENT TRACKING ON; PFCOUNT a b", "+OK|:0|");
     check(other, "PFADD b x", ":1|");
     assertEquals(">2|$10|invalidate|*1|$1|b|", client.reply());
+  }
+
+  @Test
+  void onlyTheLookupsOfTheClientsCommandsCount() throws Exception {
+    check(client, "SADD c x; CONFIG SET notify-keyspace-events Em$", ":1|+OK|");
+    check(client, "CONFIG RESETSTAT", "+OK|");
+    checkContains(other, "PSUBSCRIBE __keyevent@0__:*", ":1|");
+    check(client, "LMPOP 2 a b LEFT; SMOVE a c x; RENAME c d; RENAME d c", "*-1|:0|+OK|+OK|");
+    check(client, "SUNION c a", "*1|$1|x|");
+    checkContains(client, "MULTI; LPOP d; GET d; SCARD c; EXEC", "*3|$-1|$-1|:1|");
+    check(client, "SET a last", "+OK|");
+    for (String event : List.of("keymiss|$1|a|", "keymiss|$1|d|", "set|$1|a|")) {
+      assertEquals(event, other.reply().replaceFirst(".*:", ""));
+    }
+    assertEquals(2, sum(stats -> stats.hits));
+    assertEquals(2, sum(stats -> stats.misses));
+    check(client, "CONFIG SET notify-keyspace-events E$", "+OK|");
+  }
+
+  private static long sum(ToLongFunction<KeyspaceStats> counter) {
+    return cluster.nodes().stream()
+        .mapToLong(node -> node.onShard(shard -> counter.applyAsLong(shard.keyspaces().stats())))
+        .sum();
   }
 }
