@@ -83,6 +83,9 @@ final class DraftValues {
     }
     redo.applyTo(value);
     scratch.put(key, value, expireAtMs, borrowed.containsKey(value));
+    if (changed == null) {
+      scratch.copyAccess(key, database, entry);
+    }
   }
 
   /** Such a value holds its place in an index of its database. */

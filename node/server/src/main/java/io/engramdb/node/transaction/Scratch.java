@@ -1,5 +1,6 @@
 package io.engramdb.node.transaction;
 
+import java.util.Objects;
 import io.engramdb.node.engine.KeyspaceStats;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.MemoryBudget;
@@ -89,7 +90,8 @@ final class Scratch implements KeyChangeListener {
   <T> T use(Supplier<T> work) {
     Keyspaces keyspaces = runner.keyspaces();
     keyspaces.features().set(host.shard().keyspaces().features().current());
-    keyspaces.beginCommand(0, ExpiryMode.REPLAY, false);
+    keyspaces.access().policy = host.shard().keyspaces().access().policy;
+    keyspaces.beginCommand(host.shard().nowMs(), ExpiryMode.REPLAY, false);
     host.shard().memory().begin(() -> false, true);
     try {
       return work.get();
@@ -144,6 +146,13 @@ final class Scratch implements KeyChangeListener {
       database(key).expireAt(entry, expireAtMs);
     }
     runner.keyspaces().endCommand();
+  }
+
+  /** Gives a key that was just added the idle time or frequency of a live entry. */
+  void copyAccess(DatabaseKey key, Keyspace live, Entry original) {
+    Entry entry = Objects.requireNonNull(find(key));
+    database(key).setIdleSeconds(entry, live.idleSeconds(original));
+    database(key).setFrequency(entry, live.frequency(original));
   }
 
   @Nullable Entry find(DatabaseKey key) {

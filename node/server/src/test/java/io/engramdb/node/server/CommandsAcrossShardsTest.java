@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.engine.KeyspaceStats;
 import java.util.function.ToLongFunction;
 import java.util.List;
@@ -93,5 +94,15 @@ class CommandsAcrossShardsTest {
     return cluster.nodes().stream()
         .mapToLong(node -> node.onShard(shard -> counter.applyAsLong(shard.keyspaces().stats())))
         .sum();
+  }
+
+  @Test
+  void aDraftKnowsHowItsKeysWereUsed() throws Exception {
+    check(client, "CONFIG SET maxmemory-policy allkeys-lfu; SET a 1", "+OK|+OK|");
+    String transaction = "MULTI; OBJECT %s a; DEL a b; EXEC";
+    checkContains(client, transaction.formatted("FREQ"), "*2|:5|:1|");
+    check(client, "CONFIG SET maxmemory-policy noeviction; SET a 1", "+OK|+OK|");
+    String replies = Pipelines.pipeline(client, transaction.formatted("IDLETIME"));
+    assertTrue(replies.matches(".*\\*2\\|:\\d\\d?\\|:1\\|"), replies);
   }
 }
