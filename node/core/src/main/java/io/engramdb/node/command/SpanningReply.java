@@ -30,6 +30,9 @@ public interface SpanningReply extends AsyncReply {
    */
   void stopWaiting(@Nullable CommandError error);
 
+  /** Whether the request has found nothing, and waits for its keys. */
+  boolean isBlocked();
+
   /** Sets what to call when the request first blocks. That returns the wait to use. */
   void onBlocking(UnaryOperator<KeyWait> listener);
 }

@@ -345,8 +345,19 @@ public final class CommandExecutor implements TransactionPort {
   /** Counts a command that has run in a transaction across shards, and shows it to monitors. */
   public void ranAcrossShards(
       CommandSpec spec, Args args, ClientState client, long nanos, @Nullable CommandError error) {
-    commandCount++;
+    showToMonitors(spec, args, client);
+    countAcrossShards(spec, args, client, nanos, error);
+  }
+
+  /** The first half of {@link #ranAcrossShards}, for a command that blocks. */
+  public void showToMonitors(CommandSpec spec, Args args, ClientState client) {
     listener.dispatched(spec, args, client);
+  }
+
+  /** The second half of {@link #ranAcrossShards}. */
+  public void countAcrossShards(
+      CommandSpec spec, Args args, ClientState client, long nanos, @Nullable CommandError error) {
+    commandCount++;
     listener.executed(spec, args, client, nanos, error);
   }
 

@@ -54,7 +54,11 @@ public final class Deferrals {
 
   /** Number of clients that wait. */
   public int size() {
-    return waiting.size();
+    long spanning =
+        computing.values().stream()
+            .filter(reply -> reply instanceof SpanningReply request && request.isBlocked())
+            .count();
+    return waiting.size() + (int) spanning;
   }
 
   /** Number of waiting clients that have a deadline. */

@@ -21,6 +21,8 @@ final class InfoPlan implements Plan {
       Pattern.compile(
           "(?m)^db(\\d+):keys=(\\d+),expires=(\\d+),avg_ttl=(\\d+)(?:,subexpiry=(\\d+))?\r\n");
 
+  private static final Pattern BLOCKED = Pattern.compile("(?m)(?<=^blocked_clients:)\\d+");
+
   private boolean coversAllSlots;
 
   static boolean namesKeyspace(Args args) {
@@ -53,7 +55,8 @@ final class InfoPlan implements Plan {
     }
     byte[] first = replies.getFirst();
     String body = Replies.text(first).substring(Replies.lineEnd(first, 0));
-    String rest = COUNTS.matcher(body).replaceAll("");
+    String withoutKeys = COUNTS.matcher(body).replaceAll("");
+    String rest = BLOCKED.matcher(withoutKeys).replaceFirst(_ -> blockedClients(replies));
     String merged =
         coversAllSlots && replies.size() == parts.size()
             ? KeySizesTotal.replace(
@@ -61,6 +64,15 @@ final class InfoPlan implements Plan {
                 replies.stream().map(Replies::text).toList())
             : KeySizesTotal.remove(rest.replace("\r\n" + HEADING, ""));
     return List.of(Replies.header((char) first[0], merged.length() - 2L), Words.of(merged));
+  }
+
+  /** A client of the endpoint blocks on whichever primary has its first key. */
+  private static String blockedClients(List<byte[]> replies) {
+    return Long.toString(
+        replies.stream()
+            .flatMap(reply -> BLOCKED.matcher(Replies.text(reply)).results())
+            .mapToLong(found -> Long.parseLong(found.group()))
+            .sum());
   }
 
   private static String total(List<byte[]> replies) {

@@ -61,6 +61,10 @@ final class BlockedCommand {
     age = requests.coordinator.newAge();
   }
 
+  boolean hasBlocked() {
+    return hasBlocked;
+  }
+
   void tryOnce() {
     if (result.isDone()) {
       return;
@@ -157,6 +161,7 @@ final class BlockedCommand {
     long wantedMs = blocked.timeoutMs() < 0 ? Long.MAX_VALUE : nowMs + blocked.timeoutMs();
     KeyWait wait = new KeyWait(blocked.again(), 0, 0, ValueType.LIST, false, wantedMs);
     long givenMs = onBlocking.apply(wait).deadlineMs();
+    host.shard().runEnded();
     return givenMs == Long.MAX_VALUE ? givenMs : host.clockMs() + (givenMs - nowMs);
   }
 

@@ -89,7 +89,13 @@ final class ClientRequest implements SpanningReply {
   }
 
   KeyWait blocking(KeyWait wait) {
+    executor.showToMonitors(spec, args, client);
     return onBlocking.apply(wait);
+  }
+
+  @Override
+  public boolean isBlocked() {
+    return blocked != null && blocked.hasBlocked();
   }
 
   @Override
@@ -126,7 +132,11 @@ final class ClientRequest implements SpanningReply {
     CommandError error = output.writeTo(reply);
     // As on one shard, the time that a command is blocked does not count.
     long nanos = blocked == null ? System.nanoTime() - startNanos : 0;
-    executor.ranAcrossShards(spec, args, client, nanos, error);
+    if (isBlocked()) {
+      executor.countAcrossShards(spec, args, client, nanos, error);
+    } else {
+      executor.ranAcrossShards(spec, args, client, nanos, error);
+    }
     if (spec.isExec()) {
       executor.awaitedTransaction(spec, args, client, nanos);
     }

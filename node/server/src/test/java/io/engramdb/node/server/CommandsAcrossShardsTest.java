@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.engine.KeyspaceStats;
 import java.util.function.ToLongFunction;
@@ -104,5 +105,48 @@ class CommandsAcrossShardsTest {
     check(client, "CONFIG SET maxmemory-policy noeviction; SET a 1", "+OK|+OK|");
     String replies = Pipelines.pipeline(client, transaction.formatted("IDLETIME"));
     assertTrue(replies.matches(".*\\*2\\|:\\d\\d?\\|:1\\|"), replies);
+  }
+
+  @Test
+  void aBlockedCommandIsShownAndCanBeUnblocked() throws Exception {
+    RespSocket monitor = cluster.direct(2);
+    check(monitor, "MONITOR", "+OK|");
+    String id = Pipelines.id(client);
+    for (String mode : List.of("TIMEOUT", "ERROR")) {
+      client.send("BLPOP a b 0\r\n");
+      awaitLine(monitor, "\"BLPOP\" \"a\" \"b\" \"0\"");
+      checkContains(other, "INFO clients", "blocked_clients:1");
+      checkContains(cluster.direct(2), "CLIENT LIST ID " + id, "flags=b");
+      check(other, "CLIENT UNBLOCK " + id + " " + mode, ":1|");
+      assertEquals(
+          mode.equals("ERROR") ? "-UNBLOCKED client unblocked via CLIENT UNBLOCK|" : "*-1|",
+          client.reply());
+      checkContains(other, "INFO clients", "blocked_clients:0");
+      check(client, "LLEN a", ":0|");
+      assertFalse(awaitLine(monitor, "LLEN").contains("BLPOP"));
+    }
+  }
+
+  /** Returns what a monitor has received up to a line with that text. */
+  private static String awaitLine(RespSocket monitor, String text) throws IOException {
+    StringBuilder lines = new StringBuilder();
+    while (lines.indexOf(text) < 0) {
+      lines.append(monitor.reply());
+    }
+    return lines.toString();
+  }
+
+  @Test
+  void unblockingLosesNoElement() throws Exception {
+    String id = Pipelines.id(client);
+    RespSocket admin = cluster.direct(2);
+    for (int round = 0; round < 40; round++) {
+      client.send("BLMOVE a b LEFT LEFT 0\r\n");
+      cluster.await(2, "INFO clients", "blocked_clients:1");
+      check(admin, "RPUSH a job", ":1|");
+      admin.ask("CLIENT UNBLOCK " + id + " ERROR");
+      String left = client.reply().startsWith("-UNBLOCKED") ? ":1|:0|" : ":0|:1|";
+      check(other, "DEL a; DEL b", left);
+    }
   }
 }
