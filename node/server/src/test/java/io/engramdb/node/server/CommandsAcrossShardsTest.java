@@ -149,4 +149,13 @@ class CommandsAcrossShardsTest {
       check(other, "DEL a; DEL b", left);
     }
   }
+
+  @Test
+  void aKeyOfAnotherTypeDoesNotEndAWait() throws Exception {
+    // Longer than a bell lasts.
+    client.send("BLPOP a b 5.5\r\n");
+    cluster.await(2, "INFO clients", "blocked_clients:1");
+    check(other, "SET b text", "+OK|");
+    assertEquals("*-1|", client.reply());
+  }
 }
