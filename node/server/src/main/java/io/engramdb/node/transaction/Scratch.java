@@ -1,7 +1,5 @@
 package io.engramdb.node.transaction;
 
-import java.util.Objects;
-import io.engramdb.node.engine.KeyspaceStats;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
@@ -19,6 +17,7 @@ import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.KeyInspector;
 import io.engramdb.node.engine.Keyspace;
+import io.engramdb.node.engine.KeyspaceStats;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
@@ -31,6 +30,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -220,6 +220,9 @@ final class Scratch implements KeyChangeListener {
     DatabaseKey key = DatabaseKey.of(database, entry);
     changed.add(key);
     touched.add(key);
+    for (byte[] linked : database(key).linkedKeys(entry)) {
+      touched.add(new DatabaseKey(database, Bytes.wrap(linked)));
+    }
   }
 
   @Override
