@@ -61,7 +61,10 @@ final class Crossings {
           KeyGroups.of(command.spec(), command.args()).isComplete()
               ? new Splitting(attempt, command).run()
               : CompletableFuture.completedFuture(withoutData(command));
-      case STREAMS -> unlessMalformed(command, _ -> StreamReads.run(attempt, command));
+      case STREAMS ->
+          StreamReads.isBalanced(command)
+              ? StreamReads.run(attempt, command)
+              : CompletableFuture.completedFuture(withoutData(command));
       case FIRST_FOUND -> unlessMalformed(command, none -> Pops.run(attempt, command, none));
       case LIST_MOVE -> unlessMalformed(command, none -> Moves.ofList(attempt, command, none));
       case SET_MOVE -> Moves.ofSet(attempt, command);

@@ -25,6 +25,12 @@ final class StreamReads {
     words = Messages.wordsOf(command.args());
   }
 
+  /** Whether each key has an id. The parts find all other errors, in the order of one server. */
+  static boolean isBalanced(Invocation command) {
+    List<Use> keys = command.keys();
+    return keys.getLast().word() + keys.size() == command.args().count() - 1;
+  }
+
   static CompletableFuture<Answer> run(Attempt attempt, Invocation command) {
     StreamReads reads = new StreamReads(attempt, command);
     if (command.spec().onlyReads()) {

@@ -158,4 +158,11 @@ class CommandsAcrossShardsTest {
     check(other, "SET b text", "+OK|");
     assertEquals("*-1|", client.reply());
   }
+
+  @Test
+  void theFirstErrorIsThatOfOneServer() throws Exception {
+    checkContains(client, "SET a text; XREAD STREAMS a b 0 nonsense", "-WRONGTYPE");
+    checkContains(client, "XREAD STREAMS b a nonsense 0", "-ERR Invalid stream ID");
+    checkContains(client, "XREAD STREAMS a b 0 0 0", "-ERR Unbalanced");
+  }
 }
