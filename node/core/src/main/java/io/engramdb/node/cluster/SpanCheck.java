@@ -74,6 +74,10 @@ public final class SpanCheck implements AdmissionCheck {
   private @Nullable CommandError refuseInTransaction(
       CommandSpec spec, Args args, ClientState client, @Nullable CommandError refusal) {
     TransactionState transaction = client.transaction;
+    if (!spec.isExec() && !TransactionState.queues(spec)) {
+      // WATCH fails here whatever its keys. The endpoint would repeat it after a redirection.
+      return null;
+    }
     // Without that flag, all keys are in one slot, and the endpoint follows a redirection.
     if (!transaction.spansSlots
         && (refusal != null || !spec.isExec() || !mayLeaveSlot(transaction))) {

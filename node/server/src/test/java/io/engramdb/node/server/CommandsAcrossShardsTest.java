@@ -165,4 +165,11 @@ class CommandsAcrossShardsTest {
     checkContains(client, "XREAD STREAMS b a nonsense 0", "-ERR Invalid stream ID");
     checkContains(client, "XREAD STREAMS a b 0 0 0", "-ERR Unbalanced");
   }
+
+  @Test
+  void aWatchInsideATransactionFailsWhateverItsKey() throws Exception {
+    String refusal = "-ERR WATCH inside MULTI is not allowed|";
+    check(client, "MULTI; WATCH a; EXEC", "+OK|" + refusal + "*0|");
+    check(client, "MULTI; INCR b; WATCH a c; EXEC", "+OK|+QUEUED|" + refusal + "*1|:1|");
+  }
 }
