@@ -192,6 +192,7 @@ final class Planner {
               : ClusterDatabases.selectedAfter(operation.spec, operation.args, open.database);
       if (endpoint.routes().serving.size() > 1
           && operation.spec != null
+          && !operation.spec.has(CommandFlag.NO_MULTI)
           && Policies.spansShards(
               operation.policy, operation.spec, operation.args, operation.database)) {
         throw EndpointScope.SPANS_SHARDS;

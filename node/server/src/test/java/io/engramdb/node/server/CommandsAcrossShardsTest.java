@@ -1,18 +1,18 @@
 package io.engramdb.node.server;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import io.engramdb.node.engine.KeyspaceStats;
-import java.util.function.ToLongFunction;
-import java.util.List;
 import static io.engramdb.node.server.Pipelines.check;
 import static io.engramdb.node.server.Pipelines.checkContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.engine.KeyspaceStats;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -164,6 +164,11 @@ class CommandsAcrossShardsTest {
     checkContains(client, "SET a text; XREAD STREAMS a b 0 nonsense", "-WRONGTYPE");
     checkContains(client, "XREAD STREAMS b a nonsense 0", "-ERR Invalid stream ID");
     checkContains(client, "XREAD STREAMS a b 0 0 0", "-ERR Unbalanced");
+  }
+
+  @Test
+  void aCommandThatNoTransactionTakesGetsTheErrorOfOneServer() throws Exception {
+    checkContains(client, "MULTI; SAVE; EXEC", "not allowed inside a transaction|-EXECABORT");
   }
 
   @Test
