@@ -72,6 +72,10 @@ final class ClientRequest implements SpanningReply {
     if (!cancelled) {
       stats.failed(failure);
     }
+    if (client.tracking != null) {
+      // A handler may have set it, and it must not apply to the next reply.
+      client.tracking.untrackable = null;
+    }
     if (failure instanceof CommandError error) {
       boolean isTemporary = error.equals(KeyLocks.LOCKED) || error.code().equals("CLUSTERDOWN");
       boolean aborts = spec.isExec() && !isTemporary && !error.code().equals("CROSSSLOT");
