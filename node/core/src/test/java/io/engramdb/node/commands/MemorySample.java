@@ -64,6 +64,7 @@ record MemorySample(String template, String error, long garbageBytes) {
   /** Sizes stay just below a power of two, so that no size of a collector region rounds them up. */
   record Scale(String name, List<String> elements, String value) {
     static final Scale SMALL = of("small", 2, 16, 16);
+    static final Scale HUNDREDS = of("hundreds of elements", 300, 16, 16);
     static final Scale MANY_ELEMENTS = of("many elements", 8000, 100, 16);
     static final Scale LARGE_ELEMENTS = of("large elements", 2, (1 << 20) - 4096, (2 << 20) - 8192);
 

@@ -19,6 +19,7 @@ import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.engine.EvictionPolicy;
 import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.MemoryColdStore;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.feature.Features;
@@ -44,6 +45,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.zip.CRC32;
+import java.util.zip.Checksum;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -63,41 +67,50 @@ final class MeteredShard {
   final MemoryBudget budget;
   final Keyspaces keyspaces;
   final CommandTable table;
+  final ManualScheduler scheduler = new ManualScheduler(1_000_000);
+  final Shard shard;
+  final SessionRegistry sessions;
+  final MessageHub hub;
 
-  private final ManualScheduler scheduler = new ManualScheduler(1_000_000);
-  private final Shard shard;
-  private final SessionRegistry sessions;
+  /** Covers the bytes of all data records. */
+  final Checksum logged = new CRC32();
+
   private final List<Client> clients = new ArrayList<>();
   private int appended;
   private int committed;
   private int dataRecords;
 
   MeteredShard(long heapBytes, boolean cluster, ScriptHost scripts) {
+    this(heapBytes, cluster, scripts, new SplittableRandom(1), false);
+  }
+
+  /** With {@code flash}, every value moves to flash after each command. */
+  MeteredShard(
+      long heapBytes, boolean cluster, ScriptHost scripts, RandomGenerator random, boolean flash) {
     budget = new MemoryBudget(heapBytes);
     keyspaces = cluster ? new Keyspaces(1, SlotHash::slotOf) : new Keyspaces(16, null);
     Features.installed().attach(keyspaces).features().set(FeatureVersion.LATEST);
     if (cluster) {
       keyspaces.slots().load(ShardSlots.words(SlotSet.ALL, null, null, false));
     }
+    if (flash) {
+      keyspaces.enableTier(new MemoryColdStore(scheduler::execute), budget, true);
+    }
     ShardMetrics metrics = new ShardMetrics();
     EffectLog log =
-        (epoch, _, kind, _, _, _) -> {
-          dataRecords += kind == EffectLog.Kind.DATA ? 1 : 0;
+        (epoch, _, kind, bytes, offset, length) -> {
+          if (kind == EffectLog.Kind.DATA) {
+            dataRecords++;
+            logged.update(bytes, offset, length);
+          }
           return new EffectLog.Position(epoch, ++appended);
         };
     shard =
         new Shard(
-            new Shard.Parts(
-                keyspaces,
-                log,
-                scheduler,
-                new SplittableRandom(1),
-                metrics.node(),
-                1_000_000,
-                budget));
+            new Shard.Parts(keyspaces, log, scheduler, random, metrics.node(), 1_000_000, budget));
     UserRegistry users = UserRegistry.open();
     sessions = new SessionRegistry(shard, scheduler, new RespWriters(), users::greet);
-    MessageHub hub = new MessageHub(shard, sessions::find, MessageRelay.NONE, metrics.node());
+    hub = new MessageHub(shard, sessions::find, MessageRelay.NONE, metrics.node());
     sessions.onEnd(hub::forget);
     keyspaces.users().listen(users::logged);
     FakeShard status = new FakeShard();
@@ -211,7 +224,8 @@ final class MeteredShard {
     return client.allocated;
   }
 
-  private String settle() {
+  /** Runs all tasks and commits, and returns the replies since the last call. */
+  String settle() {
     scheduler.runReady();
     while (committed < appended || !shard.isDrained()) {
       if (committed < appended) {
