@@ -271,10 +271,19 @@ final class CommandGenerator {
 
   /** Mostly of the first, now and then of the others. */
   CommandGenerator(long seed, Set<Family> chosen, Set<Family> others) {
+    this(seed, templatesOf(chosen), templatesOf(others));
+  }
+
+  /** The same with single templates. */
+  CommandGenerator(long seed, List<String> chosen, List<String> others) {
     this.random = new Random(seed);
     this.scripts = new LuaGenerator(seed);
-    chosen.forEach(family -> this.chosen.addAll(family.templates));
-    others.forEach(family -> this.any.addAll(family.templates));
+    this.chosen.addAll(chosen);
+    this.any.addAll(others);
+  }
+
+  static List<String> templatesOf(Set<Family> families) {
+    return families.stream().flatMap(family -> family.templates.stream()).toList();
   }
 
   private static String sha1(String text) {

@@ -133,7 +133,7 @@ class KeyspaceEventsDiffTest {
    * A field that overflows and must not changes nothing but the length of its string: redis-server
    * says nothing of that, Engram tells of every change.
    */
-  private static boolean mayFail(List<String> command) {
+  static boolean mayFail(List<String> command) {
     return command.getFirst().equalsIgnoreCase("BITFIELD")
         && command.stream().anyMatch("FAIL"::equalsIgnoreCase);
   }

@@ -83,6 +83,7 @@ final class OracleRound {
   /** Whether Engram begins anew from what it has written before everything is read back. */
   private final boolean reloads;
 
+  private boolean comparesForms;
   private int compared;
 
   OracleRound(Server redis, Server engram, int protocol, boolean small, boolean reloads) {
@@ -91,6 +92,13 @@ final class OracleRound {
     this.protocol = protocol;
     this.small = small;
     this.reloads = reloads;
+    comparesForms = !reloads;
+  }
+
+  /** For an Engram in which values are serialized, which resets their form as a reload does. */
+  OracleRound ignoringForms() {
+    comparesForms = false;
+    return this;
   }
 
   /** As many commands as that, in batches over the connections. */
@@ -331,7 +339,7 @@ final class OracleRound {
   private List<List<String>> readersOf(String key, String type) {
     List<List<String>> readers = new ArrayList<>();
     readers.add(List.of("PEXPIRETIME", key));
-    if (!reloads) {
+    if (comparesForms) {
       readers.add(List.of("OBJECT", "ENCODING", key));
     }
     switch (type) {
@@ -340,10 +348,14 @@ final class OracleRound {
       case "list" -> readers.add(List.of("LRANGE", key, "0", "-1"));
       case "set" -> readers.add(List.of("SMEMBERS", key));
       case "zset" -> readers.add(List.of("ZRANGE", key, "0", "-1", "WITHSCORES"));
+      case "ReJSON-RL" -> readers.add(List.of("JSON.GET", key));
+      case "TSDB-TYPE" -> readers.add(List.of("TS.RANGE", key, "-", "+"));
+      case "CMSk-TYPE" -> readers.add(List.of("CMS.QUERY", key, "0", "1", "2", "3", "4", "5"));
+      case "TDIS-TYPE" -> readers.add(List.of("TDIGEST.BYRANK", key, "0", "1", "2", "5", "9"));
       default -> {
         readers.add(List.of("XRANGE", key, "-", "+"));
         readers.add(List.of("XINFO", "GROUPS", key));
-        if (!reloads) {
+        if (comparesForms) {
           readers.add(List.of("XINFO", "STREAM", key, "FULL", "0"));
         }
       }
