@@ -19,12 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
  * upstream/expected.txt}, and none that stands there does. The suite is fetched from Debian's
  * archive; where that can't be reached the test is reported as skipped, with the reason.
  */
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Timeout(value = 25, unit = TimeUnit.MINUTES)
 @Tag("long")
 class UpstreamSuiteTest {
   private static final Path RUN = Path.of("upstream", "run").toAbsolutePath();
   private static final int FETCH_LIMIT_S = 240;
   private static final int RUN_LIMIT_S = 300;
+  private static final int SHARDS_LIMIT_S = 1200;
 
   @TempDir Path directory;
 
@@ -52,12 +53,21 @@ class UpstreamSuiteTest {
 
   @Test
   void quickUnitsPassButForWhatIsListed() throws Exception {
+    check("--cheap", RUN_LIMIT_S);
+  }
+
+  @Test
+  void unitsWithoutHashTagsPassOnThreeShards() throws Exception {
+    check("--shards", SHARDS_LIMIT_S);
+  }
+
+  private void check(String mode, int limitS) throws Exception {
     Path output = directory.resolve("output");
     if (run(output, FETCH_LIMIT_S, "--fetch") != 0) {
       abort("the test suite of Redis could not be fetched: " + text(output));
     }
-    int status = run(output, RUN_LIMIT_S, "--cheap", "-v");
+    int status = run(output, limitS, mode, "-v");
     System.out.println(text(output));
-    assertEquals(0, status, "exit status of upstream/run --cheap");
+    assertEquals(0, status, "exit status of upstream/run " + mode);
   }
 }
