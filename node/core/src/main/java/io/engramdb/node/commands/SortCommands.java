@@ -204,7 +204,7 @@ final class SortCommands implements CommandFamily {
     List<byte[]> sorted = sorts ? sorted(cx, elements, by, alpha, query.descending) : elements;
     int size = sorted.size();
     int from = (int) Math.max(0, Math.min(query.offset, size));
-    int to = query.count < 0 ? size : (int) Math.min((long) from + query.count, size);
+    int to = query.count < 0 ? size : from + (int) Math.min(query.count, size - from);
     List<byte @Nullable []> result = new ArrayList<>();
     for (byte[] element : sorted.subList(from, to)) {
       if (query.gets.isEmpty()) {
