@@ -66,15 +66,12 @@ final class DumpCommands implements CommandFamily {
   private static final int MAX_FREQUENCY = 255;
 
   private final ValueLimits limits;
-  private final ValueLimits replayLimits;
 
   /**
    * @param limits how values are packed, and how long a string may be
    */
   DumpCommands(ValueLimits limits) {
     this.limits = limits;
-    this.replayLimits = new ValueLimits();
-    replayLimits.stringBytes = Long.MAX_VALUE;
   }
 
   @Override
@@ -223,7 +220,7 @@ final class DumpCommands implements CommandFamily {
     try {
       Value value =
           cx.replaying()
-              ? ValueDump.decode(payload, replayLimits, types, Long.MAX_VALUE, memory::reserve)
+              ? ValueDump.decode(payload, limits.packing(), types, Long.MAX_VALUE, memory::reserve)
               : ValueDump.decode(payload, limits, types, valueLimit, memory::reserve);
       if (value instanceof ModuleValue module && !cx.replaying()) {
         requireVersion(cx, module.moduleType());

@@ -172,6 +172,13 @@ class CommandsAcrossShardsTest {
   }
 
   @Test
+  void aResultIsPackedAsConfigured() throws Exception {
+    check(client, "CONFIG SET zset-max-listpack-entries 1; ZADD a 1 x 2 y", "+OK|:2|");
+    check(client, "ZRANGESTORE b a 0 1; OBJECT ENCODING b", ":2|$8|skiplist|");
+    check(client, "CONFIG SET zset-max-listpack-entries 128", "+OK|");
+  }
+
+  @Test
   void aWatchInsideATransactionFailsWhateverItsKey() throws Exception {
     String refusal = "-ERR WATCH inside MULTI is not allowed|";
     check(client, "MULTI; WATCH a; EXEC", "+OK|" + refusal + "*0|");

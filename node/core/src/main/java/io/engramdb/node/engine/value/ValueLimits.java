@@ -90,4 +90,19 @@ public final class ValueLimits {
    * StringValue#MAX_BYTES}.
    */
   public volatile long stringBytes = 512L * 1024 * 1024;
+
+  /** Limits that pack collections as these do, and refuse no string. */
+  public ValueLimits packing() {
+    ValueLimits copy = new ValueLimits();
+    copy.hashPackedEntries = hashPackedEntries;
+    copy.hashPackedValueBytes = hashPackedValueBytes;
+    copy.listChunkLimit = listChunkLimit;
+    copy.setIntegerEntries = setIntegerEntries;
+    copy.setPackedEntries = setPackedEntries;
+    copy.setPackedValueBytes = setPackedValueBytes;
+    copy.sortedSetPackedEntries = sortedSetPackedEntries;
+    copy.sortedSetPackedValueBytes = sortedSetPackedValueBytes;
+    copy.stringBytes = Long.MAX_VALUE;
+    return copy;
+  }
 }
