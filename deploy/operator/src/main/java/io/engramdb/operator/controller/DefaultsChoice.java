@@ -19,9 +19,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record DefaultsChoice(OperatorSettings settings, ClusterSpec spec, Supplier<List<Node>> nodes) {
   Defaults forNewCluster() {
-    // Another image may lack the directive, and a restore may continue a cluster without it.
-    boolean atomicMultiKey =
-        spec.restore() == null && (spec.image().isEmpty() || spec.image().equals(settings.image()));
+    // Another image may lack the directive.
+    boolean atomicMultiKey = spec.image().isEmpty() || spec.image().equals(settings.image());
     return new Defaults(
         canSelectArchitecture(nodes.get()) ? settings.architecture() : "",
         settings.platformUserIds(),

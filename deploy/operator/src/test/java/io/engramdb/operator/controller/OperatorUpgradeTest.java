@@ -52,7 +52,7 @@ class OperatorUpgradeTest {
     assertEquals("no", earlier.parameters().value("atomic-multi-key"));
     assertTrue(choice("").forRunningCluster(created, "engram:3", Set.of()).atomicMultiKey());
     assertFalse(choice("image: 'engram:1'").forNewCluster().atomicMultiKey());
-    assertFalse(choice("restore: {from: ['s3://backups/shop']}").forNewCluster().atomicMultiKey());
+    assertTrue(choice("restore: {from: ['s3://backups/shop']}").forNewCluster().atomicMultiKey());
   }
 
   @Test

@@ -14,11 +14,7 @@ import io.engramdb.node.orchestration.local.ClusterFile;
 import io.engramdb.node.orchestration.local.ClusterMember;
 import io.engramdb.node.orchestration.local.ClusterPlan;
 import io.engramdb.node.orchestration.local.MemberConfig;
-import io.engramdb.node.orchestration.local.Seed;
-import io.engramdb.node.restore.RestoreRequest;
-import io.engramdb.snapshot.objects.StoreUrl;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -89,17 +85,13 @@ class MemberConfigTest {
   }
 
   @Test
-  void multiKeyCommandsAreAtomicInANewClusterButNotInARestoredOne(@TempDir Path root)
-      throws Exception {
-    Seed restore = Seed.restore(RestoreRequest.at(StoreUrl.parse("file:" + root), Instant.EPOCH));
-    assertTrue(isAtomic(root, Seed.NONE));
-    assertFalse(isAtomic(root, Seed.NONE, "--set=Atomic-Multi-Key=no"));
-    assertFalse(isAtomic(root, restore));
-    assertTrue(isAtomic(root, restore, "--set=atomic-multi-key=yes"));
+  void multiKeyCommandsAreAtomicInANewCluster(@TempDir Path root) throws Exception {
+    assertTrue(isAtomic(root));
+    assertFalse(isAtomic(root, "--set=Atomic-Multi-Key=no"));
   }
 
-  private static boolean isAtomic(Path root, Seed seed, String... flags) throws Exception {
-    ClusterFile cluster = ClusterPlan.create(seed.withDefaults(plan(flags).settings()));
+  private static boolean isAtomic(Path root, String... flags) throws Exception {
+    ClusterFile cluster = ClusterPlan.create(plan(flags).settings().forNewCluster());
     return regenerate(root, cluster).flag("atomic-multi-key");
   }
 

@@ -77,6 +77,11 @@ public record ClusterSettings(
     directives = directives == null ? Map.of() : Map.copyOf(directives);
   }
 
+  /** Adds the defaults that differ from those of an upgraded cluster. */
+  public ClusterSettings forNewCluster() {
+    return withDefault("atomic-multi-key", "yes");
+  }
+
   /** Adds a directive, unless these settings name it. */
   public ClusterSettings withDefault(String name, String value) {
     Map<String, String> all = new TreeMap<>(directives);

@@ -140,7 +140,7 @@ public final class LocalCluster {
   /** Loads the seed and records the cluster, without starting it. A failure leaves no cluster. */
   public void create(ClusterSettings settings, Seed seed) {
     SettingsCheck.creation(settings);
-    ClusterFile cluster = ClusterPlan.create(seed.withDefaults(settings));
+    ClusterFile cluster = ClusterPlan.create(settings.forNewCluster());
     requireResources(files, cluster);
     try {
       DurableDirectories.create(files.root());

@@ -19,14 +19,6 @@ public record Seed(List<Path> rdbFiles, @Nullable RestoreRequest request, Module
     return new Seed(List.of(), request, ModulePolicy.FAIL);
   }
 
-  /**
-   * Adds the defaults of a new cluster. A restored one gets none, because it may continue a cluster
-   * that has never opted in.
-   */
-  public ClusterSettings withDefaults(ClusterSettings settings) {
-    return request == null ? settings.withDefault("atomic-multi-key", "yes") : settings;
-  }
-
   /** Leaves out keys of modules instead of refusing them. */
   public Seed skippingModules() {
     return new Seed(rdbFiles, request, ModulePolicy.SKIP);
