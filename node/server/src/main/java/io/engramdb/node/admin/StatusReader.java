@@ -35,7 +35,7 @@ import io.engramdb.node.engine.ShardSlots.Move;
 import io.engramdb.node.metrics.MetricSource;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
-import io.engramdb.node.transaction.TransactionRecords;
+import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.txlog.api.Member;
 import io.engramdb.txlog.ratis.RatisTxLog;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.SourceLink;
 import io.engramdb.node.replication.StreamPlayer;
 import io.engramdb.node.shard.Workers;
-import io.engramdb.node.transaction.TransactionRecords;
+import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbReader;

@@ -1,5 +1,6 @@
 package io.engramdb.node.transaction;
 
+import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Change;
 import io.engramdb.node.transaction.v1.Decision;
@@ -189,7 +190,8 @@ final class Decisions {
     Decision.Builder decision = Decision.newBuilder().setId(id).setTimeMs(host.shard().nowMs());
     for (int i = 0; i < others.size(); i++) {
       decision.addParticipants(others.get(i).shard);
-      change.addDependencies(Messages.dependency(others.get(i).shard, votes.get(i).getIndex()));
+      change.addDependencies(
+          TransactionRecords.dependency(others.get(i).shard, votes.get(i).getIndex()));
     }
     return change.setDecision(decision);
   }
@@ -267,7 +269,8 @@ final class Decisions {
     }
     if (host.isLeading()) {
       Change.Builder change = Change.newBuilder().addAllForgotten(finished);
-      appliedAt.forEach((shard, at) -> change.addDependencies(Messages.dependency(shard, at)));
+      appliedAt.forEach(
+          (shard, at) -> change.addDependencies(TransactionRecords.dependency(shard, at)));
       log.write(change);
     }
     finished.forEach(running::remove);

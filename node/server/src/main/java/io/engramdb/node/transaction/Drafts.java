@@ -10,6 +10,7 @@ import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardTier;
+import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Caller;
 import io.engramdb.node.transaction.v1.Execute;

@@ -12,6 +12,7 @@ import io.engramdb.node.command.TransactionState.Queued;
 import io.engramdb.node.command.TransactionState.WatchedKey;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.KeyLocks;
+import io.engramdb.node.transaction.records.TransactionRecords;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -11,7 +11,6 @@ import io.engramdb.node.shard.EffectReader;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Command;
-import io.engramdb.node.transaction.v1.Dependency;
 import io.engramdb.node.transaction.v1.Event;
 import io.engramdb.node.transaction.v1.Key;
 import io.engramdb.node.transaction.v1.Reply;
@@ -99,10 +98,6 @@ public final class Messages {
         .setErrorCode(error.code())
         .setErrorMessage(String.valueOf(error.getMessage()))
         .build();
-  }
-
-  static Dependency dependency(String shard, long index) {
-    return Dependency.newBuilder().setShard(shard).setIndex(index).build();
   }
 
   static int compare(Age first, Age second) {

@@ -3,6 +3,7 @@ package io.engramdb.node.transaction;
 import io.engramdb.node.admin.v1.AwaitedShard;
 import io.engramdb.node.admin.v1.OpenTransaction;
 import io.engramdb.node.admin.v1.TransactionList;
+import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Decision;
 import io.engramdb.node.transaction.v1.Key;

@@ -3,6 +3,7 @@ package io.engramdb.node.transaction;
 import io.engramdb.node.shard.RecordPosition;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardTier;
+import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Change;
 import io.engramdb.node.transaction.v1.Prepare;
@@ -117,7 +118,7 @@ final class Participant {
     Change.Builder change =
         Change.newBuilder()
             .setResolved(id)
-            .addDependencies(Messages.dependency(id.getShard(), decisionIndex));
+            .addDependencies(TransactionRecords.dependency(id.getShard(), decisionIndex));
     if (prepare.getShared()) {
       change.setReceipt(id);
     }

@@ -5,6 +5,7 @@ import io.engramdb.node.admin.TransactionOperations;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.admin.v1.SettleTransactionsRequest;
 import io.engramdb.node.admin.v1.TransactionList;
+import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Change;
 import io.engramdb.node.transaction.v1.Decision;

@@ -6,6 +6,7 @@ import io.engramdb.node.shard.CommitWaiter;
 import io.engramdb.node.shard.DecidedEffects;
 import io.engramdb.node.shard.Provenance;
 import io.engramdb.node.shard.Shard;
+import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Change;
 import io.engramdb.node.transaction.v1.Event;

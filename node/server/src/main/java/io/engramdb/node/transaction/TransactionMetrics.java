@@ -2,6 +2,7 @@ package io.engramdb.node.transaction;
 
 import io.engramdb.node.admin.StatusSource;
 import io.engramdb.node.admin.v1.MemberStatus;
+import io.engramdb.node.transaction.records.TransactionRecords;
 
 /** {@code INFO transactions}. Shard thread only. */
 record TransactionMetrics(Host host, Coordinator coordinator, Drafts drafts, OpenTransactions open)

@@ -14,6 +14,7 @@ import io.engramdb.node.engine.SparedKeys;
 import io.engramdb.node.metrics.MetricSource;
 import io.engramdb.node.shard.CommitWaiter;
 import io.engramdb.node.shard.Shard;
+import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Reply;
 import io.engramdb.node.transaction.v1.Reply.Status;

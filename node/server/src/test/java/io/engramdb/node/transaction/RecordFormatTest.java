@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.shard.EffectReader;
+import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.Decision;
 import io.engramdb.node.transaction.v1.Prepare;
 import java.io.IOException;
@@ -64,6 +65,7 @@ class RecordFormatTest {
     TransactionRecords end = after(5);
     assertEquals(0, end.openCount());
     assertEquals(Map.of(SECOND, 58L, "3".repeat(40), 43L), end.dependencies());
-    assertEquals(List.of(Messages.dependency(SECOND, 75)), end.rows().getLast().getMovesList());
+    assertEquals(
+        List.of(TransactionRecords.dependency(SECOND, 75)), end.rows().getLast().getMovesList());
   }
 }

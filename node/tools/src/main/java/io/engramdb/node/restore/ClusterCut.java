@@ -2,7 +2,7 @@ package io.engramdb.node.restore;
 
 import io.engramdb.node.checkpoint.FileHead;
 import io.engramdb.node.config.StorageNames;
-import io.engramdb.node.transaction.TransactionRecords;
+import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Change;
 import io.engramdb.node.transaction.v1.Dependency;

@@ -3,7 +3,7 @@ package io.engramdb.node.restore;
 import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.shard.EffectReader;
 import io.engramdb.node.shard.EffectReader.Effect;
-import io.engramdb.node.transaction.TransactionRecords;
+import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.Change;
 import io.engramdb.snapshot.archive.ArchiveException;
 import io.engramdb.snapshot.archive.ArchivedRecord;

@@ -6,7 +6,7 @@ import io.engramdb.node.config.StorageNames;
 import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.rdb.SavedStates;
 import io.engramdb.node.shard.EffectCodec;
-import io.engramdb.node.transaction.TransactionRecords;
+import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.Change;
 import io.engramdb.snapshot.archive.SegmentBuilder;
 import io.engramdb.snapshot.objects.Content;

@@ -19,7 +19,7 @@ import io.engramdb.node.regions.RegionAdmin;
 import io.engramdb.node.regions.RegionCluster;
 import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.node.server.RegionClusters.Cluster;
-import io.engramdb.node.transaction.TransactionRecords;
+import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Change;
 import io.engramdb.node.transaction.v1.Command;

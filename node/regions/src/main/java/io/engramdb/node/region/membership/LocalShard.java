@@ -7,7 +7,7 @@ import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.journal.RegionJournal;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
-import io.engramdb.node.transaction.TransactionRecords;
+import io.engramdb.node.transaction.records.TransactionRecords;
 import org.jspecify.annotations.Nullable;
 
 /** This node's shard and its committed group. Shard thread only. */

@@ -1,6 +1,7 @@
-package io.engramdb.node.transaction;
+package io.engramdb.node.transaction.records;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.engramdb.node.base.Bytes;
 import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.Keyspaces;
@@ -53,7 +54,7 @@ public final class TransactionRecords implements LoggedState {
   }
 
   /** Sets what runs after each change, in the middle of a batch. */
-  void listen(Runnable newListener) {
+  public void listen(Runnable newListener) {
     listener = newListener;
   }
 
@@ -88,17 +89,21 @@ public final class TransactionRecords implements LoggedState {
     return prepares.size() + decisions.size();
   }
 
+  public static Dependency dependency(String shard, long index) {
+    return Dependency.newBuilder().setShard(shard).setIndex(index).build();
+  }
+
   /** The change that makes the next step of a slot move depend on the other shard's last one. */
   public StateChange moveDependency(String shard, long index) {
-    Change change = Change.newBuilder().addMoves(Messages.dependency(shard, index)).build();
+    Change change = Change.newBuilder().addMoves(dependency(shard, index)).build();
     return StateChange.of(this, change.toByteArray());
   }
 
-  boolean isPrepared(DatabaseKey key) {
+  public boolean isPrepared(DatabaseKey key) {
     return keys.contains(key);
   }
 
-  boolean hasPreparedKeysIn(int slot) {
+  public boolean hasPreparedKeysIn(int slot) {
     return keysBySlot.containsKey(slot);
   }
 
@@ -149,7 +154,8 @@ public final class TransactionRecords implements LoggedState {
 
   private void count(Prepare prepare, int sign) {
     for (Key each : prepare.getKeysList()) {
-      DatabaseKey key = Messages.keyOf(each);
+      DatabaseKey key =
+          new DatabaseKey(each.getDatabase(), Bytes.wrap(each.getName().toByteArray()));
       if (sign > 0) {
         keys.add(key);
       } else {
@@ -183,11 +189,9 @@ public final class TransactionRecords implements LoggedState {
     decisions.values().forEach(each -> rows.add(Change.newBuilder().setDecision(each)));
     receipts.forEach(each -> rows.add(Change.newBuilder().setReceipt(each)));
     dependencies.forEach(
-        (shard, index) ->
-            rows.add(Change.newBuilder().addDependencies(Messages.dependency(shard, index))));
+        (shard, index) -> rows.add(Change.newBuilder().addDependencies(dependency(shard, index))));
     moves.forEach(
-        (shard, index) ->
-            rows.add(Change.newBuilder().addMoves(Messages.dependency(shard, index))));
+        (shard, index) -> rows.add(Change.newBuilder().addMoves(dependency(shard, index))));
     return rows.stream().map(Change.Builder::build).toList();
   }
 
