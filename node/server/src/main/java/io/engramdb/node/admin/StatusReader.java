@@ -104,7 +104,7 @@ public record StatusReader(
             .setVerifiedBackupUnixMs(status.snapshotStore().newestMs())
             .setSnapshotRunning(snapshots.running())
             .setSnapshotUnixMs(Math.max(snapshots.startedMs(), snapshots.lastSavedMs()))
-            .setOpenTransactions(transactions.openCount())
+            .setOpenTransactions(transactions.openCount(own.slots().isEmpty()))
             .setHasCommittedTransactions(transactions.hasCommitted())
             .setCatalog(catalog());
     Set<String> unheard = silent.get();

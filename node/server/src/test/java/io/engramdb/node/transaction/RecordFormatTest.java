@@ -53,7 +53,7 @@ class RecordFormatTest {
         prepare.getWrites().getEffects(0).getWordsList().stream()
             .map(ByteString::toStringUtf8)
             .toList());
-    assertEquals(0, after(2).openCount());
+    assertEquals(0, after(2).openCount(true));
     assertEquals(Map.of(SECOND, 10L), after(2).dependencies());
   }
 
@@ -63,7 +63,7 @@ class RecordFormatTest {
     assertEquals("1".repeat(40) + "-1-18", Messages.nameOf(decision.getId()));
     assertEquals(List.of(SECOND), decision.getParticipantsList());
     TransactionRecords end = after(5);
-    assertEquals(0, end.openCount());
+    assertEquals(0, end.openCount(true));
     assertEquals(Map.of(SECOND, 58L, "3".repeat(40), 43L), end.dependencies());
     assertEquals(
         List.of(TransactionRecords.dependency(SECOND, 75)), end.rows().getLast().getMovesList());

@@ -84,9 +84,13 @@ public final class TransactionRecords implements LoggedState {
     return !dependencies.isEmpty();
   }
 
-  /** The number of prepares and decisions. */
-  public int openCount() {
-    return prepares.size() + decisions.size();
+  /**
+   * The number of prepares and decisions.
+   *
+   * @param withReceipts for a shard that may be removed, since its receipts would go with it
+   */
+  public int openCount(boolean withReceipts) {
+    return prepares.size() + decisions.size() + (withReceipts ? receipts.size() : 0);
   }
 
   public static Dependency dependency(String shard, long index) {
