@@ -30,6 +30,8 @@ class CommandNamesTest {
       Map.ofEntries(
           Map.entry("SentinelPort", "the fixed commands of a Sentinel, on a port without a login"),
           Map.entry("ScriptTexts", "mirrors the script cache, whose protocol is EVAL and EVALSHA"),
+          Map.entry("ScriptHost", "EVAL, EVALSHA and FCALL each name their script in another way"),
+          Map.entry("ScriptSteps", "TIME stands still during a script, as it does in place"),
           Map.entry("SnapshotterRefusal", "the subcommands of DEBUG have no rows"),
           Map.entry("RedisDialect", "rewrites effects in the syntax of older Redis versions"),
           Map.entry(
