@@ -42,6 +42,9 @@ final class Attempt {
   /** From here on it may commit, so only the protocol ends it. */
   boolean irrevocable;
 
+  /** The participant whose silence has ended it. */
+  @Nullable Channel unanswered;
+
   /** The script that runs on a worker now. */
   @Nullable ScriptExecution script;
 

@@ -96,6 +96,10 @@ final class Channel {
         }
       }
       case REFUSED -> attempt.fail(new CommandError(reply.getErrorCode(), reply.getErrorMessage()));
+      case UNKNOWN -> {
+        attempt.unanswered = this;
+        attempt.fail(Interruption.RETRY);
+      }
       default -> attempt.fail(Interruption.RETRY);
     }
   }
@@ -132,6 +136,14 @@ final class Channel {
             }
           });
     }
+  }
+
+  /** Whether the shard answers, whatever has become of the draft. */
+  CompletableFuture<Boolean> probe() {
+    return attempt
+        .calls
+        .call(shard, request(Kind.KEEP).build(), Drafts.CALL_WAIT_MS)
+        .thenApply(reply -> reply.getStatus() != Reply.Status.UNKNOWN);
   }
 
   void fail(Throwable reason) {

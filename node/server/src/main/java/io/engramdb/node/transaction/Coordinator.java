@@ -90,7 +90,8 @@ final class Coordinator {
     start(List.of(job));
   }
 
-  private Group start(List<Job<?>> jobs) {
+  /** Starts a group that claims no keys. */
+  Group start(List<Job<?>> jobs) {
     Group group = new Group(host, this, jobs);
     groups.add(group);
     host.scheduler().execute(group::start);

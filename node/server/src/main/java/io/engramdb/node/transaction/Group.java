@@ -1,5 +1,7 @@
 package io.engramdb.node.transaction;
 
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.DatabaseKey;
 import java.util.ArrayList;
@@ -43,6 +45,10 @@ final class Group {
   private @Nullable Attempt attempt;
   private List<Runnable> deliveries = List.of();
   private int failures;
+
+  /** The participant that must answer before the next attempt takes any lock. */
+  private @Nullable Channel absent;
+
   private long tickedMs;
 
   Group(Host host, Coordinator coordinator, List<Job<?>> jobs) {
@@ -66,7 +72,7 @@ final class Group {
     } else if (isSlow() && jobs.size() > 1) {
       disband();
     } else if (coordinator.decisions.mayDecide()) {
-      run();
+      runOrProbe();
     } else if (host.shard().state().leads() && !host.isLeading()) {
       host.scheduler().schedule(this::start, MAX_PAUSE_MS);
     } else {
@@ -85,6 +91,40 @@ final class Group {
 
   private boolean isOverdue(Job<?> job) {
     return host.clockMs() > job.deadlineMs;
+  }
+
+  private void runOrProbe() {
+    Channel awaited = absent;
+    if (awaited == null || slotsOf(awaited).isEmpty()) {
+      absent = null;
+      run();
+      return;
+    }
+    host.after(
+        awaited.probe(),
+        answers -> {
+          absent = answers ? null : awaited;
+          host.scheduler().schedule(this::start, answers ? 0 : MAX_PAUSE_MS);
+        });
+  }
+
+  private SlotSet slotsOf(Channel channel) {
+    return host.shards().owners().getOrDefault(channel.shard, SlotSet.NONE);
+  }
+
+  /** Lets the jobs that do not need a silent shard go ahead, here and among the followers. */
+  private void standAside(Channel silent) {
+    absent = silent;
+    SlotSet slots = slotsOf(silent);
+    List<Job<?>> unaffected =
+        jobs.stream()
+            .filter(job -> job.keys.stream().map(RequestKeys::slotOf).noneMatch(slots::contains))
+            .toList();
+    if (!unaffected.isEmpty() && unaffected.size() < jobs.size()) {
+      jobs.removeAll(unaffected);
+      coordinator.start(unaffected);
+    }
+    coordinator.release(this);
   }
 
   private void run() {
@@ -123,6 +163,9 @@ final class Group {
     }
     if (!failure.equals(Interruption.UNKNOWN)) {
       coordinator.decisions.abort(ended);
+    }
+    if (ended.unanswered != null) {
+      standAside(ended.unanswered);
     }
     if (failure.equals(Interruption.RETRY) || failure.equals(TIMED_OUT)) {
       coordinator.stats.retries++;
