@@ -71,7 +71,7 @@ final class Coordinator {
 
   /** Starts the job in a later task. */
   void submit(Job<?> job) {
-    job.deadlineMs = host.clockMs() + host.timeoutMs().getAsLong();
+    renewDeadline(job);
     if (job.mode != Job.Mode.WRITE) {
       startAlone(job);
       return;
@@ -84,6 +84,10 @@ final class Coordinator {
       }
     }
     claim(start(List.of(job)));
+  }
+
+  void renewDeadline(Job<?> job) {
+    job.deadlineMs = host.clockMs() + host.timeoutMs().getAsLong();
   }
 
   void startAlone(Job<?> job) {

@@ -3,11 +3,13 @@ package io.engramdb.node.transaction;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.shard.KeyLocks;
 import io.engramdb.node.engine.DatabaseKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +65,11 @@ final class Group {
   }
 
   void start() {
+    if (failures > 0 && isPaused()) {
+      Stream.concat(jobs.stream(), followers.stream()).forEach(coordinator::renewDeadline);
+      host.scheduler().schedule(this::start, MAX_PAUSE_MS);
+      return;
+    }
     jobs.stream()
         .filter(this::isOverdue)
         .forEach(job -> job.result.completeExceptionally(TIMED_OUT));
@@ -87,6 +94,11 @@ final class Group {
   private void disband() {
     coordinator.ended(this);
     jobs.forEach(coordinator::startAlone);
+  }
+
+  /** As on one server, a write waits for the end of CLIENT PAUSE without a time limit. */
+  private boolean isPaused() {
+    return host.shard().limits().dataStill && host.isLeading() && jobs.getFirst().mode != Job.Mode.READ;
   }
 
   private boolean isOverdue(Job<?> job) {
@@ -167,7 +179,9 @@ final class Group {
     if (ended.unanswered != null) {
       standAside(ended.unanswered);
     }
-    if (failure.equals(Interruption.RETRY) || failure.equals(TIMED_OUT)) {
+    if (failure.equals(Interruption.RETRY) 
+        || failure.equals(TIMED_OUT)
+        || (failure.equals(KeyLocks.LOCKED) && isPaused())) {
       coordinator.stats.retries++;
       long pauseMs = Math.min(MAX_PAUSE_MS, (1L << Math.min(failures++, 10)) / 4);
       host.scheduler().schedule(this::start, pauseMs);
