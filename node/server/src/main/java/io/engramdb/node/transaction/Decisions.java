@@ -32,6 +32,9 @@ final class Decisions {
   private static final long MAX_REPEAT_MS = 200;
   private static final int MAX_FINISHED = 512;
 
+  /** The removal of decisions is a commit of its own, so many share one. */
+  private static final long FORGET_AFTER_MS = 500;
+
   private final Host host;
   private final Calls calls;
   private final Drafts drafts;
@@ -45,6 +48,7 @@ final class Decisions {
   private final List<AttemptId> finished = new ArrayList<>();
 
   private final Map<String, Long> appliedAt = new TreeMap<>();
+  private long forgetAtMs;
 
   /** The participants that have yet to confirm each decision that is being delivered. */
   private final Map<AttemptId, Set<String>> unconfirmed = new HashMap<>();
@@ -256,6 +260,9 @@ final class Decisions {
       running.remove(id);
       return false;
     }
+    if (finished.isEmpty()) {
+      forgetAtMs = host.clockMs() + FORGET_AFTER_MS;
+    }
     finished.add(id);
     if (finished.size() >= MAX_FINISHED) {
       host.scheduler().execute(this::forgetFinished);
@@ -301,7 +308,9 @@ final class Decisions {
 
   /** Removes finished decisions, and takes over those of earlier primaries. */
   void tick() {
-    forgetFinished();
+    if (host.clockMs() >= forgetAtMs) {
+      forgetFinished();
+    }
     for (Decision decision : List.copyOf(records.decisions().values())) {
       AttemptId id = decision.getId();
       if (host.isLeading() && running.add(id)) {
