@@ -4,20 +4,30 @@ import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** Runs jobs as transactions. Those that wait for the same key form a group. */
+/**
+ * Runs jobs as transactions. Those that wait for the same key form a group. While the coordinator is
+ * busy, small jobs without a common key form one too: a batch.
+ */
 final class Coordinator {
   private static final int MAX_GROUP_JOBS = 256;
   private static final long MAX_GROUP_BYTES = 1 << 20;
 
   /** What a script counts for in a group, whose locks are held during all its round trips. */
   private static final long SCRIPT_BYTES = MAX_GROUP_BYTES / 32;
+
+  /** With so many undecided groups, a batch waits for the next decision, at most for this time. */
+  private static final int BUSY_GROUPS = 2;
+
+  private static final long BATCH_WAIT_MS = 25;
 
   final Decisions decisions;
   final TransactionStats stats = new TransactionStats();
@@ -30,6 +40,9 @@ final class Coordinator {
   /** The group that last declared each key, until its decision. */
   private final Map<DatabaseKey, Group> busy = new HashMap<>();
 
+  private final Set<Group> claimants = new HashSet<>();
+  private final List<Job<?>> batch = new ArrayList<>();
+  private boolean batchScheduled;
   private long lastNumber;
 
   Coordinator(Host host, Calls calls, Decisions decisions, RandomGenerator random) {
@@ -76,14 +89,50 @@ final class Coordinator {
       startAlone(job);
       return;
     }
+    if (followsGroup(job)) {
+      return;
+    }
+    boolean isSmall = !job.runsInSteps && job.sizeBytes <= MAX_GROUP_BYTES / MAX_GROUP_JOBS;
+    if (isSmall && claimants.size() >= BUSY_GROUPS) {
+      addToBatch(job);
+    } else {
+      claim(start(List.of(job)));
+    }
+  }
+
+  /** Puts the job behind a group that has claimed one of its keys, if there is one. */
+  private boolean followsGroup(Job<?> job) {
     for (DatabaseKey key : job.keys) {
       Group ahead = busy.get(key);
       if (ahead != null) {
         ahead.followers.add(job);
-        return;
+        return true;
       }
     }
-    claim(start(List.of(job)));
+    return false;
+  }
+
+  private void addToBatch(Job<?> job) {
+    batch.add(job);
+    if (batch.size() == MAX_GROUP_JOBS) {
+      startBatch();
+    } else if (!batchScheduled) {
+      batchScheduled = true;
+      Runnable waitOver =
+          () -> {
+            batchScheduled = false;
+            startBatch();
+          };
+      host.scheduler().schedule(waitOver, BATCH_WAIT_MS);
+    }
+  }
+
+  private void startBatch() {
+    batch.removeIf(this::followsGroup);
+    if (!batch.isEmpty()) {
+      claim(start(batch));
+      batch.clear();
+    }
   }
 
   void renewDeadline(Job<?> job) {
@@ -103,12 +152,14 @@ final class Coordinator {
   }
 
   private void claim(Group group) {
+    claimants.add(group);
     group.jobs.forEach(job -> group.claims.addAll(job.keys));
     group.claims.forEach(key -> busy.put(key, group));
   }
 
   /** Starts the jobs that have waited for a group. */
   void release(Group group) {
+    claimants.remove(group);
     group.claims.forEach(key -> busy.remove(key, group));
     group.claims.clear();
     List<Job<?>> waiting = group.followers;
@@ -125,6 +176,7 @@ final class Coordinator {
       claim(next);
       waiting.clear();
     }
+    startBatch();
   }
 
   void ended(Group group) {

@@ -38,6 +38,9 @@ final class Job<T> {
   /** How many scripts it runs. */
   int scripts;
 
+  /** Whether it makes further calls after the first replies, for which a group would wait. */
+  boolean runsInSteps;
+
   private long excusedMs;
 
   private final Function<Attempt, CompletableFuture<T>> program;

@@ -89,6 +89,10 @@ final class QueuedCommands {
     return dataCommands().allMatch(Invocation::onlyReads);
   }
 
+  boolean runsInSteps() {
+    return !watched.isEmpty() || dataCommands().anyMatch(Crossings::runsInSteps);
+  }
+
   int scriptCount() {
     return (int) dataCommands().filter(command -> command.spec().runsScript()).count();
   }

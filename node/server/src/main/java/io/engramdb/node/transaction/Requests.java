@@ -73,6 +73,7 @@ final class Requests {
     command.keys().forEach(use -> keys.add(use.key()));
     return run(
         command.onlyReads(),
+        Crossings.runsInSteps(command),
         command.spec().runsScript() ? 1 : 0,
         keys,
         TransactionState.heapBytesOf(command.args()),
@@ -85,6 +86,7 @@ final class Requests {
     }
     return run(
             commands.onlyReads(),
+            commands.runsInSteps(),
             commands.scriptCount(),
             commands.keys(),
             commands.sizeBytes(),
@@ -94,12 +96,14 @@ final class Requests {
 
   private <T> CompletableFuture<T> run(
       boolean onlyReads,
+      boolean runsInSteps,
       int scripts,
       Set<DatabaseKey> keys,
       long sizeBytes,
       Function<Attempt, CompletableFuture<T>> program) {
     Job.Mode mode = onlyReads ? Job.Mode.READ : Job.Mode.WRITE;
     Job<T> job = new Job<>(mode, keys, sizeBytes, coordinator.newAge(), program);
+    job.runsInSteps = runsInSteps;
     job.scripts = scripts;
     return charged(
         sizeBytes,
