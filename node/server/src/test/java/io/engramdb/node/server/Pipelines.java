@@ -36,16 +36,35 @@ final class Pipelines {
     return client.ask("CLIENT ID").replaceAll("\\D", "");
   }
 
+  /** Runs commands, separated by "; ", as a transaction and returns the reply of EXEC. */
+  static String exec(RespSocket client, String commands) throws IOException {
+    sendExec(client, commands);
+    return execReply(client);
+  }
+
+  static void sendExec(RespSocket client, String commands) throws IOException {
+    client.send("MULTI\r\n" + commands.replace("; ", "\r\n") + "\r\nEXEC\r\n");
+  }
+
+  /** Skips the replies to MULTI and to the commands that were queued. */
+  static String execReply(RespSocket client) throws IOException {
+    String reply = client.reply();
+    while (reply.equals("+OK|") || reply.equals("+QUEUED|")) {
+      reply = client.reply();
+    }
+    return reply;
+  }
+
   static String set(String key, String value) {
-    return "*3\r\n$3\r\nSET\r\n$"
-        + key.length()
-        + "\r\n"
-        + key
-        + "\r\n$"
-        + value.length()
-        + "\r\n"
-        + value
-        + "\r\n";
+    return request("SET", key, value);
+  }
+
+  static String request(String... words) {
+    StringBuilder request = new StringBuilder("*" + words.length + "\r\n");
+    for (String word : words) {
+      request.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
+    }
+    return request.toString();
   }
 
   /**

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -208,6 +209,12 @@ public final class TestNode implements MemberExit {
   <T> T onShard(Function<Shard, T> task) {
     return CompletableFuture.supplyAsync(
             () -> task.apply(shard().durable().shard()), shard().scheduler()::execute)
+        .join();
+  }
+
+  void runOnShard(Consumer<Shard> task) {
+    CompletableFuture.runAsync(
+            () -> task.accept(shard().durable().shard()), shard().scheduler()::execute)
         .join();
   }
 

@@ -2,7 +2,7 @@ package io.engramdb.node.server;
 
 import static io.engramdb.node.server.Pipelines.check;
 import static io.engramdb.node.server.Pipelines.checkContains;
-import static io.engramdb.node.server.Pipelines.pipeline;
+import static io.engramdb.node.server.Pipelines.exec;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -56,11 +56,6 @@ class TransactionsTest {
   @AfterAll
   static void stop() throws IOException {
     cluster.close();
-  }
-
-  private static String exec(RespSocket socket, String commands) throws IOException {
-    String replies = pipeline(socket, "MULTI; " + commands + "; EXEC");
-    return replies.replaceFirst("\\+OK\\|(\\+QUEUED\\|)*", "");
   }
 
   @Test
