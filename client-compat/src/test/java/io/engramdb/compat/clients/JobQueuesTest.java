@@ -36,6 +36,8 @@ class JobQueuesTest {
   private final int firstEndpoint = FreePorts.consecutive(Cluster.ZONES);
   private final ClusterOptions options =
       ClusterOptions.plain().with("--endpoint-port", "" + firstEndpoint);
+  private final ClusterOptions threeShards = options.withShards(3).with("--shards-per-node", "4");
+  private List<String> libraries = List.of("celery", "rq", "bullmq", "sidekiq");
 
   @TempDir Path directory;
 
@@ -57,10 +59,26 @@ class JobQueuesTest {
 
   @Test
   void aDatabaseKeepsItsJobsThroughAFailoverAndAScaleOut() throws IOException {
-    try (Cluster cluster = Cluster.start(options.withShards(3).with("--shards-per-node", "4"));
-        ClientPrograms programs = new ClientPrograms(directory)) {
+    try (Cluster cluster = Cluster.start(threeShards)) {
+      failOverAndScaleOut(cluster, DATABASE);
+      try (RespClient added = cluster.connect(cluster.dataPorts(3).get(primaryZone(cluster, 3)))) {
+        assertTrue(added.call("INFO", "keyspace").text().contains("db" + DATABASE + ":keys="));
+      }
+    }
+  }
+
+  @Test
+  void databaseZeroKeepsItsJobsThroughAFailoverAndAScaleOut() throws IOException {
+    libraries = List.of("celery", "sidekiq");
+    try (Cluster cluster = Cluster.start(threeShards)) {
+      failOverAndScaleOut(cluster, 0);
+    }
+  }
+
+  private void failOverAndScaleOut(Cluster cluster, int database) throws IOException {
+    try (ClientPrograms programs = new ClientPrograms(directory)) {
       int zone = (primaryZone(cluster, 1) + 1) % Cluster.ZONES;
-      startUpToGates(programs, zone, DATABASE);
+      startUpToGates(programs, zone, database);
       int primary = primaryZone(cluster, 1);
       assertNotEquals(zone, primary, "the primary has moved to the node whose URL must survive");
       cluster.process(cluster.dataPorts(1).get(primary)).kill();
@@ -70,9 +88,6 @@ class JobQueuesTest {
       cluster.startMissing();
       cluster.cli("scale", "--shards", "4").orFail();
       awaitMoreJobs(programs);
-      try (RespClient added = cluster.connect(cluster.dataPorts(3).get(primaryZone(cluster, 3)))) {
-        assertTrue(added.call("INFO", "keyspace").text().contains("db" + DATABASE + ":keys="));
-      }
     }
   }
 
@@ -125,32 +140,24 @@ class JobQueuesTest {
         });
   }
 
-  private static void start(ClientPrograms programs, String kind, Map<String, String> settings)
+  private void start(ClientPrograms programs, String kind, Map<String, String> settings)
       throws IOException {
-    String sidekiq = kind + "-sidekiq";
-    Map<String, List<String>> commands =
-        Map.of(
-            kind + "-celery",
-            ClientPrograms.python("celery_jobs.py"),
-            kind + "-rq",
-            ClientPrograms.python("rq_jobs.py"),
-            kind + "-bullmq",
-            ClientPrograms.node("bullmq-jobs.mjs"),
-            sidekiq,
-            List.of(
-                "sidekiq",
-                "-c",
-                "1",
-                "-q",
-                sidekiq,
-                "-q",
-                "default",
-                "-r",
-                "" + ClientPrograms.source("sidekiq_jobs.rb")));
-    for (var command : commands.entrySet()) {
+    for (String library : libraries) {
+      String queue = kind + "-" + library;
       Map<String, String> environment = new HashMap<>(settings);
-      environment.put("QUEUE", command.getKey());
-      programs.start(command.getKey(), command.getValue(), environment);
+      environment.put("QUEUE", queue);
+      programs.start(queue, command(library, queue), environment);
     }
+  }
+
+  private static List<String> command(String library, String queue) throws IOException {
+    return switch (library) {
+      case "bullmq" -> ClientPrograms.node("bullmq-jobs.mjs");
+      case "sidekiq" -> {
+        String source = ClientPrograms.source("sidekiq_jobs.rb").toString();
+        yield List.of("sidekiq", "-c", "1", "-q", queue, "-q", "default", "-r", source);
+      }
+      default -> ClientPrograms.python(library + "_jobs.py");
+    };
   }
 }
