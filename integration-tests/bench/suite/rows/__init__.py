@@ -23,6 +23,7 @@ from .restart import restart
 from .sockets import io_threads
 from .sweep import sweep
 from .text import text
+from .transactions import transactions
 from .types import types
 from .vectors import vectors
 from .workloads import one_node, tls
@@ -70,6 +71,7 @@ ROWS = [
     Row("indexes", "a large text index: FT.ALTER, a restart, an export", indexes),
     Row("etcd", "three zones vs three nodes of etcd", quorum.etcd, ("etcd", "etcdctl")),
     Row("endpoint", "the endpoint and twemproxy vs the direct port", endpoint, ("nutcracker",)),
+    Row("transactions", "across shards vs on one; atomic MGET and MSET vs split", transactions),
     Row("tail", "p99.9 of GET at half load vs Redis without persistence", latency.tail),
     once("pauses", "longest pause of the JVM in a mixed run", latency.pauses),
     once("memory", "memory per element vs Redis", memory.memory),
