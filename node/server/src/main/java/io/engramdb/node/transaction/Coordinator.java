@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
@@ -177,6 +178,16 @@ final class Coordinator {
       waiting.clear();
     }
     startBatch();
+  }
+
+  /** Ends a group. Those that claim one of its keys are in a queue that moves. */
+  void committed(Group group) {
+    group.jobs.stream()
+        .flatMap(job -> job.keys.stream())
+        .map(busy::get)
+        .filter(Objects::nonNull)
+        .forEach(Group::renewPatience);
+    ended(group);
   }
 
   void ended(Group group) {

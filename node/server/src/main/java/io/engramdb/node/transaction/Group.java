@@ -42,11 +42,11 @@ final class Group {
   final List<DatabaseKey> claims = new ArrayList<>();
 
   private final Host host;
-  private final long startMs;
   private final Coordinator coordinator;
   private @Nullable Attempt attempt;
   private List<Runnable> deliveries = List.of();
   private int failures;
+  private long patientSinceMs;
 
   /** The participant that must answer before the next attempt takes any lock. */
   private @Nullable Channel absent;
@@ -55,7 +55,7 @@ final class Group {
 
   Group(Host host, Coordinator coordinator, List<Job<?>> jobs) {
     this.host = host;
-    startMs = host.clockMs();
+    patientSinceMs = host.clockMs();
     this.coordinator = coordinator;
     this.jobs = new ArrayList<>(jobs);
   }
@@ -67,6 +67,7 @@ final class Group {
   void start() {
     if (failures > 0 && isPaused()) {
       Stream.concat(jobs.stream(), followers.stream()).forEach(coordinator::renewDeadline);
+      renewPatience();
       host.scheduler().schedule(this::start, MAX_PAUSE_MS);
       return;
     }
@@ -88,7 +89,15 @@ final class Group {
   }
 
   private boolean isSlow() {
-    return host.clockMs() - startMs > DISBAND_AFTER_MS;
+    return host.clockMs() - patientSinceMs > DISBAND_AFTER_MS;
+  }
+
+  /**
+   * What the group waits for concerns all its jobs. Alone, they would take the key in turns, and so
+   * delay the next group until that disbands too.
+   */
+  void renewPatience() {
+    patientSinceMs = host.clockMs();
   }
 
   private void disband() {
@@ -116,6 +125,7 @@ final class Group {
         awaited.probe(),
         answers -> {
           absent = answers ? null : awaited;
+          renewPatience();
           host.scheduler().schedule(this::start, answers ? 0 : MAX_PAUSE_MS);
         });
   }
@@ -127,6 +137,7 @@ final class Group {
   /** Lets the jobs that do not need a silent shard go ahead, here and among the followers. */
   private void standAside(Channel silent) {
     absent = silent;
+    renewPatience();
     SlotSet slots = slotsOf(silent);
     List<Job<?>> unaffected =
         jobs.stream()
@@ -170,7 +181,7 @@ final class Group {
     if (failure == null) {
       coordinator.stats.committed(ended, jobs.size());
       deliveries.forEach(Runnable::run);
-      coordinator.ended(this);
+      coordinator.committed(this);
       return;
     }
     if (!failure.equals(Interruption.UNKNOWN)) {

@@ -22,7 +22,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -341,6 +345,41 @@ class TransactionFaultsTest {
     for (RespSocket each : waiting) {
       assertEquals("*2|:1|:2|", execReply(each));
     }
+  }
+
+  @Test
+  void aHotKeySharesItsCommitsAgainAfterADelay() throws Exception {
+    int clients = 80;
+    int rounds = 10;
+    TestNode participant = primary(C);
+    List<Callable<Integer>> tasks = new ArrayList<>();
+    for (int i = 0; i < clients; i++) {
+      RespSocket socket = cluster.endpoint(A.getFirst());
+      check(socket, "GET b", "$-1|");
+      tasks.add(
+          () -> {
+            for (int round = 0; round < rounds; round++) {
+              assertTrue(exec(socket, "INCR b; INCR c").startsWith("*2|"));
+            }
+            return rounds;
+          });
+    }
+    long before = recordsOf(participant);
+    participant.run("CLIENT PAUSE 1500 WRITE");
+    int transactions = 0;
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      for (Future<Integer> each : threads.invokeAll(tasks)) {
+        transactions += each.get();
+      }
+    }
+    // Alone, each would take two records.
+    long records = recordsOf(participant) - before;
+    assertTrue(records < transactions, records + " records");
+    check(client, "INCR b; INCR c", (":" + (transactions + 1) + "|").repeat(2));
+  }
+
+  private static long recordsOf(TestNode node) {
+    return node.onShard(shard -> shard.position().sequence());
   }
 
   @Test
