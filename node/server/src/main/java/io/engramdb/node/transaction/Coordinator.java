@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Runs jobs as transactions. Those that wait for the same key form a group. While the coordinator is
- * busy, small jobs without a common key form one too: a batch.
+ * Runs jobs as transactions. Those that wait for the same key form a group. While the coordinator
+ * is busy, small jobs without a common key form one too: a batch.
  */
 final class Coordinator {
   private static final int MAX_GROUP_JOBS = 256;

@@ -3,8 +3,8 @@ package io.engramdb.node.transaction;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.command.CommandError;
-import io.engramdb.node.shard.KeyLocks;
 import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.shard.KeyLocks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -107,7 +107,9 @@ final class Group {
 
   /** As on one server, a write waits for the end of CLIENT PAUSE without a time limit. */
   private boolean isPaused() {
-    return host.shard().limits().dataStill && host.isLeading() && jobs.getFirst().mode != Job.Mode.READ;
+    return host.shard().limits().dataStill
+        && host.isLeading()
+        && jobs.getFirst().mode != Job.Mode.READ;
   }
 
   private boolean isOverdue(Job<?> job) {
@@ -190,7 +192,7 @@ final class Group {
     if (ended.unanswered != null) {
       standAside(ended.unanswered);
     }
-    if (failure.equals(Interruption.RETRY) 
+    if (failure.equals(Interruption.RETRY)
         || failure.equals(TIMED_OUT)
         || (failure.equals(KeyLocks.LOCKED) && isPaused())) {
       coordinator.stats.retries++;

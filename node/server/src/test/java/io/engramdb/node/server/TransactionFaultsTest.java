@@ -106,7 +106,8 @@ class TransactionFaultsTest {
     for (List<Integer> shard : SHARDS) {
       Eventually.holds(
           "equal digests",
-          () -> nodes(shard).stream().map(node -> node.ask("DEBUG DIGEST")).distinct().count() == 1);
+          () ->
+              nodes(shard).stream().map(node -> node.ask("DEBUG DIGEST")).distinct().count() == 1);
     }
   }
 
@@ -188,8 +189,7 @@ class TransactionFaultsTest {
   @Test
   void noClientNoticesAPlannedFailover() throws Exception {
     Bank bank = new Bank(client);
-    assertEquals(
-        List.of(), during(bank, () -> failOver(B), () -> failOver(C), () -> failOver(A)));
+    assertEquals(List.of(), during(bank, () -> failOver(B), () -> failOver(C), () -> failOver(A)));
     bank.audit(client);
   }
 
