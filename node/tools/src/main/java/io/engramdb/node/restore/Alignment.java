@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -157,12 +158,13 @@ final class Alignment {
 
   private static String describeMove(ShardCut shard) {
     RestorePlan plan = shard.plan().plan();
-    return ("warning: %s is moved back from index %d to %d, its state of %s, to leave out"
-            + " transactions or slot moves of which another shard lacks a part")
-        .formatted(
-            shard.plan().store().description(),
-            plan.lastIndex() + shard.movedBack(),
-            plan.lastIndex(),
-            Instant.ofEpochMilli(plan.lastTimeMs()));
+    return String.format(
+        Locale.ROOT,
+        "warning: %s is moved back from index %d to %d, its state of %s, to leave out"
+            + " transactions or slot moves of which another shard lacks a part",
+        shard.plan().store().description(),
+        plan.lastIndex() + shard.movedBack(),
+        plan.lastIndex(),
+        Instant.ofEpochMilli(plan.lastTimeMs()));
   }
 }

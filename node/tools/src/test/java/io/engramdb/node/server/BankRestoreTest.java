@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -143,9 +144,12 @@ class BankRestoreTest {
   private boolean transfer(RespSocket client, SplittableRandom random) throws IOException {
     while (!stopped) {
       String commands =
-          "MULTI; DECRBY account%d 3; INCRBY account%d 2; INCR account%d; EXEC"
-              .formatted(
-                  random.nextInt(ACCOUNTS), random.nextInt(ACCOUNTS), random.nextInt(ACCOUNTS));
+          String.format(
+              Locale.ROOT,
+              "MULTI; DECRBY account%d 3; INCRBY account%d 2; INCR account%d; EXEC",
+              random.nextInt(ACCOUNTS),
+              random.nextInt(ACCOUNTS),
+              random.nextInt(ACCOUNTS));
       String reply = pipeline(client, commands);
       assertTrue(reply.contains("|*3|"), reply);
       transfers.incrementAndGet();
