@@ -16,7 +16,7 @@ import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.shard.KeyChangeListener;
 import io.engramdb.node.shard.Shard;
-import io.engramdb.node.transaction.TransactionRecords;
+import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
