@@ -79,7 +79,7 @@ class MoveProvenanceTest {
         ofSource::toString);
     Set<Provenance> ofTarget = target.provenances();
     assertTrue(
-        ofTarget.containsAll(Set.of(Provenance.METADATA, Provenance.slotMove("shard0"))),
+        ofTarget.containsAll(Set.of(Provenance.METADATA, Provenance.slotMove(SimSlotNode.idOf(0)))),
         ofTarget::toString);
   }
 }

@@ -7,6 +7,7 @@ import io.engramdb.node.cluster.ClusterView;
 import io.engramdb.node.cluster.EffectSlots;
 import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.cluster.SlotCheck;
+import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.commands.CommandKeys;
 import io.engramdb.node.commands.SlotMoveCommands;
@@ -24,44 +25,65 @@ import io.engramdb.node.shard.ShardState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Connects the real {@link SlotMover} of one process to the other shard of a {@link MoveRun}. */
+/** Connects the real {@link SlotMover} of one process to the other shards of its cluster. */
 final class SimSlotNode implements SlotMover.Node {
   private static final long TICK_MS = 100;
   private static final CommandKeys KEYS = new CommandKeys(Features.installed());
 
-  private final MoveRun run;
+  private final SimCluster cluster;
   private final int number;
   private final SimNode node;
   private final SimScheduler scheduler;
   private final SlotMover mover;
   private final ClusterNode self;
-  private List<ShardDescriptor> others = List.of();
-  private List<Move> offered = List.of();
+  private final SlotSet initialSlots;
+  private final Map<Integer, ShardDescriptor> others = new TreeMap<>();
+  private final Map<Integer, Move> offered = new TreeMap<>();
 
-  SimSlotNode(MoveRun run, int shardNumber, SimNode node) {
-    this.run = run;
+  SimSlotNode(SimCluster cluster, int shardNumber, SimNode node, SlotSet initialSlots) {
+    this.cluster = cluster;
+    this.initialSlots = initialSlots;
     this.node = node;
     number = shardNumber;
     scheduler = node.scheduler();
-    self = new ClusterNode(shardId() + node.name(), node.name(), "", 1, 1, "", true);
+    self = new ClusterNode(shardId() + node.name(), node.name(), "", number + 1, 1, "", true);
     mover = new SlotMover(node.shard(), scheduler, node.workers(), this);
     scheduler.schedule(this::tick, TICK_MS);
   }
 
-  CommandSet commands() {
+  static String idOf(int shard) {
+    return Integer.toString(shard + 1).repeat(40);
+  }
+
+  static int numberOf(String shardId) {
+    return shardId.charAt(0) - '1';
+  }
+
+  SimNode node() {
+    return node;
+  }
+
+  SlotCheck slotCheck() {
+    return new SlotCheck(this::view, this::serves);
+  }
+
+  boolean serves(int slot) {
+    return node.shard().state() == ShardState.LEADING && SimCluster.owned(node).contains(slot);
+  }
+
+  CommandSet commands(AdmissionCheck check) {
     CommandFamily moves =
         SlotMoveCommands.of(
             mover,
             client -> new SimFeed(node, client).start(slotFinder()),
             this::view,
             node.durable()::heardIndex);
-    return new CommandSet(
-        SimNode.table(moves),
-        List.of(new SlotCheck(this::view, _ -> false)),
-        ExecutionListener.NONE);
+    return new CommandSet(SimNode.table(moves), List.of(check), ExecutionListener.NONE);
   }
 
   /** Replaces CLUSTER MIGRATION IMPORT, whose random ids would not follow from the seed. */
@@ -81,7 +103,7 @@ final class SimSlotNode implements SlotMover.Node {
 
   private void tick() {
     scheduler.schedule(this::tick, TICK_MS);
-    InitialSlots.logIfAbsent(node.shard(), number == 0 ? SlotSet.ALL : SlotSet.NONE, List::of);
+    InitialSlots.logIfAbsent(node.shard(), initialSlots, List::of);
     mover.look();
     if (node.shard().state().leads() && mover.isSettled()) {
       announce();
@@ -91,13 +113,13 @@ final class SimSlotNode implements SlotMover.Node {
   private ShardDescriptor describe() {
     boolean leads = node.shard().state().leads();
     return new ShardDescriptor(
-        shardId(), MoveRun.owned(node), List.of(self), leads ? self : null, leads, 0, 0);
+        shardId(), SimCluster.owned(node), List.of(self), leads ? self : null, leads, 0, 0);
   }
 
   private ClusterView view() {
     return new ClusterView(
         self,
-        Stream.concat(Stream.of(describe()), others.stream()).toList(),
+        Stream.concat(Stream.of(describe()), others.values().stream()).toList(),
         false,
         node.shard().state() == ShardState.LEADING,
         ClusterView.Endpoints.IP);
@@ -109,18 +131,21 @@ final class SimSlotNode implements SlotMover.Node {
   @Override
   public void announce() {
     ShardDescriptor report = describe();
-    Move leaving = node.shard().keyspaces().slots().leaving();
-    List<Move> offers =
-        leaving == null ? List.of() : List.of(new Move(leaving.slots(), shardId(), leaving.id()));
-    for (SimSlotNode other : run.processes(1 - number)) {
-      other.scheduler.schedule(
-          () -> {
-            other.others = List.of(report);
-            other.offered = offers;
-            other.mover.look();
-          },
-          run.reportDelayMs());
+    Move move = node.shard().keyspaces().slots().leaving();
+    for (int shard = 0; shard < cluster.shards().size(); shard++) {
+      for (SimSlotNode other : shard == number ? List.<SimSlotNode>of() : cluster.processes(shard)) {
+        other.scheduler.schedule(() -> other.receive(number, report, move), cluster.reportDelayMs());
+      }
     }
+  }
+
+  private void receive(int shard, ShardDescriptor report, Move move) {
+    others.put(shard, report);
+    offered.remove(shard);
+    if (move != null && move.shard().equals(shardId())) {
+      offered.put(shard, new Move(move.slots(), report.id(), move.id()));
+    }
+    mover.look();
   }
 
   @Override
@@ -130,21 +155,21 @@ final class SimSlotNode implements SlotMover.Node {
 
   @Override
   public RespClient connect(ClusterNode address, int timeoutMs) throws IOException {
-    SimNode other = run.shard(1 - number).node(address.ip());
+    SimNode other = cluster.shard(address.port() - 1).node(address.ip());
     if (other == null || !other.isRunning()) {
       throw new IOException("connection refused");
     }
-    return RespClient.over(new SimSocket(node, other, timeoutMs, run::requestDelayNanos));
+    return RespClient.over(new SimSocket(node, other, timeoutMs, cluster::requestDelayNanos));
   }
 
   @Override
   public List<ShardDescriptor> others() {
-    return others;
+    return List.copyOf(others.values());
   }
 
   @Override
   public List<Move> offered() {
-    return offered;
+    return List.copyOf(offered.values());
   }
 
   @Override
@@ -160,7 +185,7 @@ final class SimSlotNode implements SlotMover.Node {
 
   @Override
   public String shardId() {
-    return "shard" + number;
+    return idOf(number);
   }
 
   @Override
