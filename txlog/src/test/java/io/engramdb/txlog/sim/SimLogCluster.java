@@ -180,12 +180,22 @@ public final class SimLogCluster {
 
   /** Reads the committed log as the world knows it, whatever members have cut off theirs. */
   public void replayAgreed(long lastIndex, TxLog.ReplayConsumer consumer) {
-    for (long index = 0; index <= lastIndex; index++) {
+    replayAgreed(0, lastIndex, consumer);
+  }
+
+  /** The same from an index on. */
+  public void replayAgreed(long firstIndex, long lastIndex, TxLog.ReplayConsumer consumer) {
+    for (long index = firstIndex; index <= lastIndex; index++) {
       SimEntry entry = agreed.get((int) index);
       if (entry.kind() != null) {
         consumer.record(entry.term(), index, entry.kind(), entry.payload().clone());
       }
     }
+  }
+
+  /** The highest index that any member knows to be committed, or -1. */
+  public long agreedIndex() {
+    return agreed.size() - 1;
   }
 
   /** Position of a committed entry. */

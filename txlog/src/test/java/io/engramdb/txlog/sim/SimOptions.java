@@ -41,6 +41,11 @@ public record SimOptions(
         span, flush, apply, electionTimeout, heartbeatNs, batchEntryCount, tailSurvives);
   }
 
+  /** The same world with another election timeout. */
+  public SimOptions withElectionTimeout(Span span) {
+    return new SimOptions(network, flush, apply, span, heartbeatNs, batchEntryCount, tailSurvives);
+  }
+
   /** The same world with other disks. */
   public SimOptions withFlush(Span span) {
     return new SimOptions(

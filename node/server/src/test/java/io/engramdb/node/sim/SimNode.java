@@ -32,6 +32,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** One data node: a process that can crash and start again on the disk that it left. */
@@ -252,10 +253,18 @@ final class SimNode {
 
   /** A client connects. */
   SimConnection connect(SimConnection.Peer peer) {
+    return connect(peer, connection -> sessions.open(connection, name + "-client", name));
+  }
+
+  /** A client connects through an endpoint, which has given it this id. */
+  SimConnection connect(SimConnection.Peer peer, long id) {
+    return connect(peer, connection -> sessions.open(connection, id, name + "-client", name));
+  }
+
+  private SimConnection connect(SimConnection.Peer peer, Function<SimConnection, Session> open) {
     SimConnection connection = new SimConnection(world, this, peer, random);
     connections.add(connection);
-    Session session = sessions.open(connection, name + "-client", name);
-    connection.attach(session);
+    connection.attach(open.apply(connection));
     return connection;
   }
 }
