@@ -119,12 +119,12 @@ record Mutation(String name, List<Edit> classes, String wrapper) {
         });
   }
 
-  /** One constant of an enum stands for another. */
+  /** One constant of an enum, or one field, stands for another. */
   static ClassTransform exchanges(String constant, String other) {
     return ClassTransform.transformingMethodBodies(
         (code, element) -> {
           if (element instanceof FieldInstruction field && field.name().equalsString(constant)) {
-            code.getstatic(field.owner().asSymbol(), other, field.typeSymbol());
+            code.fieldAccess(field.opcode(), field.owner().asSymbol(), other, field.typeSymbol());
           } else {
             code.with(element);
           }
@@ -138,7 +138,8 @@ record Mutation(String name, List<Edit> classes, String wrapper) {
    *
    * @param schedule name of a method of {@link Schedules}, {@code seed N} for a random run, {@code
    *     scaling KIND} for runs of {@link ScalingSimulationTest}, {@code mixed N} for N runs with
-   *     async clients, or {@code async METHOD} for a test of {@link AsyncSchedulesTest}
+   *     async clients, {@code async METHOD} for a test of {@link AsyncSchedulesTest}, or {@code
+   *     call CLASS ARGUMENT} for the static method {@code firstViolation} of a class in this package
    * @return what was noticed, or null if nothing was
    */
   String noticedBy(String schedule) {
@@ -179,6 +180,12 @@ record Mutation(String name, List<Edit> classes, String wrapper) {
         return SimulationTest.firstMixedViolation(Integer.parseInt(schedule.substring(6)));
       }
       try {
+        if (schedule.startsWith("call ")) {
+          String[] words = schedule.split(" ", -1);
+          Class<?> test = Class.forName(ROOT + "sim." + words[1]);
+          return (String)
+              test.getDeclaredMethod("firstViolation", String.class).invoke(null, words[2]);
+        }
         boolean async = schedule.startsWith("async ");
         Object owner = async ? new AsyncSchedulesTest() : new Schedules(wrap);
         owner.getClass().getDeclaredMethod(async ? schedule.substring(6) : schedule).invoke(owner);

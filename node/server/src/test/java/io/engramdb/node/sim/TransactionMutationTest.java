@@ -1,0 +1,83 @@
+package io.engramdb.node.sim;
+
+import static io.engramdb.node.sim.Mutation.answers;
+import static io.engramdb.node.sim.Mutation.exchanges;
+import static io.engramdb.node.sim.Mutation.redirects;
+import static io.engramdb.node.sim.Mutation.skips;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.node.sim.TransactionSchedules.Schedule;
+import java.lang.classfile.ClassTransform;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Each rule of transactions is disabled once, and its schedule must then show the damage. */
+@NullMarked
+@Tag("long")
+class TransactionMutationTest {
+  private static final String PARTICIPANT = "transaction.Participant";
+  private static final String DECISIONS = "transaction.Decisions";
+  private static final String DRAFTS = "transaction.Drafts";
+  private static final String LOCKED_KEYS = "transaction.LockedKeys";
+  private static final String MUTANTS = "transaction.TransactionMutants";
+
+  private static final String HALF = "half a transaction";
+  private static final String CYCLE = "not strictly serializable";
+  private static final String STALE = "a write saw another value";
+
+  /** The class that has a schedule's rule, the change that disables it, and the violation. */
+  private record Mutant(String type, ClassTransform change, String violation) {}
+
+  private static Mutant mutantOf(Schedule schedule) {
+    return switch (schedule) {
+      case PREPARE_IS_LOST ->
+          new Mutant(PARTICIPANT, redirects("prepare", "committed", MUTANTS), HALF);
+      case DECISION_IS_LOST ->
+          new Mutant(DECISIONS, redirects("decide", "committed", MUTANTS), HALF);
+      case LOST_DECISION_IS_ASKED_FOR ->
+          new Mutant(DECISIONS, redirects("outcomeOf", "confirmed", MUTANTS), HALF);
+      case APPLIED_EFFECTS_ARE_LOST ->
+          new Mutant(PARTICIPANT, redirects("apply", "committed", MUTANTS), HALF);
+      case DUPLICATE_RECREATES_A_DRAFT -> new Mutant(DRAFTS, skips("execute", "nextLong"), STALE);
+      case WRITE_MEETS_A_PREPARED_READ ->
+          new Mutant(PARTICIPANT, redirects("prepare", "take", MUTANTS + "$WrittenKeys"), CYCLE);
+      case READ_MEETS_A_PREPARED_KEY ->
+          new Mutant(LOCKED_KEYS, skips("conflicts", "isPrepared"), CYCLE);
+      case REPLICA_READ_MEETS_A_PREPARED_KEY ->
+          new Mutant(LOCKED_KEYS, exchanges("inLinearizableRead", "readOnlyAllowed"), CYCLE);
+      case DEPOSED_PRIMARY_IS_ASKED -> new Mutant(DECISIONS, skips("outcomeOf", "getEpoch"), HALF);
+      case DEPOSED_PRIMARY_IS_READ ->
+          new Mutant(PARTICIPANT, redirects("confirm", "confirm", MUTANTS), CYCLE);
+      case READER_LOSES_ITS_LOCKS ->
+          new Mutant(PARTICIPANT, redirects("confirm", "take", MUTANTS + "$AnyDraft"), CYCLE);
+      case KEY_CHANGES_DURING_A_READ ->
+          new Mutant("transaction.LockTable", skips("changing", "forEach"), CYCLE);
+      case LOCKS_IN_OPPOSITE_ORDERS ->
+          new Mutant(DRAFTS, redirects("lock", "compare", MUTANTS), "no progress");
+      case PREPARED_KEY_IS_DUE, MEMORY_FILLS_BESIDE_A_PREPARED_KEY ->
+          new Mutant("engine.Keyspaces", answers("isPinned", 0), STALE);
+      case PREPARED_KEY_MOVES -> new Mutant(LOCKED_KEYS, answers("hasPreparedKeysIn", 0), HALF);
+    };
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aMissingRuleIsDetected(Schedule schedule) {
+    assertEquals(List.of(), schedule.violations());
+    Mutant mutant = mutantOf(schedule);
+    String found =
+        Mutation.of(schedule.name(), mutant.type(), mutant.change())
+            .noticedBy("call TransactionMutationTest " + schedule);
+    assertTrue(found != null && found.startsWith(mutant.violation()), found);
+  }
+
+  /** Runs in a mutation's class loader. */
+  static @Nullable String firstViolation(String schedule) {
+    return Schedule.valueOf(schedule).violations().stream().findFirst().orElse(null);
+  }
+}
