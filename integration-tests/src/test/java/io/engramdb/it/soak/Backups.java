@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The first region's store, on a disk that does not fail. Key rotations leave its own key alone.
@@ -36,8 +38,8 @@ final class Backups {
     return "file:" + directory.resolve(folder) + "?key-file=" + directory.resolve(KEY_FILE);
   }
 
-  /** Restores one string into a new cluster, and returns the reply to its GET. */
-  Reply restore(String key, long timeMs) throws IOException {
+  /** Restores the matching keys into a new cluster, and returns its replies to the commands. */
+  List<Reply> restore(String pattern, long timeMs, List<String> commands) throws IOException {
     String engram = Settings.launcher().toString();
     String target = "--dir=" + Files.createTempDirectory(directory, "restored-");
     Command.run(
@@ -47,17 +49,20 @@ final class Backups {
             url(directory, "store"),
             target,
             "--to-time=" + timeMs,
-            "--key-pattern=" + key,
+            "--key-pattern=" + pattern,
             "--single-node",
             "--heap=128m",
             "--port=" + PORT)
         .orFail();
     try (RespClient client =
         RespClient.connect(new Endpoint("127.0.0.1", PORT, null, null, null))) {
-      Reply value = client.call("GET", key);
+      List<Reply> replies = new ArrayList<>();
+      for (String command : commands) {
+        replies.add(client.call(command.split(" ", -1)));
+      }
       client.send("SHUTDOWN", "NOSAVE");
       client.flush();
-      return value;
+      return replies;
     }
   }
 }

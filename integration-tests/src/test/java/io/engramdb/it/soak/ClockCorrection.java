@@ -57,18 +57,8 @@ final class ClockCorrection {
     long timeMs = System.currentTimeMillis();
     Await.passes(MARGIN);
     testbed.onPrimary("DEL", KEY);
-    for (int shard : List.of(0, 1)) {
-      testbed.until(
-          "the archive reaches the time",
-          () -> {
-            long coveredMs =
-                1000
-                    * Long.parseLong(
-                        testbed.primaryOf(shard).field("everything", "archive_covered_time"));
-            return timeMs < coveredMs && coveredMs <= System.currentTimeMillis();
-          });
-    }
-    Reply restored = testbed.backups().restore(KEY, timeMs);
+    testbed.awaitArchive(timeMs);
+    Reply restored = testbed.backups().restore(KEY, timeMs, List.of("GET " + KEY)).getFirst();
     if (!restored.toString().contains(value)) {
       throw new AssertionError("a restore to " + timeMs + " has " + restored + ", not " + value);
     }

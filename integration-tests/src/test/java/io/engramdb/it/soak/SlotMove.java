@@ -4,7 +4,7 @@ import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Reply;
 import java.io.IOException;
 
-/** A move of the load's slot between the primaries of the two shards. */
+/** A move of one slot between the primaries of the two shards. */
 record SlotMove(Host source, Host target, String slot, String id) {
   enum Phase {
     COPYING,
@@ -13,7 +13,11 @@ record SlotMove(Host source, Host target, String slot, String id) {
   }
 
   static SlotMove begin(Testbed testbed, Host source) throws IOException {
-    String slot = Long.toString(source.call("CLUSTER", "KEYSLOT", Load.TAG).number());
+    return begin(testbed, source, Load.TAG);
+  }
+
+  static SlotMove begin(Testbed testbed, Host source, String tag) throws IOException {
+    String slot = Long.toString(source.call("CLUSTER", "KEYSLOT", tag).number());
     int shard = 1 - source.shard();
     Reply id =
         testbed.onAny(testbed.membersOf(shard), "CLUSTER", "MIGRATION", "IMPORT", slot, slot);

@@ -62,6 +62,7 @@ public final class SoakMain {
       List<SideLoad> sides =
           certificate == null
               ? List.of(
+                  new Bank(testbed),
                   new AsyncWriters(testbed),
                   new ChangeReader(testbed, directory),
                   new DocumentClients(testbed))

@@ -205,6 +205,21 @@ final class Testbed {
         });
   }
 
+  /** Waits until both shards can be restored to a time. */
+  void awaitArchive(long timeMs) {
+    for (int shard : List.of(0, 1)) {
+      until(
+          "the archive reaches the time",
+          () -> {
+            long coveredMs =
+                1000
+                    * Long.parseLong(
+                        primaryOf(shard).field("everything", "archive_covered_time"));
+            return timeMs < coveredMs && coveredMs <= System.currentTimeMillis();
+          });
+    }
+  }
+
   void awaitEqualDigests() {
     for (int shard : List.of(0, 1)) {
       until(
