@@ -241,13 +241,20 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
       running = null;
     }
     if (running == null && arriving != null) {
-      // An earlier primary has begun this.
-      start(arriving, slots.isTaken() ? SlotImport.Work.CONFIRM : SlotImport.Work.GIVE_BACK);
+      resume(arriving, slots.isTaken());
     } else if (running == null && (slots.leaving() == null || hasHeldTooLong())) {
       // After two late releases, two shards would otherwise wait for each other.
       takeUpOffer(slots);
     }
     remove();
+  }
+
+  /** Ends a move that an earlier primary has begun, or that {@link #takeUpOffer} has logged. */
+  private void resume(Move arriving, boolean taken) {
+    // A deposed primary also sees offers, and must not return what its successor is taking (B9).
+    if (taken || isSettled()) {
+      start(arriving, taken ? SlotImport.Work.CONFIRM : SlotImport.Work.GIVE_BACK);
+    }
   }
 
   private void noteChange(ShardSlots slots, boolean leads) {

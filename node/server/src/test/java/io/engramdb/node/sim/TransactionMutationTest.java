@@ -62,6 +62,8 @@ class TransactionMutationTest {
       case PREPARED_KEY_IS_DUE, MEMORY_FILLS_BESIDE_A_PREPARED_KEY ->
           new Mutant("engine.Keyspaces", answers("isPinned", 0), STALE);
       case PREPARED_KEY_MOVES -> new Mutant(LOCKED_KEYS, answers("hasPreparedKeysIn", 0), HALF);
+      case DEPOSED_TARGET_SEES_A_RELEASE ->
+          new Mutant("resharding.SlotMover", answers("isSettled", 1), "two shards serve");
     };
   }
 

@@ -40,7 +40,8 @@ final class TransactionSchedules {
     LOCKS_IN_OPPOSITE_ORDERS(TransactionSchedules::locksInOppositeOrders),
     PREPARED_KEY_IS_DUE(TransactionSchedules::preparedKeyIsDue),
     MEMORY_FILLS_BESIDE_A_PREPARED_KEY(TransactionSchedules::memoryFillsBesideAPreparedKey),
-    PREPARED_KEY_MOVES(TransactionSchedules::preparedKeyMoves);
+    PREPARED_KEY_MOVES(TransactionSchedules::preparedKeyMoves),
+    DEPOSED_TARGET_SEES_A_RELEASE(TransactionSchedules::deposedTargetSeesARelease);
 
     @SuppressWarnings("ImmutableEnumChecker") // It has no state.
     private final Consumer<TransactionSchedules> steps;
@@ -235,12 +236,26 @@ final class TransactionSchedules {
     release();
   }
 
-  private void preparedKeyMoves() {
-    decide(TRANSFER);
+  private void moveB() {
     int slot = SimCluster.slotOf("b");
     cluster.move(SlotSet.of(slot, slot), 1, 2);
+  }
+
+  private void preparedKeyMoves() {
+    decide(TRANSFER);
+    moveB();
     cluster.runFor(800);
     release();
     await("the move", () -> cluster.ownerOf("b") == 2);
+  }
+
+  private void deposedTargetSeesARelease() {
+    isolatePrimary(2);
+    promoteReplica(2);
+    moveB();
+    await("the release", () -> cluster.ownerOf("b") != 1);
+    // The takeover commits late, so the former primary has time to return the slot.
+    isolatePrimary(2);
+    cluster.runFor(400);
   }
 }

@@ -20,7 +20,7 @@ class TransactionSimulationTest {
   private static final long SPAN_MS = 15_000;
 
   @ParameterizedTest
-  @EnumSource(names = {"DECISION_IS_LOST", "REPLICA_READ_MEETS_A_PREPARED_KEY"})
+  @EnumSource(names = {"DECISION_IS_LOST", "DEPOSED_TARGET_SEES_A_RELEASE"})
   void aScheduleViolatesNothing(Schedule schedule) {
     assertEquals(List.of(), schedule.violations());
   }
