@@ -212,9 +212,7 @@ final class Testbed {
           "the archive reaches the time",
           () -> {
             long coveredMs =
-                1000
-                    * Long.parseLong(
-                        primaryOf(shard).field("everything", "archive_covered_time"));
+                1000 * Long.parseLong(primaryOf(shard).field("everything", "archive_covered_time"));
             return timeMs < coveredMs && coveredMs <= System.currentTimeMillis();
           });
     }

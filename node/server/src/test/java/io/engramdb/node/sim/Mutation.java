@@ -139,7 +139,8 @@ record Mutation(String name, List<Edit> classes, String wrapper) {
    * @param schedule name of a method of {@link Schedules}, {@code seed N} for a random run, {@code
    *     scaling KIND} for runs of {@link ScalingSimulationTest}, {@code mixed N} for N runs with
    *     async clients, {@code async METHOD} for a test of {@link AsyncSchedulesTest}, or {@code
-   *     call CLASS ARGUMENT} for the static method {@code firstViolation} of a class in this package
+   *     call CLASS ARGUMENT} for the static method {@code firstViolation} of a class in this
+   *     package
    * @return what was noticed, or null if nothing was
    */
   String noticedBy(String schedule) {

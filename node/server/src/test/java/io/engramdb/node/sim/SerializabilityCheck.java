@@ -143,7 +143,8 @@ final class SerializabilityCheck {
     ArrayDeque<Object> free = new ArrayDeque<>();
     predecessors.forEach(
         (node, before) -> {
-          before.forEach(each -> successors.computeIfAbsent(each, _ -> new ArrayList<>()).add(node));
+          before.forEach(
+              each -> successors.computeIfAbsent(each, _ -> new ArrayList<>()).add(node));
           if (before.isEmpty()) {
             free.add(node);
           }

@@ -27,8 +27,6 @@ final class SimCalls {
   /** How often a caller checks whether the primary has changed, as in {@code PrimaryCall}. */
   private static final long WATCH_MS = 200;
 
-  private static final IOException UNAVAILABLE = new IOException("no answer");
-
   final SimCluster cluster;
 
   private final Random random;
@@ -139,7 +137,7 @@ final class SimCalls {
 
     private void fail() {
       if (!result.isDone()) {
-        caller.execute(() -> result.completeExceptionally(UNAVAILABLE));
+        caller.execute(() -> result.completeExceptionally(new IOException("no answer")));
       }
     }
 
@@ -168,7 +166,8 @@ final class SimCalls {
       afterStep.accept(sender);
       if (happens(1)) {
         // Most losses break the connection, which the caller notices before its timeout.
-        cluster.schedule(random.nextLong(random.nextInt(10) == 0 ? 5000 * MS : 50 * MS), this::fail);
+        cluster.schedule(
+            random.nextLong(random.nextInt(10) == 0 ? 5000 * MS : 50 * MS), this::fail);
         return;
       }
       long limitMs = happens(0.2) ? 3_500 : happens(10) ? 60 : 2;

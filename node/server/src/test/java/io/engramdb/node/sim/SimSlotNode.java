@@ -133,8 +133,10 @@ final class SimSlotNode implements SlotMover.Node {
     ShardDescriptor report = describe();
     Move move = node.shard().keyspaces().slots().leaving();
     for (int shard = 0; shard < cluster.shards().size(); shard++) {
-      for (SimSlotNode other : shard == number ? List.<SimSlotNode>of() : cluster.processes(shard)) {
-        other.scheduler.schedule(() -> other.receive(number, report, move), cluster.reportDelayMs());
+      for (SimSlotNode other :
+          shard == number ? List.<SimSlotNode>of() : cluster.processes(shard)) {
+        other.scheduler.schedule(
+            () -> other.receive(number, report, move), cluster.reportDelayMs());
       }
     }
   }

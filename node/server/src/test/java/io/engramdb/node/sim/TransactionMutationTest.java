@@ -47,7 +47,7 @@ class TransactionMutationTest {
       case WRITE_MEETS_A_PREPARED_READ ->
           new Mutant(PARTICIPANT, redirects("prepare", "take", MUTANTS + "$WrittenKeys"), CYCLE);
       case READ_MEETS_A_PREPARED_KEY ->
-          new Mutant(LOCKED_KEYS, skips("conflicts", "isPrepared"), CYCLE);
+          new Mutant(LOCKED_KEYS, skips("examine", "isPrepared"), CYCLE);
       case REPLICA_READ_MEETS_A_PREPARED_KEY ->
           new Mutant(LOCKED_KEYS, exchanges("inLinearizableRead", "readOnlyAllowed"), CYCLE);
       case DEPOSED_PRIMARY_IS_ASKED -> new Mutant(DECISIONS, skips("outcomeOf", "getEpoch"), HALF);
@@ -58,7 +58,7 @@ class TransactionMutationTest {
       case KEY_CHANGES_DURING_A_READ ->
           new Mutant("transaction.LockTable", skips("changing", "forEach"), CYCLE);
       case LOCKS_IN_OPPOSITE_ORDERS ->
-          new Mutant(DRAFTS, redirects("lock", "compare", MUTANTS), "no progress");
+          new Mutant(DRAFTS, redirects("isTaken", "compare", MUTANTS), "no progress");
       case PREPARED_KEY_IS_DUE, MEMORY_FILLS_BESIDE_A_PREPARED_KEY ->
           new Mutant("engine.Keyspaces", answers("isPinned", 0), STALE);
       case PREPARED_KEY_MOVES -> new Mutant(LOCKED_KEYS, answers("hasPreparedKeysIn", 0), HALF);

@@ -26,6 +26,7 @@ final class TransactionRun {
 
   private final Random random;
   private final SimCluster cluster;
+  private boolean rollsBack = true;
 
   TransactionRun(long seed) {
     random = new Random(new SplittableRandom(seed).nextLong());
@@ -37,6 +38,12 @@ final class TransactionRun {
         shard.spillAll();
       }
     }
+  }
+
+  /** Runs no script, because a mutation's class loader cannot load Lua. */
+  TransactionRun withoutRollbacks() {
+    rollsBack = false;
+    return this;
   }
 
   /** Returns the violations. */
@@ -73,7 +80,9 @@ final class TransactionRun {
         });
     repeat(300 << random.nextInt(5), this::moveSlotOf);
     repeat(100 << random.nextInt(5), this::evictBeside);
-    repeat(1000 << random.nextInt(5), key -> run.send("EVAL " + ABORTED_SCRIPT + " 1 " + key));
+    if (rollsBack) {
+      repeat(1000 << random.nextInt(5), key -> run.send("EVAL " + ABORTED_SCRIPT + " 1 " + key));
+    }
   }
 
   /** Runs an action on a random key at random intervals, as long as there are faults. */

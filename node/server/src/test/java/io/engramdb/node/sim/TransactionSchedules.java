@@ -18,8 +18,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Fixed interleavings in which a transaction goes wrong without one of the protocol's rules. The
- * keys a, b and c are on the shards 0, 1 and 2, and the first key's shard coordinates. The checks of
- * the random runs judge each history.
+ * keys a, b and c are on the shards 0, 1 and 2, and the first key's shard coordinates. The checks
+ * of the random runs judge each history.
  */
 @NullMarked
 final class TransactionSchedules {

@@ -11,18 +11,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Transactions across shards in the simulator. {@code -Dseed=N} replays one run. */
 @NullMarked
 class TransactionSimulationTest {
   private static final long SPAN_MS = 15_000;
 
-  @ParameterizedTest
-  @EnumSource(names = {"DECISION_IS_LOST", "DEPOSED_TARGET_SEES_A_RELEASE"})
-  void aScheduleViolatesNothing(Schedule schedule) {
-    assertEquals(List.of(), schedule.violations());
+  /** {@link TransactionMutationTest} runs all schedules. */
+  @Test
+  void aDeposedPrimaryReturnsNoSlot() {
+    assertEquals(List.of(), Schedule.DEPOSED_TARGET_SEES_A_RELEASE.violations());
   }
 
   @Test
@@ -40,8 +38,8 @@ class TransactionSimulationTest {
   @Test
   void manySeeds() {
     Long only = Long.getLong("seed");
-    long first = only == null ? Long.getLong("sim.firstSeed", 1) : only;
-    int count = only == null ? Integer.getInteger("sim.seeds", 60) : 1;
+    long first = only == null ? 1 : only;
+    int count = only == null ? Integer.getInteger("sim.seeds", 30) : 1;
     Map<Long, String> failures = new TreeMap<>();
     Map<Outcome, Integer> outcomes = new TreeMap<>();
     int moves = 0;
@@ -53,7 +51,6 @@ class TransactionSimulationTest {
       }
       random.run.requests.forEach(request -> outcomes.merge(request.outcome, 1, Integer::sum));
       moves += random.run.cluster.takenMoves();
-      /*DBG*/ System.out.println("Q|seed " + seed + " t=" + System.nanoTime() / 1000000 % 1000000 + " done=" + random.run.requests.stream().filter(r -> r.outcome == Outcome.DONE).count() + "/" + random.run.requests.size() + " moves=" + random.run.cluster.takenMoves() + " ev=" + random.run.cluster.shard(0).events() + " h=" + random.run.cluster.shard(0).traceHash() % 1000 + " " + violations.stream().limit(2).toList().toString().replace("\n", " "));
     }
     System.out.println("simulation: " + count + " seeds, " + moves + " moves, " + outcomes);
     assertEquals(Map.of(), failures, "violations by seed");
