@@ -43,7 +43,8 @@ class TasksTest {
         SampleClusters.writeConfiguration(SampleClusters.pod(inventory, shard), volume).toString(),
         "--restore=file:" + rdb,
         "--time=",
-        "--snapshot="
+        "--snapshot=",
+        "--shared-since=2026-11-22T09:15:00.123Z"
       };
       Files.writeString(rdb, content.substring(0, 16));
       assertEquals(1, OperatorMain.run(command));

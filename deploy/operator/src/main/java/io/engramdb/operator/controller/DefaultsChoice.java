@@ -19,14 +19,16 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record DefaultsChoice(OperatorSettings settings, ClusterSpec spec, Supplier<List<Node>> nodes) {
   Defaults forNewCluster() {
-    // Another image may lack the directive.
-    boolean atomicMultiKey = spec.image().isEmpty() || spec.image().equals(settings.image());
+    // Another image may lack transactions across shards, and refuse what is passed for them.
+    boolean hasOwnImage = spec.image().isEmpty() || spec.image().equals(settings.image());
+    boolean sharesRestore = hasOwnImage && spec.restore() != null && spec.shards() > 1;
     return new Defaults(
         canSelectArchitecture(nodes.get()) ? settings.architecture() : "",
         settings.platformUserIds(),
         true,
         true,
-        atomicMultiKey);
+        hasOwnImage,
+        sharesRestore ? System.currentTimeMillis() : 0);
   }
 
   /**
@@ -42,7 +44,8 @@ record DefaultsChoice(OperatorSettings settings, ClusterSpec spec, Supplier<List
         kept.platformUserIds(),
         kept.keepsClientAddresses() || !spec.network().equals(before.spec().network()),
         kept.largeHeap() || !spec.size().memory().equals(before.spec().size().memory()),
-        kept.atomicMultiKey());
+        kept.atomicMultiKey(),
+        kept.sharedRestoreMs());
   }
 
   /** A member's volume may be tied to its machine, which must therefore remain eligible. */

@@ -13,6 +13,8 @@ import org.jspecify.annotations.NullMarked;
  *     Service
  * @param largeHeap whether a derived heap may take more than two thirds of the memory
  * @param atomicMultiKey whether that directive is on. Omitted if off, for earlier operators
+ * @param sharedRestoreMs when a restore into several shards was accepted, so that their pods choose
+ *     the same backup. Otherwise 0, and omitted
  */
 @NullMarked
 public record Defaults(
@@ -20,7 +22,8 @@ public record Defaults(
     boolean platformUserIds,
     boolean keepsClientAddresses,
     boolean largeHeap,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean atomicMultiKey) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean atomicMultiKey,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) long sharedRestoreMs) {
   /** The behaviour of the operators that stored no defaults. */
-  public static final Defaults ORIGINAL = new Defaults("", false, false, false, false);
+  public static final Defaults ORIGINAL = new Defaults("", false, false, false, false, 0);
 }

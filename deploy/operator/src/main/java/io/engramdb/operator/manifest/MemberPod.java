@@ -23,6 +23,7 @@ import io.fabric8.kubernetes.api.model.ProbeBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -191,6 +192,10 @@ public record MemberPod(Inventory inventory, MemberEntry member) {
           "--time=" + restore.time(),
           "--snapshot=" + restore.snapshot(),
           "--modules=" + (restore.skipModules() ? ModulePolicy.SKIP : ModulePolicy.FAIL));
+      long sinceMs = inventory.desired().defaults().sharedRestoreMs();
+      if (sinceMs != 0) {
+        command.add("--shared-since=" + Instant.ofEpochMilli(sinceMs));
+      }
     }
     draft.command(command);
     draft

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,9 @@ public final class PrepareCommand implements Callable<Integer> {
 
   @CommandLine.Option(names = "--modules")
   ModulePolicy modules = ModulePolicy.FAIL;
+
+  @CommandLine.Option(names = "--shared-since")
+  @Nullable Instant sharedSince;
 
   /** Parses {@code restore.time}. Returns null if the log is not to be replayed. */
   public static @Nullable RestoreTarget target(String time) {
@@ -96,7 +100,8 @@ public final class PrepareCommand implements Callable<Integer> {
     Path keyPath = keyFile.isEmpty() ? null : Path.of(keyFile);
     KeyRing keys = keyPath == null ? KeyRing.EMPTY : KeyRing.read(keyPath, "data-key-file");
     List<Path> files =
-        new Restore(request.withDataKey(keyPath), keys).fetch(downloads, System.out::println);
+        new Restore(request.withDataKey(keyPath), keys, sharedSince)
+            .fetch(downloads, System.out::println);
     SeedFile.Shard shard =
         new SeedFile.Shard(
             configuration.text("shard-id"),

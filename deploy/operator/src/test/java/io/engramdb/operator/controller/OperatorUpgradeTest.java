@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.operator.SampleClusters;
 import io.engramdb.operator.inventory.Defaults;
 import io.engramdb.operator.inventory.Desired;
+import io.engramdb.operator.inventory.Inventory;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import java.time.Instant;
@@ -35,7 +36,7 @@ class OperatorUpgradeTest {
   @Test
   void newClusterSelectsTheImagesCpuUnlessItsSpecChoosesAnother() {
     assertEquals(
-        new Defaults("amd64", true, true, true, true),
+        new Defaults("amd64", true, true, true, true, 0),
         choice("", "amd64", "arm64").forNewCluster());
     assertEquals("amd64", choice("").forNewCluster().architecture());
     assertEquals("", choice("", "arm64").forNewCluster().architecture());
@@ -56,14 +57,29 @@ class OperatorUpgradeTest {
   }
 
   @Test
+  void thePodsOfSeveralShardsLearnWhenTheirRestoreWasAccepted() {
+    String restore = "restore: {from: ['s3://backups/shop']}";
+    assertEquals(0, choice("shards: 1, " + restore).forNewCluster().sharedRestoreMs());
+    String fields = "shards: 2, " + restore;
+    Defaults chosen = choice(fields).forNewCluster();
+    Inventory stored = Inventory.decode(SampleClusters.planned(fields, chosen).encode());
+    for (int member = 0; member < 2; member++) {
+      List<String> command =
+          SampleClusters.pod(stored, member).getSpec().getInitContainers().getFirst().getCommand();
+      assertEquals(
+          "--shared-since=" + Instant.ofEpochMilli(chosen.sharedRestoreMs()), command.getLast());
+    }
+  }
+
+  @Test
   void runningClusterChangesOnlyWithARestartThatIsDueAnyway() {
     DefaultsChoice mixed = choice("", "amd64", "arm64");
     assertEquals(Defaults.ORIGINAL, mixed.forRunningCluster(earlier, "engram:1", Set.of("amd64")));
     assertEquals(
-        new Defaults("amd64", false, false, false, false),
+        new Defaults("amd64", false, false, false, false, 0),
         mixed.forRunningCluster(earlier, "engram:2", Set.of("amd64")));
     assertEquals(
-        new Defaults("", false, true, false, false),
+        new Defaults("", false, true, false, false, 0),
         choice("network: {endpointServiceType: NodePort}")
             .forRunningCluster(earlier, "engram:1", Set.of("amd64")));
   }

@@ -19,7 +19,7 @@ class InventoryTest {
   @Test
   void anEarlierOperatorFindsNoUnknownFields() {
     Inventory inventory =
-        SampleClusters.planned("", new Defaults("arm64", true, true, true, false));
+        SampleClusters.planned("", new Defaults("arm64", true, true, true, false, 0));
     assertEquals(inventory, Inventory.decode(inventory.encode()));
     assertEquals(-1, inventory.encode().toString().indexOf("atomicMultiKey"));
     String text = inventory.encode().getOrDefault(Inventory.KEY, "");

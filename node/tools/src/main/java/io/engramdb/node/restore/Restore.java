@@ -21,13 +21,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns a restore request into RDB files on this machine.
  *
  * @param keys the first, if there is one, encrypts these files
+ * @param sharedSince when the restore was requested, if each new shard runs it separately
  */
-public record Restore(RestoreRequest request, KeyRing keys) {
+public record Restore(RestoreRequest request, KeyRing keys, @Nullable Instant sharedSince) {
+  public Restore(RestoreRequest request, KeyRing keys) {
+    this(request, keys, null);
+  }
+
   public Restore(RestoreRequest request) {
     this(request, KeyRing.EMPTY);
   }
@@ -127,7 +133,14 @@ public record Restore(RestoreRequest request, KeyRing keys) {
       output.message("restoring " + fetch(new Part(each, List.of()), files.getLast(), output));
       if (source.stores().size() > 1
           && ClusterCut.recordsOf(FileHead.read(files.getLast(), keys)).hasCommitted()) {
-        return fetchAligned(source, plans, files.size(), directory, output);
+        if (sharedSince == null || request.target() instanceof RestoreTarget.Time) {
+          return fetchAligned(source, plans, files.size(), directory, output);
+        }
+        // If the new shards differed on what is the newest, they would part a transaction.
+        for (Path file : files) {
+          Files.delete(file);
+        }
+        return new Restore(request, keys).fetchShards(source.asOf(sharedSince), directory, output);
       }
     }
     return files;

@@ -70,6 +70,15 @@ record RestoreSource(List<SnapshotStore> stores) implements AutoCloseable {
     return plans;
   }
 
+  /** A view of these stores, which needs no closing. */
+  RestoreSource asOf(Instant requested) throws IOException {
+    List<SnapshotStore> views = new ArrayList<>();
+    for (SnapshotStore store : stores) {
+      views.add(new SnapshotStore(new StoreAsOf(store.objects(), requested)));
+    }
+    return new RestoreSource(views);
+  }
+
   /** Returns the time of each removed shard's removal. */
   Map<SnapshotStore, Long> removals() throws IOException {
     Map<SnapshotStore, Long> removals = new HashMap<>();

@@ -14,17 +14,21 @@ import io.engramdb.node.transaction.v1.Decision;
 import io.engramdb.node.transaction.v1.Dependency;
 import io.engramdb.node.transaction.v1.Prepare;
 import io.engramdb.snapshot.objects.StoreUrl;
+import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.restore.ClusterPlanner.ShardPlan;
 import io.engramdb.snapshot.restore.RestorePlanner;
 import io.engramdb.snapshot.restore.RestoreTarget;
 import io.engramdb.snapshot.store.SnapshotStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
@@ -154,6 +158,27 @@ class AlignmentTest {
     RestoreRequest pattern =
         new RestoreRequest(List.of(store()), null, new RestoreTarget.Time(45), null, null, "[ac]");
     assertEquals(Map.of("a", 8L, "c", 11L), RestoredKeys.of(pattern, temp).counters());
+  }
+
+  @Test
+  void separateRestoresAgreeAlthoughTheSourceGoesOn() throws IOException {
+    openAccounts();
+    transfer().run(20, 30, 40, 50, 60, 70);
+    archive();
+    Instant requested = Instant.now().minusSeconds(60);
+    try (Stream<Path> files = Files.walk(temp)) {
+      for (Path file : files.toList()) {
+        Files.setLastModifiedTime(file, FileTime.from(requested));
+      }
+    }
+    transfer().run(LongStream.rangeClosed(END_MS + 1, END_MS + 6).toArray());
+    for (BuiltLog log : logs) {
+      log.archive(2 * END_MS);
+    }
+    RestoreRequest newest = RestoreRequest.newest(store());
+    assertEquals(accounts(6, 12, 12), RestoredKeys.of(newest, temp).counters());
+    Restore shared = new Restore(newest, KeyRing.EMPTY, requested);
+    assertEquals(accounts(8, 11, 11), RestoredKeys.of(shared, temp).counters());
   }
 
   @Test

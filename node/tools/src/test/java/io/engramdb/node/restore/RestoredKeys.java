@@ -26,9 +26,13 @@ import org.jspecify.annotations.NullMarked;
 public record RestoredKeys(Map<String, Long> counters, String output) {
 
   public static RestoredKeys of(RestoreRequest request, Path parent) throws IOException {
+    return of(new Restore(request), parent);
+  }
+
+  static RestoredKeys of(Restore restore, Path parent) throws IOException {
     Path directory = Files.createTempDirectory(parent, "restored");
     List<String> output = new ArrayList<>();
-    List<Path> files = new Restore(request).fetch(directory, output::add);
+    List<Path> files = restore.fetch(directory, output::add);
     List<SeedFile.Shard> shards = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
       Path node = directory.resolve("node-" + i);
