@@ -73,6 +73,9 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     /** An index of this shard's log that includes all that is committed. Shard thread only. */
     long appliedIndex();
 
+    /** Whether clients have an endpoint, through which one request may write several slots. */
+    boolean hasEndpoint();
+
     /** Connects to a node of another shard and logs in. Blocks. */
     RespClient connect(ClusterNode node, int timeoutMs) throws IOException;
 
@@ -198,7 +201,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
   @Override
   public @Nullable StateChange dependencyOn(String other, long index) {
     return logsDependencies()
-        ? TransactionRecords.of(shard.keyspaces()).moveDependency(other, index)
+        ? TransactionRecords.of(shard.keyspaces()).moveDependency(other, index, node.hasEndpoint())
         : null;
   }
 

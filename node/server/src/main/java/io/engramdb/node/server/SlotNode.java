@@ -24,6 +24,7 @@ record SlotNode(
     ImportDialer dialer,
     MessageHub hub,
     Features features,
+    boolean hasEndpoint,
     Path spoolDirectory)
     implements SlotMover.Node {
 

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -87,6 +88,11 @@ class RestoreSimulationTest {
     assertDetected("move", "resharding.SlotMover", Mutation.answers("dependOnSource", 0));
   }
 
+  @Test
+  void alsoIfNoTransactionHasCrossedShards() throws IOException {
+    assertDetected("in-place-move", "sim.SimSlotNode", Mutation.answers("hasEndpoint", 0));
+  }
+
   private void assertDetected(String kind, String type, ClassTransform change) throws IOException {
     assertNull(firstViolation(temp.resolve("intact").resolve(kind).toString()));
     String found =
@@ -104,11 +110,15 @@ class RestoreSimulationTest {
     try (TransactionCluster run =
         new TransactionCluster(new Random(1), RestoreSimulationTest::addShard)) {
       run.start();
-      complete(run, "APPEND a #; APPEND b #");
+      Runnable appendToBoth =
+          directory.endsWith("in-place-move")
+              ? () -> Stream.of("APPEND a #", "APPEND b #").forEach(each -> complete(run, each))
+              : () -> complete(run, "APPEND a #; APPEND b #");
+      appendToBoth.run();
       Instant before = Instant.ofEpochMilli(run.cluster.shard(0).leading().scheduler().wallMs());
       run.cluster.runFor(100);
-      if (directory.endsWith("move")) {
-        complete(run, "APPEND a #; APPEND b #");
+      if (path.endsWith("move")) {
+        appendToBoth.run();
         run.cluster.move(SlotSet.of(SimCluster.slotOf("b"), SimCluster.slotOf("b")), 1, 2);
         run.cluster.runFor(1_000);
         assertEquals(1, run.cluster.takenMoves());

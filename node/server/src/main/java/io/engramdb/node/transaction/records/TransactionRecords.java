@@ -97,10 +97,20 @@ public final class TransactionRecords implements LoggedState {
     return Dependency.newBuilder().setShard(shard).setIndex(index).build();
   }
 
-  /** The change that makes the next step of a slot move depend on the other shard's last one. */
-  public StateChange moveDependency(String shard, long index) {
-    Change change = Change.newBuilder().addMoves(dependency(shard, index)).build();
-    return StateChange.of(this, change.toByteArray());
+  /**
+   * The change that makes the next step of a slot move depend on the other shard's last one.
+   *
+   * @param partsRequests whether a request may have written the slots together with others of their
+   *     shard. The move then counts as a transaction
+   */
+  public StateChange moveDependency(String shard, long index, boolean partsRequests) {
+    Change.Builder change = Change.newBuilder();
+    if (partsRequests) {
+      change.addDependencies(dependency(shard, index));
+    } else {
+      change.addMoves(dependency(shard, index));
+    }
+    return StateChange.of(this, change.build().toByteArray());
   }
 
   public boolean isPrepared(DatabaseKey key) {
