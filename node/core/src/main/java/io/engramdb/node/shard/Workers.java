@@ -10,12 +10,15 @@ import java.util.concurrent.locks.LockSupport;
  * virtual time, as it does {@link ShardScheduler}.
  */
 public interface Workers {
+  /** Scripts nest values up to 8,000 deep, and a stack overflow in native code ends the process. */
+  long STACK_BYTES = 64L << 20;
+
   /** Platform threads and the system clock. */
   Workers SYSTEM =
       new Workers() {
         @Override
         public Thread start(String name, Runnable task) {
-          return Thread.ofPlatform().daemon().name(name).start(task);
+          return Thread.ofPlatform().daemon().stackSize(STACK_BYTES).name(name).start(task);
         }
 
         @Override

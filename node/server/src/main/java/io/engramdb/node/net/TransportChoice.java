@@ -1,5 +1,6 @@
 package io.engramdb.node.net;
 
+import io.engramdb.node.shard.Workers;
 import io.engramdb.txlog.wire.OpenFiles;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
@@ -38,9 +39,6 @@ public enum TransportChoice {
   IO_URING,
   EPOLL,
   NIO;
-
-  /** Scripts nest values up to 8,000 deep, and a stack overflow in native code ends the process. */
-  private static final long STACK_BYTES = 64L << 20;
 
   /** Keep-alive probes without an answer after which a peer counts as dead. */
   private static final int PROBES = 3;
@@ -88,7 +86,7 @@ public enum TransportChoice {
         new DefaultThreadFactory(threadName) {
           @Override
           protected Thread newThread(Runnable task, String name) {
-            return new FastThreadLocalThread(threadGroup, task, name, STACK_BYTES);
+            return new FastThreadLocalThread(threadGroup, task, name, Workers.STACK_BYTES);
           }
         };
     return PollingLoop.group(threads, handlers);

@@ -138,6 +138,14 @@ class SpanningScriptsTest {
   }
 
   @Test
+  void theDeepestNestingFitsOnAWorkersStack() throws Exception {
+    String json = "local c = cjson.new() c.decode_max_depth(1e9) c.encode_max_depth(1e9) ";
+    checkContains(client, eval(json + "c.decode(('['):rep(1e5))"), "too many nested");
+    checkContains(client, eval(json + "local t = {} t[1] = t c.encode(t)"), "excessive nesting");
+    checkContains(client, eval("cmsgpack.unpack(string.char(145):rep(1e5))"), "Bad data format");
+  }
+
+  @Test
   void flagsAndPermissionsApply() throws Exception {
     String set = "return redis.call('set', 'c', 1)";
     checkContains(client, eval("#!lua flags=no-writes\\n" + set), "not allowed from read-only");
