@@ -109,6 +109,10 @@ public record Restore(RestoreRequest request, KeyRing keys, @Nullable Instant sh
     }
     List<Path> restored;
     List<StoreUrl> stores = stores(from.getFirst(), output::message);
+    if (viewTime() != null && stores.size() > 1) {
+      // Also without a transaction so far, since another shard might still find the first one.
+      StoreAsOf.awaitComplete(viewTime());
+    }
     try (RestoreSource source = RestoreSource.open(stores)) {
       restored = fetchShards(source, directory, output);
     }
@@ -123,6 +127,11 @@ public record Restore(RestoreRequest request, KeyRing keys, @Nullable Instant sh
     return restored;
   }
 
+  /** Null if this restore need not agree with others on what is the newest. */
+  private @Nullable Instant viewTime() {
+    return request.target() instanceof RestoreTarget.Time ? null : sharedSince;
+  }
+
   /** Aligns the shards only once a file shows a transaction, so that other clusters pay nothing. */
   private List<Path> fetchShards(RestoreSource source, Path directory, RestoreProgress output)
       throws IOException {
@@ -133,14 +142,14 @@ public record Restore(RestoreRequest request, KeyRing keys, @Nullable Instant sh
       output.message("restoring " + fetch(new Part(each, List.of()), files.getLast(), output));
       if (source.stores().size() > 1
           && ClusterCut.recordsOf(FileHead.read(files.getLast(), keys)).hasCommitted()) {
-        if (sharedSince == null || request.target() instanceof RestoreTarget.Time) {
+        if (viewTime() == null) {
           return fetchAligned(source, plans, files.size(), directory, output);
         }
         // If the new shards differed on what is the newest, they would part a transaction.
         for (Path file : files) {
           Files.delete(file);
         }
-        return new Restore(request, keys).fetchShards(source.asOf(sharedSince), directory, output);
+        return new Restore(request, keys).fetchShards(source.asOf(viewTime()), directory, output);
       }
     }
     return files;

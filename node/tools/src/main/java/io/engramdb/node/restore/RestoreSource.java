@@ -71,7 +71,7 @@ record RestoreSource(List<SnapshotStore> stores) implements AutoCloseable {
   }
 
   /** A view of these stores, which needs no closing. */
-  RestoreSource asOf(Instant requested) throws IOException {
+  RestoreSource asOf(Instant requested) {
     List<SnapshotStore> views = new ArrayList<>();
     for (SnapshotStore store : stores) {
       views.add(new SnapshotStore(new StoreAsOf(store.objects(), requested)));

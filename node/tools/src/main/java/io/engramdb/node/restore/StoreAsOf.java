@@ -26,12 +26,16 @@ final class StoreAsOf implements ObjectStore {
   private final ObjectStore store;
   private final Instant limit;
 
-  /** Includes what was put before the request, and waits until nothing more can be included. */
-  StoreAsOf(ObjectStore store, Instant requested) throws InterruptedIOException {
+  /** Includes all that was put before the request. */
+  StoreAsOf(ObjectStore store, Instant requested) {
     this.store = store;
     limit = requested.plus(SKEW);
+  }
+
+  /** Waits until no further object can enter the views of that time. */
+  static void awaitComplete(Instant requested) throws InterruptedIOException {
     try {
-      Thread.sleep(Duration.between(Instant.now(), limit.plus(SKEW)));
+      Thread.sleep(Duration.between(Instant.now(), requested.plus(SKEW.multipliedBy(2))));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted");
