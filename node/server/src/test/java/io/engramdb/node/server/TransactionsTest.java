@@ -23,10 +23,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests across three shards. Node 0 has the key b, node 1 has c, and node 2 has a and d. */
+@Tag("cluster")
 @SharedFixture
 class TransactionsTest {
   private static TestCluster cluster;
