@@ -9,6 +9,7 @@ import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.ConfigSources;
 import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.config.Configuration;
+import io.engramdb.node.orchestration.Poll;
 import io.engramdb.node.orchestration.local.ClusterDirectory;
 import io.engramdb.node.restore.Restore;
 import io.engramdb.node.restore.RestoreRequest;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
@@ -36,6 +38,9 @@ import picocli.CommandLine;
 /** Creates a member's directory, with an empty log and any restored data, in one atomic step. */
 @CommandLine.Command(name = "prepare", hidden = true)
 public final class PrepareCommand implements Callable<Integer> {
+  /** Bounds the wait of a pod whose clock is far behind the operator's. */
+  private static final Duration MAX_WAIT = Duration.ofMinutes(1);
+
   @CommandLine.Parameters Path file = Path.of("");
 
   @CommandLine.Option(names = "--join")
@@ -99,9 +104,9 @@ public final class PrepareCommand implements Callable<Integer> {
     String keyFile = configuration.text("data-key-file");
     Path keyPath = keyFile.isEmpty() ? null : Path.of(keyFile);
     KeyRing keys = keyPath == null ? KeyRing.EMPTY : KeyRing.read(keyPath, "data-key-file");
-    List<Path> files =
-        new Restore(request.withDataKey(keyPath), keys, sharedSince)
-            .fetch(downloads, System.out::println);
+    Restore restore = new Restore(request.withDataKey(keyPath), keys, sharedSince);
+    Poll.until(MAX_WAIT, () -> Instant.now().isAfter(restore.notBefore()));
+    List<Path> files = restore.fetch(downloads, System.out::println);
     SeedFile.Shard shard =
         new SeedFile.Shard(
             configuration.text("shard-id"),

@@ -109,10 +109,6 @@ public record Restore(RestoreRequest request, KeyRing keys, @Nullable Instant sh
     }
     List<Path> restored;
     List<StoreUrl> stores = stores(from.getFirst(), output::message);
-    if (viewTime() != null && stores.size() > 1) {
-      // Also without a transaction so far, since another shard might still find the first one.
-      StoreAsOf.awaitComplete(viewTime());
-    }
     try (RestoreSource source = RestoreSource.open(stores)) {
       restored = fetchShards(source, directory, output);
     }
@@ -125,6 +121,11 @@ public record Restore(RestoreRequest request, KeyRing keys, @Nullable Instant sh
       output.message("warning: " + problem + ", so their keys are not restored");
     }
     return restored;
+  }
+
+  /** A fetch before this time might miss a transaction that another new shard finds. */
+  public Instant notBefore() {
+    return viewTime() == null ? Instant.EPOCH : StoreAsOf.completeAt(viewTime());
   }
 
   /** Null if this restore need not agree with others on what is the newest. */

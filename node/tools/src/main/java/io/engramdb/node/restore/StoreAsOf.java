@@ -7,7 +7,6 @@ import io.engramdb.snapshot.objects.StoredObject;
 import io.engramdb.snapshot.objects.UnfinishedUpload;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -32,14 +31,9 @@ final class StoreAsOf implements ObjectStore {
     limit = requested.plus(SKEW);
   }
 
-  /** Waits until no further object can enter the views of that time. */
-  static void awaitComplete(Instant requested) throws InterruptedIOException {
-    try {
-      Thread.sleep(Duration.between(Instant.now(), requested.plus(SKEW.multipliedBy(2))));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted");
-    }
+  /** When no further object can enter the views of a request. */
+  static Instant completeAt(Instant requested) {
+    return requested.plus(SKEW.multipliedBy(2));
   }
 
   private boolean includes(StoredObject object) {
