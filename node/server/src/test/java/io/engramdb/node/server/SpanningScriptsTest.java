@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Scripts across three shards. Node 0 has the key b, node 1 has c, and node 2 has a and d. */
-@Tag("cluster")
+@Tag("long")
 @SharedFixture
 class SpanningScriptsTest {
   /** A call so large that the statistics show it before the commit. */
