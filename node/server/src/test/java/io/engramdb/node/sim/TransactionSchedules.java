@@ -143,6 +143,8 @@ final class TransactionSchedules {
     decide(TRANSFER);
     isolatePrimary(1);
     release();
+    // Long enough for the coordinator to remove a decision that it takes for applied.
+    cluster.runFor(800);
     promoteReplica(1);
   }
 
