@@ -85,6 +85,8 @@ class ChangesClusterTest {
     for (int node = 0; node < 3; node++) {
       cluster.await(node, "INFO catalog", "feature_version:" + FeatureVersion.LATEST.number());
     }
+    // Until then, MOVE would run as a transaction, whose events are DEL and SET.
+    Eventually.holds("earlier slot moves have ended", () -> !cluster.node(1).exportsSlots());
     try (ChangeReader ofOne = new ChangeReader(cluster.node(0).port).start("NOW SLOTS 8192");
         ChangeReader ofSix = new ChangeReader(cluster.node(0).port).start("NOW SLOTS 6144");
         RespClient writer = ChangeReader.connect(cluster.endpointPort(0))) {

@@ -218,6 +218,10 @@ public final class TestNode implements MemberExit {
         .join();
   }
 
+  boolean exportsSlots() {
+    return onShard(_ -> shard().durable().exportsSlots());
+  }
+
   private ShardRuntime shard() {
     return ((DataMember) Objects.requireNonNull(runtime)).shard();
   }
