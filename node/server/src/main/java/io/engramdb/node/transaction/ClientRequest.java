@@ -49,12 +49,8 @@ final class ClientRequest implements SpanningReply {
     this.client = client;
   }
 
-  static Output outputOf(Answer answer) {
-    return answer;
-  }
-
   /** Ends the request with a result, which may fail as a {@link Job}'s does. */
-  ClientRequest answeredBy(CompletableFuture<Output> result) {
+  ClientRequest answeredBy(CompletableFuture<? extends Output> result) {
     var _ =
         result.whenComplete(
             (value, failure) -> {
@@ -79,7 +75,7 @@ final class ClientRequest implements SpanningReply {
     if (failure instanceof CommandError error) {
       boolean isTemporary = error.equals(KeyLocks.LOCKED) || error.code().equals("CLUSTERDOWN");
       boolean aborts = spec.isExec() && !isTemporary && !error.code().equals("CROSSSLOT");
-      output = outputOf(Answer.of(Resp.error(aborts ? error.asExecAbort() : error)));
+      output = Answer.of(Resp.error(aborts ? error.asExecAbort() : error));
       completion.complete(End.ANSWERED);
     } else if (failure.equals(Interruption.ABANDONED)) {
       completion.complete(End.ABANDONED);

@@ -55,7 +55,7 @@ final class Requests {
     Caller caller = Invocation.callerOf(client);
     Invocation command = new Invocation(spec, args, client.database, caller, client, blocks);
     if (!blocks) {
-      return reply.answeredBy(command(command).thenApply(ClientRequest::outputOf));
+      return reply.answeredBy(command(command));
     }
     BlockedCommand waiting = new BlockedCommand(host, this, command, reply::blocking);
     reply.blocksIn(waiting);
@@ -64,8 +64,7 @@ final class Requests {
           host.scheduler().execute(waiting::tryOnce);
           return waiting.result;
         };
-    return reply.answeredBy(
-        charged(TransactionState.heapBytesOf(args), start).thenApply(ClientRequest::outputOf));
+    return reply.answeredBy(charged(TransactionState.heapBytesOf(args), start));
   }
 
   private CompletableFuture<Answer> command(Invocation command) {
