@@ -19,9 +19,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record DefaultsChoice(OperatorSettings settings, ClusterSpec spec, Supplier<List<Node>> nodes) {
   Defaults forNewCluster() {
-    // Another image may lack transactions across shards, and refuse what is passed for them.
+    // Another image may refuse the directive atomic-multi-key.
     boolean hasOwnImage = spec.image().isEmpty() || spec.image().equals(settings.image());
-    boolean sharesRestore = hasOwnImage && spec.restore() != null && spec.shards() > 1;
+    boolean sharesRestore = spec.restore() != null && spec.shards() > 1;
     return new Defaults(
         canSelectArchitecture(nodes.get()) ? settings.architecture() : "",
         settings.platformUserIds(),
@@ -45,7 +45,7 @@ record DefaultsChoice(OperatorSettings settings, ClusterSpec spec, Supplier<List
         kept.keepsClientAddresses() || !spec.network().equals(before.spec().network()),
         kept.largeHeap() || !spec.size().memory().equals(before.spec().size().memory()),
         kept.atomicMultiKey(),
-        kept.sharedRestoreMs());
+        0);
   }
 
   /** A member's volume may be tied to its machine, which must therefore remain eligible. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * @param largeHeap whether a derived heap may take more than two thirds of the memory
  * @param atomicMultiKey whether that directive is on. Omitted if off, for earlier operators
  * @param sharedRestoreMs when a restore into several shards was accepted, so that their pods choose
- *     the same backup. Otherwise 0, and omitted
+ *     the same backup. Otherwise, and once the cluster has started, 0 and omitted
  */
 @NullMarked
 public record Defaults(

@@ -39,6 +39,9 @@ public record MemberPod(Inventory inventory, MemberEntry member) {
   public static final String ARCHITECTURE_LABEL = "kubernetes.io/arch";
   public static final int NO_LOG_EXIT_CODE = 66;
 
+  /** When a restore into several shards was accepted. Older images would refuse a flag for it. */
+  public static final String SHARED_SINCE_VARIABLE = "RESTORE_SHARED_SINCE";
+
   // Volume names.
   public static final String DATA_KEY_VOLUME = "data-key";
   public static final String FLASH_VOLUME = "flash";
@@ -194,7 +197,7 @@ public record MemberPod(Inventory inventory, MemberEntry member) {
           "--modules=" + (restore.skipModules() ? ModulePolicy.SKIP : ModulePolicy.FAIL));
       long sinceMs = inventory.desired().defaults().sharedRestoreMs();
       if (sinceMs != 0) {
-        command.add("--shared-since=" + Instant.ofEpochMilli(sinceMs));
+        draft.environment(SHARED_SINCE_VARIABLE, Instant.ofEpochMilli(sinceMs).toString());
       }
     }
     draft.command(command);

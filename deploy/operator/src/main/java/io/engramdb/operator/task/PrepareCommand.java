@@ -15,6 +15,7 @@ import io.engramdb.node.restore.Restore;
 import io.engramdb.node.restore.RestoreRequest;
 import io.engramdb.node.restore.SeedFile;
 import io.engramdb.node.server.NewLog;
+import io.engramdb.operator.manifest.MemberPod;
 import io.engramdb.snapshot.objects.DurableDirectories;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
@@ -58,7 +59,9 @@ public final class PrepareCommand implements Callable<Integer> {
   @CommandLine.Option(names = "--modules")
   ModulePolicy modules = ModulePolicy.FAIL;
 
-  @CommandLine.Option(names = "--shared-since")
+  @CommandLine.Option(
+      names = "--shared-since",
+      defaultValue = "${env:" + MemberPod.SHARED_SINCE_VARIABLE + "}")
   @Nullable Instant sharedSince;
 
   /** Parses {@code restore.time}. Returns null if the log is not to be replayed. */

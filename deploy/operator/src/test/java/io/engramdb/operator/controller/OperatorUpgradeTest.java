@@ -8,6 +8,8 @@ import io.engramdb.operator.SampleClusters;
 import io.engramdb.operator.inventory.Defaults;
 import io.engramdb.operator.inventory.Desired;
 import io.engramdb.operator.inventory.Inventory;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import java.time.Instant;
@@ -60,15 +62,19 @@ class OperatorUpgradeTest {
   void thePodsOfSeveralShardsLearnWhenTheirRestoreWasAccepted() {
     String restore = "restore: {from: ['s3://backups/shop']}";
     assertEquals(0, choice("shards: 1, " + restore).forNewCluster().sharedRestoreMs());
-    String fields = "shards: 2, " + restore;
+    String fields = "shards: 2, image: 'engram:1', " + restore;
     Defaults chosen = choice(fields).forNewCluster();
     Inventory stored = Inventory.decode(SampleClusters.planned(fields, chosen).encode());
     for (int member = 0; member < 2; member++) {
-      List<String> command =
-          SampleClusters.pod(stored, member).getSpec().getInitContainers().getFirst().getCommand();
-      assertEquals(
-          "--shared-since=" + Instant.ofEpochMilli(chosen.sharedRestoreMs()), command.getLast());
+      Container prepare =
+          SampleClusters.pod(stored, member).getSpec().getInitContainers().getFirst();
+      String since = Instant.ofEpochMilli(chosen.sharedRestoreMs()).toString();
+      assertTrue(prepare.getEnv().contains(new EnvVar("RESTORE_SHARED_SINCE", since, null)));
+      assertEquals("--modules=FAIL", prepare.getCommand().getLast(), "the last flag of 0.3");
     }
+    assertEquals(
+        0,
+        choice(fields).forRunningCluster(stored.desired(), "engram:1", Set.of()).sharedRestoreMs());
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class InventoryTest {
@@ -52,6 +53,19 @@ class InventoryTest {
         List.of("", text.substring(0, 200), text.replace("\"format\": 1", "\"format\": 2"))) {
       assertThrows(AdminException.class, () -> Inventory.decode(other));
     }
+  }
+
+  @Test
+  void readsTheDefaultsOfRelease04() throws IOException {
+    Map<String, String> entries =
+        Map.of(
+            Inventory.KEY,
+            Files.readString(Path.of("src/test/resources/inventory-1.json")),
+            "defaults.json",
+            Files.readString(Path.of("src/test/resources/defaults-0.4.json")));
+    assertEquals(
+        new Defaults("amd64", false, true, true, true, 1795338900123L),
+        Inventory.decode(entries).desired().defaults());
   }
 
   @Test
