@@ -73,7 +73,10 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     /** An index of this shard's log that includes all that is committed. Shard thread only. */
     long appliedIndex();
 
-    /** Whether clients have an endpoint, through which one request may write several slots. */
+    /**
+     * Whether any node of the cluster has an endpoint, through which one request may write several
+     * slots. Shard thread only.
+     */
     boolean hasEndpoint();
 
     /** Connects to a node of another shard and logs in. Blocks. */

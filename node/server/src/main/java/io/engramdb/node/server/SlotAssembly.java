@@ -45,7 +45,6 @@ record SlotAssembly(SlotMover mover, MigrationCommands commands) {
                                         .forEach(to -> storage.log().cluster().send(to, message)))),
                 clients.hub(),
                 context.features(),
-                context.configuration().number("endpoint-port") != 0,
                 Path.of(context.configuration().text("dir"))));
     peers
         .clusterMessages()

@@ -24,7 +24,6 @@ record SlotNode(
     ImportDialer dialer,
     MessageHub hub,
     Features features,
-    boolean hasEndpoint,
     Path spoolDirectory)
     implements SlotMover.Node {
 
@@ -61,6 +60,11 @@ record SlotNode(
   @Override
   public long appliedIndex() {
     return picture.appliedIndex();
+  }
+
+  @Override
+  public boolean hasEndpoint() {
+    return picture.knowsEndpoint();
   }
 
   @Override
