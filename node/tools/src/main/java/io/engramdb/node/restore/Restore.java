@@ -2,10 +2,7 @@ package io.engramdb.node.restore;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.checkpoint.FileHead;
-import io.engramdb.node.feature.Features;
 import io.engramdb.node.restore.Alignment.Part;
-import io.engramdb.snapshot.archive.ArchiveException;
-import io.engramdb.snapshot.archive.SegmentHead;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.restore.ClusterPlanner;
@@ -19,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -137,14 +133,14 @@ public record Restore(RestoreRequest request, KeyRing keys, @Nullable Instant sh
   private List<Path> fetchShards(RestoreSource source, Path directory, RestoreProgress output)
       throws IOException {
     List<ClusterPlanner.ShardPlan> plans = plans(source, output::message);
+    ShardFetcher fetcher = new ShardFetcher(request, keys, directory, output);
     List<Path> files = new ArrayList<>();
     for (ClusterPlanner.ShardPlan each : plans) {
-      files.add(fileOf(directory, files.size()));
-      output.message("restoring " + fetch(new Part(each, List.of()), files.getLast(), output));
+      files.add(fetcher.fetch(files.size(), new Part(each, List.of())));
       if (source.stores().size() > 1
           && ClusterCut.recordsOf(FileHead.read(files.getLast(), keys)).hasCommitted()) {
         if (viewTime() == null) {
-          return fetchAligned(source, plans, files.size(), directory, output);
+          return fetcher.fetchAligned(source, plans, files.size());
         }
         // If the new shards differed on what is the newest, they would part a transaction.
         for (Path file : files) {
@@ -156,85 +152,10 @@ public record Restore(RestoreRequest request, KeyRing keys, @Nullable Instant sh
     return files;
   }
 
-  private static Path fileOf(Path directory, int shard) {
-    return directory.resolve("restored-" + (shard + 1) + ".rdb");
-  }
-
-  /** The files of the first plans are fetched, and stay if the alignment does not change them. */
-  private List<Path> fetchAligned(
-      RestoreSource source,
-      List<ClusterPlanner.ShardPlan> plans,
-      int fetched,
-      Path directory,
-      RestoreProgress output)
-      throws IOException {
-    Alignment alignment = new Alignment(source, plans);
-    List<Part> parts;
-    if (request.target() != null) {
-      parts = alignment.align(request.beforeCommand(), output::message);
-    } else {
-      ClusterCut snapshots = alignment.ofSnapshots();
-      if (!snapshots.isConsistent()) {
-        for (int i = 0; i < fetched; i++) {
-          Files.delete(fileOf(directory, i));
-        }
-        return fetchThroughArchive(snapshots.newestSnapshotMs(), directory, output);
-      }
-      parts = plans.stream().map(each -> Part.of(each, snapshots)).toList();
-    }
-    List<Path> files = new ArrayList<>();
-    for (int i = 0; i < parts.size(); i++) {
-      files.add(fileOf(directory, i));
-      if (i >= fetched || !parts.get(i).equals(new Part(plans.get(i), List.of()))) {
-        Files.deleteIfExists(files.getLast());
-        output.message("restoring " + fetch(parts.get(i), files.getLast(), output));
-      }
-    }
-    return files;
-  }
-
-  private List<Path> fetchThroughArchive(long timeMs, Path directory, RestoreProgress output)
-      throws IOException {
-    String problem = "the shards' snapshots lie on different sides of transactions across shards";
-    output.message(problem + ", so the archive brings all to " + Instant.ofEpochMilli(timeMs));
-    try {
-      return new Restore(request.throughArchive(timeMs), keys).fetch(directory, output);
-    } catch (ArchiveException e) {
-      throw new IOException(
-          problem
-              + ". Restore a set from engram snapshot create, which needs no archive, or give"
-              + " --to-time. The archive cannot align these: "
-              + e.getMessage(),
-          e);
-    }
-  }
-
   /** RDB files of other servers that are meant; none if it is a store of snapshots. */
   private List<StoreUrl> files(List<StoreUrl> from, Consumer<String> notes) throws IOException {
     return request.target() != null || request.keyPattern() != null || request.snapshot() != null
         ? List.of()
         : RestoreFiles.resolve(from, notes);
-  }
-
-  private String fetch(Part part, Path to, RestoreProgress output) throws IOException {
-    SnapshotStore store = part.shard().store();
-    RestorePlan plan = part.shard().plan();
-    if (request.target() == null && request.keyPattern() == null && part.decided().isEmpty()) {
-      return RestoreSource.fetch(
-          store, Objects.requireNonNull(plan.base()), to, keys.first(), output);
-    }
-    plan.text().forEach(output::message);
-    long logBytes = plan.segments().stream().mapToLong(SegmentHead::sizeBytes).sum();
-    try (RestoreProgress.Meter progress = output.meter("replaying the log", "records", logBytes)) {
-      return PointInTime.write(
-          store,
-          plan,
-          part.decided(),
-          request.keyPattern(),
-          to,
-          progress,
-          Features.installed(),
-          keys.first());
-    }
   }
 }
