@@ -3,6 +3,7 @@ package io.engramdb.node.proxy;
 import static java.util.Objects.requireNonNull;
 
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.SpanningPort;
 import java.util.Arrays;
 import java.util.List;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class AtomicPlan implements Plan {
   private static final List<byte[]> REFUSALS =
-      List.of(Replies.error(SpanningPort.TOO_LARGE), Replies.error(CommandError.CROSS_SLOT));
+      List.of(
+          EncodedReply.error(SpanningPort.TOO_LARGE), EncodedReply.error(CommandError.CROSS_SLOT));
 
   private final int firstSlot;
   private final MultiKeyPlan bySlot;

@@ -2,6 +2,7 @@ package io.engramdb.node.proxy;
 
 import static java.util.Objects.requireNonNull;
 
+import io.engramdb.node.command.EncodedReply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -84,7 +85,7 @@ final class CollectedReply {
 
   /** Starts to read the elements of an array, and returns their total size. */
   int skipHeader() {
-    position = Replies.lineEnd(start(), 0);
+    position = EncodedReply.lineEnd(start(), 0);
     return size - position;
   }
 

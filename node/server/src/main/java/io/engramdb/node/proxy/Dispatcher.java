@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.session.Connection;
 import java.util.HashSet;
@@ -337,7 +338,7 @@ final class Dispatcher {
 
   /** Frees the replies that a read has collected. It fails once its other parts are answered. */
   void overflow(Operation operation) {
-    CollectedReply error = CollectedReply.of(Replies.error(CommandError.DOES_NOT_FIT));
+    CollectedReply error = CollectedReply.of(EncodedReply.error(CommandError.DOES_NOT_FIT));
     operation.overflowed = true;
     for (Request part : operation.parts) {
       part.reply = part.answered ? error : null;
@@ -350,9 +351,9 @@ final class Dispatcher {
     Operation operation = request.operation;
     request.failed = true;
     request.generation = null;
-    request.reply = CollectedReply.of(Replies.error(error));
+    request.reply = CollectedReply.of(EncodedReply.error(error));
     if (!operation.merges()) {
-      order.write(operation, Replies.error(error));
+      order.write(operation, EncodedReply.error(error));
     }
     if ((operation.policy.changesConnection() || operation.policy == Policy.MULTI)
         && !request.optional) {

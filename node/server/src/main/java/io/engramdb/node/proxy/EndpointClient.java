@@ -6,6 +6,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.proxy.MemoryQueues.Verdict;
@@ -159,7 +160,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
       planner.plan(operation);
     } catch (CommandError error) {
       planner.rejected();
-      answer(operation, Replies.error(error));
+      answer(operation, EncodedReply.error(error));
       return;
     }
     if (!planner.inTransaction()) {
@@ -245,7 +246,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   public void skipped(CommandError error) {
     planner.rejected();
     if (!finishing && !mirror.state.silencesReply()) {
-      answer(Operation.output(), Replies.error(error));
+      answer(Operation.output(), EncodedReply.error(error));
     }
   }
 
@@ -254,7 +255,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     if (!finishing && blocked()) {
       disconnect();
     } else if (!finishing) {
-      answer(Operation.output(), Replies.error(error));
+      answer(Operation.output(), EncodedReply.error(error));
       finishing = true;
       advanceSoon();
     }

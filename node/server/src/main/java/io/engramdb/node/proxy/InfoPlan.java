@@ -1,6 +1,7 @@
 package io.engramdb.node.proxy;
 
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.EncodedReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -50,11 +51,11 @@ final class InfoPlan implements Plan {
   public List<byte[]> merge(List<Request> parts) {
     List<byte[]> replies =
         Replies.of(parts.stream().filter(part -> !(part.optional && part.failed)).toList());
-    if (replies.stream().anyMatch(Replies::isError)) {
-      return Replies.prefer(replies, Replies::isError);
+    if (replies.stream().anyMatch(EncodedReply::isError)) {
+      return Replies.prefer(replies, EncodedReply::isError);
     }
     byte[] first = replies.getFirst();
-    String body = Replies.text(first).substring(Replies.lineEnd(first, 0));
+    String body = Replies.text(first).substring(EncodedReply.lineEnd(first, 0));
     String withoutKeys = COUNTS.matcher(body).replaceAll("");
     String rest = BLOCKED.matcher(withoutKeys).replaceFirst(_ -> blockedClients(replies));
     String merged =
@@ -63,7 +64,7 @@ final class InfoPlan implements Plan {
                 rest.replace(HEADING, HEADING + total(replies)),
                 replies.stream().map(Replies::text).toList())
             : KeySizesTotal.remove(rest.replace("\r\n" + HEADING, ""));
-    return List.of(Replies.header((char) first[0], merged.length() - 2L), Words.of(merged));
+    return List.of(EncodedReply.header((char) first[0], merged.length() - 2L), Words.of(merged));
   }
 
   /** A client of the endpoint blocks on whichever primary has its first key. */

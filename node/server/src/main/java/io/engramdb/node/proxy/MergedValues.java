@@ -1,5 +1,6 @@
 package io.engramdb.node.proxy;
 
+import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.ReplyPages;
 import java.util.Iterator;
 import java.util.List;
@@ -20,7 +21,7 @@ final class MergedValues implements Iterator<byte[]> {
   MergedValues(List<CollectedReply> parts, int[] partOfKey) {
     this.parts = parts;
     this.partOfKey = partOfKey;
-    byte[] header = Replies.header('*', partOfKey.length);
+    byte[] header = EncodedReply.header('*', partOfKey.length);
     source = CollectedReply.of(header);
     elementBytes = header.length;
     remainingBytes = header.length;

@@ -1,10 +1,12 @@
 package io.engramdb.node.proxy;
 
+import static io.engramdb.node.command.EncodedReply.header;
+import static io.engramdb.node.command.EncodedReply.lineEnd;
+import static io.engramdb.node.command.EncodedReply.numberAt;
+import static io.engramdb.node.command.EncodedReply.scalarEnd;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
-import io.engramdb.node.command.CommandError;
-import io.engramdb.node.command.Numbers;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -19,40 +21,8 @@ import java.util.stream.Collectors;
 final class Replies {
   private Replies() {}
 
-  static byte[] error(CommandError error) {
-    return Words.of("-" + text(error.line()) + "\r\n");
-  }
-
-  static boolean isError(byte[] reply) {
-    return reply.length > 0 && reply[0] == '-';
-  }
-
-  static byte[] header(char type, long number) {
-    return Words.of(type + Long.toString(number) + "\r\n");
-  }
-
   static String text(byte[] bytes) {
     return new String(bytes, ISO_8859_1);
-  }
-
-  /** Returns the index after the line that starts at an index. */
-  static int lineEnd(byte[] reply, int from) {
-    int at = from;
-    while (reply[at] != '\n') {
-      at++;
-    }
-    return at + 1;
-  }
-
-  /** Returns the number that follows the type byte at an index. */
-  static long number(byte[] reply, int at) {
-    return Numbers.parseLong(reply, at + 1, lineEnd(reply, at) - at - 3);
-  }
-
-  /** Returns the index after a bulk string, integer or null. */
-  static int scalarEnd(byte[] reply, int at) {
-    long length = reply[at] == '$' ? number(reply, at) : -1;
-    return lineEnd(reply, at) + (length < 0 ? 0 : (int) length + 2);
   }
 
   /** Returns the index after an array, a map or a scalar. */
@@ -61,7 +31,7 @@ final class Replies {
       return scalarEnd(reply, at);
     }
     int end = lineEnd(reply, at);
-    for (long left = number(reply, at) * (reply[at] == '%' ? 2 : 1); left > 0; left--) {
+    for (long left = numberAt(reply, at) * (reply[at] == '%' ? 2 : 1); left > 0; left--) {
       end = valueEnd(reply, end);
     }
     return end;
@@ -101,7 +71,7 @@ final class Replies {
           header(
               ':',
               replies.stream()
-                  .mapToLong(reply -> number(reply, 0))
+                  .mapToLong(reply -> numberAt(reply, 0))
                   .reduce(operator)
                   .orElseThrow()));
     }
@@ -116,7 +86,7 @@ final class Replies {
 
   static List<byte[]> concatenate(List<CollectedReply> arrays) {
     List<byte[]> pieces = new ArrayList<>();
-    pieces.add(header('*', arrays.stream().mapToLong(array -> number(array.start(), 0)).sum()));
+    pieces.add(header('*', arrays.stream().mapToLong(array -> numberAt(array.start(), 0)).sum()));
     arrays.forEach(array -> pieces.addAll(array.piecesFrom(lineEnd(array.start(), 0))));
     return pieces;
   }
@@ -126,7 +96,7 @@ final class Replies {
     List<byte[]> pieces =
         logs.stream()
             .flatMap(log -> elements(log).stream())
-            .map(entry -> Map.entry(number(time.apply(elements(entry)), 0), entry))
+            .map(entry -> Map.entry(numberAt(time.apply(elements(entry)), 0), entry))
             .sorted(Map.Entry.comparingByKey(Comparator.reverseOrder()))
             .limit(limit)
             .map(Map.Entry::getValue)

@@ -1,5 +1,6 @@
 package io.engramdb.node.proxy;
 
+import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.ReplyMerge;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,11 +50,11 @@ final class ReplyMerger {
 
   private static List<byte[]> random(List<byte[]> replies) {
     Collections.shuffle(replies);
-    return Replies.prefer(replies, reply -> Replies.lineEnd(reply, 0) < reply.length);
+    return Replies.prefer(replies, reply -> EncodedReply.lineEnd(reply, 0) < reply.length);
   }
 
   private static List<byte[]> anySuccess(List<byte[]> replies) {
-    replies.sort(Comparator.comparing(Replies::isError));
+    replies.sort(Comparator.comparing(EncodedReply::isError));
     return Replies.prefer(replies, reply -> !Replies.text(reply).startsWith("-NOTBUSY"));
   }
 

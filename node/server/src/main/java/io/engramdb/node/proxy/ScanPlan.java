@@ -1,5 +1,6 @@
 package io.engramdb.node.proxy;
 
+import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.commands.ScanCursor;
 import java.util.List;
@@ -59,8 +60,8 @@ final class ScanPlan implements Plan {
     }
     CollectedReply page = Replies.collected(parts).getFirst();
     byte[] reply = page.start();
-    int digits = Replies.lineEnd(reply, Replies.lineEnd(reply, 0));
-    int keys = Replies.lineEnd(reply, digits);
+    int digits = EncodedReply.lineEnd(reply, EncodedReply.lineEnd(reply, 0));
+    int keys = EncodedReply.lineEnd(reply, digits);
     long position = ScanCursor.positionOf(Numbers.parseLong(reply, digits, keys - digits - 2));
     int nextShard = position == 0 ? shard + 1 : shard;
     String next = Long.toString(nextShard == shards.size() ? 0 : encode(nextShard, position));

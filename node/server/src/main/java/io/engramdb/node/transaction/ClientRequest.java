@@ -5,6 +5,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.SpanningReply;
@@ -75,7 +76,7 @@ final class ClientRequest implements SpanningReply {
     if (failure instanceof CommandError error) {
       boolean isTemporary = error.equals(KeyLocks.LOCKED) || error.code().equals("CLUSTERDOWN");
       boolean aborts = spec.isExec() && !isTemporary && !error.code().equals("CROSSSLOT");
-      output = Answer.of(Resp.error(aborts ? error.asExecAbort() : error));
+      output = Answer.of(EncodedReply.error(aborts ? error.asExecAbort() : error));
       completion.complete(End.ANSWERED);
     } else if (failure.equals(Interruption.ABANDONED)) {
       completion.complete(End.ABANDONED);

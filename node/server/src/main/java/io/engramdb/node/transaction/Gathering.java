@@ -6,6 +6,7 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ConnectedClient;
+import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.engine.DatabaseKey;
@@ -93,8 +94,11 @@ final class Gathering {
             expiry,
             (dump, time) -> {
               byte[] reply = dump.getReply().toByteArray();
-              if (Resp.isError(reply) || (changes && dump.getLinked())) {
-                refusal = Resp.isError(reply) ? reply : Resp.error(CommandError.LINK_LEAVES_SHARD);
+              if (EncodedReply.isError(reply) || (changes && dump.getLinked())) {
+                refusal =
+                    EncodedReply.isError(reply)
+                        ? reply
+                        : EncodedReply.error(CommandError.LINK_LEAVES_SHARD);
                 return false;
               }
               return !Resp.isNil(reply) && add(key, Resp.bulk(reply), time);

@@ -3,6 +3,7 @@ package io.engramdb.node.transaction;
 import io.engramdb.node.cluster.RequestKeys.Use;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.value.ValueType;
 import io.engramdb.node.transaction.v1.Result;
@@ -45,7 +46,7 @@ final class Moves {
     DatabaseKey source = command.keys().get(0).key();
     DatabaseKey target = command.keys().get(1).key();
     byte[] member = command.args().copy(3);
-    Answer none = Answer.of(Resp.header(':', 0));
+    Answer none = Answer.of(EncodedReply.header(':', 0));
     return checked(
         attempt,
         command,
@@ -82,7 +83,7 @@ final class Moves {
               return found.stream().allMatch(List.of(NO_TYPE, type.wireName())::contains)
                   ? move.apply(peeked.join().getReply().toByteArray())
                   : CompletableFuture.completedFuture(
-                      Answer.of(Resp.error(CommandError.WRONG_TYPE)));
+                      Answer.of(EncodedReply.error(CommandError.WRONG_TYPE)));
             });
   }
 

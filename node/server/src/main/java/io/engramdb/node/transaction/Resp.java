@@ -1,7 +1,12 @@
 package io.engramdb.node.transaction;
 
+import static io.engramdb.node.command.EncodedReply.header;
+import static io.engramdb.node.command.EncodedReply.isError;
+import static io.engramdb.node.command.EncodedReply.lineEnd;
+import static io.engramdb.node.command.EncodedReply.numberAt;
+import static io.engramdb.node.command.EncodedReply.scalarEnd;
+
 import io.engramdb.node.command.CommandError;
-import io.engramdb.node.command.Numbers;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,20 +22,8 @@ final class Resp {
     return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  static byte[] header(char type, long number) {
-    return ascii(type + Long.toString(number) + "\r\n");
-  }
-
   static byte[] nilArray(int protocol) {
     return ascii(protocol == 3 ? "_\r\n" : "*-1\r\n");
-  }
-
-  static byte[] error(CommandError error) {
-    return ascii("-" + new String(error.line(), StandardCharsets.ISO_8859_1) + "\r\n");
-  }
-
-  static boolean isError(byte[] reply) {
-    return reply.length > 0 && reply[0] == '-';
   }
 
   /** Null unless the reply is an error. */
@@ -53,19 +46,7 @@ final class Resp {
 
   /** An integer, or the size of a container. */
   static long number(byte[] reply) {
-    return number(reply, 0);
-  }
-
-  private static long number(byte[] reply, int at) {
-    return Numbers.parseLong(reply, at + 1, lineEnd(reply, at) - at - 3);
-  }
-
-  static int lineEnd(byte[] reply, int from) {
-    int at = from;
-    while (reply[at] != '\n') {
-      at++;
-    }
-    return at + 1;
+    return numberAt(reply, 0);
   }
 
   static byte[] bulk(byte[] reply) {
@@ -81,9 +62,7 @@ final class Resp {
   static List<byte[]> scalars(byte[] array) {
     List<byte[]> elements = new ArrayList<>();
     for (int at = lineEnd(array, 0); at < array.length; at += elements.getLast().length) {
-      long length = array[at] == '$' ? number(array, at) : -1;
-      int end = lineEnd(array, at) + (length < 0 ? 0 : (int) length + 2);
-      elements.add(Arrays.copyOfRange(array, at, end));
+      elements.add(Arrays.copyOfRange(array, at, scalarEnd(array, at)));
     }
     return elements;
   }

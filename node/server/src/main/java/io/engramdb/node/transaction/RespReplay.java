@@ -2,6 +2,7 @@ package io.engramdb.node.transaction;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.ReplyWriter;
 import java.util.Arrays;
 import java.util.Objects;
@@ -80,7 +81,7 @@ final class RespReplay {
   /** Consumes a line, and returns it without its type and its end. */
   private String line() {
     int start = at;
-    at = Resp.lineEnd(reply, start);
+    at = EncodedReply.lineEnd(reply, start);
     return new String(reply, start + 1, at - start - 3, ISO_8859_1);
   }
 

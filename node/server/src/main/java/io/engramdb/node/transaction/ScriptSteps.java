@@ -5,6 +5,7 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.EndpointScope;
 import io.engramdb.node.command.ScriptPort;
 import io.engramdb.node.shard.StepRunner;
@@ -116,7 +117,7 @@ final class ScriptSteps {
 
   private byte[] withoutData(Invocation call) {
     if (call.spec().has(CommandFlag.PUBLISHES)) {
-      return Resp.header(':', journal.addMessage(call.spec(), call.args()));
+      return EncodedReply.header(':', journal.addMessage(call.spec(), call.args()));
     }
     if (!call.spec().name().equals("time")) {
       return runHere(call);

@@ -3,6 +3,7 @@ package io.engramdb.node.transaction;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.cluster.RequestKeys.Use;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.script.PortableScript;
 import io.engramdb.node.script.ScriptHost;
@@ -95,7 +96,7 @@ final class Scripts implements ScriptHost.WorkerPool {
     try {
       script = host.scripts().export(tools.live(), command.spec(), command.args());
     } catch (CommandError error) {
-      return CompletableFuture.completedFuture(Answer.of(Resp.error(error)));
+      return CompletableFuture.completedFuture(Answer.of(EncodedReply.error(error)));
     }
     // A function that only read may have been replaced. A later attempt takes locks.
     if (!host.isLeading() || (script.mayWrite() && !attempt.locks)) {

@@ -3,6 +3,7 @@ package io.engramdb.node.transaction;
 import com.google.protobuf.ByteString;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Crossing;
+import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.KeyGroups;
 import io.engramdb.node.transaction.v1.Result;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ final class Splitting {
   static @Nullable Answer firstError(List<Result> results) {
     return results.stream()
         .map(Answer::of)
-        .filter(answer -> Resp.isError(answer.reply()))
+        .filter(answer -> EncodedReply.isError(answer.reply()))
         .findFirst()
         .orElse(null);
   }
@@ -101,7 +102,7 @@ final class Splitting {
     return Answer.of(
         switch (command.spec().routing().merge()) {
           case FIRST -> replies.getFirst();
-          case SUM -> Resp.header(':', replies.stream().mapToLong(Resp::number).sum());
+          case SUM -> EncodedReply.header(':', replies.stream().mapToLong(Resp::number).sum());
           case KEY_ORDER -> inKeyOrder(replies);
           default -> throw new IllegalStateException("no merge for " + command.spec());
         });
