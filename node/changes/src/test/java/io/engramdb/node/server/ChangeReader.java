@@ -154,10 +154,19 @@ final class ChangeReader implements AutoCloseable {
               text(fields.get(9)),
               texts(fields.get(11)),
               texts(fields.get(13)),
-              fields.getLast() instanceof byte[] slots ? text(slots) : null,
-              fields.getLast() instanceof Long slot ? slot : null));
+              optionalField(fields, "slots") instanceof byte[] slots ? text(slots) : null,
+              (Long) optionalField(fields, "slot")));
     }
     return events;
+  }
+
+  private static @Nullable Object optionalField(List<?> fields, String name) {
+    for (int i = 0; i < fields.size(); i += 2) {
+      if (text(fields.get(i)).equals(name)) {
+        return fields.get(i + 1);
+      }
+    }
+    return null;
   }
 
   /** Applies events to another server, as the manual describes. */
