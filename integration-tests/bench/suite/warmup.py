@@ -47,6 +47,15 @@ def is_stable(samples: list[Sample]) -> bool:
     return abs(now - before) <= TOLERANCE * before and compiling <= TOLERANCE
 
 
+def await_compilers(server: Server, loads: list[Load], sizes: Sizes) -> None:
+    """Runs the loads in turns until the compilers are nearly idle under each, or the time ends."""
+    deadline = time.monotonic() + sizes.max_record_seconds
+    while time.monotonic() < deadline:
+        samples = [load.run(server, 6 * sizes.measure_seconds) for load in loads]
+        if all(each.profile.get(COMPILERS, 0.0) <= TOLERANCE for each in samples):
+            return
+
+
 def stabilize(server: Server, load: Load, sizes: Sizes) -> bool:
     """Runs the load until its cost is stable; returns False if the time ends first."""
     deadline = time.monotonic() + sizes.warm_up_seconds

@@ -13,6 +13,7 @@ from ..resp import Resp
 from ..rounds import Side
 from ..servers import EngramZones, Server
 from ..sizes import KEYS, NODES
+from ..warmup import await_compilers
 
 SHARDS = 3
 MULTI_KEYS = 10
@@ -121,8 +122,10 @@ def transactions(context: Context) -> list[Line]:
     context.prepare(cluster)
     fill_strings(cluster, KEYS)
     # One connection makes the most log records, whose code the JVM is last to compile.
-    for load in (ONE_SHARD, TWO_SHARDS, replace(TWO_SHARDS, connections=1)):
-        load.run(cluster, 2 * context.sizes.warm_up_seconds)
+    loads = [ONE_SHARD, TWO_SHARDS, HOT_LAST]
+    await_compilers(
+        cluster, [*loads, *(replace(load, connections=1) for load in loads)], context.sizes
+    )
     reads = replace(GET, pipeline=16)
     beside = replace(reads.as_a(BesideTransactions), name="GET beside transactions")
     return [
