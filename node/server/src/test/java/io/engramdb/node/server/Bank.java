@@ -18,6 +18,8 @@ import org.jspecify.annotations.NullMarked;
 final class Bank implements ClientLoad.Work {
   private static final List<String> ACCOUNTS =
       List.of("{a}0", "{a}1", "{b}0", "{b}1", "{c}0", "{c}1");
+  private static final String TRANSFER =
+      "redis.call('DECR', KEYS[1]) redis.call('INCR', KEYS[2]) return redis.call('INCR', KEYS[3])";
   private static final Pattern VALUE = Pattern.compile("\\$\\d+\\|(-?\\d+)");
 
   private final AtomicInteger acknowledged = new AtomicInteger();
@@ -31,7 +33,26 @@ final class Bank implements ClientLoad.Work {
   public void run(RespSocket client, SplittableRandom random) throws IOException {
     String from = ACCOUNTS.get(random.nextInt(ACCOUNTS.size()));
     String to = ACCOUNTS.get(random.nextInt(ACCOUNTS.size()));
-    boolean watches = random.nextBoolean();
+    if (random.nextInt(3) == 0) {
+      transferByScript(client, from, to);
+    } else {
+      transferByExec(client, from, to, random.nextBoolean());
+    }
+    balances(client);
+    accepted(client.ask("MSET {c}mark N {a}mark N {b}mark N".replace("N", "" + random.nextInt())));
+    assertEquals(1, numbers(client, "MGET {a}mark {b}mark {c}mark").stream().distinct().count());
+  }
+
+  private void transferByScript(RespSocket client, String from, String to) throws IOException {
+    unanswered.incrementAndGet();
+    String reply = client.ask("EVAL \"" + TRANSFER + "\" 3 " + from + " " + to + " count");
+    unanswered.decrementAndGet();
+    assertTrue(accepted(reply).startsWith(":"), reply);
+    acknowledged.incrementAndGet();
+  }
+
+  private void transferByExec(RespSocket client, String from, String to, boolean watches)
+      throws IOException {
     String debit = "DECR " + from;
     if (watches) {
       accepted(client.ask("WATCH " + from));
@@ -44,9 +65,6 @@ final class Bank implements ClientLoad.Work {
       assertTrue(accepted(reply).startsWith("*3|"), reply);
       acknowledged.incrementAndGet();
     }
-    balances(client);
-    accepted(client.ask("MSET {c}mark N {a}mark N {b}mark N".replace("N", "" + random.nextInt())));
-    assertEquals(1, numbers(client, "MGET {a}mark {b}mark {c}mark").stream().distinct().count());
   }
 
   List<Long> balances(RespSocket client) throws IOException {
