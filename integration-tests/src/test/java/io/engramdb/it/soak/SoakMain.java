@@ -65,7 +65,8 @@ public final class SoakMain {
                   new Bank(testbed),
                   new AsyncWriters(testbed),
                   new ChangeReader(testbed, directory),
-                  new DocumentClients(testbed))
+                  new DocumentClients(testbed),
+                  new TypeWriters(testbed))
               : List.of(new RegionRounds(testbed, Regions.link(testbed, certificate)));
       new Soak(testbed, report, sides, rotation).run(options);
     } catch (AssertionError | IOException failure) {
