@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Builds;
 import io.engramdb.it.harness.Cluster;
+import io.engramdb.it.harness.DataKeyFile;
 import io.engramdb.it.harness.Endpoint;
 import io.engramdb.it.harness.ManagedCluster;
 import io.engramdb.it.harness.ManagedRegions;
@@ -66,16 +67,25 @@ class FeatureUpgradeScenario {
     private final SlotClient client;
     private final AtomicInteger count = new AtomicInteger();
     private final Set<String> captured = new HashSet<>();
+    private final String firstCursor;
     private String cursor;
 
     Documents(SlotClient client) {
       this.client = client;
-      cursor = ask(client, "CHANGES START NOW MATCH doc:*").text();
+      firstCursor = ask(client, "CHANGES START NOW MATCH doc:*").text();
+      cursor = firstCursor;
+    }
+
+    /** Makes the next check read all changes again. */
+    void rewind() {
+      cursor = firstCursor;
+      captured.clear();
     }
 
     void add() {
       int number = count.get() + 1;
-      ask(client, "JSON.SET doc:" + number + " $ {\"n\":" + number + "}").orFail();
+      String document = "{\"n\":@,\"t\":\"kept\",\"v\":[@]}".replace("@", "" + number);
+      ask(client, "JSON.SET doc:" + number + " $ " + document).orFail();
       assertEquals(number, ask(client, "FT.SEARCH docs * LIMIT 0 0").items().getFirst().number());
       Await.until("the cursor has doc:" + number, Cluster.HEAL_LIMIT, () -> read() == number);
       count.set(number);
@@ -122,25 +132,91 @@ class FeatureUpgradeScenario {
     }
   }
 
+  @Test
+  void aStoppedEncryptedClusterOpensWithItsIndexAndCursor() throws IOException {
+    DataKeyFile key = DataKeyFile.create(temp.resolve("key"));
+    try (ManagedCluster cluster = new ManagedCluster(temp.resolve("cluster"))) {
+      cluster.useLauncher(Builds.withFeatures(releases));
+      cluster.up("--single-node --heap 256m --data-key-file " + key.path());
+      Documents documents;
+      try (SlotClient client = client(cluster.port(), 1)) {
+        ask(
+            client,
+            "FT.CREATE docs ON JSON PREFIX 1 doc: SCHEMA $.n AS n NUMERIC $.t AS t TEXT"
+                + " $.v AS v VECTOR HNSW 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2");
+        documents = new Documents(client);
+        for (String place : List.of("snapshot", "log")) {
+          IntStream.range(0, 10).forEach(_ -> documents.add());
+          ask(client, "BF.ADD filter " + place);
+          if (place.equals("snapshot")) {
+            ask(client, "SAVE");
+          }
+        }
+        cluster.run("down");
+
+        cluster.useLauncher(Settings.launcher());
+        cluster.run("up");
+        documents.rewind();
+        documents.add();
+        assertEquals(21, ask(client, "FT.SEARCH docs kept LIMIT 0 0").items().getFirst().number());
+        // These four bytes are the vector [12.08], and each document's vector is its number.
+        List<Reply> nearest =
+            ask(client, "FT.SEARCH docs *=>[KNN\t1\t@v\t$q] PARAMS 2 q AAAA NOCONTENT DIALECT 2")
+                .items();
+        assertEquals("doc:12", nearest.getLast().text());
+        assertEquals(
+            List.of(1L, 1L, 0L),
+            ask(client, "BF.MEXISTS filter snapshot log other").items().stream()
+                .map(Reply::number)
+                .toList());
+      }
+    }
+  }
+
+  @Test
+  void stoppedRegionsDeliverWhatTheyHadNotSent() throws IOException {
+    try (ManagedRegions regions = new ManagedRegions(temp.resolve("regions"))) {
+      Path earlier = Builds.withFeatures(releases);
+      regions.all().useLauncher(earlier);
+      regions.all().run(regions.up("--regions 2 --single-node"));
+      writeInBoth(regions, 1);
+      regions.all().run("down");
+      for (int region : List.of(1, 2)) {
+        regions.region(region).useLauncher(earlier);
+        regions.region(region).run("up");
+        try (SlotClient client = client(regions.port(region), 1)) {
+          write(client, 2);
+        }
+        regions.region(region).run("down");
+      }
+      regions.all().useLauncher(Settings.launcher());
+      regions.all().run("up");
+      writeInBoth(regions, 3);
+    }
+  }
+
+  private static void write(SlotClient client, int round) {
+    // Finds the primary, so that each write is sent once.
+    ask(client, "EXISTS n");
+    List.of(
+            "INCR n",
+            "RPUSH list a b c",
+            "LTRIM list 1 -1",
+            "SADD set a b c d" + round,
+            "SPOP set 2",
+            "XADD stream * field value",
+            "BF.ADD filter item" + round,
+            "JSON.SET doc $ {\"list\":[]}",
+            "JSON.ARRAPPEND doc $.list 1",
+            "SET brief value PX 50")
+        .forEach(command -> ask(client, command));
+  }
+
   private static void writeInBoth(ManagedRegions regions, int round) {
     try (SlotClient first = client(regions.port(1), 1);
         SlotClient second = client(regions.port(2), 1)) {
-      for (SlotClient client : List.of(first, second)) {
-        // Finds the primary, so that each write is sent once.
-        ask(client, "EXISTS n");
-        List.of(
-                "INCR n",
-                "RPUSH list a b c",
-                "LTRIM list 1 -1",
-                "SADD set a b c d" + round,
-                "SPOP set 2",
-                "XADD stream * field value",
-                "BF.ADD filter item" + round,
-                "JSON.SET doc $ {\"list\":[]}",
-                "JSON.ARRAPPEND doc $.list 1",
-                "SET brief value PX 50")
-            .forEach(command -> ask(client, command));
-      }
+      write(first, round);
+      write(second, round);
       for (SlotClient client : List.of(first, second)) {
         Await.until(
             "both increments have arrived",
