@@ -28,8 +28,10 @@ final class TrafficMeter implements CommandMeter, MetricSource {
   private boolean polling;
   private @Nullable SlotTraffic slots;
 
-  /** The slots that the shard owned when {@link #slots} was last used. */
-  private SlotSet owned = SlotSet.NONE;
+  /**
+   * The slots that the shard owned when {@link #slots} was last used; null until they are logged.
+   */
+  private @Nullable SlotSet owned;
 
   private long chargedBytes;
 
@@ -98,9 +100,9 @@ final class TrafficMeter implements CommandMeter, MetricSource {
 
   /** The slot statistics, or null while they are off. A slot that moves starts again at zero. */
   @Nullable SlotTraffic slots() {
-    if (slots != null) {
-      SlotSet current = shard.keyspaces().ownedSlots();
-      if (!current.equals(owned)) {
+    SlotSet current = slots == null ? null : shard.keyspaces().slots().owned();
+    if (slots != null && current != null) {
+      if (owned != null && !current.equals(owned)) {
         slots.clear(SlotSet.ALL.minus(current.common(owned)));
       }
       owned = current;
@@ -112,6 +114,7 @@ final class TrafficMeter implements CommandMeter, MetricSource {
   void countSlots(boolean enabled) {
     if (enabled != (slots != null)) {
       slots = enabled ? new SlotTraffic() : null;
+      owned = null;
       update();
     }
   }
