@@ -52,6 +52,12 @@ final class JournalPager {
     return blocked;
   }
 
+  /** By how much the small journals may grow before some must move to disk. */
+  long headroomBytes() {
+    OverflowStore store = keyspaces.overflow();
+    return store == null ? Long.MAX_VALUE : allowanceBytes(store.budget()) - journals.smallBytes();
+  }
+
   /**
    * Call it when no {@link Journal} is in use: one that leaves memory is closed, and the next
    * lookup of its key makes a new object.

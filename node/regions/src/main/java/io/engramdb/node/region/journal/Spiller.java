@@ -134,12 +134,22 @@ public final class Spiller {
     if (fixedAllowanceBytes > 0) {
       return fixedAllowanceBytes;
     }
-    return Math.max(
-        Math.clamp(
-            Math.min(shard.dataLimitBytes() / 16, freeBytes() / 4),
-            MIN_ALLOWANCE_BYTES,
-            MAX_ALLOWANCE_BYTES),
-        ALLOWANCE_PER_JOURNAL_BYTES * (state.journals.size() - state.journals.sizeOnDisk()));
+    long shareBytes = Math.min(shard.dataLimitBytes() / 16, freeBytes() / 4);
+    return Math.max(Math.min(shareBytes, MAX_ALLOWANCE_BYTES), minAllowanceBytes());
+  }
+
+  private long minAllowanceBytes() {
+    long inMemory = state.journals.size() - state.journals.sizeOnDisk();
+    return Math.max(MIN_ALLOWANCE_BYTES, ALLOWANCE_PER_JOURNAL_BYTES * inMemory);
+  }
+
+  /**
+   * A sweep also comes before paging would begin. Once busy journals move to disk, their operations
+   * no longer grow in memory, and each write reads and rewrites a whole journal.
+   */
+  private boolean needsSweep(long grownBytes) {
+    return grownBytes >= allowanceBytes()
+        || (grownBytes >= minAllowanceBytes() && grownBytes >= state.pager.headroomBytes());
   }
 
   private long freeBytes() {
@@ -165,7 +175,7 @@ public final class Spiller {
     long budget = slice + 2 * (writer.operationCount() - operationsAtSlice);
     operationsAtSlice = writer.operationCount();
     if (sweep == null || sweep.generation != backlog.update()) {
-      boolean hasGrown = bytes - lowestBytes >= allowanceBytes();
+      boolean hasGrown = needsSweep(bytes - lowestBytes);
       sweep = hasGrown || writer.hasLongJournals() ? new Sweep(hasGrown) : null;
     }
     Sweep running = sweep;

@@ -122,6 +122,15 @@ class JournalPagingTest {
   }
 
   @Test
+  void busyJournalsSpillInsteadOfMovingToDiskAndBack() {
+    a.resize(64 << 20, 32 << 20);
+    for (int round = 0; round < 14; round++) {
+      write(a, 4000, "HINCRBY visits:# page" + round % 4 + " 1");
+    }
+    assertEquals(0, a.disk().readBytes);
+  }
+
+  @Test
   void aFullDiskRefusesWritesWithoutEmptyingTheCache() {
     a.primary.limitMemory(200_000);
     a.primary.keyspaces().access().policy = EvictionPolicy.ALLKEYS_RANDOM;
