@@ -10,6 +10,7 @@ import io.engramdb.it.harness.Endpoint;
 import io.engramdb.it.harness.ManagedCluster;
 import io.engramdb.it.harness.ManagedRegions;
 import io.engramdb.it.harness.Reply;
+import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Settings;
 import io.engramdb.it.harness.SlotClient;
 import io.engramdb.it.harness.Worker;
@@ -138,18 +139,17 @@ class FeatureUpgradeScenario {
     try (ManagedCluster cluster = new ManagedCluster(temp.resolve("cluster"))) {
       cluster.useLauncher(Builds.withFeatures(releases));
       cluster.up("--single-node --heap 256m --data-key-file " + key.path());
-      Documents documents;
       try (SlotClient client = client(cluster.port(), 1)) {
         ask(
             client,
             "FT.CREATE docs ON JSON PREFIX 1 doc: SCHEMA $.n AS n NUMERIC $.t AS t TEXT"
                 + " $.v AS v VECTOR HNSW 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2");
-        documents = new Documents(client);
+        Documents documents = new Documents(client);
         for (String place : List.of("snapshot", "log")) {
           IntStream.range(0, 10).forEach(_ -> documents.add());
           ask(client, "BF.ADD filter " + place);
           if (place.equals("snapshot")) {
-            ask(client, "SAVE");
+            call(cluster, "SAVE").orFail();
           }
         }
         cluster.run("down");
@@ -160,8 +160,20 @@ class FeatureUpgradeScenario {
         documents.add();
         assertEquals(21, ask(client, "FT.SEARCH docs kept LIMIT 0 0").items().getFirst().number());
         // These four bytes are the vector [12.08], and each document's vector is its number.
+        String query = "*=>[KNN 1 @v $q]";
         List<Reply> nearest =
-            ask(client, "FT.SEARCH docs *=>[KNN\t1\t@v\t$q] PARAMS 2 q AAAA NOCONTENT DIALECT 2")
+            call(
+                    cluster,
+                    "FT.SEARCH",
+                    "docs",
+                    query,
+                    "PARAMS",
+                    "2",
+                    "q",
+                    "AAAA",
+                    "NOCONTENT",
+                    "DIALECT",
+                    "2")
                 .items();
         assertEquals("doc:12", nearest.getLast().text());
         assertEquals(
@@ -170,6 +182,12 @@ class FeatureUpgradeScenario {
                 .map(Reply::number)
                 .toList());
       }
+    }
+  }
+
+  private static Reply call(ManagedCluster cluster, String... command) throws IOException {
+    try (RespClient client = RespClient.connect(cluster.endpoint())) {
+      return client.call(command);
     }
   }
 
