@@ -2,6 +2,9 @@ package io.engramdb.node.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** Reads and writes the lines of a complete reply in RESP2 or RESP3. */
@@ -40,5 +43,26 @@ public final class EncodedReply {
   public static int scalarEnd(byte[] reply, int at) {
     long length = reply[at] == '$' ? numberAt(reply, at) : -1;
     return lineEnd(reply, at) + (length < 0 ? 0 : (int) length + 2);
+  }
+
+  /** Returns the index after an array, a map or a scalar. */
+  private static int valueEnd(byte[] reply, int at) {
+    if (reply[at] != '*' && reply[at] != '%') {
+      return scalarEnd(reply, at);
+    }
+    int end = lineEnd(reply, at);
+    for (long left = numberAt(reply, at) * (reply[at] == '%' ? 2 : 1); left > 0; left--) {
+      end = valueEnd(reply, end);
+    }
+    return end;
+  }
+
+  /** Returns the encoded elements of an array, or the keys and values of a map. */
+  public static List<byte[]> elements(byte[] array) {
+    List<byte[]> elements = new ArrayList<>();
+    for (int at = lineEnd(array, 0); at < array.length; at += elements.getLast().length) {
+      elements.add(Arrays.copyOfRange(array, at, valueEnd(array, at)));
+    }
+    return elements;
   }
 }

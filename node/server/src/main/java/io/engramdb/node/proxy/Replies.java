@@ -1,14 +1,14 @@
 package io.engramdb.node.proxy;
 
+import static io.engramdb.node.command.EncodedReply.elements;
 import static io.engramdb.node.command.EncodedReply.header;
 import static io.engramdb.node.command.EncodedReply.lineEnd;
 import static io.engramdb.node.command.EncodedReply.numberAt;
-import static io.engramdb.node.command.EncodedReply.scalarEnd;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
+import io.engramdb.node.command.EncodedReply;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -23,27 +23,6 @@ final class Replies {
 
   static String text(byte[] bytes) {
     return new String(bytes, ISO_8859_1);
-  }
-
-  /** Returns the index after an array, a map or a scalar. */
-  private static int valueEnd(byte[] reply, int at) {
-    if (reply[at] != '*' && reply[at] != '%') {
-      return scalarEnd(reply, at);
-    }
-    int end = lineEnd(reply, at);
-    for (long left = numberAt(reply, at) * (reply[at] == '%' ? 2 : 1); left > 0; left--) {
-      end = valueEnd(reply, end);
-    }
-    return end;
-  }
-
-  /** Returns the encoded elements of an array, or the keys and values of a map. */
-  static List<byte[]> elements(byte[] array) {
-    List<byte[]> elements = new ArrayList<>();
-    for (int at = lineEnd(array, 0); at < array.length; at += elements.getLast().length) {
-      elements.add(Arrays.copyOfRange(array, at, valueEnd(array, at)));
-    }
-    return elements;
   }
 
   static List<byte[]> of(List<Request> parts) {
@@ -75,7 +54,7 @@ final class Replies {
                   .reduce(operator)
                   .orElseThrow()));
     }
-    List<List<byte[]>> arrays = replies.stream().map(Replies::elements).toList();
+    List<List<byte[]>> arrays = replies.stream().map(EncodedReply::elements).toList();
     List<byte[]> pieces = new ArrayList<>(List.of(header('*', arrays.getFirst().size())));
     for (int i = 0; i < arrays.getFirst().size(); i++) {
       int index = i;

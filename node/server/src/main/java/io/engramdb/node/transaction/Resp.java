@@ -4,12 +4,10 @@ import static io.engramdb.node.command.EncodedReply.header;
 import static io.engramdb.node.command.EncodedReply.isError;
 import static io.engramdb.node.command.EncodedReply.lineEnd;
 import static io.engramdb.node.command.EncodedReply.numberAt;
-import static io.engramdb.node.command.EncodedReply.scalarEnd;
 
 import io.engramdb.node.command.CommandError;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -56,15 +54,6 @@ final class Resp {
   /** The encoded elements of a container, together. */
   static byte[] content(byte[] reply) {
     return Arrays.copyOfRange(reply, lineEnd(reply, 0), reply.length);
-  }
-
-  /** The encoded elements of an array that holds no containers. */
-  static List<byte[]> scalars(byte[] array) {
-    List<byte[]> elements = new ArrayList<>();
-    for (int at = lineEnd(array, 0); at < array.length; at += elements.getLast().length) {
-      elements.add(Arrays.copyOfRange(array, at, scalarEnd(array, at)));
-    }
-    return elements;
   }
 
   static byte[] container(char type, List<byte[]> elements) {

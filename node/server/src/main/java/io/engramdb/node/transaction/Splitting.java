@@ -111,7 +111,7 @@ final class Splitting {
   private byte[] inKeyOrder(List<byte[]> replies) {
     byte[][] elements = new byte[groups.count()][];
     for (int i = 0; i < parts.size(); i++) {
-      Iterator<byte[]> values = Resp.scalars(replies.get(i)).iterator();
+      Iterator<byte[]> values = EncodedReply.elements(replies.get(i)).iterator();
       parts.get(i).keys().forEach(key -> elements[key] = values.next());
     }
     return Resp.container('*', List.of(elements));
