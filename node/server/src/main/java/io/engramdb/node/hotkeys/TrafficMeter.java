@@ -100,8 +100,11 @@ final class TrafficMeter implements CommandMeter, MetricSource {
 
   /** The slot statistics, or null while they are off. A slot that moves starts again at zero. */
   @Nullable SlotTraffic slots() {
-    SlotSet current = slots == null ? null : shard.keyspaces().slots().owned();
-    if (slots != null && current != null) {
+    if (slots == null) {
+      return null;
+    }
+    SlotSet current = shard.keyspaces().slots().owned();
+    if (current != null) {
       if (owned != null && !current.equals(owned)) {
         slots.clear(SlotSet.ALL.minus(current.common(owned)));
       }

@@ -111,7 +111,8 @@ public final class Spiller {
     backlog.update();
     Stamp ownMark = writer.nextStamp();
     keptAfter = ownMark;
-    keptUntilBytes = state.journals.operationBytes() + KEPT_ALLOWANCES * allowanceBytes();
+    keptUntilBytes =
+        state.journals.operationBytes() + KEPT_ALLOWANCES * allowanceBytes(minAllowanceBytes());
     return new Reread(this, ownMark, notBeforeMs, writer.conflicts.forReread());
   }
 
@@ -130,12 +131,12 @@ public final class Spiller {
     return lowest;
   }
 
-  private long allowanceBytes() {
+  private long allowanceBytes(long minBytes) {
     if (fixedAllowanceBytes > 0) {
       return fixedAllowanceBytes;
     }
     long shareBytes = Math.min(shard.dataLimitBytes() / 16, freeBytes() / 4);
-    return Math.max(Math.min(shareBytes, MAX_ALLOWANCE_BYTES), minAllowanceBytes());
+    return Math.max(Math.min(shareBytes, MAX_ALLOWANCE_BYTES), minBytes);
   }
 
   private long minAllowanceBytes() {
@@ -148,8 +149,9 @@ public final class Spiller {
    * no longer grow in memory, and each write reads and rewrites a whole journal.
    */
   private boolean needsSweep(long grownBytes) {
-    return grownBytes >= allowanceBytes()
-        || (grownBytes >= minAllowanceBytes() && grownBytes >= state.pager.headroomBytes());
+    long minBytes = minAllowanceBytes();
+    return grownBytes >= allowanceBytes(minBytes)
+        || (grownBytes >= minBytes && grownBytes >= state.pager.headroomBytes());
   }
 
   private long freeBytes() {
