@@ -17,6 +17,7 @@ import io.engramdb.it.harness.Worker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -210,6 +211,37 @@ class FeatureUpgradeScenario {
       regions.all().useLauncher(Settings.launcher());
       regions.all().run("up");
       writeInBoth(regions, 3);
+    }
+  }
+
+  @Test
+  void theEarlierReleaseStartsFromExportedSnapshots() throws IOException {
+    List<String> files = new ArrayList<>();
+    String store = "file:" + temp.resolve("store");
+    try (ManagedCluster cluster = new ManagedCluster(temp.resolve("cluster"))) {
+      int endpointPort = cluster.port() + 20;
+      cluster.up("--single-node --heap 192m --endpoint-port " + endpointPort);
+      try (SlotClient endpoint = client(endpointPort, 1)) {
+        // Is answered once the feature version has risen.
+        ask(endpoint, "CMS.INITBYDIM sketch 1 1");
+        ask(endpoint, "DEL sketch");
+        ask(endpoint, "MSET a 1 b 2");
+      }
+      cluster.run("scale --shards 2");
+      cluster.run("snapshot create " + store);
+      for (String shard : List.of("shard-1", "shard-2")) {
+        files.add(temp.resolve(shard + ".rdb").toString());
+        cluster
+            .engram("snapshot export %s/%s newest file:%s".formatted(store, shard, files.getLast()))
+            .orFail();
+      }
+    }
+    try (ManagedCluster restored = new ManagedCluster(temp.resolve("restored"))) {
+      restored.useLauncher(Builds.withFeatures(releases));
+      restored.up("--single-node --heap 192m --from-rdb " + String.join(",", files));
+      try (SlotClient client = client(restored.port(), 1)) {
+        assertEquals("12", ask(client, "GET a").text() + ask(client, "GET b").text());
+      }
     }
   }
 
