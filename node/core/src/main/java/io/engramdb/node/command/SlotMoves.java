@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * nothing here blocks.
  */
 public interface SlotMoves {
+  /** Replaces OK as the reply to a release, if the shard {@link #hasJoinedSlots}. */
+  String JOINED = "JOINED";
 
   /** Where there are no other shards. */
   SlotMoves NONE =
@@ -36,6 +38,11 @@ public interface SlotMoves {
         @Override
         public @Nullable StateChange dependencyOn(String shard, long index) {
           return null;
+        }
+
+        @Override
+        public boolean hasJoinedSlots() {
+          return false;
         }
       };
 
@@ -81,4 +88,7 @@ public interface SlotMoves {
    * index. Null if the feature version has no such change.
    */
   @Nullable StateChange dependencyOn(String shard, long index);
+
+  /** Whether one request may have written one of this shard's slots together with another. */
+  boolean hasJoinedSlots();
 }

@@ -15,6 +15,9 @@ public interface SpanningPort {
   /** Keeps new transactions from writing on this shard for so long. 0 ends the pause. */
   void pause(long durationMs);
 
+  /** Precedes each request of an endpoint's client that may write on this shard alone. */
+  void beforeWriteInPlace();
+
   /** Starts an admitted command, or the client's transaction if the command is EXEC. */
   SpanningReply begin(CommandSpec spec, Args args, ClientState client);
 }

@@ -189,7 +189,8 @@ public final class SlotCommands {
 
   /**
    * {@code CLUSTER MIGRATION RELEASE slots shard id}: from here on nobody is answered about their
-   * keys until that shard has taken them, or gives them back. Reply: OK once that is committed.
+   * keys until that shard has taken them, or gives them back. Reply: OK or {@link
+   * SlotMoves#JOINED}, once that is committed.
    */
   private void release(ClusterView view, ExecutionContext context, Args args, ReplyWriter reply) {
     if (args.count() != FIRST + 3) {
@@ -214,7 +215,7 @@ public final class SlotCommands {
         .forEach(state -> state.beforeRelease(slots, context.nowMs(), context.effects()));
     decide(context, owned.minus(slots), leaving, null);
     moves().changed();
-    reply.ok();
+    reply.simple(moves().hasJoinedSlots() ? SlotMoves.JOINED : "OK");
   }
 
   /**

@@ -19,6 +19,7 @@ import io.engramdb.node.command.EffectRecorder;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.ScriptPort;
+import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.command.SpanningReply;
 import io.engramdb.node.command.TransactionPort;
 import io.engramdb.node.command.TransactionState;
@@ -224,6 +225,9 @@ public final class CommandExecutor implements TransactionPort {
       if (spec.keyStep() > 0) {
         preview.lookAtKeys(spec, args, client.database);
       }
+      if (client.viaEndpoint) {
+        announceInPlace(spec);
+      }
       runTopLevel(spec, args, client, reply);
     } else if (outcome.missingBytes == 0) {
       if (!client.transaction.failed) {
@@ -239,6 +243,13 @@ public final class CommandExecutor implements TransactionPort {
     client.asking = client.asking && spec.name().equals("asking");
     if (client.tracking != null && !client.transaction.open && !isOfClient(spec)) {
       client.tracking.cachingGiven = false;
+    }
+  }
+
+  private void announceInPlace(CommandSpec spec) {
+    SpanningPort spanning = stateCheck.limits().spanning;
+    if (spanning != null && (spec.isWrite() || spec.isExec() || spec.runsScript())) {
+      spanning.beforeWriteInPlace();
     }
   }
 

@@ -63,7 +63,6 @@ public final class ClusterNews {
   private volatile @Nullable List<ShardDescriptor> others = List.of();
 
   private boolean positionsChanged;
-  private boolean knowsEndpoint;
   private @Nullable Report told;
   private long toldNanos;
 
@@ -73,17 +72,12 @@ public final class ClusterNews {
    * @param logs addresses of its data nodes' logs, where they hear messages, in the nodes' order
    * @param leaving slots that it has given up for another shard, which has not taken them yet
    * @param importing whether slots are moving to it
-   * @param knowsEndpoint whether it knows of an endpoint on any node of the cluster
    */
   public record Report(
-      ShardDescriptor shard,
-      List<String> logs,
-      @Nullable Move leaving,
-      boolean importing,
-      boolean knowsEndpoint) {
+      ShardDescriptor shard, List<String> logs, @Nullable Move leaving, boolean importing) {
     /** A shard that imports nothing. */
     public Report(ShardDescriptor shard, List<String> logs, @Nullable Move leaving) {
-      this(shard, logs, leaving, false, false);
+      this(shard, logs, leaving, false);
     }
 
     boolean isMoving() {
@@ -99,7 +93,6 @@ public final class ClusterNews {
       return before == null
           || !logs.equals(before.logs)
           || importing != before.importing
-          || knowsEndpoint != before.knowsEndpoint
           || !Objects.equals(leaving, before.leaving)
           || !shard.at(before.shard.commitIndex()).equals(before.shard);
     }
@@ -124,11 +117,6 @@ public final class ClusterNews {
   public List<ShardDescriptor> others() {
     List<ShardDescriptor> known = others;
     return known == null ? draw() : known;
-  }
-
-  /** Whether any report has named an endpoint. Its writes outlast it, so this stays true. */
-  public boolean knowsEndpoint() {
-    return knowsEndpoint;
   }
 
   /** Whether a shard's primary currently reports slots or a slot move. */
@@ -203,7 +191,6 @@ public final class ClusterNews {
    */
   public void look(Report own, boolean leads) {
     long nowNanos = nanoTime.getAsLong();
-    knowsEndpoint |= own.knowsEndpoint;
     expire(nowNanos);
     Set<String> before = reached;
     if (addressesChanged || !own.logs.equals(ownLogs) || !allSlotsSeen) {
@@ -325,7 +312,6 @@ public final class ClusterNews {
 
   synchronized void received(Report report) {
     long nowNanos = nanoTime.getAsLong();
-    knowsEndpoint |= report.knowsEndpoint;
     Heard last = heard.get(report.shard.id());
     if (last == null
         ? heard.size() >= MAX_SHARDS

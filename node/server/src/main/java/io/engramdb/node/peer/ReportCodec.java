@@ -63,9 +63,8 @@ final class ReportCodec {
       for (ClusterNode node : shard.nodes()) {
         node.announced().writeTo(out);
       }
-      if (report.importing() || report.knowsEndpoint()) {
-        out.writeBoolean(report.importing());
-        out.writeBoolean(report.knowsEndpoint());
+      if (report.importing()) {
+        out.writeBoolean(true);
       }
     } catch (IOException impossible) {
       throw new IllegalStateException(impossible);
@@ -110,15 +109,12 @@ final class ReportCodec {
       }
       ClusterNode primary =
           nodes.stream().filter(node -> node.id().equals(primaryId)).findFirst().orElse(null);
-      boolean importing = in.available() > 0 && in.readBoolean();
-      boolean knowsEndpoint = in.available() > 0 && in.readBoolean();
       return new Report(
           new ShardDescriptor(
               id, slots, nodes, primary, live && primary != null, epoch, commitIndex),
           List.copyOf(logs),
           leaving,
-          importing,
-          knowsEndpoint);
+          in.available() > 0 && in.readBoolean());
     } catch (IOException | IllegalArgumentException e) {
       LOG.warn("another shard sent {} bytes that describe none: {}", message.length, e.toString());
       return null;

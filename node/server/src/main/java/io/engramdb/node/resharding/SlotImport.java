@@ -93,8 +93,15 @@ final class SlotImport implements Runnable {
   /** When the source was asked to release the slots; 0 before that. */
   private volatile long releasedNs;
 
-  /** An index of the source's log that includes the release; negative if none is needed. */
-  private long releasedIndex = -1;
+  /**
+   * What the source has reported with its release of the slots.
+   *
+   * @param index of its log, which includes the release; negative if none is needed
+   * @param joinedSlots whether one request may have written several of its slots
+   */
+  record Release(long index, boolean joinedSlots) {}
+
+  private Release release = new Release(-1, false);
 
   /**
    * A task that is not started.
@@ -198,7 +205,7 @@ final class SlotImport implements Runnable {
       }
       begins = false;
       copy();
-      if (!result(mover.take(this, libraries, lossesBefore, releasedIndex))) {
+      if (!result(mover.take(this, libraries, lossesBefore, release))) {
         throw new IOException("keys were evicted here, or all removed, meanwhile");
       }
       return true;
@@ -345,9 +352,10 @@ final class SlotImport implements Runnable {
 
   private void release(RespClient control) throws IOException {
     releasedNs = workers.nanoTime();
-    control.call("CLUSTER", "MIGRATION", "RELEASE", slots, mover.node().shardId(), move.id());
+    Object reply =
+        control.call("CLUSTER", "MIGRATION", "RELEASE", slots, mover.node().shardId(), move.id());
     if (mover.logsDependencies()) {
-      releasedIndex = committed(control);
+      release = new Release(committed(control), SlotMoves.JOINED.equals(reply));
     }
   }
 

@@ -28,6 +28,7 @@ import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.node.shard.Workers;
+import io.engramdb.node.transaction.records.JoinedSlots;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -72,12 +73,6 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
 
     /** An index of this shard's log that includes all that is committed. Shard thread only. */
     long appliedIndex();
-
-    /**
-     * Whether any node of the cluster has an endpoint, through which one request may write several
-     * slots. Shard thread only.
-     */
-    boolean hasEndpoint();
 
     /** Connects to a node of another shard and logs in. Blocks. */
     RespClient connect(ClusterNode node, int timeoutMs) throws IOException;
@@ -203,9 +198,16 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
 
   @Override
   public @Nullable StateChange dependencyOn(String other, long index) {
-    return logsDependencies()
-        ? TransactionRecords.of(shard.keyspaces()).moveDependency(other, index, node.hasEndpoint())
-        : null;
+    return logsDependencies() ? records().moveDependency(other, index) : null;
+  }
+
+  @Override
+  public boolean hasJoinedSlots() {
+    return records().hasJoinedSlots();
+  }
+
+  private TransactionRecords records() {
+    return TransactionRecords.of(shard.keyspaces());
   }
 
   /** Any thread. */
@@ -528,12 +530,11 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
   /**
    * From here on the shard has the slots.
    *
-   * @param sourceIndex includes the source's release; negative if unknown
    * @return false if keys went here since the task began that nobody had named: some of those that
    *     arrived may be missing
    */
   CompletableFuture<Boolean> take(
-      SlotImport task, LibraryCopy libraries, long lossesBefore, long sourceIndex) {
+      SlotImport task, LibraryCopy libraries, long lossesBefore, SlotImport.Release release) {
     return ask(
         task,
         () -> {
@@ -543,7 +544,10 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
             return false;
           }
           libraries.install(shard, task.move().shard());
-          dependOnSource(task, sourceIndex);
+          if (release.joinedSlots()) {
+            JoinedSlots.log(shard);
+          }
+          dependOnSource(task, release.index());
           decide(slots.visible().plus(task.move().slots()), task.move(), true);
           look();
           return true;

@@ -460,14 +460,7 @@ public final class ShardPicture implements ShardStatus {
         view().ownShard().at(commitIndex()),
         logs,
         shard().keyspaces().slots().leaving(),
-        shard().keyspaces().slots().arriving() != null,
-        knowsEndpoint());
-  }
-
-  /** Whether a node of this or another shard has declared an endpoint. */
-  boolean knowsEndpoint() {
-    return news.knowsEndpoint()
-        || exchange.known().values().stream().anyMatch(each -> each.endpointPort() != 0);
+        shard().keyspaces().slots().arriving() != null);
   }
 
   private ClusterView draw(ViewKey key) {

@@ -63,11 +63,6 @@ record SlotNode(
   }
 
   @Override
-  public boolean hasEndpoint() {
-    return picture.knowsEndpoint();
-  }
-
-  @Override
   public RespClient connect(ClusterNode node, int timeoutMs) throws IOException {
     return dialer.connect(node, timeoutMs);
   }

@@ -6,6 +6,7 @@ import io.engramdb.node.shard.CommitWaiter;
 import io.engramdb.node.shard.DecidedEffects;
 import io.engramdb.node.shard.Provenance;
 import io.engramdb.node.shard.Shard;
+import io.engramdb.node.transaction.records.JoinedSlots;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Change;
@@ -48,6 +49,9 @@ final class TransactionLog {
    * @return false if the shard must rebuild its memory instead, and nothing is logged
    */
   boolean commit(Change.@Nullable Builder change, AttemptId id, Writes writes) {
+    if (change == null) {
+      JoinedSlots.log(shard);
+    }
     StateChange stateChange = change == null ? null : changeOf(change);
     var commands = writes.getEffectsList().stream().map(Messages::effectOf).toList();
     Provenance provenance = Provenance.transaction(Messages.nameOf(id));

@@ -14,6 +14,7 @@ import io.engramdb.node.engine.SparedKeys;
 import io.engramdb.node.metrics.MetricSource;
 import io.engramdb.node.shard.CommitWaiter;
 import io.engramdb.node.shard.Shard;
+import io.engramdb.node.transaction.records.JoinedSlots;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Reply;
@@ -103,6 +104,13 @@ public final class Transactions implements SpanningPort {
   @Override
   public void pause(long durationMs) {
     drafts.pause(durationMs);
+  }
+
+  @Override
+  public void beforeWriteInPlace() {
+    if (!records.hasJoinedSlots() && host.isLeading()) {
+      JoinedSlots.log(shard);
+    }
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.engramdb.node.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.base.SlotSet;
@@ -38,17 +37,6 @@ class ClusterNewsTest {
     assertEquals(ClusterNews.TYPE, message[0]);
     assertEquals(report, ReportCodec.decode(message));
     assertNull(ReportCodec.decode(Arrays.copyOf(message, message.length - 1)));
-  }
-
-  @Test
-  void anEndpointOfAnotherShardIsRemembered() {
-    Report without = report(TWO, 2, 7, "c:17001");
-    news.received(ONE, ReportCodec.encode(without));
-    assertFalse(news.knowsEndpoint());
-    news.received(
-        ONE, ReportCodec.encode(new Report(without.shard(), without.logs(), null, false, true)));
-    news.received(ONE, ReportCodec.encode(without));
-    assertTrue(news.knowsEndpoint());
   }
 
   @Test

@@ -156,11 +156,6 @@ final class SimSlotNode implements SlotMover.Node {
   }
 
   @Override
-  public boolean hasEndpoint() {
-    return true;
-  }
-
-  @Override
   public RespClient connect(ClusterNode address, int timeoutMs) throws IOException {
     SimNode other = cluster.shard(address.port() - 1).node(address.ip());
     if (other == null || !other.isRunning()) {

@@ -90,7 +90,7 @@ class RestoreSimulationTest {
 
   @Test
   void alsoIfNoTransactionHasCrossedShards() throws IOException {
-    assertDetected("in-place-move", "sim.SimSlotNode", Mutation.answers("hasEndpoint", 0));
+    assertDetected("in-place-move", "transaction.records.JoinedSlots", Mutation.answers("log", 0));
   }
 
   private void assertDetected(String kind, String type, ClassTransform change) throws IOException {

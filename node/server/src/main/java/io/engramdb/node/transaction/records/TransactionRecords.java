@@ -45,6 +45,7 @@ public final class TransactionRecords implements LoggedState {
   private final Map<String, Long> moves = new TreeMap<>();
   private final Set<DatabaseKey> keys = new HashSet<>();
   private final Map<Integer, Integer> keysBySlot = new HashMap<>();
+  private boolean joinsSlots;
   private long heapBytes;
   private Runnable listener = () -> {};
 
@@ -79,9 +80,17 @@ public final class TransactionRecords implements LoggedState {
     return !prepares.isEmpty();
   }
 
-  /** Whether this shard has committed a part of any transaction together with another shard. */
+  /**
+   * Whether this shard has committed a part of any transaction together with another shard. A slot
+   * move counts as one if it may have parted joined slots.
+   */
   public boolean hasCommitted() {
-    return !dependencies.isEmpty();
+    return !dependencies.isEmpty() || (joinsSlots && !moves.isEmpty());
+  }
+
+  /** Whether one request may have written one of this shard's slots together with another. */
+  public boolean hasJoinedSlots() {
+    return joinsSlots || !dependencies.isEmpty();
   }
 
   /**
@@ -97,20 +106,10 @@ public final class TransactionRecords implements LoggedState {
     return Dependency.newBuilder().setShard(shard).setIndex(index).build();
   }
 
-  /**
-   * The change that makes the next step of a slot move depend on the other shard's last one.
-   *
-   * @param partsRequests whether a request may have written the slots together with others of their
-   *     shard. The move then counts as a transaction
-   */
-  public StateChange moveDependency(String shard, long index, boolean partsRequests) {
-    Change.Builder change = Change.newBuilder();
-    if (partsRequests) {
-      change.addDependencies(dependency(shard, index));
-    } else {
-      change.addMoves(dependency(shard, index));
-    }
-    return StateChange.of(this, change.build().toByteArray());
+  /** The change that makes the next step of a slot move depend on the other shard's last one. */
+  public StateChange moveDependency(String shard, long index) {
+    return StateChange.of(
+        this, Change.newBuilder().addMoves(dependency(shard, index)).build().toByteArray());
   }
 
   public boolean isPrepared(DatabaseKey key) {
@@ -164,6 +163,7 @@ public final class TransactionRecords implements LoggedState {
     for (Dependency each : change.getMovesList()) {
       moves.merge(each.getShard(), each.getIndex(), Math::max);
     }
+    joinsSlots |= change.getJoinsSlots();
   }
 
   private void count(Prepare prepare, int sign) {
@@ -206,6 +206,9 @@ public final class TransactionRecords implements LoggedState {
         (shard, index) -> rows.add(Change.newBuilder().addDependencies(dependency(shard, index))));
     moves.forEach(
         (shard, index) -> rows.add(Change.newBuilder().addMoves(dependency(shard, index))));
+    if (joinsSlots) {
+      rows.add(Change.newBuilder().setJoinsSlots(true));
+    }
     return rows.stream().map(Change.Builder::build).toList();
   }
 
@@ -216,6 +219,7 @@ public final class TransactionRecords implements LoggedState {
     receipts.clear();
     dependencies.clear();
     moves.clear();
+    joinsSlots = false;
     keys.clear();
     keysBySlot.clear();
     heapBytes = 0;
