@@ -11,9 +11,11 @@ UPSTREAM = "client-compat/upstream/run"
 SOAK = "integration-tests/soak"
 PARTS: dict[str, list[str]] = {
     "default": [".ci/run"],
-    # These five make up the long tier's part "cluster", which takes hours.
+    # These seven make up the long tier's part "cluster", which takes hours.
     "modules": [*CLUSTER, "txlog", "snapshot", "node"],
-    "scenarios-a-r": [*CLUSTER, "integration-tests", "[A-R]*"],
+    "scenarios-a-e": [*CLUSTER, "integration-tests", "[A-E]*"],
+    "scenarios-f-q": [*CLUSTER, "integration-tests", "[F-Q]*"],
+    "scenarios-r": [*CLUSTER, "integration-tests", "R*"],
     "scenarios-s-z": [*CLUSTER, "integration-tests", "[!A-R]*"],
     "clients": [*CLUSTER, "client-compat"],
     "control-plane": [*CLUSTER, "deploy"],
