@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A slot move may part what one request through an endpoint wrote, on whichever node that is. */
-@Tag("cluster")
+@Tag("long")
 class MoveDependencyTest {
   private static final String IN_PLACE = "+OK|+QUEUED|+QUEUED|*2|+OK|+OK|";
 
