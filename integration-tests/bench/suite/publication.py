@@ -17,7 +17,7 @@ PAGE = Path(__file__).resolve().parents[1] / "RESULTS.md"
 WIDTH = 160
 COLUMNS = ("Work", "Engram", "Compared with", "Ratio [95 %]", "CPU µs/op")
 INTRODUCTION = """\
-`integration-tests/bench/run {arguments}` generated this page from one run of commit {engram}.
+`integration-tests/bench/run {arguments}` generated this page from commit {engram}.
 
 All clients and servers shared one machine: {processors} CPUs ({model}), {memory} GiB, Linux \
 {kernel}. Peers: {peers}.

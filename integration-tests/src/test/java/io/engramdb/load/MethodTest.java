@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Runs the Python tests of the benchmark's rounds, warm-up and statistics. */
+/** Runs the Python tests of the benchmark's rounds, warm-up, statistics and resumption. */
 class MethodTest {
   @Test
   void thePythonTestsPass() {
     Path bench = Settings.root().resolve("integration-tests/bench");
-    List<String> command = List.of("python3", "-B", "-m", "unittest", "suite.test_method");
+    List<String> command =
+        List.of("python3", "-B", "-m", "unittest", "suite.test_method", "suite.test_resumption");
     Command.run(Duration.ofMinutes(1), bench, Map.of(), command).orFail();
   }
 }
