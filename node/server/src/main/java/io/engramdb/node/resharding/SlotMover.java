@@ -203,7 +203,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
 
   @Override
   public boolean hasJoinedSlots() {
-    return records().hasJoinedSlots();
+    return logsDependencies() && records().hasJoinedSlots();
   }
 
   private TransactionRecords records() {
