@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Command;
 import io.engramdb.it.harness.Settings;
+import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -35,7 +36,7 @@ class FloorTest {
   void aCommandIsAnsweredOnlyAfterAFollowerHasAcknowledgedIt() throws Exception {
     try (ServerSocket followers = new ServerSocket(0, 2, LOOPBACK)) {
       followers.setSoTimeout(PATIENCE_MS);
-      int port = freePort();
+      int port = FreePorts.one();
       Process floor = start(port, followers.getLocalPort());
       try (Socket first = followers.accept();
           Socket second = followers.accept();
@@ -74,12 +75,6 @@ class FloorTest {
             program, directory.toString(), Integer.toString(port), follower, follower)
         .redirectError(ProcessBuilder.Redirect.INHERIT)
         .start();
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket probe = new ServerSocket(0, 1, LOOPBACK)) {
-      return probe.getLocalPort();
-    }
   }
 
   private static Socket awaitListener(int port) throws IOException {

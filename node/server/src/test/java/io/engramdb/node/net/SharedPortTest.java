@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.net.SharedPort.Rank;
 import io.engramdb.node.security.UserRegistry;
+import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -17,14 +18,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Servers on real sockets, with a clock that the test advances. */
 class SharedPortTest {
-  private InetSocketAddress address;
+  private final InetSocketAddress address =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.one());
   private long nowNanos;
 
   private final class Node implements AutoCloseable {
@@ -60,14 +61,6 @@ class SharedPortTest {
     public void close() throws Exception {
       port.close();
       server.close();
-    }
-  }
-
-  @BeforeEach
-  void chooseAddress() throws IOException {
-    try (ServerSocket free = new ServerSocket()) {
-      free.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      address = new InetSocketAddress(InetAddress.getLoopbackAddress(), free.getLocalPort());
     }
   }
 
