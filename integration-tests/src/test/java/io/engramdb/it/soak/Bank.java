@@ -69,6 +69,8 @@ final class Bank implements SideLoad {
       open();
     }
     round = newRound;
+    acknowledged.clear();
+    refused.clear();
     running = true;
     List<Host> hosts = testbed.hosts();
     worker = Worker.start("bank", hosts.size(), index -> useOneConnection(hosts.get(index)));
@@ -229,18 +231,18 @@ final class Bank implements SideLoad {
     if (!lost.isEmpty()) {
       throw new AssertionError("acknowledged transfers are lost: " + lost);
     }
-    if (round >= nextRestoreRound) {
-      checkRestore();
-    }
     for (int i = 0; i < ACCOUNTS; i++) {
       testbed.onPrimary("DEL", account(i), ledger(i));
     }
     transfers += acknowledged.size();
-    acknowledged.clear();
-    refused.clear();
   }
 
-  private void checkRestore() throws IOException {
+  /** Restores the books to a random time of the round. */
+  @Override
+  public void checkWithoutLoad() throws IOException {
+    if (round < nextRestoreRound) {
+      return;
+    }
     List<Long> times = List.copyOf(acknowledged.values());
     long timeMs = times.get(ThreadLocalRandom.current().nextInt(times.size()));
     testbed.awaitArchive(timeMs);

@@ -17,6 +17,9 @@ interface SideLoad {
   /** Stops the clients and checks their data. The fault has healed, and the load has ended. */
   void check() throws IOException;
 
+  /** Runs slow checks, once all side loads have stopped and no longer add data or take the CPUs. */
+  default void checkWithoutLoad() throws IOException {}
+
   /** Prints the totals of all rounds. */
   void print();
 }

@@ -129,6 +129,9 @@ final class Soak {
       side.check();
     }
     testbed.awaitEqualDigests();
+    for (SideLoad side : sides) {
+      side.checkWithoutLoad();
+    }
   }
 
   private void checkList(int round) {

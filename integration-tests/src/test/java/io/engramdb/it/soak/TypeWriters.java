@@ -42,7 +42,10 @@ final class TypeWriters implements SideLoad {
       return redis.call('SADD', receipts, n)
       """;
 
-  /** Returns the receipts, and the names of the values that disagree with them. */
+  /**
+   * Returns the receipts, and the names of the values that disagree with them. It uses few
+   * commands, because with {@code --flash} each one loads the whole value.
+   */
   private static final String READ =
       """
       local receipts, series, cuckoo, counts, top, digest, vectors, array = unpack(KEYS)
@@ -64,12 +67,21 @@ final class TypeWriters implements SideLoad {
       expect('digest', info('TDIGEST.INFO', digest, 'Observations') == #numbers)
       expect('vectors', redis.call('VCARD', vectors) == #numbers)
       expect('array', redis.call('ARCOUNT', array) == #numbers)
-      for _, n in ipairs(numbers) do
-        local samples = redis.call('TS.RANGE', series, n, n, 'FILTER_BY_VALUE', 1, 1)
-        expect('series at ' .. n, #samples == 1)
-        expect('cuckoo at ' .. n, redis.call('CF.EXISTS', cuckoo, n) == 1)
-        expect('vectors at ' .. n, redis.call('VISMEMBER', vectors, n) == 1)
-        expect('array at ' .. n, redis.call('ARGET', array, n) == n)
+      local sampled, named = {}, {}
+      for _, sample in ipairs(redis.call('TS.RANGE', series, '-', '+', 'FILTER_BY_VALUE', 1, 1)) do
+        sampled[sample[1]] = true
+      end
+      for _, name in ipairs(redis.call('VRANGE', vectors, '-', '+')) do named[name] = true end
+      for first = 1, #numbers, 1000 do
+        local batch = {unpack(numbers, first, math.min(first + 999, #numbers))}
+        local filtered = redis.call('CF.MEXISTS', cuckoo, unpack(batch))
+        local stored = redis.call('ARMGET', array, unpack(batch))
+        for i, n in ipairs(batch) do
+          expect('series at ' .. n, sampled[tonumber(n)])
+          expect('cuckoo at ' .. n, filtered[i] == 1)
+          expect('vectors at ' .. n, named[n])
+          expect('array at ' .. n, stored[i] == n)
+        end
       end
       return {numbers, wrong}
       """;
