@@ -9,7 +9,10 @@ import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -41,12 +44,17 @@ final class CacheChecks {
     }
   }
 
-  static void awaitAgreement(Cluster cluster) {
+  /** Compares digests only after the replicas have caught up, because each reads all the data. */
+  static void awaitAgreement(Cluster cluster) throws IOException {
+    long committed = Collections.max(numbers(cluster, "raft_commit_index"));
     Await.until(
         "the digests agree",
         HUNG,
         () -> {
           cluster.assertAllAlive();
+          if (Collections.min(numbers(cluster, "raft_applied_index")) < committed) {
+            return false;
+          }
           Set<Reply> digests = new HashSet<>();
           for (int port : cluster.dataPorts()) {
             try (RespClient client = cluster.connect(port, HUNG)) {
@@ -55,5 +63,15 @@ final class CacheChecks {
           }
           return digests.size() == 1 && digests.stream().noneMatch(Reply::isError);
         });
+  }
+
+  private static List<Long> numbers(Cluster cluster, String field) throws IOException {
+    List<Long> numbers = new ArrayList<>();
+    for (int port : cluster.dataPorts()) {
+      try (RespClient client = cluster.connect(port, HUNG)) {
+        numbers.add(NodeInfo.of(client).number(field));
+      }
+    }
+    return numbers;
   }
 }
