@@ -109,6 +109,17 @@ add_heap_flags() {
     # process for seconds, which causes an election.
     flags+=(-XX:+AlwaysPreTouch)
   fi
+  if [ -n "$heap" ] && [ "$(size_mb "$heap")" -lt 256 ] && is_linux; then
+    save_native_memory
+  fi
+}
+
+# Beside a small heap, the planned memory barely holds the JVM and a flash tier. Huge pages round up
+# each of the JVM's tables, and glibc keeps freed memory for the threads that have used it.
+save_native_memory() {
+  flags+=(-XX:-UseTransparentHugePages)
+  export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
+  export MALLOC_MMAP_THRESHOLD_=${MALLOC_MMAP_THRESHOLD_:-131072}
 }
 
 # The log's patches write final fields of Ratis, which needs a permission from Java 26 on.

@@ -97,6 +97,25 @@ class LauncherScriptsIT {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "ENGRAM_HEAP=128m, 2 true",
+    "ENGRAM_HEAP=128m MALLOC_ARENA_MAX=4, 4 true",
+    "ENGRAM_HEAP=256m, unset false",
+    "ENGRAM_HEAP=, unset false"
+  })
+  void onlyASmallHeapSavesNativeMemory(String environment, String expected) {
+    String script =
+        """
+        unset MALLOC_ARENA_MAX; export %s; home=. node_jar=$0/node.jar; . deploy/launcher/jvm.sh
+        is_linux() { true; }; select_flags node; small_pages=false
+        [[ ${flags[*]} != *-UseTransparentHugePages* ]] || small_pages=true
+        echo "$(printenv MALLOC_ARENA_MAX || echo unset) $small_pages"
+        """
+            .formatted(environment);
+    assertEquals(expected, bash(script).orFail().out().strip());
+  }
+
   @Test
   void downloadIsUnpackedOnceAndOnlyWithTheRightChecksum() throws IOException {
     byte[] archive =
