@@ -249,11 +249,12 @@ final class AllowedDifferences {
               command -> is(command, "ACL") && word(command, 1).equals("GENPASS"),
               AllowedDifferences::sameShape),
           new Rule(
-              "the built-in modules add categories",
+              "the built-in modules and the arrays of Redis 8.8 add categories",
               command ->
                   is(command, "ACL") && word(command, 1).equals("CAT") && command.size() == 2,
               (redis, ours) ->
-                  sameWithout(redis, ours, "json|bloom|cuckoo|cms|topk|tdigest|search|timeseries")),
+                  sameWithout(
+                      redis, ours, "json|bloom|cuckoo|cms|topk|tdigest|search|timeseries|array")),
           new Rule(
               "the built-in modules add commands to categories",
               command -> is(command, "ACL") && word(command, 1).equals("CAT"),
