@@ -2,18 +2,12 @@ package io.engramdb.it.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Cluster;
 import io.engramdb.it.harness.ClusterOptions;
 import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** The steps that the scenarios with a full memory have in common. */
@@ -44,34 +38,7 @@ final class CacheChecks {
     }
   }
 
-  /** Compares digests only after the replicas have caught up, because each reads all the data. */
-  static void awaitAgreement(Cluster cluster) throws IOException {
-    long committed = Collections.max(numbers(cluster, "raft_commit_index"));
-    Await.until(
-        "the digests agree",
-        HUNG,
-        () -> {
-          cluster.assertAllAlive();
-          if (Collections.min(numbers(cluster, "raft_applied_index")) < committed) {
-            return false;
-          }
-          Set<Reply> digests = new HashSet<>();
-          for (int port : cluster.dataPorts()) {
-            try (RespClient client = cluster.connect(port, HUNG)) {
-              digests.add(client.call("DEBUG", "DIGEST"));
-            }
-          }
-          return digests.size() == 1 && digests.stream().noneMatch(Reply::isError);
-        });
-  }
-
-  private static List<Long> numbers(Cluster cluster, String field) throws IOException {
-    List<Long> numbers = new ArrayList<>();
-    for (int port : cluster.dataPorts()) {
-      try (RespClient client = cluster.connect(port, HUNG)) {
-        numbers.add(NodeInfo.of(client).number(field));
-      }
-    }
-    return numbers;
+  static void awaitAgreement(Cluster cluster) {
+    new Digests(cluster, HUNG).awaitEqual(HUNG);
   }
 }

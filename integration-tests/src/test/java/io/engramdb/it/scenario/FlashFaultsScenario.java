@@ -13,9 +13,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -186,20 +184,6 @@ class FlashFaultsScenario {
 
   private static void awaitEqualDigests(Cluster cluster) {
     cluster.awaitPrimary();
-    Await.until(
-        "all data nodes have the same data",
-        Cluster.HEAL_LIMIT,
-        () -> {
-          Set<String> digests = new HashSet<>();
-          for (int port : cluster.dataPorts()) {
-            try (RespClient client = cluster.connect(port)) {
-              if (!FlashData.field(client, "raft_state").matches("leading|following")) {
-                return false;
-              }
-              digests.add(client.call("DEBUG", "DIGEST").toString());
-            }
-          }
-          return digests.size() == 1 && digests.iterator().next().startsWith("+");
-        });
+    new Digests(cluster, RespClient.DEFAULT_LIMIT).awaitEqual(Cluster.HEAL_LIMIT);
   }
 }

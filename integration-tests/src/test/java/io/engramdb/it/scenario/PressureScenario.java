@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -108,7 +107,7 @@ class PressureScenario {
         assertTrue(
             outage.compareTo(MAX_OUTAGE) <= 0, "no primary for " + outage + " with " + filled);
       }
-      String digest = awaitAgreement();
+      Reply digest = awaitAgreement();
       if (groups != null) {
         groups.assertNoKill();
       }
@@ -220,34 +219,19 @@ class PressureScenario {
   }
 
   /** The digest that all nodes have once the last short-lived keys have expired. */
-  private String awaitAgreement() {
+  private Reply awaitAgreement() {
     cluster.assertAllAlive();
     awaitPrimary();
     Await.passes(Duration.ofMillis(500));
-    TreeSet<String> digests = new TreeSet<>();
-    return Await.value(
-        () -> "the digests agree: " + digests,
-        RELOAD,
-        () -> {
-          cluster.assertAllAlive();
-          digests.clear();
-          for (int port : cluster.dataPorts()) {
-            digests.add(digestOf(port));
-          }
-          return digests.stream()
-              .filter(digest -> digests.size() == 1 && digest.startsWith("+"))
-              .findFirst();
-        });
+    return new Digests(cluster, HUNG, PressureScenario::digestOf).awaitEqual(RELOAD);
   }
 
   /** A digest of gigabytes takes so long that the watchdog would close the connection. */
-  private String digestOf(int port) throws IOException {
-    try (RespClient client = cluster.connect(port, HUNG)) {
-      client.call("CONFIG", "SET", STALL_TIMEOUT, "0");
-      String digest = client.call("DEBUG", "DIGEST").toString();
-      assertEquals("OK", client.call("CONFIG", "SET", STALL_TIMEOUT, STALL_TIMEOUT_MS).text());
-      return digest;
-    }
+  private static Reply digestOf(RespClient client) throws IOException {
+    client.call("CONFIG", "SET", STALL_TIMEOUT, "0");
+    Reply digest = client.call("DEBUG", "DIGEST");
+    assertEquals("OK", client.call("CONFIG", "SET", STALL_TIMEOUT, STALL_TIMEOUT_MS).text());
+    return digest;
   }
 
   /** A client that reconnects to the primary, as an application would. */
