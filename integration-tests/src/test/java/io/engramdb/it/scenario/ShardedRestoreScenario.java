@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -141,7 +142,7 @@ class ShardedRestoreScenario {
             sso_role_name = backup
             """);
     try (S3Service s3 = S3Service.start()) {
-      Map<String, String> environment = S3Service.credentials();
+      Map<String, String> environment = new HashMap<>(S3Service.credentials());
       environment.putAll(
           Map.of(
               "AWS_ACCESS_KEY_ID",
