@@ -164,7 +164,7 @@ public final class SnapshotDirectory {
       SnapshotVerifier verifier,
       LongConsumer onOffset)
       throws IOException {
-    verifyChecksum(upload, manifest);
+    check(upload.file(), manifest, verifier.onBlock);
     try (SeekableByteChannel file = FileCipher.open(upload.file(), keys.get())) {
       compare(manifest, verifier.finish(file, onOffset));
     }
@@ -216,11 +216,16 @@ public final class SnapshotDirectory {
   }
 
   private void check(Path file, SnapshotManifest manifest) throws IOException {
+    check(file, manifest, () -> {});
+  }
+
+  private void check(Path file, SnapshotManifest manifest, Runnable onBlock) throws IOException {
     CRC32C sum = new CRC32C();
     long sizeBytes = 0;
     ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_SIZE_BYTES);
     try (SeekableByteChannel channel = FileCipher.open(file, keys.get())) {
       while (channel.read(buffer) >= 0) {
+        onBlock.run();
         buffer.flip();
         sizeBytes += buffer.remaining();
         sum.update(buffer);

@@ -26,6 +26,8 @@ public final class SnapshotVerifier {
 
   private static final int MAX_READ_BYTES = 1 << 18;
 
+  final Runnable onBlock;
+
   private final Source source = new Source();
   private final RdbDigest digest = new RdbDigest();
   private final RdbReader reader =
@@ -40,7 +42,18 @@ public final class SnapshotVerifier {
   private long awaitedBoundary;
 
   /** A verifier that has seen nothing yet. */
-  public SnapshotVerifier() {}
+  public SnapshotVerifier() {
+    this(() -> {});
+  }
+
+  /**
+   * A verifier that can be stopped, even within one large value.
+   *
+   * @param onBlock runs for each block that is read from the complete file, and may throw
+   */
+  public SnapshotVerifier(Runnable onBlock) {
+    this.onBlock = onBlock;
+  }
 
   /**
    * Takes the next bytes of the file, and parses the complete items among them.
@@ -94,6 +107,7 @@ public final class SnapshotVerifier {
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
       if (file != null) {
+        onBlock.run();
         return file.read(ByteBuffer.wrap(target, offset, Math.min(length, MAX_READ_BYTES)));
       }
       ByteBuffer chunk = chunks.peek();

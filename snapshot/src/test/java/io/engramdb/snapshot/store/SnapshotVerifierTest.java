@@ -18,6 +18,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +30,8 @@ class SnapshotVerifierTest {
 
   private final SnapshotDirectory directory;
   private final SnapshotUpload upload;
-  private final SnapshotVerifier verifier = new SnapshotVerifier();
+  private Runnable onBlock = () -> {};
+  private final SnapshotVerifier verifier = new SnapshotVerifier(() -> onBlock.run());
   private final RdbDigest digest = new RdbDigest();
   private final TreeSet<Long> boundaries = new TreeSet<>(List.of(0L));
   private final ByteArrayOutputStream file = new ByteArrayOutputStream();
@@ -48,6 +51,12 @@ class SnapshotVerifierTest {
       digest.batch(keys);
       boundaries.add(writer.sizeBytes());
     }
+  }
+
+  private void encodeLargeValue() throws IOException {
+    RdbKey key = new RdbKey(0, new byte[1], RdbKey.NO_EXPIRY);
+    writer.string(key, new byte[2 << 20]);
+    digest.string(key, new byte[2 << 20]);
   }
 
   /** Writes the file in chunks, with an encoder that is sometimes ahead of them. */
@@ -86,13 +95,42 @@ class SnapshotVerifierTest {
   void aLargeValueLeavesTheRestToTheFile() throws IOException {
     encodeKeys();
     long before = writer.sizeBytes();
-    RdbKey key = new RdbKey(0, new byte[1], RdbKey.NO_EXPIRY);
-    writer.string(key, new byte[2 << 20]);
-    digest.string(key, new byte[2 << 20]);
+    encodeLargeValue();
     encodeKeys();
     store();
     long resumedAt = verify();
     assertTrue(resumedAt >= before && resumedAt < before + (1 << 20), "at " + resumedAt);
+  }
+
+  @Test
+  void theChecksumCanBeCancelled() throws IOException {
+    encodeLargeValue();
+    byte[] bytes = store();
+    // A checksum that ran to its end would report this.
+    bytes[100] ^= 1;
+    Files.write(upload.file(), bytes);
+    onBlock =
+        () -> {
+          throw new CancellationException();
+        };
+    assertThrows(CancellationException.class, this::verify);
+  }
+
+  @Test
+  void parsingCanBeCancelledWithinOneValue() throws IOException {
+    encodeLargeValue();
+    store();
+    AtomicInteger blocks = new AtomicInteger();
+    onBlock =
+        () -> {
+          if (blocks.incrementAndGet() == 3) {
+            throw new CancellationException();
+          }
+        };
+    try (var channel = Files.newByteChannel(upload.file())) {
+      assertThrows(CancellationException.class, () -> verifier.finish(channel, _ -> {}));
+      assertTrue(channel.position() < 1 << 20);
+    }
   }
 
   @Test

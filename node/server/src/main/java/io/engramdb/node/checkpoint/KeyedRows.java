@@ -62,16 +62,11 @@ final class KeyedRows {
     return largeBytes.get();
   }
 
-  void writeLarge(Runnable beforeRow) throws IOException {
+  void writeLarge() throws IOException {
     while (!large.isEmpty()) {
       LargeRow next = large.remove();
       try {
-        next.rows()
-            .writeTo(
-                row -> {
-                  beforeRow.run();
-                  write(next.state(), row);
-                });
+        next.rows().writeTo(row -> write(next.state(), row));
       } catch (UncheckedIOException e) {
         throw Objects.requireNonNull(e.getCause());
       }

@@ -174,7 +174,9 @@ final class SnapshotRun {
     pace = new SnapshotPace(shard);
     // Only commands fill the queue beyond the walk's limit. An export is not verified here.
     long verifiesUpToBytes = slots == null ? pauseAtBytes + pauseAtBytes / 2 : 0;
-    stream = new SnapshotStream(directory, settings.writer(), guard, verifiesUpToBytes);
+    stream =
+        new SnapshotStream(
+            directory, settings.writer(), guard, verifiesUpToBytes, this::stopIfCancelled);
     // Neither compressed nor summed: that would be the shard's time. The newer version only where
     // it
     // is needed: fewer servers read it.
@@ -505,10 +507,9 @@ final class SnapshotRun {
     stream.handOver();
     smallKeys.flush();
     while (!images.isEmpty()) {
-      stopIfCancelled();
       images.removeFirst().say(keys);
     }
-    keyedRows.writeLarge(this::stopIfCancelled);
+    keyedRows.writeLarge();
     releaseImages();
     cold.writeLarge();
     Objects.requireNonNull(atCommit, "the index is not committed").writeTo(writer);

@@ -25,6 +25,7 @@ final class SnapshotStream extends OutputStream {
   private final SnapshotDirectory directory;
   private final Executor writer;
   private final SpaceGuard guard;
+  private final Runnable stopIfCancelled;
   private final AtomicLong waitingBytes = new AtomicLong();
   private byte[] chunk = new byte[CHUNK_BYTES];
 
@@ -43,7 +44,7 @@ final class SnapshotStream extends OutputStream {
   private @Nullable SnapshotUpload upload;
 
   /** Parses the chunks after they are written; thread of snapshots. */
-  private final SnapshotVerifier verifier = new SnapshotVerifier();
+  private final SnapshotVerifier verifier;
 
   private final long verifiesUpToBytes;
 
@@ -54,9 +55,16 @@ final class SnapshotStream extends OutputStream {
    * Creates a stream.
    *
    * @param verifiesUpToBytes once more than this waits, verification is left to the complete file
+   * @param stopIfCancelled runs for each block that the snapshot thread encodes or reads back
    */
   SnapshotStream(
-      SnapshotDirectory directory, Executor writer, SpaceGuard guard, long verifiesUpToBytes) {
+      SnapshotDirectory directory,
+      Executor writer,
+      SpaceGuard guard,
+      long verifiesUpToBytes,
+      Runnable stopIfCancelled) {
+    this.stopIfCancelled = stopIfCancelled;
+    verifier = new SnapshotVerifier(stopIfCancelled);
     this.verifiesUpToBytes = verifiesUpToBytes;
     this.directory = directory;
     this.writer = writer;
@@ -127,6 +135,7 @@ final class SnapshotStream extends OutputStream {
     long known = boundary;
     if (handedOver) {
       store(full, length, known);
+      stopIfCancelled.run();
     } else {
       writer.execute(() -> store(full, length, known));
     }
