@@ -114,6 +114,9 @@ public interface ShardControl {
   /** Stops, or lets go on, what the shard does in the background: expiry and resizing. */
   default void pauseBackground(boolean paused) {}
 
+  /** Reports a deliberate sleep, after which waiting requests run in their order of arrival. */
+  default void slept(long nanos) {}
+
   /** Lets scripts call what scripts must not call. */
   default void allowAllInScripts(boolean on) {}
 

@@ -462,19 +462,21 @@ final class DebugCommands implements CommandFamily {
   // --- switches
 
   /** Stops this shard's thread: whoever it serves waits, as when the process is paused. */
-  private static void sleep(Args args) {
+  private void sleep(Args args) {
     double seconds;
     try {
       seconds = Double.parseDouble(args.text(2));
     } catch (NumberFormatException none) {
       seconds = 0;
     }
-    long endNanos = System.nanoTime() + (long) (seconds * NANOS_PER_SECOND);
+    long startNanos = System.nanoTime();
+    long endNanos = startNanos + (long) (seconds * NANOS_PER_SECOND);
     long leftNanos = endNanos - System.nanoTime();
     while (leftNanos > 0) {
       LockSupport.parkNanos(leftNanos);
       leftNanos = endNanos - System.nanoTime();
     }
+    control.slept(System.nanoTime() - startNanos);
   }
 
   private static void checkThreshold(Args args) {

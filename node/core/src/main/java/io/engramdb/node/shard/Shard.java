@@ -70,6 +70,11 @@ public final class Shard {
     default boolean hasReplayBacklog() {
       return false;
     }
+
+    /** Whether this replica has won an election, even if the notice still waits after records. */
+    default boolean awaitsPromotion() {
+      return false;
+    }
   }
 
   private final ShardScheduler scheduler;
@@ -161,7 +166,11 @@ public final class Shard {
     CommandMemory detached = new CommandMemory(new MemoryBudget(parts.budget().heapBytes()));
     busyDesk = new BusyDesk(executor(parts, unused, detached));
     scripts = new ScriptScheduler(scheduler, clients, busyDesk);
-    turnLimiter = new TurnLimiter(scheduler, () -> !hasBudget() || listener.hasReplayBacklog());
+    turnLimiter =
+        new TurnLimiter(
+            scheduler,
+            () -> !hasBudget() || listener.hasReplayBacklog(),
+            () -> listener.awaitsPromotion());
     nowMs = clock.readMs();
   }
 

@@ -35,6 +35,7 @@ public final class TurnLimiter {
 
   private final ShardScheduler scheduler;
   private final BooleanSupplier hasLogBacklog;
+  private final BooleanSupplier awaitsPromotion;
   private final LinkedHashSet<ShardClient> waiting = new LinkedHashSet<>();
 
   private long turnStartNanos;
@@ -42,6 +43,7 @@ public final class TurnLimiter {
   private long slowTurnEndNanos;
   private boolean inGap;
   private int pollsLeft;
+  private long gapDeadlineNanos;
 
   /** Whether the last gap ended before the log's backlog did. */
   private boolean backlogRemains;
@@ -50,10 +52,13 @@ public final class TurnLimiter {
    * Creates the limiter of one shard.
    *
    * @param hasLogBacklog whether records wait to be replayed or sent, which takes many iterations
+   * @param awaitsPromotion whether this replica has won an election and is not the primary yet
    */
-  TurnLimiter(ShardScheduler scheduler, BooleanSupplier hasLogBacklog) {
+  TurnLimiter(
+      ShardScheduler scheduler, BooleanSupplier hasLogBacklog, BooleanSupplier awaitsPromotion) {
     this.scheduler = scheduler;
     this.hasLogBacklog = hasLogBacklog;
+    this.awaitsPromotion = awaitsPromotion;
     slowTurnEndNanos = scheduler.nanoTime() - RECENT_NANOS;
   }
 
@@ -76,14 +81,14 @@ public final class TurnLimiter {
     }
   }
 
+  /** Deducts a part of the running command's time from what it will be charged. */
+  public void exempt(long nanos) {
+    commandNanos -= nanos;
+  }
+
   /** Lets a new primary become known before it resumes slow commands. */
   void promoted() {
-    if (scheduler.nanoTime() - slowTurnEndNanos >= RECENT_NANOS) {
-      return;
-    }
-    if (inGap) {
-      pollsLeft = PROMOTION_POLLS;
-    } else {
+    if (inGap || scheduler.nanoTime() - slowTurnEndNanos < RECENT_NANOS) {
       beginGap(PROMOTION_POLLS, 2 * TURN_NANOS);
     }
   }
@@ -109,18 +114,22 @@ public final class TurnLimiter {
     waiting.remove(client);
   }
 
+  /** Replaces the rest of a gap that is in progress. */
   private void beginGap(int polls, long limitNanos) {
-    inGap = true;
     pollsLeft = polls;
-    long deadlineNanos = scheduler.nanoTime() + limitNanos;
-    scheduler.schedule(() -> poll(deadlineNanos), POLL_MS);
+    gapDeadlineNanos = scheduler.nanoTime() + limitNanos;
+    if (!inGap) {
+      inGap = true;
+      scheduler.schedule(this::poll, POLL_MS);
+    }
   }
 
-  private void poll(long deadlineNanos) {
+  private void poll() {
     // A backlog that outlasts a gap gets as much time as the commands, or it might never end.
     boolean continues = --pollsLeft > 0 || (backlogRemains && hasLogBacklog.getAsBoolean());
-    if (continues && scheduler.nanoTime() - deadlineNanos < 0) {
-      scheduler.schedule(() -> poll(deadlineNanos), POLL_MS);
+    boolean hasTime = scheduler.nanoTime() - gapDeadlineNanos < 0;
+    if ((continues && hasTime) || awaitsPromotion.getAsBoolean()) {
+      scheduler.schedule(this::poll, POLL_MS);
       return;
     }
     backlogRemains = hasLogBacklog.getAsBoolean();

@@ -17,7 +17,8 @@ class TurnLimiterTest {
   private final ManualScheduler scheduler = new ManualScheduler(0);
   private final List<String> executed = new ArrayList<>();
   private boolean backlog;
-  private final TurnLimiter limiter = new TurnLimiter(scheduler, () -> backlog);
+  private boolean elected;
+  private final TurnLimiter limiter = new TurnLimiter(scheduler, () -> backlog, () -> elected);
 
   @Test
   void quickCommandsShareATurnUntilTheirSumIsTooLong() {
@@ -100,6 +101,43 @@ class TurnLimiterTest {
     scheduler.advance(TurnLimiter.RECENT_NANOS / 1_000_000);
     limiter.promoted();
     assertFalse(limiter.isInGap());
+  }
+
+  @Test
+  void anElectedReplicaRunsNoSlowCommandUntilItIsKnownAsPrimary() {
+    awaitPromotionForLong();
+    limiter.promoted();
+    poll(TurnLimiter.PROMOTION_POLLS - 1);
+    assertEquals(List.of(), executed);
+    poll(1);
+    assertEquals(List.of("a"), executed);
+  }
+
+  @Test
+  void commandsContinueIfThePromotionFails() {
+    awaitPromotionForLong();
+    poll(1);
+    assertEquals(List.of("a"), executed);
+  }
+
+  @Test
+  void aSleepDoesNotUseUpTheTurn() {
+    limiter.beginTurn(scheduler.nanoTime());
+    limiter.exempt(SLOW_MS * 1_000_000);
+    execute(SLOW_MS);
+    assertFalse(limiter.isInGap());
+    execute(250);
+    assertTrue(limiter.isInGap());
+  }
+
+  private void awaitPromotionForLong() {
+    slowTurn();
+    limiter.await(slowClient("a"));
+    elected = true;
+    scheduler.advance(2 * TurnLimiter.RECENT_NANOS / 1_000_000);
+    poll(2 * GAP_POLLS);
+    assertEquals(List.of(), executed);
+    elected = false;
   }
 
   private void poll(int times) {

@@ -862,5 +862,10 @@ public final class DurableShard {
     public boolean hasReplayBacklog() {
       return feed.queuedBytes() > 0;
     }
+
+    @Override
+    public boolean awaitsPromotion() {
+      return gate.awaitsPromotion();
+    }
   }
 }

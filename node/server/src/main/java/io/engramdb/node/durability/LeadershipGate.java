@@ -176,6 +176,14 @@ final class LeadershipGate {
     scheduler.schedule(() -> handBackIfNotLeading(term), settings.readyWithinMs());
   }
 
+  /** Asks the log as well, because the notice of an election follows the records before it. */
+  boolean awaitsPromotion() {
+    ShardState state = shard.state();
+    return state == ShardState.FOLLOWING
+        ? log.status().leading()
+        : state.elected() && !state.leads();
+  }
+
   /** Everything committed before that term has been handed to the shard. */
   void ready(long term, long startIndex) {
     if (term != electedTerm) {

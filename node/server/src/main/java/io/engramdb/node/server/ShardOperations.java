@@ -145,6 +145,11 @@ final class ShardOperations implements ShardControl {
   }
 
   @Override
+  public void slept(long nanos) {
+    durable.shard().turnLimiter().exempt(nanos);
+  }
+
+  @Override
   public void allowAllInScripts(boolean on) {
     durable.shard().limits().scriptsMayAll = on;
   }
