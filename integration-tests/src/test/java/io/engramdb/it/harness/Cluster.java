@@ -350,7 +350,8 @@ public final class Cluster implements AutoCloseable {
         });
   }
 
-  private String logTail(int port) {
+  /** The last lines of a node's log. */
+  public String logTail(int port) {
     try {
       List<String> lines = Files.readAllLines(logs.get(port), StandardCharsets.ISO_8859_1);
       return String.join("\n", lines.subList(Math.max(0, lines.size() - 40), lines.size()));

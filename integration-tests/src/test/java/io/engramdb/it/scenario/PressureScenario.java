@@ -3,6 +3,7 @@ package io.engramdb.it.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Cluster;
@@ -104,8 +105,10 @@ class PressureScenario {
         awaitPrimary();
         Duration outage = watch.longestOutage();
         outcomes.merge("longest outage in ms", outage.toMillis(), Math::max);
-        assertTrue(
-            outage.compareTo(MAX_OUTAGE) <= 0, "no primary for " + outage + " with " + filled);
+        if (outage.compareTo(MAX_OUTAGE) > 0) {
+          cluster.dataPorts().forEach(port -> System.out.println(cluster.logTail(port) + "\n"));
+          fail("no primary for " + outage + " until " + watch.longestEnd() + " with " + filled);
+        }
       }
       Reply digest = awaitAgreement();
       if (groups != null) {

@@ -4,6 +4,7 @@ import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Cluster;
 import io.engramdb.it.harness.Worker;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 
 /** Measures the longest period in which no node of a shard answers as its primary. */
@@ -14,6 +15,7 @@ final class PrimaryWatch implements AutoCloseable {
   private final Worker probes;
   private long seenNs = System.nanoTime();
   private long longestNs;
+  private Instant longestEnd = Instant.now();
 
   /** Each node has its own probe, so that a paused one does not hide the primary. */
   PrimaryWatch(Cluster cluster) {
@@ -31,12 +33,17 @@ final class PrimaryWatch implements AutoCloseable {
   }
 
   private synchronized void seen() {
+    longestEnd = longestEnd();
     longestNs = longestOutage().toNanos();
     seenNs = System.nanoTime();
   }
 
   synchronized Duration longestOutage() {
     return Duration.ofNanos(Math.max(longestNs, System.nanoTime() - seenNs));
+  }
+
+  synchronized Instant longestEnd() {
+    return System.nanoTime() - seenNs > longestNs ? Instant.now() : longestEnd;
   }
 
   @Override
