@@ -507,6 +507,8 @@ final class SnapshotRun {
     stream.handOver();
     smallKeys.flush();
     while (!images.isEmpty()) {
+      // An image may copy its value before it writes the first block.
+      stopIfCancelled();
       images.removeFirst().say(keys);
     }
     keyedRows.writeLarge();
