@@ -50,7 +50,7 @@ final class SocketEvents extends ChannelInboundHandlerAdapter {
         LOG.info(
             "TLS handshake with {} failed: {}",
             SocketAddresses.remote(context.channel()),
-            String.valueOf(handshake.cause().getMessage()));
+            TlsContexts.causes(handshake.cause()));
         var _ = context.close();
       }
     } else if (event instanceof ChannelInputShutdownEvent

@@ -179,12 +179,17 @@ public final class TlsContexts implements AutoCloseable {
     }
   }
 
-  private static String causes(Throwable failure) {
-    StringBuilder text = new StringBuilder(String.valueOf(failure.getMessage()));
+  static String causes(Throwable failure) {
+    StringBuilder text = new StringBuilder(describe(failure));
     for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
-      text.append("; ").append(cause.getMessage());
+      text.append("; ").append(describe(cause));
     }
     return text.toString();
+  }
+
+  private static String describe(Throwable failure) {
+    String message = failure.getMessage();
+    return message == null ? failure.getClass().getSimpleName() : message;
   }
 
   private SslContext context(TlsSettings settings, PemPair pair, ClientAuth clients)
