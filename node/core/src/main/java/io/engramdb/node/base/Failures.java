@@ -1,8 +1,9 @@
 package io.engramdb.node.base;
 
+import java.nio.file.FileSystemException;
 import java.util.concurrent.CompletionException;
 
-/** Unwraps the failures of futures. */
+/** Unwraps and describes failures. */
 public final class Failures {
   private Failures() {}
 
@@ -17,5 +18,12 @@ public final class Failures {
   public static RuntimeException causeOf(Throwable failure) {
     Throwable cause = unwrap(failure);
     return cause instanceof RuntimeException runtime ? runtime : new IllegalStateException(cause);
+  }
+
+  /** Describes a failure for the operator, also if it has no message. */
+  public static String reason(Throwable failure) {
+    // The message of a file system error is often only a path.
+    String message = failure.getMessage();
+    return message == null || failure instanceof FileSystemException ? failure.toString() : message;
   }
 }

@@ -1,5 +1,6 @@
 package io.engramdb.node.net;
 
+import io.engramdb.node.base.Failures;
 import io.engramdb.txlog.wire.PemPair;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
@@ -180,16 +181,11 @@ public final class TlsContexts implements AutoCloseable {
   }
 
   static String causes(Throwable failure) {
-    StringBuilder text = new StringBuilder(describe(failure));
+    StringBuilder text = new StringBuilder(Failures.reason(failure));
     for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
-      text.append("; ").append(describe(cause));
+      text.append("; ").append(Failures.reason(cause));
     }
     return text.toString();
-  }
-
-  private static String describe(Throwable failure) {
-    String message = failure.getMessage();
-    return message == null ? failure.getClass().getSimpleName() : message;
   }
 
   private SslContext context(TlsSettings settings, PemPair pair, ClientAuth clients)

@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.base.Failures;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.HostStatus;
@@ -48,7 +49,7 @@ final class HostedMember implements MemberExit {
 
   /** Fails the member instead of starting it. */
   void refuse(IOException cause) {
-    end(HostStatus.State.FAILED, ProcessEnd.reason(cause));
+    end(HostStatus.State.FAILED, Failures.reason(cause));
     closed = true;
   }
 
@@ -133,7 +134,7 @@ final class HostedMember implements MemberExit {
 
   private void fail(String event, Throwable cause) {
     if (!hasEnded()) {
-      String reason = ProcessEnd.reason(cause);
+      String reason = Failures.reason(cause);
       LOG.error("{}: {}", event, reason, cause instanceof RuntimeException ? cause : null);
       end(HostStatus.State.FAILED, reason);
     }

@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.base.Failures;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.HostFile;
 import io.engramdb.node.config.HostStatus;
@@ -110,7 +111,7 @@ final class MemberHost {
       LOG.info("Starting {}", memberFile);
     } catch (IOException e) {
       member.refuse(e);
-      problems.add("Cannot take the start request: " + ProcessEnd.reason(e));
+      problems.add("Cannot take the start request: " + Failures.reason(e));
     }
   }
 
@@ -119,7 +120,7 @@ final class MemberHost {
     try {
       HostFile.takeStartRequest(memberFile);
     } catch (IOException e) {
-      problems.add("Cannot discard the start request: " + ProcessEnd.reason(e));
+      problems.add("Cannot discard the start request: " + Failures.reason(e));
     }
   }
 
@@ -134,7 +135,7 @@ final class MemberHost {
         written = status;
       }
     } catch (IOException e) {
-      problems.add("Cannot write the status: " + ProcessEnd.reason(e));
+      problems.add("Cannot write the status: " + Failures.reason(e));
     }
   }
 

@@ -1,9 +1,9 @@
 package io.engramdb.node.server;
 
 import ch.qos.logback.classic.LoggerContext;
+import io.engramdb.node.base.Failures;
 import io.engramdb.node.rehearsal.ScratchThreads;
 import io.engramdb.txlog.api.MemberRefusedException;
-import java.nio.file.FileSystemException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,15 +64,8 @@ public final class ProcessEnd {
 
   /** Says why a server can't start, and ends the process; does not return. */
   static void notStarted(Exception refused) {
-    LOG.error("Can't start: {}", reason(refused));
+    LOG.error("Can't start: {}", Failures.reason(refused));
     halt(NOT_STARTED);
-  }
-
-  /** Describes a failure for the operator. */
-  static String reason(Throwable failure) {
-    // What a file system refuses often has nothing but a path as its message.
-    String message = failure.getMessage();
-    return message == null || failure instanceof FileSystemException ? failure.toString() : message;
   }
 
   /** The log can't go on; does not return. */

@@ -1,6 +1,7 @@
 package io.engramdb.node.region.link;
 
 import io.engramdb.node.base.Endpoint;
+import io.engramdb.node.base.Failures;
 import io.engramdb.node.changes.LogReader;
 import io.engramdb.node.checkpoint.BackgroundReservation;
 import io.engramdb.node.extension.ServerFeature;
@@ -207,7 +208,7 @@ final class Link {
     if (end.isDone()) {
       return;
     }
-    String message = failure.getMessage() == null ? failure.toString() : failure.getMessage();
+    String message = Failures.reason(failure);
     String cause =
         state == LinkState.LOST
             ? "its logs and archive no longer have what this region lacks" + detail(message)
