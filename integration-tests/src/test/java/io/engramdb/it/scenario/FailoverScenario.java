@@ -7,6 +7,7 @@ import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Cluster;
 import io.engramdb.it.harness.FollowingClient;
 import io.engramdb.it.harness.FollowingClient.Outcome;
+import io.engramdb.it.harness.NodeProcess;
 import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Settings;
@@ -17,12 +18,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * How long writes stop when the primary dies and when it hands over.
+ * How long writes stop when the primary dies, when it stops responding and when it hands over.
  *
  * <p>The figures are printed and kept in target/; what is asserted is that the cluster goes on by
  * itself and that the last acknowledged write is there. The bound on time only catches a cluster
@@ -43,21 +45,10 @@ class FailoverScenario {
     try {
       for (int i = 0; i < Settings.size("failovers", 3); i++) {
         int primary = cluster.awaitWritable();
-        String value = "before-" + i;
-        try (RespClient client = cluster.connect(primary)) {
-          client.call("SET", "failover:before", value).orFail();
-        }
-        long killedNs = System.nanoTime();
-        cluster.process(primary).kill();
-        List<Integer> others = cluster.othersThan(primary);
-        int successor = firstToAcknowledge(cluster, others, "failover:after-" + i);
-        table.add("kill -9 of the primary", elapsedMs(killedNs));
-        assertNotEquals(primary, successor);
-        try (RespClient client = cluster.connect(successor)) {
-          assertTrue(value.equals(client.call("GET", "failover:before").text()), "lost " + value);
-        }
+        table.add(
+            "kill -9 of the primary", failoverMs(cluster, primary, NodeProcess::kill, "kill-" + i));
         if (i == 0) {
-          awaitFailedNodes(cluster, others, List.of(primary));
+          awaitFailedNodes(cluster, cluster.othersThan(primary), List.of(primary));
         }
         cluster.up();
         cluster.awaitHealthy();
@@ -66,6 +57,45 @@ class FailoverScenario {
     } finally {
       table.publish();
     }
+  }
+
+  /** A stopped process keeps its connections open, so only its silence reveals the failure. */
+  @Test
+  void writesGoOnWhenThePrimaryStopsResponding(Cluster cluster) throws IOException {
+    GapTable table = new GapTable("silent-primary");
+    try {
+      for (int i = 0; i < Settings.size("failovers", 3); i++) {
+        int primary = cluster.awaitWritable();
+        try {
+          table.add(
+              "SIGSTOP of the primary",
+              failoverMs(cluster, primary, NodeProcess::pause, "stop-" + i));
+        } finally {
+          cluster.process(primary).resume();
+        }
+        cluster.awaitHealthy();
+      }
+    } finally {
+      table.publish();
+    }
+  }
+
+  /** Returns the time from the fault to the next write, and checks the last write before it. */
+  private static long failoverMs(
+      Cluster cluster, int primary, Consumer<NodeProcess> fault, String value) throws IOException {
+    try (RespClient client = cluster.connect(primary)) {
+      client.call("SET", "failover:before", value).orFail();
+    }
+    long faultNs = System.nanoTime();
+    fault.accept(cluster.process(primary));
+    int successor =
+        firstToAcknowledge(cluster, cluster.othersThan(primary), "failover:after-" + value);
+    long gapMs = elapsedMs(faultNs);
+    assertNotEquals(primary, successor);
+    try (RespClient client = cluster.connect(successor)) {
+      assertTrue(value.equals(client.call("GET", "failover:before").text()), "lost " + value);
+    }
+    return gapMs;
   }
 
   /**
