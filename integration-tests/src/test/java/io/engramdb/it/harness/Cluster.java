@@ -352,9 +352,14 @@ public final class Cluster implements AutoCloseable {
 
   /** The last lines of a node's log. */
   public String logTail(int port) {
+    return logTail(port, 40);
+  }
+
+  /** Returns at most that many lines from the end of a node's log. */
+  public String logTail(int port, int count) {
     try {
       List<String> lines = Files.readAllLines(logs.get(port), StandardCharsets.ISO_8859_1);
-      return String.join("\n", lines.subList(Math.max(0, lines.size() - 40), lines.size()));
+      return String.join("\n", lines.subList(Math.max(0, lines.size() - count), lines.size()));
     } catch (IOException e) {
       return e.toString();
     }

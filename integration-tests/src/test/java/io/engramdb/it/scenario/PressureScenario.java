@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("long")
 class PressureScenario {
+  private static final int OUTAGE_LOG_LINES = 2000;
   private static final int LIMIT_MB = Settings.size("pressureLimitMb", 0);
   private static final int HEAP_MB =
       LIMIT_MB == 0 ? Settings.size("pressureHeapMb", 256) : MemoryGroups.heapMb(LIMIT_MB);
@@ -106,7 +107,9 @@ class PressureScenario {
         Duration outage = watch.longestOutage();
         outcomes.merge("longest outage in ms", outage.toMillis(), Math::max);
         if (outage.compareTo(MAX_OUTAGE) > 0) {
-          cluster.dataPorts().forEach(port -> System.out.println(cluster.logTail(port) + "\n"));
+          cluster
+              .dataPorts()
+              .forEach(port -> System.out.println(cluster.logTail(port, OUTAGE_LOG_LINES) + "\n"));
           fail("no primary for " + outage + " until " + watch.longestEnd() + " with " + filled);
         }
       }
