@@ -39,6 +39,8 @@ final class NodeCheck {
       return elements > 0;
     } catch (PackedException e) {
       return false;
+    } finally {
+      cursor.release();
     }
   }
 
@@ -56,6 +58,8 @@ final class NodeCheck {
       return !cursor.next();
     } catch (PackedException e) {
       return false;
+    } finally {
+      cursor.release();
     }
   }
 

@@ -49,6 +49,8 @@ public final class RdbDigest implements RdbVisitor {
   /** In place of a consumer's name; a real one of these bytes is as unlikely as a collision. */
   private static final byte[] NOBODY = "\0pending at nobody\0".getBytes(StandardCharsets.US_ASCII);
 
+  private static final byte[] NO_NAME = {};
+
   /** Sum over all keys. */
   private long sumLow;
 
@@ -70,8 +72,8 @@ public final class RdbDigest implements RdbVisitor {
 
   private long elementsHigh;
   private boolean unordered;
-  private byte[] groupName = new byte[0];
-  private byte[] consumerName = new byte[0];
+  private byte[] groupName = NO_NAME;
+  private byte[] consumerName = NO_NAME;
 
   /** Keys seen. */
   public long keys() {
@@ -472,6 +474,8 @@ public final class RdbDigest implements RdbVisitor {
 
   @Override
   public void endKey() throws IOException {
+    groupName = NO_NAME;
+    consumerName = NO_NAME;
     if (unordered) {
       h1 = key1;
       h2 = key2;

@@ -44,7 +44,6 @@ final class StreamReader {
   // Of the node at hand.
   private long nodeMs;
   private long nodeSequence;
-  private byte[][] masterFields = new byte[0][];
   private int deletedSeen;
 
   StreamReader(RdbInput input, ValueReader values, RdbLimits limits) {
@@ -200,7 +199,7 @@ final class StreamReader {
     int deleted = smallNumber("the count of deleted entries");
     int shared = smallNumber("the count of fields");
     input.memory().use(Buffer.SHARED_FIELDS, shared * WORD_BYTES);
-    masterFields = new byte[shared][];
+    byte[][] masterFields = new byte[shared][];
     for (int i = 0; i < masterFields.length; i++) {
       element();
       masterFields[i] = cursor.bytes();
@@ -211,7 +210,7 @@ final class StreamReader {
     deletedSeen = 0;
     long all = (long) live + deleted;
     for (long i = 0; i < all; i++) {
-      entry(visitor);
+      entry(masterFields, visitor);
     }
     if (deletedSeen != deleted) {
       throw malformed(
@@ -222,7 +221,8 @@ final class StreamReader {
     }
   }
 
-  private void entry(RdbVisitor visitor) throws IOException, PackedException {
+  private void entry(byte[][] masterFields, RdbVisitor visitor)
+      throws IOException, PackedException {
     long flags = number();
     if ((flags & ~(DELETED | SAME_FIELDS)) != 0) {
       throw malformed("an entry of a stream has undefined flags");

@@ -283,6 +283,7 @@ final class StreamWriter {
     if (version >= RdbVersion.REDIS_8_6) {
       writeProducers();
     }
+    producers = NO_PRODUCERS;
   }
 
   private void writeProducers() throws IOException {

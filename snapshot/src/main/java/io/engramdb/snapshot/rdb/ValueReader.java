@@ -29,6 +29,7 @@ final class ValueReader {
   private final ZiplistCursor ziplist = new ZiplistCursor();
   private final ZipmapCursor zipmap = new ZipmapCursor();
   private final IntsetCursor intset = new IntsetCursor();
+  private PackedCursor lastOpened = listpack;
   private long valueSizeBytes;
   private long untrackedValues;
 
@@ -87,6 +88,7 @@ final class ValueReader {
           packedExpiringHash(type, key, visitor);
       default -> throw unknown(type);
     }
+    lastOpened.release();
     input.releaseBlob();
   }
 
@@ -116,6 +118,9 @@ final class ValueReader {
 
   /** The next string of the file becomes a cursor's blob. */
   <C extends PackedCursor> C open(C cursor) throws IOException {
+    // Otherwise two large blobs would be in memory while the second one is read.
+    lastOpened.release();
+    lastOpened = cursor;
     int size = input.readBlob();
     try {
       cursor.open(input.blob(), size);

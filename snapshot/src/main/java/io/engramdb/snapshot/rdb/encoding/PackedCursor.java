@@ -15,7 +15,9 @@ public abstract class PackedCursor {
   /** Count of a blob whose header leaves it open. */
   static final int COUNT_UNKNOWN = -1;
 
-  byte[] blob = new byte[0];
+  private static final byte[] NO_BLOB = {};
+
+  byte[] blob = NO_BLOB;
   int lengthBytes;
   int at;
   int seen;
@@ -39,6 +41,11 @@ public abstract class PackedCursor {
     seen = 0;
     entryStart = 0;
     openHeader();
+  }
+
+  /** Drops the reference to the blob. Only {@link #open} may follow. */
+  public final void release() {
+    blob = NO_BLOB;
   }
 
   /** Goes to the next element; false at the end, which is then known to be right. */
