@@ -225,9 +225,7 @@ final class JournalTable {
   }
 
   void edit(Journal journal) {
-    if (walk != null && walk.hasEnded()) {
-      walk = null;
-    } else if (walk != null) {
+    if (walk != null) {
       walk.save(journal);
     }
   }
@@ -305,7 +303,7 @@ final class JournalTable {
     if (affected == 0) {
       return;
     }
-    if (affected == size() && (walk == null || walk.hasEnded())) {
+    if (affected == size() && walk == null) {
       clear();
       return;
     }
@@ -326,7 +324,6 @@ final class JournalTable {
   void clear() {
     if (walk != null) {
       walk.abandon();
-      walk = null;
     }
     dropPaged();
     databases = new ArrayList<>();
@@ -403,5 +400,12 @@ final class JournalTable {
     JournalWalk begun = new JournalWalk(this, ++walkNumber, slots, sink);
     walk = begun;
     return begun;
+  }
+
+  /** Drops an ended walk, whose sink would keep the buffers of its snapshot in the heap. */
+  void walkEnded(JournalWalk ended) {
+    if (ended.equals(walk)) {
+      walk = null;
+    }
   }
 }

@@ -30,10 +30,6 @@ final class JournalWalk implements KeyedState.Walk {
     pagedRows = paged == null ? null : paged.rows(slots);
   }
 
-  boolean hasEnded() {
-    return ended;
-  }
-
   /** Returns true if the walk lacks this journal, whose rows the caller must then {@link #add}. */
   boolean claim(Journal journal) {
     if (ended || journal.savedByWalk == number || !slots.contains(journal.slot)) {
@@ -85,6 +81,7 @@ final class JournalWalk implements KeyedState.Walk {
   @Override
   public void abandon() {
     ended = true;
+    table.walkEnded(this);
     if (pagedRows != null) {
       pagedRows.close();
     }

@@ -13,10 +13,12 @@ import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.journal.RegionJournal.Applied;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -297,6 +299,24 @@ class JournalTest {
     assertEquals("" + (1_000_000 + 2 * RegionPair.SLICE), a.run("GET k"));
     assertEquals(List.of(), RegionShard.stateOf(a.replica).saveRows());
     assertEquals("+OK", a.run("FLUSHALL"));
+  }
+
+  /** The sink refers to its snapshot, whose buffers the memory budget no longer counts. */
+  @Test
+  void anEndedWalkReleasesItsSink() {
+    assertCollected(sinkAfter(walk -> assertTrue(walk.step(100))));
+    assertCollected(sinkAfter(KeyedState.Walk::abandon));
+  }
+
+  private WeakReference<?> sinkAfter(Consumer<KeyedState.Walk> end) {
+    KeyedState.RowSink sink = Data.collecting(new ArrayList<>());
+    end.accept(RegionShard.stateOf(a.primary.keyspaces()).beginWalk(null, sink));
+    return new WeakReference<>(sink);
+  }
+
+  private static void assertCollected(WeakReference<?> reference) {
+    System.gc();
+    assertTrue(reference.refersTo(null), "still reachable");
   }
 
   @Test
