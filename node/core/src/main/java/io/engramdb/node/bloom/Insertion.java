@@ -79,6 +79,7 @@ final class Insertion {
   private void begin(Shape first, FilterMemory memory) {
     List<Shape> shapes = successors(first, 1, args.count() - firstItem - first.capacity());
     shapes.addFirst(first);
+    Sketches.reserveCreation(context, args);
     memory.request(context, null, shapes);
     value.appendEmpty(first);
   }

@@ -458,6 +458,8 @@ public final class AclCommands implements CommandFamily {
   /** {@code ACL USERS}; reply: array of names. */
   private void names(ExecutionContext context, Args args, ReplyWriter reply) {
     List<User> all = List.copyOf(users.all());
+    // Each name is encoded before it is copied into the reply.
+    context.memory().reserve(all.stream().mapToLong(user -> user.name().length()).max().orElse(0));
     reply.array(all.size());
     all.forEach(user -> bulk(reply, user.name()));
   }

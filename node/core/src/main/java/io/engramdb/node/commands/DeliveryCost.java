@@ -87,6 +87,11 @@ final class DeliveryCost implements StreamVisitor {
     }
   }
 
+  /** Adds a consumer that the command may create, and the effect of that. */
+  void newConsumer(long nameBytes) {
+    memory.reserve(2 * nameBytes);
+  }
+
   /** Checks the sum, and releases it for the allocations that it stood for. */
   void finish() {
     memory.grow(newPending * PENDING_BYTES + newIndexed * INDEX_BYTES);

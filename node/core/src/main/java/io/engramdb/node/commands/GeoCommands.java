@@ -333,6 +333,8 @@ final class GeoCommands implements CommandFamily {
     }
     SortedSetValue result = sum.toSortedSet(limits);
     cx.memory().keep(result.sizeBytes());
+    // The effect holds the members once more.
+    cx.memory().require(found.stream().mapToLong(one -> one.member.length).sum());
     RegionReports.storing(cx, result.sizeBytes());
     int word = query.storeWord;
     Entry present = Typed.find(cx, args, word);

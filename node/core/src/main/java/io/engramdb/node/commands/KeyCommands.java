@@ -57,6 +57,7 @@ import io.engramdb.node.command.StateCommands;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.LinkedValue;
+import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import java.util.List;
@@ -448,9 +449,9 @@ final class KeyCommands implements CommandFamily {
     cx.db()
         .forEach(
             entry -> {
-              byte[] key = entry.key();
-              if (pattern.matches(key)) {
-                reply.bulk(key);
+              ByteRange key = entry.keyRange();
+              if (pattern.matches(key.array(), key.offset(), key.length())) {
+                reply.bulk(key.array(), key.offset(), key.length());
                 count[0]++;
               }
             });
@@ -472,7 +473,8 @@ final class KeyCommands implements CommandFamily {
     if (entry == null) {
       reply.nil();
     } else {
-      reply.bulk(entry.key());
+      ByteRange key = entry.keyRange();
+      reply.bulk(key.array(), key.offset(), key.length());
     }
   }
 

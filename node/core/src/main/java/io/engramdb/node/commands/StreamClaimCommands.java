@@ -227,6 +227,7 @@ final class StreamClaimCommands implements CommandFamily {
     options.parse(args, behind);
     if (!cx.replaying()) {
       DeliveryCost cost = new DeliveryCost(cx.memory());
+      cost.newConsumer(nameBytes(args));
       for (int i = 5; i < behind; i++) {
         cost.claimed(
             (StreamValue) entry.value(),
@@ -309,6 +310,7 @@ final class StreamClaimCommands implements CommandFamily {
         StreamId start) {
       StreamValue stream = (StreamValue) entry.value();
       DeliveryCost cost = new DeliveryCost(cx.memory());
+      cost.newConsumer(nameBytes(args));
       List<PendingEntry> taken = new ArrayList<>();
       List<PendingEntry> gone = new ArrayList<>();
       long attempts = count * ATTEMPTS_PER_ENTRY;

@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
 import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
@@ -56,6 +57,14 @@ public final class Sketches {
 
   public static byte[] ascii(String text) {
     return text.getBytes(US_ASCII);
+  }
+
+  /**
+   * Reserves what creating a filter takes besides the filter: the request's effect, and the key in
+   * the database, in the words of the creation and in their effect.
+   */
+  public static void reserveCreation(ExecutionContext context, Args args) {
+    context.memory().reserve(args.sizeBytes() + 3 * HeapCost.ofArray(args.length(1)));
   }
 
   /** Logs a command, whose name is the first word. */

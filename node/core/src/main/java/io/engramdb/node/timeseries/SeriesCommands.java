@@ -20,6 +20,7 @@ import static io.engramdb.node.command.Traits.CHANGES;
 import static io.engramdb.node.command.Traits.READS;
 import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -146,6 +147,8 @@ record SeriesCommands(ValueLimits limits) implements CommandFamily {
     Entry entry = existing(context, args, 1);
     Series series = Series.of(entry.value());
     Labels labels = options.hasLabels() ? options.labels(args) : series.labels;
+    // The labels are also copied out of the request, and into the log.
+    context.memory().reserve(2 * HeapCost.ofArray(args.sizeBytes()));
     context.memory().grow(Creation.bytesOf(labels));
     context.db().edit(entry);
     series.trimExactly();

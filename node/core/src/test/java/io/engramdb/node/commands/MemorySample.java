@@ -32,9 +32,11 @@ import org.jspecify.annotations.NullMarked;
  * @param error the start of the expected error, after {@code =>}; empty if the command succeeds
  * @param garbageBytes after {@code | garbage}, in KB: small objects that the command drops at once
  *     when it runs with many elements. They count as allocated, but need no reservation.
+ * @param dropsCopies whether the line ends in {@code | drops copies}: the command drops one copy of
+ *     a large element before it makes the next, and so allocates more than it holds at once
  */
 @NullMarked
-record MemorySample(String template, String error, long garbageBytes) {
+record MemorySample(String template, String error, long garbageBytes, boolean dropsCopies) {
   private static final String STREAM = "[ XADD key #-1 f e# ; ] XGROUP CREATE key g 0";
   private static final String JSON_ELEMENT = "{\"n\":#,\"b\":true,\"s\":\"$v\",\"a\":[1,2,3]}";
 
@@ -57,7 +59,7 @@ record MemorySample(String template, String error, long garbageBytes) {
 
   private static final String FILE = "memory/samples.txt";
   private static final Pattern LINE =
-      Pattern.compile("(.*?)(?: => (\\S+))?(?: \\| garbage (\\d+))?");
+      Pattern.compile("(.*?)(?: => (\\S+))?(?: \\| garbage (\\d+))?( \\| drops copies)?");
   private static final Pattern SCALED = Pattern.compile("[@\\[$]| e[12]");
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$[a-z]");
 
@@ -183,6 +185,7 @@ record MemorySample(String template, String error, long garbageBytes) {
     return new MemorySample(
         parts.group(1),
         Objects.requireNonNullElse(parts.group(2), ""),
-        Long.parseLong(Objects.requireNonNullElse(parts.group(3), "0")) << 10);
+        Long.parseLong(Objects.requireNonNullElse(parts.group(3), "0")) << 10,
+        parts.group(4) != null);
   }
 }

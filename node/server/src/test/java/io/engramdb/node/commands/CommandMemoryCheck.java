@@ -219,8 +219,11 @@ final class CommandMemoryCheck implements AutoCloseable {
     }
 
     private void checkEnoughRequested(Measurement measured, String variant) {
-      long garbageBytes = scale.equals(Scale.MANY_ELEMENTS) ? sample.garbageBytes() : 0;
-      if (measured.allocated() > FACTOR * measured.requested() + garbageBytes + SLACK_BYTES) {
+      boolean many = scale.equals(Scale.MANY_ELEMENTS);
+      long garbageBytes = many ? sample.garbageBytes() : 0;
+      // A single uncounted copy of the largest value is more than the heap's reserve.
+      int factor = many || sample.dropsCopies() ? FACTOR : 1;
+      if (measured.allocated() > factor * measured.requested() + garbageBytes + SLACK_BYTES) {
         fault(variant, "requests too little", measured);
       }
     }

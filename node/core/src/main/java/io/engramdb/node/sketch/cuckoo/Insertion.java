@@ -33,6 +33,9 @@ record Insertion(ExecutionContext context, Args args, Creation options, boolean 
   byte[] run(int maxTables) {
     Args operation = options.report(context, args, unique);
     Entry entry = CuckooCommands.KEYS.find(context, args);
+    if (entry == null) {
+      Sketches.reserveCreation(context, args);
+    }
     CuckooValue value =
         entry == null ? options.allocate(context) : CuckooCommands.KEYS.cast(entry.value());
     if (entry != null && value.tables().size() >= maxTables && !context.isReplicated()) {
