@@ -29,6 +29,12 @@ final class SnapshotMemory {
   private final AtomicLong indexBytes = new AtomicLong();
   private long scratchBytes;
 
+  /**
+   * Verification holds a very large stream entry twice. The stream's size includes the second copy,
+   * but only as long as the entry is stored.
+   */
+  private long secondCopyBytes;
+
   SnapshotMemory(CommandMemory memory) {
     this.memory = memory;
     releasedAtStart = releasedBytes();
@@ -54,6 +60,9 @@ final class SnapshotMemory {
     indexBytes.addAndGet(index);
     long largestElement = Math.min(value.sizeBytes(), memory.budget().valueLimitBytes());
     scratchBytes = Math.max(scratchBytes, largestElement - index);
+    if (value instanceof StreamValue stream) {
+      secondCopyBytes = Math.max(secondCopyBytes, stream.largestOversizedBlockBytes());
+    }
   }
 
   /** An image has copied its value, because a command changes it. */
@@ -67,9 +76,10 @@ final class SnapshotMemory {
     indexBytes.set(0);
   }
 
-  /** The copy of one element that writing the images and verifying the file need at a time. */
+  /** The copies of one element that writing the images and verifying the file need at a time. */
   long scratchBytes() {
-    return scratchBytes;
+    long uncountedBytes = releasedBytes() - releasedAtStart - imagedBytes.get();
+    return scratchBytes + Math.clamp(uncountedBytes, 0, secondCopyBytes);
   }
 
   /** The size of the values whose images are not written yet. */

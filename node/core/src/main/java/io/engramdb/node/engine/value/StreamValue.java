@@ -887,6 +887,15 @@ public final class StreamValue extends Value {
     return bytes > ORDINARY_BLOCK_BYTES ? 2 * bytes : bytes;
   }
 
+  /** The size of the largest block that counts twice, or 0 if there is none. O(blocks). */
+  public long largestOversizedBlockBytes() {
+    long largest = 0;
+    for (StreamBlock block : blocks) {
+      largest = Math.max(largest, block.formatBytes());
+    }
+    return largest > ORDINARY_BLOCK_BYTES ? largest : 0;
+  }
+
   /** The groups have that many pending entries more, or fewer if it is negative. */
   void pendingAdded(long entries) {
     pendingCount += entries;

@@ -1,0 +1,48 @@
+package io.engramdb.node.checkpoint;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.engramdb.node.base.CommandMemory;
+import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.base.MemoryBudget.Use;
+import io.engramdb.node.engine.value.ByteRange;
+import io.engramdb.node.engine.value.StreamFields;
+import io.engramdb.node.engine.value.StreamId;
+import io.engramdb.node.engine.value.StreamValue;
+import io.engramdb.node.engine.value.ValueLimits;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SnapshotMemoryTest {
+  private final MemoryBudget budget = new MemoryBudget(60 << 20);
+
+  private record OneField(int valueBytes) implements StreamFields {
+    @Override
+    public int pairs() {
+      return 1;
+    }
+
+    @Override
+    public ByteRange word(int index) {
+      return ByteRange.of(new byte[index == 0 ? 1 : valueBytes]);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 10, 20", "10, 1, 10"})
+  void verificationKeepsItsMemoryWhenTheStreamIsDeleted(int entries, int entryMb, int neededMb) {
+    StreamValue stream = new StreamValue();
+    for (int i = 1; i <= entries; i++) {
+      stream.append(new StreamId(i, 0), new OneField(entryMb << 20), new ValueLimits());
+    }
+    budget.charge(Use.DATA, stream.sizeBytes());
+    SnapshotMemory held = new SnapshotMemory(new CommandMemory(budget));
+    held.imageTaken(stream);
+    held.imagesReleased();
+    assertEquals(10, held.scratchBytes() >> 20);
+
+    budget.charge(Use.DATA, -stream.sizeBytes());
+
+    assertEquals(neededMb, held.scratchBytes() >> 20);
+  }
+}
