@@ -59,6 +59,7 @@ final class CommandWalk {
       cluster migration status all; cluster flushslot 1; config get *; config resetstat
       config set notify-keyspace-events Egx; config set maxmemory-policy volatile-ttl
       ft.config set default_dialect 2; engram admin; engram archive; engram config; engram members
+      engram status
       latency doctor; latency graph command; latency histogram; latency history command
       latency latest; latency reset; module list; pfdebug encoding k; pfselftest
       hotkeys start metrics 1 cpu; hotkeys get; hotkeys stop; hotkeys reset
