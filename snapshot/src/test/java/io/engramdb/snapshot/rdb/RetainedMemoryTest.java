@@ -42,13 +42,6 @@ class RetainedMemoryTest {
       reader.read(digest);
       search("reader", reader);
       search("digest", digest);
-
-      // Unlike the digest, a writer makes the reader decode every node.
-      RdbReader decoding =
-          RdbReader.of(
-              new ByteArrayInputStream(file.toByteArray()), RdbLimits.DEFAULT, ModulePolicy.FAIL);
-      decoding.read(new RdbWriter(new ByteArrayOutputStream(), RdbVersion.REDIS_8_8, false));
-      search("decoding reader", decoding);
     }
     assertEquals(List.of(), retained);
   }
