@@ -46,6 +46,24 @@ class RetainedMemoryTest {
     assertEquals(List.of(), retained);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void nodeCheckReleasesAcceptedAndRejectedNodes(boolean asList) throws Exception {
+    // A listpack of the single number 7 is a valid node of a list, but not of a stream.
+    byte[] listpack = {9, 0, 0, 0, 1, 0, 7, 1, (byte) 0xff};
+    byte[] buffer = Arrays.copyOf(listpack, LARGE_BYTES);
+    NodeCheck check = new NodeCheck();
+
+    boolean accepted =
+        asList
+            ? check.acceptsListNode(buffer, listpack.length)
+            : check.acceptsStreamNode(StreamId.ZERO, buffer, listpack.length);
+
+    assertEquals(asList, accepted);
+    search("check", check);
+    assertEquals(List.of(), retained);
+  }
+
   private static void write(String type, byte[] large, RdbVisitor to) throws IOException {
     RdbKey key = new RdbKey(0, SMALL, RdbKey.NO_EXPIRY);
     switch (type) {
