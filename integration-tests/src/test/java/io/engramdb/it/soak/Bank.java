@@ -162,7 +162,10 @@ final class Bank implements SideLoad {
     Reply reply = client.call("MULTI");
     if (!reply.isError()) {
       for (String command : commands) {
-        client.call(command.split(" ", -1));
+        Reply queued = client.call(command.split(" ", -1));
+        if (queued.isError() && queued.text().startsWith("CROSSSLOT")) {
+          throw new AssertionError("a client of the bank got " + queued + " for " + command);
+        }
       }
       reply = client.call("EXEC");
     }

@@ -69,7 +69,7 @@ final class Dispatcher {
   }
 
   boolean hasCrossedShards() {
-    return mirror.crossedShards;
+    return mirror.crossedShards && endpoint.spans.isAvailable();
   }
 
   boolean hasUnsent() {

@@ -37,6 +37,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   private final Dispatcher dispatcher;
   private final EndpointMemory.Share memory;
   private final MemoryQueues queues;
+  private final SpanWait spanWait;
 
   private @Nullable Operation barrier;
 
@@ -71,6 +72,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     order = new ReplyOrder(connection, endpoint.pages(), this::fits);
     memory = endpoint.memory.open(connection, this::dropReplies, this::disconnect);
     queues = endpoint.memory.queues;
+    spanWait = new SpanWait(endpoint, planner);
     dispatcher = new Dispatcher(endpoint, this, connection, mirror, planner, order);
   }
 
@@ -98,6 +100,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     return (barrier == null || barrier.complete)
         && !dispatcher.hasUnsent()
         && !slowReader
+        && !spanWait.isWaiting()
         && order.requestBytes() < endpoint.memory.windowBytes();
   }
 
@@ -117,14 +120,17 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     }
     long bytes = Operation.bytesOf(args);
     Operation operation = new Operation(spec, endpoint.policyOf(spec, args), args);
-    Verdict verdict = admit(operation, bytes);
+    Verdict span = spanWait.ask(operation);
+    Verdict verdict = span == Verdict.PROCEED ? admit(operation, bytes) : span;
     held = verdict == Verdict.WAIT;
     if (held) {
       return false;
     }
     stopWaitingToStart();
     if (verdict == Verdict.REFUSE) {
-      skipped(CommandError.DOES_NOT_FIT);
+      skipped(span == Verdict.REFUSE ? CommandError.LOADING : CommandError.DOES_NOT_FIT);
+      // A transaction behind it in the pipeline must not run without its watches.
+      finishing |= span == Verdict.REFUSE && operation.policy == Policy.WATCH;
       return true;
     }
     operation.costBytes += bytes;
@@ -343,12 +349,16 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     } else if (held && accepts() && !waitsToStart()) {
       held = false;
       connection.resume();
-    } else if (!connected || dispatcher.hasUnsent() || wantedBytes != 0 || waitsToCollect) {
+    } else if (!connected || dispatcher.hasUnsent() || holdsRequest() || waitsToCollect) {
       endpoint.retrySoon(this);
     }
     if (!held && !advanceAgain && !dispatcher.hasUnsent()) {
       dispatcher.drained();
     }
+  }
+
+  private boolean holdsRequest() {
+    return wantedBytes != 0 || spanWait.isWaiting();
   }
 
   private boolean waitsToStart() {
@@ -501,7 +511,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
 
   @Override
   public boolean exemptFromTimeout() {
-    boolean awaitsServer = (order.head() != null || wantedBytes != 0) && !slowReader;
+    boolean awaitsServer = (order.head() != null || holdsRequest()) && !slowReader;
     return !closed && (awaitsServer || mirror.awaitsMessages());
   }
 

@@ -8,7 +8,6 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ReplyPages;
 import io.engramdb.node.command.Routing.Policy;
-import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.net.LinkDialer;
 import io.engramdb.node.net.SessionFactory;
 import io.engramdb.node.security.AclCheck;
@@ -47,13 +46,13 @@ public final class EndpointService implements SessionFactory {
   final Primaries primaries;
   final ScriptTexts scripts;
   final EndpointMemory memory;
+  final SpanSupport spans;
 
   private final RelayHost.Parts parts;
   private final CommandExecutor executor;
   private final AclCheck acl;
   private final boolean clusterMode;
   private final LongSupplier timeoutMs;
-  private final BooleanSupplier atomicMultiKey;
   private final Predicate<Args> configuresAllShards;
   private final Set<EndpointClient> clients = new LinkedHashSet<>();
   private final Set<EndpointClient> retrying = new LinkedHashSet<>();
@@ -77,8 +76,8 @@ public final class EndpointService implements SessionFactory {
       boolean clusterMode,
       LongSupplier timeoutMs,
       BooleanSupplier atomicMultiKey) {
-    this.atomicMultiKey = atomicMultiKey;
     parts = host.parts;
+    spans = new SpanSupport(this, parts.shard(), atomicMultiKey);
     this.clusterMode = clusterMode;
     this.timeoutMs = timeoutMs;
     this.configuresAllShards = configuresAllShards;
@@ -95,6 +94,9 @@ public final class EndpointService implements SessionFactory {
 
   @Override
   public RequestHandler open(Connection connection, String address, String localAddress) {
+    if (routes.all.isEmpty()) {
+      refreshRoutes();
+    }
     ClientState state = new ClientState(nextId++, address, localAddress, 0);
     state.authenticated = parts.users().isOpen();
     EndpointClient client = new EndpointClient(this, connection, state);
@@ -173,17 +175,6 @@ public final class EndpointService implements SessionFactory {
 
   long timeoutMs() {
     return timeoutMs.getAsLong();
-  }
-
-  /** Whether there are several shards, and a request may span them. */
-  boolean crossesShards() {
-    SpanningPort port = parts.shard().limits().spanning;
-    return routes.all.size() > 1 && port != null && port.isAvailable();
-  }
-
-  /** Whether MGET, MSET and their kin run as transactions instead of being split. */
-  boolean hasAtomicMultiKey() {
-    return atomicMultiKey.getAsBoolean() && crossesShards();
   }
 
   boolean clusterMode() {

@@ -65,7 +65,7 @@ final class Planner {
                 && !endpoint.routes().unsharded
                 && endpoint.scripts.isNew(spec, operation.args));
     operation.ordered = operation.barrier || spec.keys().isEmpty() || !spec.usesData();
-    if (!spec.hasOneSlot() && endpoint.crossesShards()) {
+    if (!spec.hasOneSlot() && endpoint.spans.mayCrossShards()) {
       List<RequestKeys.Use> keys = RequestKeys.of(spec, operation.args, operation.database);
       if (RequestKeys.spanSlots(keys)
           || (!keys.isEmpty()
@@ -139,14 +139,18 @@ final class Planner {
       operation.sendTo(Request.BY_KEYS);
     } else if (!KeyGroups.of(spec, operation.args).isComplete()) {
       throw CommandError.arity(spec.fullName());
-    } else {
+    } else if (!endpoint.spans.keepsMultiKeyWhole()) {
       operation.plan = bySlot(spec);
-      if (endpoint.hasAtomicMultiKey()) {
-        operation.plan = new AtomicPlan(Request.firstSlotOf(spec, operation.args), bySlot(spec));
-        operation.spans = true;
-        operation.barrier = true;
-      }
       operation.costBytes += splitBytes(operation);
+    } else if (endpoint.spans.mayCrossShards()) {
+      operation.plan = new AtomicPlan(Request.firstSlotOf(spec, operation.args), bySlot(spec));
+      operation.spans = true;
+      operation.barrier = true;
+      operation.costBytes += splitBytes(operation);
+    } else {
+      // A plan would split the command if a second shard joined before it has run.
+      operation.sendTo(Request.BY_KEYS);
+      operation.ordered = true;
     }
   }
 
@@ -181,15 +185,9 @@ final class Planner {
   }
 
   private void planInTransaction(Operation operation, Transaction open) {
-    boolean queues =
-        operation.spec == null
-            || TransactionState.queues(operation.spec)
-            || operation.policy == Policy.ANYWHERE;
+    boolean queues = queues(operation);
     if (queues) {
-      operation.database =
-          operation.spec == null
-              ? open.database
-              : ClusterDatabases.selectedAfter(operation.spec, operation.args, open.database);
+      operation.database = databaseAfter(operation, open);
       if (endpoint.routes().serving.size() > 1
           && operation.spec != null
           && !operation.spec.has(CommandFlag.NO_MULTI)
@@ -212,23 +210,58 @@ final class Planner {
     }
   }
 
+  private static boolean queues(Operation operation) {
+    return operation.spec == null
+        || TransactionState.queues(operation.spec)
+        || operation.policy == Policy.ANYWHERE;
+  }
+
+  private static int databaseAfter(Operation operation, Transaction open) {
+    return operation.spec == null
+        ? open.database
+        : ClusterDatabases.selectedAfter(operation.spec, operation.args, open.database);
+  }
+
+  private static int slotOf(Operation operation, int database) {
+    return database == 0
+        ? Request.slotOf(operation.spec, operation.args, 0)
+        : DatabaseSlots.of(database);
+  }
+
+  /** Whether the operation needs a control that only transactions across shards have. */
+  boolean needsSpanSupport(Operation operation) {
+    int database = mirror.state.database;
+    if (transaction != null && transaction.isOpen()) {
+      if (!queues(operation)) {
+        return false;
+      }
+      database = databaseAfter(operation, transaction);
+    } else if (operation.policy != Policy.WATCH) {
+      return operation.policy == Policy.WAIT && mirror.crossedShards;
+    }
+    int before = transaction == null ? Request.NO_SLOT : transaction.slot;
+    return before != Request.SEVERAL_SLOTS
+        && Request.combine(before, slotOf(operation, database)) == Request.SEVERAL_SLOTS;
+  }
+
   /** Returns the slot of the transaction with this operation in it. */
   private int commonSlot(Operation operation) {
     int before = transaction == null ? Request.NO_SLOT : transaction.slot;
-    int own =
-        operation.database == 0
-            ? Request.slotOf(operation.spec, operation.args, 0)
-            : DatabaseSlots.of(operation.database);
+    int own = slotOf(operation, operation.database);
     int slot = Request.combine(before, own);
-    if (slot != Request.SEVERAL_SLOTS || endpoint.routes().all.size() <= 1) {
+    if (slot != Request.SEVERAL_SLOTS) {
       return slot;
     }
-    if (endpoint.crossesShards() && before != Request.SEVERAL_SLOTS) {
+    // Also with one shard, because the endpoint may hear of another before EXEC.
+    if (endpoint.spans.isAvailable() && before != Request.SEVERAL_SLOTS) {
       transaction = transaction == null ? new Transaction() : transaction;
       transaction.spans = true;
       return before >= 0
           ? before
           : Request.firstSlotOf(requireNonNull(operation.spec), operation.args);
+    }
+    if (endpoint.routes().unsharded) {
+      return slot;
     }
     boolean crossesDatabases =
         operation.database != 0 || (transaction != null && transaction.usesFurtherDatabase);

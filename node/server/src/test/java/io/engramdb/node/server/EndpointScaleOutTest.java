@@ -3,6 +3,7 @@ package io.engramdb.node.server;
 import static io.engramdb.node.server.Pipelines.check;
 import static io.engramdb.node.server.Pipelines.checkContains;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.net.RespSocket;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,6 +44,9 @@ class EndpointScaleOutTest {
       checkContains(cluster.direct(0), NO_CLUSTER, "'no-cluster' flag");
       RespSocket queued = cluster.endpoint(0);
       check(queued, "MULTI; FLUSHALL", "+OK|+QUEUED|");
+      cluster.await(0, "INFO catalog", "feature_version:" + FeatureVersion.LATEST.number());
+      RespSocket spanning = cluster.endpoint(0);
+      check(spanning, "WATCH a b; MULTI; GET b; GET rank:x", "+OK|+OK|+QUEUED|+QUEUED|");
 
       cluster.start(1, List.of(1), "cluster-enabled yes", "cluster-slots \"\"");
       cluster.await(1, "INFO catalog", "catalog_state:active");
@@ -51,6 +55,7 @@ class EndpointScaleOutTest {
       cluster.move("rank:x", 1);
 
       checkContains(queued, "EXEC", "-EXECABORT");
+      check(spanning, "EXEC", "*2|$1|1|$1|2|");
       check(client, SORT, "*2|$1|Y|$1|X|");
       checkContains(client, TWO_SLOTS, "do not hash to the same slot");
       checkContains(client, NO_CLUSTER, "'no-cluster' flag");
