@@ -1,17 +1,21 @@
 package io.engramdb.it.runner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.it.harness.Command;
 import io.engramdb.it.harness.Settings;
+import io.engramdb.testing.TestWorker;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code engram test} selects in this repository. */
 class TestSelectionTest {
@@ -41,14 +45,25 @@ class TestSelectionTest {
     assertEquals(parts, python("main.py", "--print-long-parts", name).orFail().out().strip());
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"MigrateTset", "docs", "--long=none", "--changed=no-commit", "--jobs=0"})
-  void aWrongArgumentIsRefusedBeforeTheBuild(String argument) {
-    Command.Result result = python("main.py", "--print-long-parts", argument);
-    assertEquals(64, result.exitCode(), result::toString);
+  @Test
+  void theMethodsOfAParameterizedClassAreListed(@TempDir Path directory) throws Exception {
+    Class<?> example = WrongArgumentTest.class;
+    Path classes = Path.of(example.getProtectionDomain().getCodeSource().getLocation().toURI());
+    Files.writeString(directory.resolve("requests"), "list\t" + classes + "\n");
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+    Command.run(
+            Duration.ofMinutes(1),
+            directory,
+            Map.of("CLASSPATH", System.getProperty("java.class.path")),
+            List.of(java, TestWorker.class.getName(), "requests", "events", "!long"))
+        .orFail();
+
+    String events = Files.readString(directory.resolve("events"));
+    assertTrue(events.contains(example.getName() + "\tisRefusedBeforeTheBuild\n"), events);
   }
 
-  private static Command.Result python(String... arguments) {
+  static Command.Result python(String... arguments) {
     List<String> command = Stream.concat(Stream.of("python3"), Stream.of(arguments)).toList();
     return Command.run(Duration.ofMinutes(1), RUNNER, Map.of(), command);
   }

@@ -10,14 +10,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.Launcher;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.PostDiscoveryFilter;
 import org.junit.platform.launcher.TagFilter;
-import org.junit.platform.launcher.TestIdentifier;
-import org.junit.platform.launcher.TestPlan;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
@@ -65,20 +64,27 @@ public final class TestWorker {
     events.println("done");
   }
 
+  /** Uses a filter, because the finished plan omits the methods of a parameterized class. */
   private void list(Path classes) {
-    TestPlan plan =
-        launcher.discover(
-            request().selectors(DiscoverySelectors.selectClasspathRoots(Set.of(classes))).build());
-    for (TestIdentifier engine : plan.getRoots()) {
-      for (TestIdentifier type : plan.getChildren(engine)) {
-        for (TestIdentifier test : plan.getDescendants(type)) {
-          if (test.getSource().orElse(null) instanceof MethodSource method) {
-            events.println(
-                String.join("\t", "test", type.getLegacyReportingName(), method.getMethodName()));
+    PostDiscoveryFilter tagged = TagFilter.includeTags(tags);
+    PostDiscoveryFilter reporting =
+        test -> {
+          if (test.getSource().orElse(null) instanceof MethodSource method
+              && tagged.apply(test).included()) {
+            events.println(String.join("\t", "test", outermostClass(test), method.getMethodName()));
           }
-        }
-      }
-    }
+          return FilterResult.includedIf(true);
+        };
+    launcher.discover(
+        request()
+            .selectors(DiscoverySelectors.selectClasspathRoots(Set.of(classes)))
+            .filters(reporting)
+            .build());
+  }
+
+  private static String outermostClass(TestDescriptor test) {
+    TestDescriptor parent = test.getParent().orElseThrow();
+    return parent.isRoot() ? test.getLegacyReportingName() : outermostClass(parent);
   }
 
   private void run(String className, List<String> methods) {
