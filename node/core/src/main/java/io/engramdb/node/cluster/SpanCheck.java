@@ -94,7 +94,7 @@ public final class SpanCheck implements AdmissionCheck {
   }
 
   private static boolean hasAllWatches(TransactionState transaction) {
-    return transaction.watched().containsAll(transaction.watchedAnywhere);
+    return transaction.watched().containsAll(transaction.watchedElsewhere);
   }
 
   private static boolean mayLeaveSlot(TransactionState transaction) {

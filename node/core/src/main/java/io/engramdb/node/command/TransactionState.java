@@ -31,8 +31,8 @@ public final class TransactionState {
   /** The endpoint has found several slots in the transaction, including its watched keys. */
   public boolean spansSlots;
 
-  /** With {@link #spansSlots}, the keys that the client watches on any shard. Set before EXEC. */
-  public List<WatchedKey> watchedAnywhere = List.of();
+  /** With {@link #spansSlots}, the keys that the client's other sessions watch. Set before EXEC. */
+  public List<WatchedKey> watchedElsewhere = List.of();
 
   private List<Queued> queue = new ArrayList<>();
   private final Set<WatchedKey> watched = new LinkedHashSet<>(0);
@@ -60,11 +60,17 @@ public final class TransactionState {
     return added;
   }
 
+  /** Sets {@link #watchedElsewhere}, and counts its heap until the watches end. */
+  public void watchElsewhere(List<WatchedKey> keys, long bytes) {
+    watchedElsewhere = keys;
+    watchedBytes += bytes;
+  }
+
   public void unwatchAll() {
     watched.clear();
     watchedBytes = 0;
     spansSlots = false;
-    watchedAnywhere = List.of();
+    watchedElsewhere = List.of();
   }
 
   /** The heap that the queue and the watched keys take. */

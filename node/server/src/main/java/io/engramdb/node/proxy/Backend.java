@@ -77,7 +77,7 @@ final class Backend implements Link.Listener, FrameReader.Handler {
     node = requireNonNull(route.primary());
     lastActiveMs = endpoint.nowMs();
     link = connect.apply(this);
-    transaction = new TransactionCursor(link::send, this::replay);
+    transaction = new TransactionCursor(link::send, this::replay, endpoint.memory.budget);
   }
 
   boolean isReady() {

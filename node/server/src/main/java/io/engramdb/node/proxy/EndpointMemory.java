@@ -27,8 +27,8 @@ final class EndpointMemory {
   private static final int CHECK_BYTES = 256 << 10;
 
   final MemoryQueues queues;
+  final MemoryBudget budget;
 
-  private final MemoryBudget budget;
   private final NodeMetrics metrics;
   private final Set<Share> shares = new HashSet<>();
   private long socketBytes;

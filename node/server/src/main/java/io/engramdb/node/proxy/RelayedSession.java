@@ -147,10 +147,7 @@ final class RelayedSession implements Relay {
       case CACHING -> setCaching(true);
       case EXPECT -> expectedFingerprint = args.longAt(Control.FIRST);
       case DEADLINE -> deadlineMs = args.longAt(Control.FIRST);
-      case SPANS -> {
-        client.transaction.spansSlots = true;
-        client.transaction.watchedAnywhere = Transaction.watchesOf(args);
-      }
+      case SPANS -> WatchList.apply(args, client.transaction, shard.memory().budget());
       case WRITTEN -> {
         client.lastWriteSequence = shard.position().sequence();
         client.lastWriteEpoch = shard.epoch();

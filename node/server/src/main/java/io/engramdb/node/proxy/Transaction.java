@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,19 +85,11 @@ final class Transaction {
         || (!spans && (watchedInSeveral || (watchedIn != null && !watchedIn.equals(generation))));
   }
 
-  /** The {@link Control#SPANS} that precedes EXEC. */
-  Args watchList() {
-    return Control.SPANS.with(
-        watched.keySet().stream()
-            .flatMap(key -> Stream.of(Words.of(key.database()), key.key().array()))
-            .toArray(byte[][]::new));
-  }
-
-  static List<WatchedKey> watchesOf(Args control) {
-    List<WatchedKey> keys = new ArrayList<>();
-    for (int i = Control.FIRST; i < control.count(); i += 2) {
-      keys.add(new WatchedKey((int) control.longAt(i), control.bytes(i + 1)));
-    }
-    return keys;
+  /** The keys that other sessions than the given one have watched. */
+  List<WatchedKey> watchedOutside(Object generation) {
+    return watched.entrySet().stream()
+        .filter(watch -> !watch.getValue().equals(generation))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 }

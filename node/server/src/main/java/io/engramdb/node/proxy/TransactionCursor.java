@@ -1,5 +1,6 @@
 package io.engramdb.node.proxy;
 
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.Routing.Policy;
 import java.util.function.Consumer;
@@ -12,13 +13,16 @@ final class TransactionCursor {
 
   private final Consumer<Args> control;
   private final Consumer<Transaction.Entry> replay;
+  private final MemoryBudget budget;
   private @Nullable Transaction current;
   private int position;
   private boolean knowsSpan;
 
-  TransactionCursor(Consumer<Args> control, Consumer<Transaction.Entry> replay) {
+  TransactionCursor(
+      Consumer<Args> control, Consumer<Transaction.Entry> replay, MemoryBudget budget) {
     this.control = control;
     this.replay = replay;
+    this.budget = budget;
   }
 
   /** Brings the session into the state in which the operation must find it. */
@@ -45,7 +49,7 @@ final class TransactionCursor {
       } else if (wanted.isBrokenIn(generation)) {
         control.accept(Control.BREAK_WATCH.with());
       } else if (wanted.spans) {
-        control.accept(wanted.watchList());
+        control.accept(WatchList.encode(wanted.watchedOutside(generation), budget));
       }
       reset();
     }

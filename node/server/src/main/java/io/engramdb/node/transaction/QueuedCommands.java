@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * the coordinator once that has committed, so messages are published after the writes.
  */
 final class QueuedCommands {
+  /** What a watched key adds to a transaction's size, beside its name. */
+  private static final long WATCH_BYTES = 96;
+
   /** A command, and the refusal that replaces it if the client's permissions have changed. */
   private record Item(Invocation command, @Nullable CommandError refusal) {
     boolean usesData() {
@@ -49,7 +52,7 @@ final class QueuedCommands {
     this.client = client;
     caller = Invocation.callerOf(client);
     TransactionState transaction = client.transaction;
-    Stream.concat(transaction.watched().stream(), transaction.watchedAnywhere.stream())
+    Stream.concat(transaction.watched().stream(), transaction.watchedElsewhere.stream())
         .forEach(key -> watched.add(new DatabaseKey(key.database(), key.key())));
     List<Queued> queue = transaction.queue();
     transaction.close();
@@ -104,9 +107,10 @@ final class QueuedCommands {
   }
 
   long sizeBytes() {
-    return items.stream()
-        .mapToLong(item -> TransactionState.heapBytesOf(item.command().args()))
-        .sum();
+    long commandBytes =
+        items.stream().mapToLong(item -> TransactionState.heapBytesOf(item.command().args())).sum();
+    return commandBytes
+        + watched.stream().mapToLong(key -> WATCH_BYTES + key.name().length()).sum();
   }
 
   /** Returns the replies of the commands that use data, or nothing if a watch is broken. */

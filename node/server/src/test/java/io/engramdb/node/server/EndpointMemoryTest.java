@@ -26,6 +26,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Requests of many clients that together need several times the budget of two small shards. */
 @NullMarked
@@ -58,6 +60,24 @@ class EndpointMemoryTest {
   @AfterAll
   static void stop() throws IOException {
     cluster.close();
+  }
+
+  /** The keys b and f are on one shard, and a is on the other. */
+  @ParameterizedTest
+  @CsvSource({
+    "f, b, 1500, *0|",
+    "a, a, 200, *0|",
+    "f, a, 400, -EXECABORT",
+    "a, b, 1500, -EXECABORT Transaction discarded because of: OOM"
+  })
+  void watchedKeysAreLimitedOnlyAcrossShards(String second, String tag, int count, String expected)
+      throws IOException {
+    check(client, "WATCH b " + second, "+OK|");
+    for (int i = 0; i < count; i++) {
+      check(client, "WATCH {" + tag + "}" + "x".repeat(4000) + i, "+OK|");
+    }
+    checkContains(client, "MULTI; EXEC", "+OK|" + expected);
+    check(client, "WATCH b a; MULTI; INCR b; EXEC", "+OK|+OK|+QUEUED|*1|:1|");
   }
 
   private static List<String> keys(int count) {

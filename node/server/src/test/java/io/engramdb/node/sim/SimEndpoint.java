@@ -173,7 +173,7 @@ final class SimEndpoint {
     /** Has the effect of the endpoint's control SPANS. */
     private void announceSpan(List<String> watched) {
       state.transaction.spansSlots = true;
-      state.transaction.watchedAnywhere =
+      state.transaction.watchedElsewhere =
           watched.stream().map(key -> new WatchedKey(0, Bytes.utf8(key))).toList();
     }
 
