@@ -9,6 +9,14 @@ public interface SpanningPort {
   CommandError TOO_LARGE =
       new CommandError("OOM", "the request is too large for a transaction across shards");
 
+  /** The size limit of a transaction across shards. A small heap lowers it. */
+  int MAX_BYTES = 32 << 20;
+
+  /** What a watched key with a name of that length adds to a transaction's size. */
+  static long watchBytes(int nameLength) {
+    return 96L + nameLength;
+  }
+
   /** Whether the cluster can run such requests now. */
   boolean isAvailable();
 

@@ -252,7 +252,7 @@ final class Planner {
     if (slot != Request.SEVERAL_SLOTS) {
       return slot;
     }
-    // Also with one shard, because the endpoint may hear of another before EXEC.
+    // Also with one shard, because the endpoint may discover another before EXEC.
     if (endpoint.spans.isAvailable() && before != Request.SEVERAL_SLOTS) {
       transaction = transaction == null ? new Transaction() : transaction;
       transaction.spans = true;

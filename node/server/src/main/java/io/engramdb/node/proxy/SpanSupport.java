@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class SpanSupport {
-  /** How long a starting node may need to hear of the other shards. */
+  /** How long a starting node may need to discover the other shards. */
   private static final long DISCOVERY_MS = 3000;
 
   private final EndpointService endpoint;

@@ -2,6 +2,7 @@ package io.engramdb.node.proxy;
 
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.command.TransactionState.WatchedKey;
 import java.util.ArrayList;
@@ -12,22 +13,15 @@ import org.jspecify.annotations.NullMarked;
 /** The {@link Control#SPANS} that precedes EXEC and names the keys that other sessions watch. */
 @NullMarked
 final class WatchList {
-  private static final int ENTRY_BYTES = 96;
-  private static final int MAX_BYTES = 32 << 20;
-
   /** A list up to this size is accepted even if the memory budget is exhausted. */
   private static final int SMALL_BYTES = 16 << 10;
 
   private WatchList() {}
 
-  private static long entryBytes(int keyLength) {
-    return (long) ENTRY_BYTES + keyLength;
-  }
-
   /** Returns the list, or a control that makes the transaction fail if the list is too large. */
   static Args encode(List<WatchedKey> keys, MemoryBudget budget) {
-    long bytes = keys.stream().mapToLong(key -> entryBytes(key.key().length())).sum();
-    if (bytes > budget.queueLimitBytes(MAX_BYTES)) {
+    long bytes = keys.stream().mapToLong(key -> SpanningPort.watchBytes(key.key().length())).sum();
+    if (bytes > budget.queueLimitBytes(SpanningPort.MAX_BYTES)) {
       return Control.FAIL_TRANSACTION.with();
     }
     return Control.SPANS.with(
@@ -41,7 +35,7 @@ final class WatchList {
     transaction.spansSlots = true;
     long bytes = 0;
     for (int i = Control.FIRST; i < control.count(); i += 2) {
-      bytes += entryBytes(control.length(i + 1));
+      bytes += SpanningPort.watchBytes(control.length(i + 1));
     }
     if (bytes > SMALL_BYTES && bytes > budget.availableBytes()) {
       transaction.failed = true;

@@ -1,6 +1,7 @@
 package io.engramdb.node.transaction;
 
 import io.engramdb.node.command.ConnectedClient;
+import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.engine.KeyspaceStats;
 import io.engramdb.node.pubsub.MessageHub;
 import io.engramdb.node.script.ScriptHost;
@@ -34,11 +35,9 @@ public record Host(
     ScriptHost scripts,
     Workers workers,
     LongSupplier timeoutMs) {
-  private static final int MAX_BYTES = 32 << 20;
-
   /** The limit of the values that a transaction gathers, and of its effects on one shard. */
   int limitBytes() {
-    return shard.memory().budget().queueLimitBytes(MAX_BYTES);
+    return shard.memory().budget().queueLimitBytes(SpanningPort.MAX_BYTES);
   }
 
   /** The version may rise, or a region begin, on each shard at another time. */

@@ -7,6 +7,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.command.TransactionState.Queued;
 import io.engramdb.node.engine.DatabaseKey;
@@ -28,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  * the coordinator once that has committed, so messages are published after the writes.
  */
 final class QueuedCommands {
-  /** What a watched key adds to a transaction's size, beside its name. */
-  private static final long WATCH_BYTES = 96;
-
   /** A command, and the refusal that replaces it if the client's permissions have changed. */
   private record Item(Invocation command, @Nullable CommandError refusal) {
     boolean usesData() {
@@ -110,7 +108,7 @@ final class QueuedCommands {
     long commandBytes =
         items.stream().mapToLong(item -> TransactionState.heapBytesOf(item.command().args())).sum();
     return commandBytes
-        + watched.stream().mapToLong(key -> WATCH_BYTES + key.name().length()).sum();
+        + watched.stream().mapToLong(key -> SpanningPort.watchBytes(key.name().length())).sum();
   }
 
   /** Returns the replies of the commands that use data, or nothing if a watch is broken. */
