@@ -61,6 +61,9 @@ public final class RespRequestDecoder {
   /** Numbers of up to that many digits are read without the general check. */
   private static final int FAST_DIGITS = 9;
 
+  /** The longest command name that is kept of a skipped request. */
+  private static final int SKIPPED_NAME_BYTES = 256;
+
   private static final byte[] NOTHING = new byte[0];
 
   /** Complete requests, in order; one place until a client sends a pipeline. */
@@ -106,6 +109,7 @@ public final class RespRequestDecoder {
   private boolean skipping;
 
   private boolean skipUnreported;
+  private byte[] skippedName = NOTHING;
 
   /** The request; valid after {@link Outcome#REQUEST} until the next call of {@link #next}. */
   public Args args() {
@@ -214,10 +218,29 @@ public final class RespRequestDecoder {
    * Outcome#INCOMPLETE} with bytes pending; the next outcome is {@link Outcome#SKIPPED}.
    */
   public void skipRequest() {
-    skipUnreported |= !skipping;
+    if (!skipping) {
+      skipUnreported = true;
+      skippedName = nameInProgress();
+    }
     skipping = true;
     args = new Args();
     dropSkipped();
+  }
+
+  /** The first word of the request that was skipped last; empty if it had not arrived. */
+  public Args skippedName() {
+    return Args.of(skippedName);
+  }
+
+  private byte[] nameInProgress() {
+    Args words = args;
+    if (state == State.INLINE) {
+      int length = Math.min(end - position, SKIPPED_NAME_BYTES);
+      words = new Args();
+      words.reset(Arrays.copyOfRange(buffer, position, position + length));
+      InlineWords.split(words.array(), 0, length, words);
+    }
+    return words.count() > 0 && words.length(0) <= SKIPPED_NAME_BYTES ? words.copy(0) : NOTHING;
   }
 
   private void dropSkipped() {

@@ -25,8 +25,8 @@ public interface RequestHandler {
   /** Whether an error may replace the next request. If not, {@link Connection#resume} follows. */
   boolean readyForError();
 
-  /** Answers a request that the connection has discarded. */
-  void skipped(CommandError error);
+  /** Answers a request that the connection has discarded. {@code name} has its first word. */
+  void skipped(Args name, CommandError error);
 
   /** Answers with the error and closes. */
   void refused(CommandError error);

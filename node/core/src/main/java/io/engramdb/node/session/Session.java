@@ -338,12 +338,12 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
 
   /** Answers a request that the connection has skipped; only if {@link #readyForError}. */
   @Override
-  public void skipped(CommandError error) {
+  public void skipped(Args name, CommandError error) {
     if (hasEnded() || client.closeAfterReply) {
       return;
     }
     beginActivity();
-    executor.skipped(client, error);
+    executor.skipped(executor.resolve(name), client, error);
     if (relay != null) {
       relay.skipped();
     } else if (!client.silencesReply()) {

@@ -403,9 +403,9 @@ public final class CommandExecutor implements TransactionPort {
   }
 
   /** Accounts for a request that was refused before it was decoded. */
-  public void skipped(ClientState client, CommandError error) {
+  public void skipped(@Nullable CommandSpec spec, ClientState client, CommandError error) {
     listener.rejected(null, error);
-    client.transaction.failed = client.transaction.open;
+    failTransaction(spec, client.transaction, error);
     client.asking = false;
   }
 
@@ -434,7 +434,7 @@ public final class CommandExecutor implements TransactionPort {
   private CommandError refusedInTransaction(
       @Nullable CommandSpec spec, ClientState client, CommandError refusal) {
     if (spec == null || !spec.isExec()) {
-      client.transaction.failed = client.transaction.open;
+      failTransaction(spec, client.transaction, refusal);
       return refusal;
     }
     end(client);
@@ -442,6 +442,12 @@ public final class CommandExecutor implements TransactionPort {
       case "MOVED", "ASK", "REDIRECT", "TRYAGAIN", "CROSSSLOT", "CLUSTERDOWN" -> refusal;
       default -> refusal.asExecAbort();
     };
+  }
+
+  private static void failTransaction(
+      @Nullable CommandSpec spec, TransactionState transaction, CommandError refusal) {
+    transaction.failed = transaction.open;
+    transaction.broken |= RefusedWatch.breaksTransaction(spec, refusal);
   }
 
   /** Why the request would be refused by the checks, or null. */

@@ -164,7 +164,7 @@ final class RequestPump {
           return false;
         }
         if (outcome == Outcome.SKIPPED) {
-          session.skipped(CommandError.OOM);
+          session.skipped(decoder.skippedName(), CommandError.OOM);
         } else {
           connection.discardInput();
           session.refused(CommandError.err(decoder.error()));

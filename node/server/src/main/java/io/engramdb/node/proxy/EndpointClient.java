@@ -128,9 +128,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     }
     stopWaitingToStart();
     if (verdict == Verdict.REFUSE) {
-      skipped(span == Verdict.REFUSE ? CommandError.LOADING : CommandError.DOES_NOT_FIT);
-      // A transaction behind it in the pipeline must not run without its watches.
-      finishing |= span == Verdict.REFUSE && operation.policy == Policy.WATCH;
+      skipped(args, span == Verdict.REFUSE ? CommandError.LOADING : CommandError.DOES_NOT_FIT);
       return true;
     }
     operation.costBytes += bytes;
@@ -165,7 +163,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     try {
       planner.plan(operation);
     } catch (CommandError error) {
-      planner.rejected();
+      planner.rejected(operation.spec, error);
       answer(operation, EncodedReply.error(error));
       return;
     }
@@ -184,7 +182,8 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     long splitBytes = planner.splitBytes(operation);
     boolean grows =
         argumentBytes + splitBytes > SMALL_BYTES
-            || (planner.heapBytes() > SMALL_BYTES
+            || (planner.inTransaction()
+                && planner.heapBytes() > SMALL_BYTES
                 && (operation.spec == null || TransactionState.queues(operation.spec)));
     if (!grows) {
       return Verdict.PROCEED;
@@ -249,8 +248,8 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   }
 
   @Override
-  public void skipped(CommandError error) {
-    planner.rejected();
+  public void skipped(Args name, CommandError error) {
+    planner.rejected(endpoint.resolve(name), error);
     if (!finishing && !mirror.state.silencesReply()) {
       answer(Operation.output(), EncodedReply.error(error));
     }

@@ -13,6 +13,7 @@ import io.engramdb.node.command.KeyGroups;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.commands.ScanCursor;
+import io.engramdb.node.shard.RefusedWatch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -254,8 +255,7 @@ final class Planner {
     }
     // Also with one shard, because the endpoint may discover another before EXEC.
     if (endpoint.spans.isAvailable() && before != Request.SEVERAL_SLOTS) {
-      transaction = transaction == null ? new Transaction() : transaction;
-      transaction.spans = true;
+      ensureTransaction().spans = true;
       return before >= 0
           ? before
           : Request.firstSlotOf(requireNonNull(operation.spec), operation.args);
@@ -274,9 +274,15 @@ final class Planner {
     return before;
   }
 
+  private Transaction ensureTransaction() {
+    if (transaction == null) {
+      transaction = new Transaction();
+    }
+    return transaction;
+  }
+
   private Transaction join(Operation operation) {
-    Transaction joined = transaction == null ? new Transaction() : transaction;
-    transaction = joined;
+    Transaction joined = ensureTransaction();
     joined.usesFurtherDatabase |= operation.database != 0;
     operation.transaction = joined;
     operation.position = joined.journal.size();
@@ -300,9 +306,11 @@ final class Planner {
   }
 
   /** The endpoint has answered a request with an error. */
-  void rejected() {
+  void rejected(@Nullable CommandSpec spec, CommandError error) {
     if (transaction != null && transaction.isOpen()) {
       transaction.failed = true;
+    } else if (RefusedWatch.breaksTransaction(spec, error)) {
+      ensureTransaction().watchFailed = true;
     }
   }
 

@@ -38,13 +38,16 @@ final class Transaction {
   private final Map<WatchedKey, Object> watched = new LinkedHashMap<>(0);
 
   boolean failed;
+  boolean watchFailed;
   boolean repeatable = true;
   boolean changesConnection;
   boolean startsListening;
 
   private @Nullable Object watchedIn;
-  private boolean watchFailed;
   private boolean watchedInSeveral;
+
+  /** The generation of the session that refused a WATCH. Only that session may still run EXEC. */
+  private @Nullable Object refusedIn;
 
   boolean isOpen() {
     return !journal.isEmpty();
@@ -68,6 +71,10 @@ final class Transaction {
       watchFailed |= request.generation == null;
       watchedInSeveral |= watchedIn != null && !watchedIn.equals(request.generation);
       watchedIn = request.generation;
+      if (request.failed) {
+        watchFailed |= refusedIn != null && !refusedIn.equals(watchedIn);
+        refusedIn = watchedIn;
+      }
       for (int i = 1; !request.failed && watchedIn != null && i < request.args().count(); i++) {
         WatchedKey key = new WatchedKey(operation.database, request.args().bytes(i));
         Object before = watched.putIfAbsent(key, watchedIn);
@@ -82,6 +89,7 @@ final class Transaction {
   boolean isBrokenIn(Object generation) {
     // The shards of a transaction that spans slots check their sessions against the list.
     return watchFailed
+        || (refusedIn != null && !refusedIn.equals(generation))
         || (!spans && (watchedInSeveral || (watchedIn != null && !watchedIn.equals(generation))));
   }
 

@@ -3,6 +3,8 @@ package io.engramdb.node.proxy;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.Routing.Policy;
+import io.engramdb.node.command.TransactionState.WatchedKey;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,9 +51,15 @@ final class TransactionCursor {
       } else if (wanted.isBrokenIn(generation)) {
         control.accept(Control.BREAK_WATCH.with());
       } else if (wanted.spans) {
-        control.accept(WatchList.encode(wanted.watchedOutside(generation), budget));
+        announceWatches(wanted.watchedOutside(generation));
       }
       reset();
+    }
+  }
+
+  private void announceWatches(List<WatchedKey> keys) {
+    if (!keys.isEmpty()) {
+      control.accept(WatchList.encode(keys, budget));
     }
   }
 

@@ -80,6 +80,39 @@ class EndpointMemoryTest {
     check(client, "WATCH b a; MULTI; INCR b; EXEC", "+OK|+OK|+QUEUED|*1|:1|");
   }
 
+  /** The primary refuses the many short keys, and the decoder skips the long ones. */
+  @ParameterizedTest
+  @CsvSource({
+    "false, b, 150000, 1",
+    "false, b, 500, 100000",
+    "true, b, 150000, 1",
+    "true, a, 150000, 1",
+    "true, b, 500, 100000"
+  })
+  void noTransactionRunsAfterAWatchThatDoesNotFit(
+      boolean viaEndpoint, String tag, int count, int length) throws IOException {
+    RespSocket socket = viaEndpoint ? client : cluster.direct(0);
+    String prefix = "{" + tag + "}" + "x".repeat(length);
+    String watch = request("WATCH", keys(count).stream().map(key -> prefix + key).toList());
+    check(socket, "WATCH b", "+OK|");
+
+    socket.send(watch + "MULTI\r\nINCR b\r\nEXEC\r\n");
+
+    assertEquals("-OOM", socket.reply().split(" ", 2)[0]);
+    assertEquals("+OK|+QUEUED|*-1|", socket.reply() + socket.reply() + socket.reply());
+    socket.send(watch);
+    assertEquals("-OOM", socket.reply().split(" ", 2)[0]);
+    check(socket, "UNWATCH; MULTI; INCR b; EXEC", "+OK|+OK|+QUEUED|*1|:1|");
+  }
+
+  @Test
+  void watchedKeysDoNotCountTowardsLaterRequests() throws IOException {
+    for (int i = 0; i < 3200; i++) {
+      check(client, "WATCH {a}" + "x".repeat(4000) + i, "+OK|");
+    }
+    check(client, "SELECT 0; UNWATCH", "+OK|+OK|");
+  }
+
   private static List<String> keys(int count) {
     return IntStream.range(0, count).mapToObj(i -> "key" + i).toList();
   }

@@ -103,9 +103,10 @@ class EndpointStartTest {
     checkContains(client, "INCR c", "-LOADING");
     checkContains(client, "EXEC", "-EXECABORT");
 
-    client.send("WATCH b c\r\nMULTI\r\nINCR b\r\nEXEC\r\n");
-    assertEquals("-LOADING Redis is loading the dataset in memory|", client.reply());
-    assertEquals("", client.rest());
+    check(
+        client,
+        "WATCH b c; MULTI; INCR b; EXEC",
+        "-LOADING Redis is loading the dataset in memory|+OK|+QUEUED|*-1|");
     check(cluster.endpoint(0), "EXISTS b c", ":0|");
   }
 

@@ -174,7 +174,10 @@ final class SimEndpoint {
     private void announceSpan(List<String> watched) {
       state.transaction.spansSlots = true;
       state.transaction.watchedElsewhere =
-          watched.stream().map(key -> new WatchedKey(0, Bytes.utf8(key))).toList();
+          watched.stream()
+              .map(key -> new WatchedKey(0, Bytes.utf8(key)))
+              .filter(key -> !state.transaction.watched().contains(key))
+              .toList();
     }
 
     private CompletableFuture<Object> call(List<String> words) {
