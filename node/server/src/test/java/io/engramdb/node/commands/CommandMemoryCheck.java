@@ -210,6 +210,9 @@ final class CommandMemoryCheck implements AutoCloseable {
       if (command.isExec()) {
         // The refusal has discarded the transaction.
         prepare();
+      } else if (command.name().equals("watch")) {
+        // The refusal has broken the next transaction, which then needs no watches.
+        send(List.of("UNWATCH"));
       }
       return shard.measure(request, HEAP_BYTES);
     }
