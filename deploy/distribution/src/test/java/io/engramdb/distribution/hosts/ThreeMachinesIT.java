@@ -84,7 +84,7 @@ class ThreeMachinesIT {
         A,
         "grep OWN /etc/engram/engram.env; test ! -e /opt/engram/obsolete; grep -x 0"
             + " /run/service.exit");
-    assertEquals("maxclients\n20000", shell(CLIENT + A + " config get maxclients"));
+    assertEquals("timeout\n300", shell(CLIENT + A + " config get timeout"));
     awaitHealthy();
     shell("engram rebalance" + REMOTE);
 
