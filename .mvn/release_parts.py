@@ -74,6 +74,7 @@ DEPENDENTS: dict[str, list[str]] = {
     "deploy/operator/*": DEPLOYMENTS,
     "integration-tests/bench/*": ["default"],
     "integration-tests/soak": ["default", "soak*"],
+    f"{HARNESS}/monitoring/*": ["default", "install"],
     f"{HARNESS}/soak/*": ["default", "soak*"],
     f"{HARNESS}/scenario/*Scenario.java": SCENARIOS,
     "integration-tests/*": [*JUNIT, "soak*"],

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,8 +41,9 @@ class MonitoredRegionsIT {
         await(
             List.of(),
             () -> {
-              // The time until memory is full exists only while the journals grow.
-              client.call("SET", UUID.randomUUID().toString(), "v").orFail();
+              // The time until memory is full exists only while a journal grows that cannot move
+              // to disk: a large one whose key is being written.
+              assertFalse(client.call("RPUSH", "queue", "v".repeat(16 << 10)).isError());
               return withoutData(prometheus, queries);
             });
         await(Set.of("EngramRegionLinkDown"), () -> alerts(prometheus, "local"));
