@@ -180,16 +180,16 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
 
   private Verdict admit(Operation operation, long argumentBytes) {
     long splitBytes = planner.splitBytes(operation);
+    long transactionBytes = planner.inTransaction() ? planner.heapBytes() : 0;
     boolean grows =
         argumentBytes + splitBytes > SMALL_BYTES
-            || (planner.inTransaction()
-                && planner.heapBytes() > SMALL_BYTES
+            || (transactionBytes > SMALL_BYTES
                 && (operation.spec == null || TransactionState.queues(operation.spec)));
     if (!grows) {
       return Verdict.PROCEED;
     }
     // One copy stays for a repetition and one goes to the link, as may the whole transaction.
-    wantedBytes = 2 * argumentBytes + splitBytes + planner.heapBytes();
+    wantedBytes = 2 * argumentBytes + splitBytes + transactionBytes;
     account();
     return askForTurn();
   }

@@ -110,6 +110,7 @@ class EndpointMemoryTest {
     for (int i = 0; i < 3200; i++) {
       check(client, "WATCH {a}" + "x".repeat(4000) + i, "+OK|");
     }
+    check(client, "EXISTS " + "x".repeat(10_000), ":0|");
     check(client, "SELECT 0; UNWATCH", "+OK|+OK|");
   }
 
