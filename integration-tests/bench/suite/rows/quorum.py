@@ -136,6 +136,8 @@ def distant_zones(context: Context) -> list[Line]:
 
 def async_level(context: Context) -> list[Line]:
     ours = start_zones(context)
+    # Async writes share records, so they would log too few for the warm-up.
+    context.write_records(ours)
     with resp.Resp(ours.port) as client:
         client.ask("CONFIG", "SET", "async-users", "default")
     directory = context.disk() / "valkey"
