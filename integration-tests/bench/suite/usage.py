@@ -7,10 +7,12 @@ from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
 
-from .processes import cpu_seconds, machine_busy_seconds
+from .processes import TICKS_PER_SECOND, cpu_seconds, machine_busy_seconds
 from .threads import microseconds_by_role
 
 KERNEL_THREADS_PARENT = Path("/proc/2")
+# The fields cutime and cstime of /proc/PID/stat, counted from the end of the process's name.
+ENDED_CHILDREN_TICKS = slice(13, 15)
 
 
 @dataclass(frozen=True)
@@ -54,7 +56,18 @@ class Meter:
 
     def _read_totals(self) -> tuple[float, float, float, float]:
         server, client = (sum(map(cpu_seconds, pids)) for pids in (self._server, self._clients))
+        server += sum(map(children_seconds, self._server))
         return time.monotonic(), machine_busy_seconds(), server, client
+
+
+def children_seconds(pid: int) -> float:
+    """CPU time of a process's running and ended children. Redis forks one to rewrite its log."""
+    fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+    seconds = sum(map(int, fields[ENDED_CHILDREN_TICKS])) / TICKS_PER_SECOND
+    with contextlib.suppress(OSError):
+        for child in Path(f"/proc/{pid}/task/{pid}/children").read_text().split():
+            seconds += cpu_seconds(int(child))
+    return seconds
 
 
 def kernel_thread_ns() -> Counter[str]:

@@ -14,7 +14,7 @@ class MethodTest {
   void thePythonTestsPass() {
     Path bench = Settings.root().resolve("integration-tests/bench");
     List<String> command =
-        List.of("python3", "-B", "-m", "unittest", "suite.test_method", "suite.test_resumption");
+        List.of("python3", "-B", "-m", "unittest", "discover", "-s", "suite", "-t", ".");
     Command.run(Duration.ofMinutes(1), bench, Map.of(), command).orFail();
   }
 }
