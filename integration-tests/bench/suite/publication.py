@@ -48,7 +48,11 @@ def publish(results: Path) -> None:
     for row in ROWS:
         lines = [line for line in run["lines"] if line["row"] == row.name]
         if lines:
-            page.append(table_row(f"**`{row.name}`: {row.title}**", *[""] * (len(COLUMNS) - 1)))
+            title = f"**`{row.name}`: {row.title}**"
+            commit = lines[0].get("commit", machine["engram"])
+            if commit != machine["engram"]:
+                title += f" (commit {commit}, same server)"
+            page.append(table_row(title, *[""] * (len(COLUMNS) - 1)))
             page += [table_row(*cells(line)) for line in lines]
     PAGE.write_text("\n".join(page) + "\n")
 

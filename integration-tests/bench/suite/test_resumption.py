@@ -1,15 +1,19 @@
 """Which rows a resumed run keeps. MethodTest.java runs this file."""
 
+import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 from typing import Any
+from unittest.mock import patch
 
+from . import resumption
 from .processes import BenchError
 from .report import save
-from .resumption import COMMON, sound_lines
+from .resumption import COMMON, same_programs, sound_lines
 
-RUN: dict[str, Any] = {"machine": dict.fromkeys(COMMON, "same"), "sizes": {"pipelines": (1, 16)}}
+MACHINE = dict.fromkeys(("engram", *COMMON), "same")
+RUN: dict[str, Any] = {"machine": MACHINE, "sizes": {"pipelines": (1, 16)}}
 ROWS = {"quiet", "disturbed", "missing"}
 
 
@@ -26,7 +30,37 @@ class ResumptionTest(unittest.TestCase):
         save(self.results, {**RUN, "lines": lines})
 
     def test_one_disturbed_line_drops_its_row(self) -> None:
-        self.assertEqual(sound_lines(self.results, RUN, ROWS), [line("quiet", 0)])
+        kept = {**line("quiet", 0), "commit": "same"}
+        self.assertEqual(sound_lines(self.results, RUN, ROWS), [kept])
+
+    def test_a_row_keeps_the_commit_that_measured_it(self) -> None:
+        kept = {**line("quiet", 0), "commit": "first"}
+        save(self.results, {**RUN, "lines": [kept]})
+        self.assertEqual(sound_lines(self.results, RUN, ROWS), [kept])
+
+    def test_another_commit_must_build_the_same_programs(self) -> None:
+        root = self.results.parent
+
+        def git(*arguments: str) -> str:
+            return subprocess.check_output(["git", *arguments], cwd=root, text=True).strip()
+
+        git("init", "-q")
+        for name, same in (
+            ("docs/sizing.md", True),
+            ("integration-tests/bench/suite/usage.py", True),
+            ("node/core/src/test/java/ShardTest.java", True),
+            ("node/core/src/main/java/Shard.java", False),
+            ("integration-tests/src/main/java/LoadMain.java", False),
+            ("integration-tests/bench/floor.c", False),
+            ("engram", False),
+        ):
+            before = git("write-tree")
+            (root / name).parent.mkdir(parents=True, exist_ok=True)
+            (root / name).write_text("changed")
+            git("add", name)
+            with patch.object(resumption, "ROOT", root):
+                self.assertEqual(same_programs(before, git("write-tree")), same, name)
+                self.assertFalse(same_programs(f"{before}-dirty", before))
 
     def test_a_first_run_keeps_nothing(self) -> None:
         self.results.unlink()

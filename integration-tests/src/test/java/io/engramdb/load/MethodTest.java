@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Runs the Python tests of the benchmark's rounds, warm-up, statistics and resumption. */
+/** Runs the Python tests of the benchmark's rounds, warm-up, statistics, meter and resumption. */
 class MethodTest {
   @Test
   void thePythonTestsPass() {

@@ -25,8 +25,9 @@ class PublicationTest {
       run = {"failures": {}, "finished": True, "sizes": dataclasses.asdict(sizes.FULL),
         "machine": {"engram": "abc", "arguments": "--keep --json /a/b tls --dir=/c",
           "processors": 2, "model": "", "memory_bytes": 0, "kernel": "", "peers": ""}}
+      extra = {}
       exec(sys.argv[1])
-      report.save(pathlib.Path("run.json"), {**run, "lines": report.plain([line])})
+      report.save(pathlib.Path("run.json"), {**run, "lines": [report.plain([line])[0] | extra]})
       """;
 
   @TempDir Path directory;
@@ -54,6 +55,13 @@ class PublicationTest {
     String page = Files.readString(directory.resolve("bench/RESULTS.md"));
     assertTrue(page.contains("bench/run --keep tls` generated"), page);
     assertTrue(page.contains("| GET (cold) | 2/s | valkey: 3/s | 1.00 [0.25-2.00] |"), page);
+  }
+
+  @Test
+  void aRowOfAnEarlierCommitNamesIt() throws IOException {
+    publish("extra['commit'] = 'def'").orFail();
+    String page = Files.readString(directory.resolve("bench/RESULTS.md"));
+    assertTrue(page.contains("vs Valkey** (commit def, same server) |"), page);
   }
 
   private void assertRefused(String change, String reason) {
