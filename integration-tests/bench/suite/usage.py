@@ -10,7 +10,7 @@ from pathlib import Path
 from .processes import TICKS_PER_SECOND, cpu_seconds, machine_busy_seconds
 from .threads import microseconds_by_role
 
-KERNEL_THREADS_PARENT = Path("/proc/2")
+KERNEL_THREADS_PARENT = 2
 # The fields cutime and cstime of /proc/PID/stat, counted from the end of the process's name.
 ENDED_CHILDREN_TICKS = slice(13, 15)
 
@@ -60,25 +60,33 @@ class Meter:
         return time.monotonic(), machine_busy_seconds(), server, client
 
 
+def children(pid: int) -> list[int]:
+    """The processes that a process's main thread has started, or none if Linux does not say."""
+    try:
+        return list(map(int, Path(f"/proc/{pid}/task/{pid}/children").read_text().split()))
+    except OSError:
+        return []
+
+
 def children_seconds(pid: int) -> float:
     """CPU time of a process's running and ended children. Redis forks one to rewrite its log."""
     fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
     seconds = sum(map(int, fields[ENDED_CHILDREN_TICKS])) / TICKS_PER_SECOND
-    with contextlib.suppress(OSError):
-        for child in Path(f"/proc/{pid}/task/{pid}/children").read_text().split():
-            seconds += cpu_seconds(int(child))
+    for child in children(pid):
+        with contextlib.suppress(OSError):
+            seconds += cpu_seconds(child)
     return seconds
 
 
-def kernel_thread_ns() -> Counter[str]:
+def kernel_thread_ns() -> Counter[int]:
     """CPU time by thread. They write the servers' files, so they do not count as a disturbance.
 
     A container does not see them.
     """
-    spent: Counter[str] = Counter()
+    spent: Counter[int] = Counter()
     with contextlib.suppress(OSError):
-        if (KERNEL_THREADS_PARENT / "comm").read_text().strip() == "kthreadd":
-            for pid in (KERNEL_THREADS_PARENT / "task/2/children").read_text().split():
+        if Path(f"/proc/{KERNEL_THREADS_PARENT}/comm").read_text().strip() == "kthreadd":
+            for pid in children(KERNEL_THREADS_PARENT):
                 with contextlib.suppress(OSError):
                     spent[pid] = int(Path(f"/proc/{pid}/schedstat").read_text().split()[0])
     return spent
