@@ -11,13 +11,9 @@ from .servers import ROOT
 
 # The published page states these once for all rows.
 COMMON = ("processors", "model", "memory_bytes", "kernel", "peers")
-# Git's pathspecs of the files that neither the server nor the load generator is built from.
-NOT_MEASURED = (
-    ":!*.md",
-    ":!*/src/test/*",
-    ":!integration-tests/bench/*.py",
-    ":!integration-tests/release.json",
-)
+# Git's pathspecs of the files that cannot affect a result. The suite's own scripts can, because
+# they set the servers' flags and the loads.
+NOT_MEASURED = (":!*.md", ":!*/src/test/*", ":!integration-tests/release.json")
 
 
 def same_programs(earlier: str, commit: str) -> bool:

@@ -47,8 +47,9 @@ class ResumptionTest(unittest.TestCase):
         git("init", "-q")
         for name, same in (
             ("docs/sizing.md", True),
-            ("integration-tests/bench/suite/usage.py", True),
             ("node/core/src/test/java/ShardTest.java", True),
+            ("integration-tests/bench/suite/rows/quorum.py", False),
+            ("integration-tests/bench/suite/warmup.py", False),
             ("node/core/src/main/java/Shard.java", False),
             ("integration-tests/src/main/java/LoadMain.java", False),
             ("integration-tests/bench/floor.c", False),
