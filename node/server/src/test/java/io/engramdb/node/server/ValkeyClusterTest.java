@@ -174,24 +174,23 @@ class ValkeyClusterTest {
     checkContains(source, migrate + "6000 6000 6001", "syntax error");
     check(source, "CLUSTER CANCELSLOTMIGRATIONS", "-ERR No migrations ongoing|");
 
-    // The paused source holds the first copy, and the second migration waits in the queue.
-    check(
-        source,
-        "CLIENT PAUSE 20000 WRITE; "
-            + migrate
-            + "6000 6000"
-            + target
-            + " SLOTSRANGE 7000 7000"
-            + target,
-        "+OK|+OK|");
+    // A paused target neither begins an import nor loads a key. The source therefore withholds
+    // its key, in slot 7365, until the import has begun and the target is paused.
+    String orders = migrate + "7365 7365" + target + " SLOTSRANGE 7000 7000" + target;
+    check(source, "SET c 1; " + orders + "; CLIENT PAUSE 60000 ALL", "+OK|".repeat(3));
+    Eventually.holds("an import begins", () -> field(2, "IMPORT", "state").contains("replicating"));
+    check(cluster.direct(2), "CLIENT PAUSE 60000 WRITE", "+OK|");
+    check(source, "CLIENT UNPAUSE", "+OK|");
     Eventually.holds("a copy runs", () -> states(1).equals(List.of("replicating", "connecting")));
+
     check(source, "CLUSTER CANCELSLOTMIGRATIONS", "+OK|");
     Eventually.holds(
         "the target gives up",
         () -> field(2, "IMPORT", "message").stream().anyMatch(text -> !text.isEmpty()));
-    check(source, "CLIENT UNPAUSE", "+OK|");
+    check(cluster.direct(2), "CLIENT UNPAUSE", "+OK|");
     assertEquals(List.of("cancelled", "cancelled"), outcomes(1));
     checkContains(source, "CLUSTER NODES", "5000-9999");
+    check(source, "CLUSTER KEYSLOT c; GET c", ":7365|$1|1|");
   }
 
   @Test
